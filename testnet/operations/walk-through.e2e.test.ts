@@ -153,7 +153,7 @@ it.runIf(MOSQUITTO !== null)(
       await guide.close();
       if (task.result?.state !== 'fail') return rmSync(dir, { recursive: true });
 
-      keepLogs(dir, 'walk-through.long');
+      keepLogs(dir, 'walk-through.e2e');
       process.stderr.write(`The nodes' folders are in ${dir}\n`);
     });
 

@@ -123,7 +123,7 @@ async function exported(node: ReturnType<typeof nodeOf>) {
   const { files, fromStep } = await exportCsv(server.url, {
     folder,
     steps: null,
-    timeoutMs: server.timeoutMs,
+    timeoutMs: 60_000,
   });
   const [members, blocks] = files.map((file) =>
     parse<{ step: string }>(readFileSync(file), { columns: true }),
@@ -296,10 +296,11 @@ it('gives the requests of export csv the time that --timeout allows', async () =
     rmSync(folder, { recursive: true });
   });
 
-  const { code } = await run('export', 'csv', '--out', folder, '--steps', '1', ...server.options);
+  const options = ['--rpc', server.url, '--timeout', '123'];
+  const { code } = await run('export', 'csv', '--out', folder, '--steps', '1', ...options);
 
   expect(code).toBe(0);
-  expect(timers.mock.calls.map(([, ms]) => ms)).toContain(server.timeoutMs);
+  expect(timers.mock.calls.map(([, ms]) => ms)).toContain(123_000);
 });
 
 describe('an old chain without finality', () => {
