@@ -46,7 +46,7 @@ async function compare(listCases) {
 }
 
 it('reads the files of our tests as the releases did', async () => {
-  expect(releases.map(([version]) => version)).toEqual(expect.arrayContaining(['0.3.0', '0.4.0']));
+  expect(releases.map(([version]) => version)).toEqual(expect.arrayContaining(['0.3.0', '0.4.0', '0.5.0']));
 
   const { faults, accepted } = await compare(listOwnCases);
   expect(faults).toEqual([]);

@@ -1,25 +1,22 @@
 /** Every public name of every release still exists. */
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { coversEntry, missingNames, newlyRequired } from './testing/compare.ts';
-import { readRecorded, releasedVersions } from './testing/fixture.ts';
-import { readSurface, type Surface } from './testing/surface.ts';
+import { expect, it } from 'vitest';
+import { SURFACE } from './testing/fixture.ts';
+import { listBreaks, readSurface } from './testing/surface.ts';
 
-let current: Surface;
+const released = JSON.parse(readFileSync(SURFACE, 'utf8'));
 
-beforeAll(async () => {
-  current = await readSurface(fileURLToPath(new URL('../..', import.meta.url)));
+it('keeps every released name, and requires no new flag, parameter or setting', async () => {
+  const current = await readSurface(fileURLToPath(new URL('../..', import.meta.url)));
+
+  expect(Object.values(released.names)).not.toContainEqual({});
+  expect(listBreaks(released, current)).toEqual([]);
 });
 
-describe.each(releasedVersions())('the interface of release %s', (version) => {
-  const released = readRecorded<Surface>(version, 'surface');
+it('notices a lost name and a newly required input', () => {
+  const before = { names: { commands: { status: ['json', 'rpc'] } }, required: { status: [] } };
+  const now = { names: { commands: { status: ['rpc'] } }, required: { status: ['rpc'] } };
 
-  it.each(Object.keys(released.names) as (keyof Surface['names'])[])('keeps its %s', (kind) => {
-    expect(released.names[kind]).not.toEqual({});
-    expect(missingNames(released.names[kind], current.names[kind], coversEntry)).toEqual([]);
-  });
-
-  it('requires no new flag, parameter or setting', () => {
-    expect(newlyRequired(released.required, current.required)).toEqual([]);
-  });
+  expect(listBreaks(before, now)).toEqual(['commands lack status: json', 'now required by status: rpc']);
 });

@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 
 export const FIXTURES = fileURLToPath(new URL('./fixtures', import.meta.url));
+/** The public names of the latest release, which include those of all earlier ones. */
+export const SURFACE = fileURLToPath(new URL('./surface.json', import.meta.url));
 
 /** Data folders, relative to an unpacked fixture. */
 export const MINER = { dir: 'net/nodes/n01', member: 'p-0000' };
@@ -33,14 +35,10 @@ export interface Release {
   stoppedMs: number;
 }
 
-export function releasedVersions(): string[] {
-  return readdirSync(FIXTURES);
-}
-
 /** The releases whose fixture is a testnet. */
-export const testnetVersions = (): string[] => releasedVersions().filter((version) => version !== FOUNDED);
+export const testnetVersions = (): string[] => readdirSync(FIXTURES).filter((version) => version !== FOUNDED);
 
-export function readRecorded<T>(version: string, name: 'release' | 'surface' | 'answers'): T {
+export function readRecorded<T>(version: string, name: 'release' | 'answers'): T {
   return JSON.parse(readFileSync(join(FIXTURES, version, `${name}.json`), 'utf8')) as T;
 }
 

@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { connectAsync } from 'mqtt';
+import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
 import { identityFromSeed } from '../../../node/platform/p2p/identity.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { until } from '../../../node/platform/util/testing/until.ts';
@@ -77,21 +78,37 @@ async function hasTip(node: Daemon, hash: string): Promise<boolean> {
   }
 }
 
-/** Runs `use` once the node has the tip of the miner in `minerDir`, its only peer. */
+interface Follower {
+  dir: string;
+  peerId: string;
+  settings?: string[];
+}
+
+/** Runs `use` once the node has the tip of `source`, its only peer. */
+export function follow<T>(
+  program: Program,
+  source: Daemon,
+  follower: Follower,
+  use: (node: Daemon) => Promise<T>,
+): Promise<T> {
+  const peers = [`p2p.seeds=${source.address}`, `p2p.allowedPeers=${source.peerId}`];
+  return program.withNode(follower.dir, [...peers, ...(follower.settings ?? [])], async (node) => {
+    const { hash } = await tipOf(source);
+    await until(`${follower.dir} to reach the miner's tip`, () => hasTip(node, hash));
+    return use(node);
+  });
+}
+
+/** The same, and starts the miner in `minerDir` as that peer. */
 export function withFollower<T>(
   program: Program,
   minerDir: string,
-  follower: { dir: string; peerId: string; settings?: string[] },
+  follower: Follower,
   use: (node: Daemon) => Promise<T>,
 ): Promise<T> {
-  return program.withNode(minerDir, [`p2p.allowedPeers=${follower.peerId}`], (source) => {
-    const peers = [`p2p.seeds=${source.address}`, `p2p.allowedPeers=${source.peerId}`];
-    return program.withNode(follower.dir, [...peers, ...(follower.settings ?? [])], async (node) => {
-      const { hash } = await tipOf(source);
-      await until(`${follower.dir} to reach the miner's tip`, () => hasTip(node, hash));
-      return use(node);
-    });
-  });
+  return program.withNode(minerDir, [`p2p.allowedPeers=${follower.peerId}`], (source) =>
+    follow(program, source, follower, use),
+  );
 }
 
 /** Alone first: with a peer, the node could replace lost headers unnoticed. */
@@ -122,6 +139,28 @@ async function joined(program: Program): Promise<Answers> {
       },
     };
   });
+}
+
+/** Leaves out what the node's agent has submitted since `untilMs`. */
+async function listOutbox({ call }: Daemon, untilMs: number) {
+  const entries = [];
+  for (let after: number | null = 0; after !== null; ) {
+    const page: Result<'tx_getOutbox'> = await call('tx_getOutbox', { after });
+    entries.push(...page.items);
+    after = page.nextAfter;
+  }
+  return entries.filter(({ acceptedMs }) => acceptedMs < untilMs);
+}
+
+/** Without peers or mining, so that every entry keeps its status. */
+async function outbox(program: Program): Promise<Answers> {
+  const list = (node: Daemon) => listOutbox(node, program.startMs);
+  return {
+    values: {
+      miner: await program.withNode(MINER.dir, [], list),
+      light: await program.withNode(LIGHT.dir, [], list),
+    },
+  };
 }
 
 /** Every stored reading, as `data export` gives it. */
@@ -260,5 +299,16 @@ async function studyOutputs(program: Program): Promise<Answers> {
   return { names };
 }
 
-export const PROBES = { miner, light, joined, readings, keys, proofs, backup, nodeOutputs, studyOutputs };
+export const PROBES = {
+  miner,
+  light,
+  outbox,
+  joined,
+  readings,
+  keys,
+  proofs,
+  backup,
+  nodeOutputs,
+  studyOutputs,
+};
 export type ProbeName = keyof typeof PROBES;

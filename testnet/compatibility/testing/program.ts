@@ -12,6 +12,8 @@ export interface Program {
   readonly folder: string;
   /** Gives other processes the same clock. */
   readonly env: NodeJS.ProcessEnv;
+  /** The wall clock at which this program began. */
+  readonly startMs: number;
   nowMs(): number;
   /** Runs a command line (split at spaces) that must succeed; returns stdout. */
   run(command: string): Promise<string>;
@@ -53,6 +55,7 @@ export function createProgram(checkout: string, folder: string, nowMs: number): 
     return (await promisify(execFile)(process.execPath, argv, options)).stdout;
   };
   return {
+    startMs: nowMs,
     nowMs: () => Date.now() + offsetMs,
     env,
     folder,

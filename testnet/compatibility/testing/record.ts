@@ -7,7 +7,7 @@
  * An existing files.zip is kept; only the release's answers and names are recorded again.
  */
 import '../../../node/platform/util/polyfill.ts';
-import { ok } from 'node:assert';
+import { ok, rejects } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import {
   cpSync,
@@ -25,6 +25,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { zipSync } from 'fflate';
+import type { Daemon } from '../../testing/daemon.ts';
 import { withoutProse } from './compare.ts';
 import {
   BACKED_UP,
@@ -38,25 +39,56 @@ import {
   PASSWORD_FILE,
   type Release,
   readRecorded,
+  SURFACE,
   unpackFixture,
 } from './fixture.ts';
 import { FOUNDED_PROBES } from './founded-probes.ts';
-import { type Answers, copyAsNewPeer, PROBES, withFollower } from './probes.ts';
+import { type Answers, copyAsNewPeer, follow, PROBES, withFollower } from './probes.ts';
 import { createProgram, type Program } from './program.ts';
 import { GUIDE, rehearse, writeFoundedFiles } from './record-rehearsal.ts';
-import { readSurface } from './surface.ts';
+import { listBreaks, readSurface } from './surface.ts';
 
 /** Long enough to finalise block 128, the first checkpoint that contains an archive segment. */
 const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 15';
 /** Logs and process state. LevelDB's numbered `.log` files are data. */
 const TRANSIENT =
   /(^|\/)([a-z]+\d*\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data|bin)\/|\.out$/;
-const DATABASE = /^(net\/nodes\/[^/]+|home\d+)\/(chain|headers|readings)\//;
+const DATABASE = /^(net\/nodes\/[^/]+|home\d+)\/(chain|headers|readings|outbox)\//;
 const KEPT_DATABASES = [`${MINER.dir}/`, `${LIGHT.dir}/`, `${BOOKKEEPER.dir}/`, `${NEWCOMER.dir}/readings/`];
 
 function isKept(path: string): boolean {
   if (TRANSIENT.test(path)) return false;
   return !DATABASE.test(path) || KEPT_DATABASES.some((prefix) => path.startsWith(prefix));
+}
+
+/** Adds a waiting order to both outboxes, and a refused one to the light node's. Nobody mines meanwhile. */
+async function writeOutboxes(program: Program): Promise<void> {
+  const path = (dir: string) => join(program.folder, dir);
+  const order = ({ call }: Daemon, energyWh: number) =>
+    call('market_submitOrder', { side: 'buy', energyWh, limitMicroEurPerKwh: 150_000 });
+
+  const source = copyAsNewPeer(program, MINER.dir);
+  const [twin, light] = [copyAsNewPeer(program, LIGHT.dir), copyAsNewPeer(program, LIGHT.dir)];
+  const peers = `p2p.allowedPeers=${JSON.stringify([twin.peerId, light.peerId])}`;
+
+  // The twin's first order is the same transaction as the light node's, and its second takes the other's slot.
+  await program.withNode(source.dir, [peers], async (miner) => {
+    await follow(program, miner, twin, async (node) => {
+      await order(node, 100);
+      await order(node, 200);
+    });
+    await follow(program, miner, light, async (node) => {
+      await order(node, 100);
+      await rejects(order(node, 300), { code: 'TX_DUPLICATE' });
+    });
+  });
+
+  // The light node's other data stays as the testnet left it.
+  rmSync(path(`${LIGHT.dir}/outbox`), { recursive: true });
+  renameSync(path(`${light.dir}/outbox`), path(`${LIGHT.dir}/outbox`));
+  for (const { dir } of [source, twin, light]) rmSync(path(dir), { recursive: true });
+
+  await program.withNode(MINER.dir, [], (node) => order(node, 200));
 }
 
 /** This restart also moves the miner's data into LevelDB tables; the light node's stays in write-ahead logs. */
@@ -81,7 +113,8 @@ async function writeJoined(program: Program): Promise<void> {
   ok(height >= 128, 'the testnet must finalise block 128: record again');
   const joiner = copyAsNewPeer(program, 'net/nodes/n03');
   const path = (dir: string) => join(program.folder, dir);
-  for (const store of ['chain', 'readings']) rmSync(path(`${joiner.dir}/${store}`), { recursive: true });
+  for (const store of ['chain', 'readings', 'outbox'])
+    rmSync(path(`${joiner.dir}/${store}`), { recursive: true });
   await withFollower(
     program,
     source.dir,
@@ -97,7 +130,7 @@ async function writeKeys(program: Program): Promise<void> {
   writeFileSync(join(program.folder, PASSWORD_FILE), 'public fixture password\n', { mode: 0o600 });
   cpSync(join(program.folder, 'net/nodes/n02'), join(program.folder, BACKED_UP.dir), {
     recursive: true,
-    filter: (path) => !/\/(chain|readings)$/.test(path),
+    filter: (path) => !/\/(chain|readings|outbox)$/.test(path),
   });
   const folder = `--data-dir ${BACKED_UP.dir}`;
   const password = `--key-password-file ${PASSWORD_FILE}`;
@@ -143,7 +176,15 @@ async function recordFiles(folder: string): Promise<void> {
   // The supervisor is a process of the recording machine.
   const state = { ...JSON.parse(program.read('net/testnet.json')), supervisor: null };
   writeFileSync(join(folder, 'net/testnet.json'), JSON.stringify(state));
-  const stoppedMs = Math.ceil(statSync(join(testnetDir, 'summary.json')).mtimeMs);
+
+  const resumed = createProgram(
+    checkout,
+    folder,
+    Math.ceil(statSync(join(testnetDir, 'summary.json')).mtimeMs),
+  );
+  await writeOutboxes(resumed);
+  const stoppedMs = resumed.nowMs();
+
   await writeProofs(createProgram(checkout, folder, stoppedMs));
   await writeJoined(createProgram(checkout, folder, stoppedMs));
   await writeKeys(program);
@@ -169,6 +210,15 @@ function saveFiles(folder: string, runDir: string, run: Pick<Release, 'command' 
   writeFileSync(join(out, 'files.zip'), archive(folder, runDir, checkout));
 }
 
+/** One file serves for all releases only while each replacement implies the file before it. */
+async function replaceSurface(): Promise<void> {
+  const surface = await readSurface(checkout);
+  const breaks = listBreaks(JSON.parse(readFileSync(SURFACE, 'utf8')), surface);
+  ok(breaks.length === 0, `surface.json is kept, because ${version} breaks it:\n${breaks.join('\n')}`);
+
+  writeFileSync(SURFACE, JSON.stringify(surface));
+}
+
 const [record, probes] = fixture === FOUNDED ? [recordFoundedFiles, FOUNDED_PROBES] : [recordFiles, PROBES];
 const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-record-'));
 try {
@@ -184,8 +234,8 @@ try {
   }
   ok(!JSON.stringify(answers).includes(scratch), 'an answer contains a local path');
   save('answers', answers);
-  save('surface', await readSurface(checkout));
-  execFileSync('npx', ['--no-install', 'biome', 'format', '--write', out], { stdio: 'inherit' });
+  await replaceSurface();
+  execFileSync('npx', ['--no-install', 'biome', 'format', '--write', out, SURFACE], { stdio: 'inherit' });
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as z from 'zod';
-import type { Names } from './compare.ts';
+import { coversEntry, missingNames, type Names, newlyRequired } from './compare.ts';
 
 export interface Surface {
   names: Record<
@@ -185,4 +185,19 @@ export async function readSurface(checkout: string): Promise<Surface> {
     plugins: interfaceFields(checkout),
   };
   return { names, required };
+}
+
+/** The names of `released` that `current` lacks, and the inputs that it newly requires. */
+export function listBreaks(released: Surface, current: Surface): string[] {
+  const kinds = Object.keys(released.names) as (keyof Surface['names'])[];
+  const missing = kinds.flatMap((kind) =>
+    missingNames(released.names[kind], current.names[kind], coversEntry).map(
+      (name) => `${kind} lack ${name}`,
+    ),
+  );
+
+  return [
+    ...missing,
+    ...newlyRequired(released.required, current.required).map((name) => `now required by ${name}`),
+  ];
 }

@@ -1,0 +1,45 @@
+/** The current build restarts on each release's data, reads its other files, and keeps the names in its outputs. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { build } from '../testing/daemon.ts';
+import { FOUNDED, testnetVersions } from './testing/fixture.ts';
+import { findDifferences, listVersionsWith } from './testing/replay.ts';
+
+/** Two days of the community's calendar: well within the retention of readings. */
+const DOWNTIME_MS = 600_000;
+
+beforeAll(build);
+
+describe('the files of a founded community', () => {
+  it.each([
+    ['accepts the founding file and the signed requests', 'founding'],
+    ["restores the backup and starts the newcomer's node", 'backup'],
+    ['verifies the proofs', 'proofs'],
+    ['studies the community file, with the same CSV columns and JSON fields', 'study'],
+    ['keeps the CSV columns and JSON fields of simulations', 'presetOutputs'],
+  ])('%s', async (_, probe) => {
+    expect(await findDifferences(FOUNDED, { probes: [probe] })).toEqual([]);
+  });
+});
+
+describe.each(testnetVersions())('the files of release %s', (version) => {
+  it('starts the miner and the light node twice, with the same chain, statements and readings', async () => {
+    const first = { probes: ['miner', 'light'] };
+    const second = { probes: ['miner', 'light', 'readings'], downtimeMs: DOWNTIME_MS };
+    expect(await findDifferences(version, first, second)).toEqual([]);
+  });
+
+  it.each([
+    ['exports the readings before any start', 'readings'],
+    ['decrypts the keys', 'keys'],
+    ['verifies the proofs', 'proofs'],
+    ['restores the backup to a node that synchronises and keeps its MQTT topics', 'backup'],
+    ['loads the strategy, and keeps the CSV columns and JSON fields of node commands', 'nodeOutputs'],
+    ['runs the clearing rule, and keeps the CSV columns and JSON fields of simulations', 'studyOutputs'],
+  ])('%s', async (_, probe) => {
+    expect(await findDifferences(version, { probes: [probe] })).toEqual([]);
+  });
+});
+
+it.each(listVersionsWith('joined'))('starts a node of %s that joined from a checkpoint', async (version) => {
+  expect(await findDifferences(version, { probes: ['joined'] })).toEqual([]);
+});
