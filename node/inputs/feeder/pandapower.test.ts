@@ -8,16 +8,22 @@ const tie = { ...STREET.line[0]!, name: 'Tie', from_bus: 4, to_bus: 5 };
 describe('a pandapower file', () => {
   it.each([
     ['line 4 "Tie" closes a loop', { line: [...STREET.line, tie] }],
-    ['no path leads from bus "grid" to "farm"', { line: STREET.line.slice(0, 3) }],
+    ['has no line or transformer at its source', { trafo: [] }],
     ['load 0 names the unknown bus 9', { load: [{ bus: 9, p_mw: 0 }] }],
     ['gen 0 "Mill" is an element that', { gen: [{ name: 'Mill', bus: 2, in_service: true }] }],
     ['trafo3w 0 is an element that', { trafo3w: [{ hv_bus: 0, in_service: true }] }],
     ['ext_grid 1 is a second source', { ext_grid: [{ bus: 0 }, { bus: 5 }] }],
     ['has no ext_grid', { ext_grid: [] }],
     ['joins buses of 20000 V and 400 V', { trafo: [], line: [{ ...tie, from_bus: 0 }] }],
-    ['line 0 "Tie": max_i_ka is 0', { line: [{ ...tie, max_i_ka: 0 }] }],
+    ['line 0 "Tie": max_i_ka is 0', { line: [{ ...tie, from_bus: 1, max_i_ka: 0 }] }],
     ['load 0: p_mw is missing', { load: [{ bus: 2, p_kw: 3 }] }],
-    ['the limit is 10000', { bus: [...STREET.bus, ...Array(9995).fill({ vn_kv: 0.4 })] }],
+    [
+      'the limit is 10000',
+      {
+        bus: [...STREET.bus, ...Array(9995).fill({ vn_kv: 0.4 })],
+        switch: Array.from({ length: 9995 }, (_, i) => ({ et: 'b', bus: 1, element: 6 + i })),
+      },
+    ],
   ])('is refused by name: %s', (message, changes) => {
     expect(() => read(changes)).toThrow(message);
   });
@@ -35,7 +41,7 @@ describe('a pandapower file', () => {
   it('says what the model leaves out', () => {
     expect(read({}).notes).toEqual([]);
     expect(read({ trafo: [{ ...STREET.trafo[0], pfe_kw: 0.2 }] }).notes).toEqual([
-      'the no-load losses of 1 transformer are left out',
+      'the no-load current of 1 transformer is left out of voltages and loadings',
     ]);
   });
 

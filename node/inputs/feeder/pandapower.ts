@@ -2,15 +2,12 @@
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { countText } from '../../platform/util/text.ts';
-import {
-  arrangeFeeder,
-  type Branch,
-  type Bus,
-  type Feeder,
-  type FeederFail,
-  modelTransformer,
-} from './network.ts';
-import { feederFileError, openTables, type Row, readName, type Tables } from './pandapower-tables.ts';
+import { listOf } from '../tables/table.ts';
+import type { Branch, Feeder, FeederFail } from './network.ts';
+import { type BusId, createReader, type Reader } from './pandapower-reader.ts';
+import { feederFileError, openTables, type Row } from './pandapower-tables.ts';
+import { lacksNeutral, readIronLosses, readTransformer } from './pandapower-transformers.ts';
+import { arrangeFeeder } from './tree.ts';
 
 /** Three-phase power that a bus draws; negative: it feeds in. */
 export interface Injection {
@@ -22,7 +19,9 @@ export interface Injection {
 export interface PandapowerFile {
   readonly feeder: Feeder;
   /** By bus: its index and its name in the file. */
-  readonly ids: readonly { readonly index: number; readonly name: string }[];
+  readonly ids: readonly BusId[];
+  /** The buses in service that the feeder lacks, because they have no path to the source. */
+  readonly unsupplied: readonly BusId[];
   readonly loads: readonly Injection[];
   /** Static generators and storage. */
   readonly others: readonly Injection[];
@@ -31,68 +30,7 @@ export interface PandapowerFile {
   readonly loadNotes: readonly string[];
 }
 
-const MODELLED =
-  /^(?:bus|line|trafo|switch|ext_grid|storage|(?:asymmetric_)?(?:load|sgen))$|^(?:res_|_)|^(?:measurement|profiles)$/;
-
-interface Reader {
-  readonly tables: Tables;
-  readonly fail: FeederFail;
-  readonly buses: readonly Bus[];
-  /** The bus that a cell names; null if it is out of service. */
-  findBus(row: Row, column: string): number | null;
-  /** The rows that are in service, with all their buses, and that no open switch cuts off. */
-  listActive(table: string, ...busColumns: string[]): Row[];
-}
-
-function createReader(tables: Tables, fail: FeederFail): Reader & Pick<PandapowerFile, 'ids'> {
-  const all = tables.read('bus');
-  const rows = all.filter((row) => row.flag('in_service'));
-  const places = new Map<number, number | null>(all.map(({ index }) => [index, null]));
-  if (places.size < all.length) throw fail('two buses have the same index', 'give each bus its own');
-  for (const [bus, { index }] of rows.entries()) places.set(index, bus);
-
-  const ids = rows.map(({ index, cells }) => ({ index, name: readName(cells) }));
-  const hasOwnNames = new Set(['', ...ids.map(({ name }) => name)]).size === ids.length + 1;
-  const buses = ids.map(({ index, name }, bus) => ({
-    name: hasOwnNames ? name : name === '' ? String(index) : `${name} (${index})`,
-    volts: 1000 * rows[bus]!.positive('vn_kv'),
-  }));
-
-  const findBus: Reader['findBus'] = (row, column) => {
-    const bus = places.get(row.number(column));
-    if (bus !== undefined) return bus;
-    throw fail(`${row.label} names the unknown bus ${row.number(column)}`, `correct its ${column}`);
-  };
-
-  const open = tables.read('switch').filter((row) => !row.flag('closed'));
-  const listActive: Reader['listActive'] = (table, ...busColumns) => {
-    const type = { line: 'l', trafo: 't' }[table];
-    const cutOff = new Set(
-      open.filter(({ cells }) => type && cells.et === type).map((row) => row.number('element')),
-    );
-    return tables
-      .read(table)
-      .filter((row) => row.flag('in_service') && !cutOff.has(row.index))
-      .filter((row) => busColumns.every((column) => findBus(row, column) !== null));
-  };
-
-  return { tables, fail, buses, ids, findBus, listActive };
-}
-
-/** Any other table whose rows attach to a bus holds elements, so those of later releases are refused too. */
-function refuseOtherElements({ tables, fail }: Reader): void {
-  for (const name of tables.names.filter((table) => !MODELLED.test(table))) {
-    const isElement = ({ cells }: Row) =>
-      'in_service' in cells && Object.keys(cells).some((column) => /(?:^|_)bus(?:_|$)/.test(column));
-    const element = tables.read(name).find((row) => isElement(row) && row.flag('in_service'));
-    if (element === undefined) continue;
-
-    throw fail(
-      `${element.label} is an element that the feeder model lacks`,
-      'take it out of service; the model has lines, two-winding transformers, switches, loads, static generators and storage',
-    );
-  }
-}
+const LOAD_TABLES = ['load', 'asymmetric_load'];
 
 function requireSameVoltage({ buses, fail }: Reader, branch: Branch): Branch {
   const [from, to] = [buses[branch.from]!.volts, buses[branch.to]!.volts];
@@ -125,11 +63,8 @@ function readLine(reader: Reader, row: Row): Branch {
   });
 }
 
-function readSwitch(reader: Reader, row: Row): Branch[] {
-  if (row.cells.et !== 'b' || !row.flag('closed')) return [];
-
-  const [from, to] = [reader.findBus(row, 'bus'), reader.findBus(row, 'element')];
-  if (from === null || to === null) return [];
+function readSwitch(reader: Reader, row: Row): Branch {
+  const [from, to] = [reader.findBus(row, 'bus')!, reader.findBus(row, 'element')!];
   if (row.number('z_ohm', 0) !== 0) {
     throw reader.fail(
       `${row.label} has an impedance, which the feeder model lacks`,
@@ -144,54 +79,7 @@ function readSwitch(reader: Reader, row: Row): Branch[] {
     maxAmperes: Number.POSITIVE_INFINITY,
     ratio: 1,
   };
-  return [requireSameVoltage(reader, { kind: 'switch', label: row.label, from, to, ...ideal })];
-}
-
-/** The factors by which the tap changes the rated voltages. A phase shift has no effect on a radial network. */
-function readTap({ fail }: Reader, row: Row): { high: number; low: number } {
-  const { cells } = row;
-  const countSteps = (tap: string) =>
-    row.number(`${tap}_pos`, row.number(`${tap}_neutral`, 0)) - row.number(`${tap}_neutral`, 0);
-  const percent = countSteps('tap') * row.number('tap_step_percent', 0);
-
-  const isComplex = percent !== 0 && row.number('tap_step_degree', 0) !== 0;
-  const hasTable = cells.tap_dependency_table === true || cells.tap_dependent_impedance === true;
-  if (isComplex || hasTable || countSteps('tap2') !== 0 || Math.abs(percent) > 50) {
-    throw fail(
-      `${row.label} has a tap changer that the feeder model lacks`,
-      'use one tap changer of type Ratio',
-    );
-  }
-
-  // From pandapower 3, a tap changer without a type has no effect.
-  const isRatio =
-    'tap_changer_type' in cells
-      ? ['Ratio', 'Symmetrical'].includes(cells.tap_changer_type as string)
-      : cells.tap_phase_shifter !== true;
-  const factorOn = (side: string) => (isRatio && cells.tap_side === side ? 1 + percent / 100 : 1);
-  return { high: factorOn('hv'), low: factorOn('lv') };
-}
-
-function readTransformer(reader: Reader, row: Row): Branch {
-  const [vkPercent, vkrPercent] = [row.positive('vk_percent'), row.number('vkr_percent')];
-  if (vkrPercent < 0 || vkrPercent > vkPercent) {
-    throw reader.fail(`${row.label}: vkr_percent is ${vkrPercent}`, 'set it between 0 and vk_percent');
-  }
-
-  const tap = readTap(reader, row);
-  const lowVolts = 1000 * row.positive('vn_lv_kv') * tap.low;
-  const va = 1e6 * row.positive('sn_mva') * row.positive('parallel', 1);
-  const model = modelTransformer(lowVolts, { va, vkPercent, vkrPercent });
-
-  return {
-    ...model,
-    label: row.label,
-    from: reader.findBus(row, 'hv_bus')!,
-    to: reader.findBus(row, 'lv_bus')!,
-    // The winding that reaches its rated current first sets the limit.
-    maxAmperes: model.maxAmperes * row.positive('df', 1) * Math.min(tap.low, tap.high),
-    ratio: lowVolts / (1000 * row.positive('vn_hv_kv') * tap.high),
-  };
+  return requireSameVoltage(reader, { kind: 'switch', label: row.label, from, to, ...ideal });
 }
 
 function readInjections(reader: Reader, table: string, sign: 1 | -1): Injection[] {
@@ -207,7 +95,22 @@ function readInjections(reader: Reader, table: string, sign: 1 | -1): Injection[
   });
 }
 
-function listOmissions({ listActive }: Reader, lines: Row[], transformers: Row[]) {
+function describeUnsupplied({ unsupplied, listActive }: Reader): string[] {
+  if (unsupplied.length === 0) return [];
+
+  const indices = new Set<unknown>(unsupplied.map(({ index }) => index));
+  const loads = LOAD_TABLES.flatMap((table) => listActive(table)).filter(({ cells }) =>
+    indices.has(cells.bus),
+  );
+  const buses =
+    unsupplied.length === 1 ? '1 bus without supply is' : `${unsupplied.length} buses without supply are`;
+  const names = listOf(unsupplied.map(({ index, name }) => name || String(index)));
+
+  return [`${buses} left out, with ${countText(loads.length, 'load')}: ${names}`];
+}
+
+function listOmissions(reader: Reader, lines: Row[], transformers: Row[]) {
+  const { listActive } = reader;
   const note = (rows: Row[], columns: RegExp | null, text: (count: number) => string): string[] => {
     const isSet = ({ cells }: Row) =>
       columns === null || Object.entries(cells).some(([name, value]) => columns.test(name) && value);
@@ -217,6 +120,13 @@ function listOmissions({ listActive }: Reader, lines: Row[], transformers: Row[]
 
   return {
     notes: [
+      ...describeUnsupplied(reader),
+      ...note(
+        transformers.filter(lacksNeutral),
+        null,
+        (n) =>
+          `the tap_pos of ${countText(n, 'transformer')} has no effect without tap_neutral, as in pandapower`,
+      ),
       ...note(
         lines,
         /^c_nf_per_km$/,
@@ -226,7 +136,7 @@ function listOmissions({ listActive }: Reader, lines: Row[], transformers: Row[]
       ...note(
         transformers,
         /^(?:pfe_kw|i0_percent)$/,
-        (n) => `the no-load losses of ${countText(n, 'transformer')} are left out`,
+        (n) => `the no-load current of ${countText(n, 'transformer')} is left out of voltages and loadings`,
       ),
       ...note(
         listActive('controller'),
@@ -253,26 +163,22 @@ function listOmissions({ listActive }: Reader, lines: Row[], transformers: Row[]
 export function parsePandapower(text: string, path: string): PandapowerFile {
   const fail: FeederFail = (problem, remedy) => feederFileError(path, problem, remedy);
   const reader = createReader(openTables(text, path), fail);
-  refuseOtherElements(reader);
-
-  const [grid, second] = reader.listActive('ext_grid', 'bus');
-  if (grid === undefined) throw fail('has no ext_grid in service', 'add one at the source of the feeder');
-  if (second !== undefined)
-    throw fail(`${second.label} is a second source`, 'keep one feeder, with one ext_grid');
+  const { buses, grid } = reader;
 
   const lines = reader.listActive('line', 'from_bus', 'to_bus');
   const transformers = reader.listActive('trafo', 'hv_bus', 'lv_bus');
   const branches = [
     ...transformers.map((row) => readTransformer(reader, row)),
-    ...reader.tables.read('switch').flatMap((row) => readSwitch(reader, row)),
+    ...reader.listActive('switch', 'bus', 'element').map((row) => readSwitch(reader, row)),
     ...lines.map((row) => readLine(reader, row)),
   ];
   const source = { source: reader.findBus(grid, 'bus')!, sourceVoltagePu: grid.positive('vm_pu', 1) };
 
   return {
-    feeder: arrangeFeeder({ buses: reader.buses, branches, ...source }, fail),
+    feeder: arrangeFeeder({ buses, branches, ironLosses: readIronLosses(reader), ...source }, fail),
     ids: reader.ids,
-    loads: ['load', 'asymmetric_load'].flatMap((table) => readInjections(reader, table, 1)),
+    unsupplied: reader.unsupplied,
+    loads: LOAD_TABLES.flatMap((table) => readInjections(reader, table, 1)),
     others: [
       ...['sgen', 'asymmetric_sgen'].flatMap((table) => readInjections(reader, table, -1)),
       ...readInjections(reader, 'storage', 1),

@@ -4,7 +4,10 @@ import { kwhText } from './format.ts';
 
 /** The extremes are null where the feeder has no such element, or no step has a solution. */
 export interface FeederTotals {
+  /** In lines and transformers' windings. */
   lossWh: number;
+  /** In transformers' cores. Null: unknown. Absent in a summary of 0.5.0. */
+  ironLossWh?: number | null;
   lowestVoltagePu: number | null;
   highestVoltagePu: number | null;
   highestLineLoading: number | null;
@@ -84,7 +87,8 @@ function describeExtremes(report: FeederReport): string {
     `Voltage: ${lowestVoltagePu!.toFixed(3)} to ${voltageText(highestVoltagePu!)}`,
     ...(highestLineLoading === null ? [] : [`line loading: up to ${shareText(highestLineLoading)}`]),
     ...(transformerLoading === null ? [] : [`transformer: up to ${shareText(transformerLoading)}`]),
-    `losses: ${kwhText(lossWh, { decimals: 1 })} kWh`,
+    `load losses: ${kwhText(lossWh, { decimals: 1 })} kWh`,
+    ...(report.ironLossWh ? [`iron losses: ${kwhText(report.ironLossWh, { decimals: 1 })} kWh`] : []),
   ];
   return `${parts.join('; ')}. Step means and balanced phases understate the extremes.`;
 }

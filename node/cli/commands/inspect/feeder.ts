@@ -49,7 +49,8 @@ function listFlowFields(flow: FlowFigures | null): Field[] {
     'transformer loading': flow.transformerLoading,
   };
   return [
-    ['losses', `${kilo(flow.lossW)} kW`],
+    ['load losses', `${kilo(flow.lossW)} kW`],
+    ...(flow.ironLossW ? [['iron losses', `${kilo(flow.ironLossW)} kW`] as Field] : []),
     ['voltage', `${flow.lowestVoltagePu.toFixed(4)} to ${flow.highestVoltagePu.toFixed(4)} pu`],
     ...Object.entries(loadings).flatMap(([name, value]): Field[] =>
       value === null ? [] : [[name, `up to ${shareText(value)}`]],
@@ -79,6 +80,7 @@ function inspectPandapower(text: string, path: string, json: boolean): void {
   const notes = [...networkNotes, ...loadNotes, 'balanced phases understate the extremes'];
   const keys = [
     'lossW',
+    'ironLossW',
     'lowestVoltagePu',
     'highestVoltagePu',
     'highestLineLoading',

@@ -2,14 +2,9 @@
 import { dirname, resolve } from 'node:path';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { countText } from '../../../platform/util/text.ts';
-import {
-  arrangeFeeder,
-  type Branch,
-  type CommunityFeeder,
-  type Feeder,
-  modelTransformer,
-} from '../../feeder/network.ts';
+import { type Branch, type CommunityFeeder, type Feeder, modelTransformer } from '../../feeder/network.ts';
 import { type PandapowerFile, parsePandapower, readFeederText } from '../../feeder/pandapower.ts';
+import { arrangeFeeder } from '../../feeder/tree.ts';
 import { listOf } from '../../tables/table.ts';
 import type { FeederSection } from './feeder-schema.ts';
 import type { CommunitySource } from './read.ts';
@@ -45,8 +40,10 @@ function buildFeeder(section: FeederSection, fail: CommunitySource['fail']): Fee
     buses.push({ name: FIRST_BUS, volts });
   }
 
-  return arrangeFeeder({ buses, branches, source, sourceVoltagePu }, (problem, remedy, branch) =>
-    fail(branch ? ['feeder', 'lines', branches.indexOf(branch)] : ['feeder'], problem, remedy),
+  return arrangeFeeder(
+    { buses, branches, ironLosses: null, source, sourceVoltagePu },
+    (problem, remedy, branch) =>
+      fail(branch ? ['feeder', 'lines', branches.indexOf(branch)] : ['feeder'], problem, remedy),
   );
 }
 
@@ -66,6 +63,12 @@ function connectToLines({ file, fail }: CommunitySource, section: FeederSection)
   const notes = isPhaseVoltage
     ? ['volts is the voltage between two phases; sockets of 230 V usually mean 400']
     : [];
+
+  // Such a line may be a copy whose buses were not changed.
+  for (const lines of feeder.parallel) {
+    notes.push(`${lines[0]!.label} is listed ${lines.length} times, and read as parallel lines`);
+  }
+
   return { feeder, memberBuses, notes };
 }
 
@@ -82,25 +85,35 @@ function connectToFile({ file, fail, path }: CommunitySource, name: string): Com
   const filePath = resolve(dirname(path), name);
   const {
     feeder,
-    ids,
+    ids: supplied,
+    unsupplied,
     loads,
     others,
     notes: omissions,
   } = parsePandapower(readFeederText(filePath), filePath);
+  const ids = [...supplied, ...unsupplied];
   const notes = [...omissions];
   let taken = 0;
 
   const memberBuses = file.members.map(({ name: member, bus }, i) => {
     if (bus === undefined) {
       if (taken < loads.length) return loads[taken++]!.bus;
-      const problem = `"${member}" has no bus, and ${name} has only ${countText(loads.length, 'load')}`;
+      const problem = `"${member}" has no bus, and ${name} has only ${countText(loads.length, 'load')} with supply`;
       throw fail(['members', i], problem, 'add bus, with the index or the name of a bus');
     }
 
     const [found, second] = findBuses(ids, bus);
     if (found === undefined || second !== undefined) {
       const problem = `"${member}" is at the ${found === undefined ? 'unknown' : 'ambiguous'} bus "${bus}"`;
-      throw fail(['members', i, 'bus'], problem, `use the index of a bus that is in service in ${name}`);
+      throw fail(['members', i, 'bus'], problem, `use the index of a bus that has supply in ${name}`);
+    }
+
+    if (found >= supplied.length) {
+      throw fail(
+        ['members', i, 'bus'],
+        `"${member}" is at bus "${bus}", which has no supply in ${name}`,
+        'connect that bus to the source, with closed switches and branches in service, or choose another bus',
+      );
     }
 
     if (typeof bus === 'number' && findBuses(ids, String(bus))[0] !== found) {

@@ -20,6 +20,7 @@ const COLUMNS = [
   'highest_voltage_pu',
   'highest_line_loading',
   'transformer_loading',
+  'iron_loss_wh',
 ];
 
 export interface FeederResults {
@@ -36,11 +37,12 @@ export interface FeederEvaluation {
 
 /** The row of a step without a solution has only its number. */
 function listCells({ step, figures }: StepFigures, hours: number): (number | null)[] {
-  if (figures === null) return [step, null, null, null, null, null];
+  if (figures === null) return [step, ...COLUMNS.slice(1).map(() => null)];
 
   const { lossW, lowestVoltagePu, highestVoltagePu, highestLineLoading, transformerLoading } = figures;
   const values = [lossW * hours, lowestVoltagePu, highestVoltagePu, highestLineLoading, transformerLoading];
-  return [step, ...values.map(roundFigure)];
+  const ironLossWh = figures.ironLossW === null ? null : figures.ironLossW * hours;
+  return [step, ...[...values, ironLossWh].map(roundFigure)];
 }
 
 function formatTime(genesis: Genesis, step: number): string {

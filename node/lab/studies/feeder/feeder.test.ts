@@ -51,7 +51,7 @@ function expectFigures(figures, expected: number[]) {
 }
 
 /** Each step is the metered and the unplanned Wh of the four homes. */
-function evaluate(...steps: [number[], number[] | null][]) {
+function evaluateOn(community, ...steps: [number[], number[] | null][]) {
   const settled = steps.map(([metered, unplanned], step) => ({
     step,
     lines: metered.map((wh, member) => ({
@@ -62,12 +62,14 @@ function evaluate(...steps: [number[], number[] | null][]) {
     })),
     flows: unplanned?.map((uncontrolledWh) => ({ standAlone: { uncontrolledWh } })) ?? [],
   }));
-  const evaluation = createFeederEvaluation(drawCommunity('demo', '1', null, {}).genesis, load(STREET));
+  const evaluation = createFeederEvaluation(drawCommunity('demo', '1', null, {}).genesis, community);
   for (const step of settled) evaluation.add(step);
 
   const results = evaluation.finish();
   return { ...results, text: feederSentences(results.feeder).join(' ') };
 }
+
+const evaluate = (...steps) => evaluateOn(load(STREET), ...steps);
 
 describe('the power flow', () => {
   it.each([STREET, FILE])('agrees with the reference on a street', (feeder) => {
@@ -110,6 +112,24 @@ describe("a community's feeder", () => {
     expect(load(FILE, [undefined, 'farm', undefined, 1]).memberBuses).toEqual([2, 5, 3, 1]);
   });
 
+  it('refuses a member at a bus without supply, and places the others', () => {
+    const cut = { switch: [{ bus: 2, element: 1, et: 'l', closed: false }] };
+    const { feeder, memberBuses } = load(FILE, [4, undefined, undefined], cut);
+
+    expect(memberBuses.map((bus) => feeder.buses[bus].name)).toEqual(['south', 'corner', 'south']);
+    for (const bus of ['north', 5])
+      expect(() => load(FILE, [bus], cut)).toThrow(`"${bus}", which has no supply`);
+    expect(() => load(FILE, Array(3).fill(undefined), cut)).toThrow('only 2 loads with supply');
+  });
+
+  it('reads a repeated line as a parallel one, with a note', () => {
+    const pair = load({ lines: Array(2).fill(cable('transformer', 'end', 1000, 2, 0, 100)) }, ['end']);
+
+    // Together 1 ohm: 0.55 * 0.45 * 400^2 W.
+    expect(solve(pair, [39_600]).lowestVoltagePu).toBeCloseTo(0.55, 6);
+    expect(pair.notes).toEqual([expect.stringContaining('listed 2 times')]);
+  });
+
   it.each([
     [
       'line "south" to "farm" closes a loop',
@@ -134,7 +154,7 @@ describe('the evaluation of a run', () => {
       /step 1 .* bus "farm" falls to 0.891 pu\. This does not occur without planning/,
     );
     expect(caused.feeder).toMatchObject({ stepsBeyondLimits: 2, unplanned: { stepsBeyondLimits: 1 } });
-    expect(caused.files['feeder.csv']).toMatch(/^1,2721\.539\d+,0\.891476,0\.98986,0\.714091,0\.644752$/m);
+    expect(caused.files['feeder.csv']).toMatch(/^1,2721\.539\d+,0\.891476,0\.98986,0\.714091,0\.644752,$/m);
 
     expect(evaluate([NIGHT, CALM], [CALM, NIGHT]).text).toContain(
       'also occurs without planning, first in step 1',
@@ -146,8 +166,19 @@ describe('the evaluation of a run', () => {
     const { text, files } = evaluate([CALM, CALM], [[0, 0, 0, 90_000], CALM]);
 
     expect(text).toContain('no solution in 1 of 2 steps (0 without planning), first in step 1');
-    expect(files['feeder.csv']).toMatch(/^1,,,,,$/m);
+    expect(files['feeder.csv']).toMatch(/^1,,,,,,$/m);
     expect(evaluate([[0, 0, 0, 90_000], CALM]).text).not.toContain('Voltage');
+  });
+
+  it('counts iron losses beside the load losses', () => {
+    const trafo = [{ ...STREET_TABLES.trafo[0], pfe_kw: 0.6 }];
+    const idleHour = [[0, 0, 0, 0], null];
+    const { feeder, files, text } = evaluateOn(load(FILE, BUSES, { trafo }), idleHour, idleHour);
+
+    expect(feeder).toMatchObject({ lossWh: 0, ironLossWh: 1200 });
+    expect(files['feeder.csv']).toMatch(/,iron_loss_wh\s+0,0,1,1,0,0,600$/m);
+    expect(text).toContain('iron losses: 1.2 kWh');
+    expect(evaluate(idleHour).feeder.ironLossWh).toBeNull();
   });
 
   it('draws the worst step', () => {

@@ -67,9 +67,11 @@ export function findExtremes(steps: readonly StepFigures[]) {
 /** `hours` is the length of a step. */
 export function sumTotals(steps: readonly StepFigures[], hours: number): FeederTotals {
   const unsolved = steps.filter(({ figures }) => figures === null);
+  const ironLossesW = steps.flatMap(({ figures }) => figures?.ironLossW ?? []);
 
   return {
     lossWh: Math.round(hours * sumBy(steps, ({ figures }) => figures?.lossW ?? 0)),
+    ironLossWh: ironLossesW.length === 0 ? null : Math.round(hours * sumBy(ironLossesW, (watts) => watts)),
     ...findExtremes(steps),
     stepsBeyondLimits: steps.filter(({ figures }) => figures !== null && rateSeverity(figures) > 1).length,
     stepsWithoutSolution: unsolved.length,

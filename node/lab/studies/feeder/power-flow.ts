@@ -2,7 +2,8 @@
  * The power flow of a radial, balanced feeder, by backward and forward sweeps. Voltages are relative to each bus's
  * voltage without load, which removes the transformers' ratios; currents are then in volt-amperes.
  */
-import type { Feeder } from '../../../inputs/feeder/network.ts';
+import type { Feeder, IronLoss } from '../../../inputs/feeder/network.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 
 const TOLERANCE_PU = 1e-9;
 /** The sweeps slow down near the largest load that has a solution. */
@@ -11,13 +12,15 @@ const MAX_SWEEPS = 1000;
 const MIN_VOLTAGE_PU = 0.2;
 
 export interface FlowFigures {
-  /** Of lines and transformers. */
+  /** Of lines and transformers' windings. */
   lossW: number;
   lowestVoltagePu: number;
   highestVoltagePu: number;
   /** Current over rated current; null if the feeder has no such element. */
   highestLineLoading: number | null;
   transformerLoading: number | null;
+  /** Of transformers' cores, and not part of `lossW`. Null: unknown. */
+  ironLossW: number | null;
 }
 
 export interface PowerFlow {
@@ -195,6 +198,12 @@ export function createPowerFlow(feeder: Feeder, connectionBuses: readonly number
   const voltagesPu = new Float64Array(nodes.length);
   const loadings = new Float64Array(nodes.length);
 
+  function measureIronLoss({ bus, watts }: IronLoss): number {
+    const node = nodeOf.get(bus)!;
+    const volts = nodes[node]!.noLoadVolts * Math.hypot(whole.volts.re[node]!, whole.volts.im[node]!);
+    return watts * (volts / feeder.buses[bus]!.volts) ** 2;
+  }
+
   function measure(): FlowFigures {
     const { volts, currents } = whole;
     let [lossW, lowest, highest, line, transformer] = [0, Number.POSITIVE_INFINITY, 0, 0, 0];
@@ -220,6 +229,7 @@ export function createPowerFlow(feeder: Feeder, connectionBuses: readonly number
       highestVoltagePu: highest,
       highestLineLoading: hasLine ? line : null,
       transformerLoading: hasTransformer ? transformer : null,
+      ironLossW: feeder.ironLosses && sumBy(feeder.ironLosses, measureIronLoss),
     };
   }
 
