@@ -138,5 +138,7 @@ export interface Testnet extends ScenarioNet, Record<DisposeKey, () => Promise<v
  */
 export interface Scenario {
   name: string;
-  run(net: ScenarioNet): Promise<void>;
+  /** Its result is ignored. */
+  // biome-ignore lint/suspicious/noExplicitAny: released programs return any promise here, and use the call as a Promise<void>
+  run(net: ScenarioNet): Promise<any>;
 }

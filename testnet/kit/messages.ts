@@ -30,6 +30,24 @@ export type Reply =
   | { id: number; failure: Failure }
   | { subscription: number; event: unknown };
 
+/** A thread cannot be sent a proxy. Other values stay as they are, so that the owner can refuse them. */
+function copyData(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copyData);
+  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+
+  const entries: [string, unknown][] = [];
+  for (const key in value as object) entries.push([key, copyData(Reflect.get(value as object, key))]);
+  return Object.fromEntries(entries);
+}
+
+/** The parameters of `call` are what a client would send: their JSON. Throws for a cycle, and there for a bigint. */
+export function prepareArguments(operation: Operation, args: unknown[]): unknown[] {
+  if (operation !== 'call') return args.map(copyData);
+
+  const [name, method, params] = args;
+  return [name, method, JSON.parse(JSON.stringify({ params })).params];
+}
+
 export function describeFailure(error: unknown): Failure {
   if (!(error instanceof Error)) return { message: String(error) };
   if (!(error instanceof WattmeshError)) return { ...error, message: error.message, stack: error.stack };

@@ -7,7 +7,14 @@ import { nodeScriptPath } from '../../node/platform/files/node-script.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { Testnet, TestnetNode, TestnetOptions } from './interface.ts';
-import { type Launched, type NetMethod, type Operation, type Reply, rebuildError } from './messages.ts';
+import {
+  type Launched,
+  type NetMethod,
+  type Operation,
+  prepareArguments,
+  type Reply,
+  rebuildError,
+} from './messages.ts';
 import { findNode, type NamedNode } from './names.ts';
 import { refreshBuild } from './refresh-build.ts';
 
@@ -68,11 +75,11 @@ function startOwner(signal: AbortSignal | undefined): Owner {
     new Promise((resolve, reject) => {
       if (hasEnded) throw closedError(crash);
       try {
-        worker.postMessage({ id: nextId, operation, args });
+        worker.postMessage({ id: nextId, operation, args: prepareArguments(operation, args) });
       } catch (error) {
         throw usageError(
           `invalid argument: ${(error as Error).message}`,
-          'pass plain data, without functions',
+          'pass plain data, without functions, bigints or cycles',
         );
       }
       pending.set(nextId++, { resolve, reject });
