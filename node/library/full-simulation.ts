@@ -48,7 +48,11 @@ function simulateOnce(input: FullInput, caller: Caller, baseline?: SimulationOpt
   const strategy = loadStrategy(input, caller);
   return caller
     .follow((onProgress) => simulateCommunity({ ...input, strategy, baseline, onProgress }, caller.signal))
-    .finally(() => strategy?.use.close());
+    .finally(() => {
+      const warning = strategy?.use.getUnitWarning();
+      if (warning !== undefined) caller.warn(`${input.strategy}: ${warning}`);
+      strategy?.use.close();
+    });
 }
 
 /** The flows of the same run without a policy. Throws USAGE, CHECK_FAILED. */

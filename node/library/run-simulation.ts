@@ -6,7 +6,7 @@ import type { SavingsReport } from '../lab/studies/savings/types.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 import { loadStudyInput, type Notices } from './study-input.ts';
 
-async function runStudy(options: SimulateOptions, notices: Notices): Promise<SavingsReport> {
+async function runStudy(options: SimulateOptions, notices: Notices) {
   const { out, onProgress, marketOnly = true, signal = new AbortController().signal } = options;
 
   // An effect takes further runs, and appears only in the files.
@@ -15,7 +15,7 @@ async function runStudy(options: SimulateOptions, notices: Notices): Promise<Sav
     ...(await loadStudyInput(options, notices)),
     effect: out !== undefined && change !== undefined,
   };
-  if (marketOnly) return (await simulateMarket({ ...input, onProgress }, signal)).summary.savings;
+  if (marketOnly) return (await simulateMarket({ ...input, onProgress }, signal)).summary;
 
   const folder = out === undefined ? null : makeOutFolder(out);
   const { simulateFully } = await import('./full-simulation.ts');
@@ -26,13 +26,18 @@ async function runStudy(options: SimulateOptions, notices: Notices): Promise<Sav
   });
   if (folder !== null) writeOutFiles(folder, files);
   requireChecks(summary);
-  return summary.savings;
+  return summary;
 }
 
 /** The report also holds the warnings that the command would print. */
 export async function runSimulation(options: SimulateOptions): Promise<SavingsReport> {
   const warnings: string[] = [];
-  const report = await runStudy(options, { warn: (warning) => warnings.push(warning), note: () => {} });
+  const { savings: report, controller } = await runStudy(options, {
+    warn: (warning) => warnings.push(warning),
+    note: () => {},
+  });
+  if (controller?.unitWarning !== undefined)
+    warnings.push(`${options.controller}: ${controller.unitWarning}`);
 
   return { ...report, warnings: [...new Set([...report.warnings, ...warnings])] };
 }

@@ -43,6 +43,7 @@ export async function askControllerReport(run: ControlledRun): Promise<Controlle
     limited: sumBy(tallies, ({ limited }) => limited),
     fallbacks: sumBy(tallies, ({ fallbacks }) => fallbacks),
     firstFault: faults[0] ?? null,
+    unitWarning: tallies.find(({ unitWarning }) => unitWarning !== undefined)?.unitWarning,
     silentNodes: asked.filter((_, i) => answers[i] === undefined).map(({ name }) => name),
     effect: (await run.measureController?.(manifest)) ?? null,
   };

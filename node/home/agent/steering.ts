@@ -16,6 +16,7 @@ import { readChargeWh, readOrder } from './controller/results.ts';
 import type { HomeEnergy } from './home-forecast.ts';
 import type { HomePlanner, HomePlannerOptions } from './home-planner.ts';
 import type { MarketView } from './interface.ts';
+import { checkPriceUnit } from './price-unit.ts';
 
 /** Steps whose orders can hold credit at once, from the decision to the settlement. */
 const RESERVING_STEPS = 4;
@@ -154,8 +155,30 @@ function findAffordableWh(
   return Math.floor(Math.max(Number(market.findCreditNanoEur()) / RESERVING_STEPS, proposedNanoEur) / risk);
 }
 
+/** Takes the limit before it is rounded, which turns a price in euros into 0. */
+function checkLimit(
+  { link: { tally }, view }: Steering,
+  limit: number,
+  proposed: ControllerOrder | null,
+): void {
+  const warning = checkPriceUnit('limitMicroEurPerKwh', limit, [
+    view.buyMicroEurPerKwh,
+    view.sellMicroEurPerKwh,
+    view.importMicroEurPerKwh,
+    view.exportMicroEurPerKwh,
+    proposed?.limitMicroEurPerKwh ?? 0,
+  ]);
+  if (warning !== undefined) tally.unitWarning ??= `for ${view.member} in step ${view.step}, ${warning}`;
+}
+
 function steerOrder(steering: Steering, proposed: ControllerOrder | null): ControllerOrder | null {
-  const order = consult(steering, 'order', proposed, readOrder)?.value;
+  const read = (result: unknown) => {
+    const order = readOrder(result);
+    if (order !== null) checkLimit(steering, (result as ControllerOrder).limitMicroEurPerKwh, proposed);
+    return order;
+  };
+
+  const order = consult(steering, 'order', proposed, read)?.value;
   const keys = ['side', 'energyWh', 'limitMicroEurPerKwh'] as const;
   if (order === undefined || keys.every((key) => order?.[key] === proposed?.[key])) return proposed;
 

@@ -5,6 +5,7 @@ import { loadController } from '../../daemon/roles/member/controller-file.ts';
 import { bundleWorker } from '../../daemon/roles/member/testing/worker.ts';
 import { chooseController } from '../../inputs/community/controller-choice.ts';
 import { loadCommunity } from '../../inputs/community/file/load.ts';
+import { describeController } from '../../outputs/reports/controller.ts';
 import { installHasher } from '../../platform/crypto/hasher.ts';
 import { knowledgeOf, pricingOf, studyCommunity } from './market/community.ts';
 import { runStudy } from './market/run.ts';
@@ -106,6 +107,18 @@ describe('a controller', () => {
 
     // 100 EUR at 1000 EUR/kWh.
     expect(orders[0]).toMatchObject({ energyWh: 100 });
+  });
+
+  it('is warned of a limit in euros, which still applies', async () => {
+    const { orders, tally, warnings } = await study(
+      'order: () => ({ side: "ask", energyWh: 50, limitMicroEurPerKwh: 0.12 })',
+    );
+
+    expect(orders[0]).toMatchObject({ energyWh: 50, limitMicroEurPerKwh: 0 });
+    expect(describeController({ ...tally, effect: null }).at(-1)).toMatch(
+      /^Warning: .*p-0000 in step 0.* 0\.12 .* 300000.*microEUR\/kWh/,
+    );
+    expect(warnings).toMatchObject([{ code: 'CONTROLLER_UNIT' }]);
   });
 
   it('withdraws an order with null', async () => {

@@ -62,6 +62,7 @@ export function describeController(report: ControllerReport | undefined): string
   return [
     `Controller ${name}: of ${countText(calls, 'call')}, ${changed} changed the proposal${cut}, and ${failed}.${missing}`,
     ...(effect === null ? [] : [describeEffect(effect)]),
+    ...(report.unitWarning === undefined ? [] : [`Warning: ${report.unitWarning}.`]),
   ];
 }
 

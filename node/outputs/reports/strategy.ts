@@ -11,6 +11,8 @@ export interface StrategyReport {
   costWithoutNanoEur: string;
   /** The strategy failed during the run, and the built-in one took over. */
   isDisabled: boolean;
+  /** About its first price that seemed to have the wrong unit. */
+  unitWarning?: string | undefined;
 }
 
 export function describeStrategy(report: StrategyReport | undefined): string[] {
@@ -21,5 +23,6 @@ export function describeStrategy(report: StrategyReport | undefined): string[] {
   const income = Math.min(Number(costNanoEur), Number(costWithoutNanoEur)) < 0 ? '; negative is income' : '';
   return [
     `Strategy ${name}${isDisabled ? ' (disabled during the run)' : ''}: the cost of ${member ?? 'all members'} is ${amount(costNanoEur)} with it and ${amount(costWithoutNanoEur)} without, stores counted${income}.`,
+    ...(report.unitWarning === undefined ? [] : [`Warning: ${report.unitWarning}.`]),
   ];
 }

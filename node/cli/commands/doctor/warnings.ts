@@ -33,6 +33,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   FINALITY_STALLED: 'finality',
   MINER_KEY_SHARED: 'miners',
   MINER_SIGNED_TWICE: 'miners',
+  CONTROLLER_UNIT: 'controller',
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',

@@ -1,9 +1,12 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type FileStrategy, loadSimulatedStrategy } from '../../../daemon/roles/member/strategy-file.ts';
 import { bundleWorker } from '../../../daemon/roles/member/testing/worker.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { simulateCommunity } from '../../../lab/studies/community/run.ts';
+import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../../../docs/examples/strategy-patient.mjs', import.meta.url));
 /** A home whose limit lets it negotiate in the first steps. */
@@ -44,6 +47,7 @@ describe('a simulated community with a custom strategy', () => {
       /is wanted now|within reach|as good as|no suitable partner/,
     );
     expect((await simulate(MEMBER)).files).toEqual(files);
+    expect(use.getUnitWarning()).toBeUndefined();
   });
 
   it('gives the cost with and without it', async () => {
@@ -58,6 +62,22 @@ describe('a simulated community with a custom strategy', () => {
     const costNanoEur = String(BigInt(total.costNanoEur) - BigInt(total.storedDifferenceNanoEur));
     expect(summary.strategy).toMatchObject({ name: 'patient', member: null, costNanoEur });
     expect(summary.strategy!.costWithoutNanoEur).not.toBe(costNanoEur);
+  });
+
+  it('warns of an offer in euros, beside the cost', async () => {
+    const path = join(bundle.folder, 'euros.mjs');
+    writeFileSync(
+      path,
+      `const offer = () => ({ action: 'counter', energyWh: 1, priceMicroEurPerKwh: 0.12 });
+      export default { choosePartners: (view, partners) => partners, firstOffer: offer, respond: offer };`,
+    );
+    const euros = loadSimulatedStrategy({ path, onSwitchedOff: expect.fail, workerUrl: bundle.workerUrl });
+    onTestFinished(euros.close);
+
+    const run = { preset: 'demo', steps: 1, seed: '7', objective: 'none', optimum: false, effect: true };
+    const strategy = { use: euros, member: null };
+    const { summary } = await simulateCommunity({ ...run, strategy }, new AbortController().signal);
+    expect(describeStrategy(summary.strategy)[1]).toMatch(/^Warning: .* 0\.12 .*microEUR\/kWh/);
   });
 
   it("validates the member's name", async () => {

@@ -36,6 +36,13 @@ function warnOfFallbacks({ name, calls, fallbacks }: ControllerTally): Warning {
   };
 }
 
+function warnOfUnit({ name, unitWarning }: ControllerTally): Warning[] {
+  if (unitWarning === undefined) return [];
+
+  const remedy = 'correct the limit in the file, and restart the node';
+  return [{ code: 'CONTROLLER_UNIT', message: `controller ${name}: ${unitWarning}`, remedy }];
+}
+
 /** Blocks until the file is loaded. Throws CONTROLLER_FILE. */
 export function loadController(options: ControllerOptions): FileController {
   const { path, answerMs = SIMULATED_ANSWER_MS } = options;
@@ -80,7 +87,8 @@ export function loadController(options: ControllerOptions): FileController {
     },
     warnings() {
       followFaults();
-      return tally.calls - lastFault.call < WARNED_CALLS ? [warnOfFallbacks(tally)] : [];
+      const hasFailed = tally.calls - lastFault.call < WARNED_CALLS;
+      return [...(hasFailed ? [warnOfFallbacks(tally)] : []), ...warnOfUnit(tally)];
     },
     close: plugin.close,
   };

@@ -1,7 +1,8 @@
 /** A user's own negotiation strategy, run in a plug-in thread. */
 import { resolve } from 'node:path';
-import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
+import type { NegotiationStrategy, OfferChoice, Partner } from '../../../home/agent/negotiation/interface.ts';
 import { NEGOTIATION_STRATEGIES } from '../../../home/agent/negotiation/strategies.ts';
+import { checkPriceUnit } from '../../../home/agent/price-unit.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { loadPlugin, type ThreadOptions } from '../plugins/thread.ts';
@@ -12,6 +13,8 @@ const ANSWER_MS = 200;
 const SIMULATED_ANSWER_MS = 2000;
 
 export interface FileStrategy extends NegotiationStrategy {
+  /** About its first price that seemed to have the wrong unit. */
+  getUnitWarning(): string | undefined;
   close(): void;
 }
 
@@ -47,8 +50,21 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
     timeoutError: () => missed(answerMs),
   });
 
+  let unitWarning: string | undefined;
+  function checkOffer<T>(result: unknown, partner: Partner): T {
+    const price = (result as Partial<OfferChoice> | null)?.priceMicroEurPerKwh;
+    const shown = [
+      partner.expectedMicroEurPerKwh,
+      partner.reservationMicroEurPerKwh,
+      partner.limitMicroEurPerKwh,
+    ];
+    unitWarning ??= checkPriceUnit('priceMicroEurPerKwh', price, shown);
+    return result as T;
+  }
+
   return {
     name,
+    getUnitWarning: () => unitWarning,
     // The caller validates the results, as for every strategy.
     choosePartners: (view, partners, rng) =>
       isOff()
@@ -57,11 +73,11 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
     firstOffer: (view, partner, rng) =>
       isOff()
         ? fallback.firstOffer(view, partner, rng)
-        : (ask('firstOffer', [view, partner], rng) as ReturnType<NegotiationStrategy['firstOffer']>),
+        : checkOffer(ask('firstOffer', [view, partner], rng), partner),
     respond: (offer, view, rng) =>
       isOff()
         ? fallback.respond(offer, view, rng)
-        : (ask('respond', [offer, view], rng) as ReturnType<NegotiationStrategy['respond']>),
+        : checkOffer(ask('respond', [offer, view], rng), offer.partner),
     close,
   };
 }

@@ -81,6 +81,10 @@ export const decisionMethods = {
             limited: z.int().describe('those of them that a limit cut'),
             fallbacks: z.int().describe('calls that failed, so that the proposal applied'),
             firstFault: z.strictObject({ member: z.string(), step: z.int(), message: z.string() }).nullable(),
+            unitWarning: z
+              .string()
+              .optional()
+              .describe('about the first limit that seemed to have the wrong unit'),
           })
           .optional()
           .describe("the controller plug-in's calls since the node started"),

@@ -77,6 +77,8 @@ export interface ControllerTally {
   /** Calls that failed or gave a wrong result, so that the proposal applied. */
   fallbacks: number;
   firstFault: { member: string; step: number; message: string } | null;
+  /** About the first limit that seemed to have the wrong unit. It applied all the same. */
+  unitWarning?: string | undefined;
 }
 
 /** A loaded controller, which several homes may share. */

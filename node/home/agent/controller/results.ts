@@ -38,7 +38,9 @@ export function readOrder(result: unknown): ControllerOrder | null {
 
   const limitMicroEurPerKwh = readInteger(fields, 'limitMicroEurPerKwh');
   if (Math.abs(limitMicroEurPerKwh) > MAX_LIMIT_MICRO_EUR_PER_KWH) {
-    throw new Error(`limitMicroEurPerKwh is ${limitMicroEurPerKwh}, which no order can hold`);
+    throw new Error(
+      `limitMicroEurPerKwh is ${limitMicroEurPerKwh}, which no order can hold; its unit is microEUR/kWh`,
+    );
   }
 
   return { side, energyWh, limitMicroEurPerKwh };

@@ -28,5 +28,6 @@ export function compareStrategy(
     costNanoEur: sumCost(savings),
     costWithoutNanoEur: sumCost(without),
     isDisabled: strategy.isDisabled?.() ?? false,
+    unitWarning: strategy.use.getUnitWarning(),
   };
 }
