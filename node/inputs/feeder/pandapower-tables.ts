@@ -3,6 +3,7 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { isObject } from '../config/json-text.ts';
 
 const SAVE_AGAIN = 'open the network in pandapower 2 or later, and save it with to_json';
+const USE_ORIGINAL = "use the complete and unedited file that pandapower's to_json wrote";
 
 export function feederFileError(path: string, problem: string, remedy: string): WattmeshError {
   return new WattmeshError({
@@ -106,7 +107,7 @@ function listCells(frame: unknown): [index: unknown, cells: Row['cells']][] | nu
 
 /** Throws FEEDER_FILE. */
 export function openTables(text: string, path: string): Tables {
-  const fail = (problem: string) => feederFileError(path, problem, SAVE_AGAIN);
+  const fail = (problem: string) => feederFileError(path, problem, USE_ORIGINAL);
   const unwrap = (value: unknown, what: string): unknown => {
     const content = isObject(value) && '_object' in value ? value._object : value;
     return typeof content === 'string'
