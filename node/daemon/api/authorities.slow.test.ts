@@ -80,6 +80,14 @@ it('leaves changes pending without a quorum, and accepts only a complete checkpo
   const partial = (await regulator(1).call('recovery_createFile')).file;
   const signed = await regulator(4).call('recovery_signFile', { file: partial });
   expect(signed.changes.map(({ added }) => added?.key)).toEqual([13, 14].map(key));
+  expect(signed.changes.map(({ removed }) => removed?.member)).toEqual(['p-0003', 'p-0004']);
+  expect(await fixture.call('recovery_inspectFile', { file: partial })).toMatchObject({
+    status: 'partly-signed',
+    missing: 1,
+    signedBy: [key(1)],
+    finalHeight: fixture.core.chain.finalOnDisk().height,
+  });
+  expect(await authorities()).toMatchObject({ quorum: 4, pendingMiners: signed.changes });
   file = signed.file;
   const other = '1'.repeat(64);
   for (const [reason, params] of [
@@ -119,6 +127,7 @@ it('restores finality only on nodes that accept the checkpoint', async () => {
   expect(coreOf(2).chain.final().height).toBeGreaterThan(height!);
   expect(warnings()).toEqual([]);
   expect((await authorities()).pendingMiners).toEqual([]);
+  expect((await fixture.call('recovery_inspectFile', { file })).status).toBe('in-force');
   expect((await fixture.call('chain_verify')).firstFailure).toBeNull();
 });
 

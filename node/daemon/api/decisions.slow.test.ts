@@ -77,6 +77,7 @@ describe('prosumer_getDecisions', () => {
     expect(await ask({ fromStep: 3, limit: 2 })).toEqual([[3, 4], [3, 4], true]);
     expect(await ask({ fromStep: 2, untilStep: 3 })).toEqual([[2], [2], true]);
     expect(await ask({ untilStep: 3, limit: 1 })).toEqual([[2], [2], false]);
+    expect(await ask({ kind: 'step', limit: 1 })).toEqual([[4], [], false]);
     expect(await ask({ kind: 'step' })).toEqual([numbers, [], true]);
     expect(await ask({ kind: 'negotiation', limit: 1 })).toEqual([[], [4], false]);
   });
