@@ -30,6 +30,22 @@ describe('access', () => {
     });
   });
 
+  it('applies a configured rate only to callers without the token', async () => {
+    const { url, token } = await startTestServer({ callsPerMinute: { chain_getInfo: 0 } });
+
+    expect((await rpc(url, info)).error.data.reason).toBe('RPC_RATE_LIMIT');
+    expect(await rpc(url, info, { authorization: `Bearer ${token}` })).toHaveProperty('result');
+  });
+
+  it("tells a handler the caller's access", async () => {
+    const { url, token } = await startTestServer({
+      handlers: { web3_clientVersion: (_, { access }) => access },
+    });
+    const ask = async (headers) => (await rpc(url, callBody('web3_clientVersion'), headers)).result;
+
+    expect([await ask({}), await ask({ authorization: `Bearer ${token}` })]).toEqual(['read', 'admin']);
+  });
+
   it('refuses a write before validating its parameters', async () => {
     const { url } = await startTestServer();
     expect((await rpc(url, callBody('tx_submit', { transaction: 5 }))).error.code).toBe(-32002);
@@ -122,6 +138,28 @@ describe('headers', () => {
     ]) {
       expect(await statusOf(origin), origin).toBe(403);
     }
+  });
+
+  it('lets only the configured websites read answers and refusals', async () => {
+    const origin = 'https://app.example';
+    const { url } = await startTestServer({ corsOrigins: [origin] });
+    const headers = {
+      'access-control-allow-origin': origin,
+      'access-control-allow-methods': 'GET, POST',
+      'access-control-allow-headers': 'authorization, content-type, x-wattmesh-token',
+      vary: 'origin',
+    };
+
+    for (const [request, status] of [
+      [{ method: 'OPTIONS', headers: { origin } }, 204],
+      [{ body, headers: { origin } }, 200],
+      [{ body, headers: { origin, authorization: 'Bearer 00' } }, 401],
+    ]) {
+      expect(await http(url, request)).toMatchObject({ status, headers });
+    }
+
+    const other = await http(url, { body, headers: { origin: `${origin}:8443` } });
+    expect([other.status, other.headers['access-control-allow-origin']]).toEqual([403, undefined]);
   });
 
   it('never allows other origins to read', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { toChainTariff } from '../../inputs/tariffs/convert.ts';
 import { localRow } from '../../inputs/tariffs/local-row.ts';
-import { policyChangeLines } from './policy-text.ts';
+import { policyChangeLines, policyTextFields, scheduleLines } from './policy-text.ts';
 import { SAMPLE_POLICY } from './schema/samples.ts';
 
 const WEEK = [0, 1, 2, 3, 4, 5, 6];
@@ -37,4 +37,40 @@ it('shows a holiday that is swapped for another', () => {
     'holidays added: 2027-12-26',
     'holidays removed: 2027-12-25',
   ]);
+});
+
+it('gives each fee, tier and share in its unit', () => {
+  const sharing = {
+    ...charges,
+    key: 'static',
+    sharesBps: [0, 2550],
+    lossProtection: false,
+    fundReserveNanoEur: '12345600000',
+  };
+  const policy = {
+    ...withTariff({ bands: [], sharing }),
+    zoneFeeMicroEurPerKwh: [0, 15_000],
+    penaltyTiers: [{ threshold: 7, factorBps: 11_025 }],
+  };
+
+  expect(Object.fromEntries(policyTextFields(policy))).toMatchObject({
+    'aggregator margin': '10.00 %',
+    'fee of neighbourhood 1': '0.0150 EUR/kWh',
+    'miner fee share': '5.00 %',
+    bonus: '1.05 from 5',
+    penalty: '1.1025 from 7',
+    'share of p-0001': '25.50 %',
+    'loss protection': 'off',
+    'fund reserve': '12.3456 EUR',
+  });
+});
+
+it('a schedule shows a minor setting only if it varies', () => {
+  const periods = [100, 200].map((minerFeeShareBps) => ({
+    heading: 'period',
+    policy: { ...SAMPLE_POLICY, minerFeeShareBps },
+  }));
+  const minor = scheduleLines(periods).filter((line) => /miner|bonus/.test(line));
+
+  expect(minor).toEqual(['  miner fee share: 1.00 %', '  miner fee share: 2.00 %']);
 });

@@ -3,6 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { notFound, rejected } from './errors.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 import { createRpcServer } from './server.ts';
 import {
   callBody,
@@ -131,6 +132,10 @@ describe('calls', () => {
 });
 
 describe('limits', () => {
+  it('default to those of the security guide', () => {
+    expect(DEFAULT_LIMITS).toMatchObject({ requestTimeoutMs: 15_000, maxConnections: 256, maxInFlight: 128 });
+  });
+
   it('accepts a body of 1 MiB and not one byte more', async () => {
     const { url } = await startTestServer();
     const body = JSON.stringify(info);
@@ -203,7 +208,14 @@ function open(port: number): Promise<Socket> {
 
 describe('health and metrics', () => {
   it('answers probes', async () => {
-    const health = { live: true, ready: false, checks: [{ name: 'peers', ok: false, detail: 'none yet' }] };
+    const health = {
+      live: true,
+      ready: false,
+      checks: [
+        { name: 'peers', ok: false, detail: 'none yet' },
+        { name: 'disk', ok: true, detail: 'idle' },
+      ],
+    };
     const { url } = await startTestServer({ health: () => health });
     expect(await http(`${url}/healthz`)).toMatchObject({ status: 200, text: '{"live":true}' });
     const ready = await http(`${url}/readyz`);
@@ -295,7 +307,7 @@ describe('start and stop', () => {
 });
 
 it.each(['grid', 'feedin'])('serves private evcc %s rates only with the token', async (tariff) => {
-  const evccRates = () => [{ value: 0.31 }];
+  const evccRates = (asked) => (asked === tariff ? [{ value: 0.31 }] : []);
   const open = await startTestServer({ evccRates });
   expect((await http(`${open.url}/evcc/${tariff}`)).text).toBe('[{"value":0.31}]');
   const { url, token } = await startTestServer({ evccRates, hasPrivateRates: true });
@@ -305,4 +317,13 @@ it.each(['grid', 'feedin'])('serves private evcc %s rates only with the token', 
   });
   const headers = { authorization: `Bearer ${token}` };
   expect((await http(`${url}/evcc/${tariff}`, { headers })).text).toBe('[{"value":0.31}]');
+});
+
+it('tells evcc that a light node has no rates', async () => {
+  const evccRates = () => {
+    throw rejected({ code: 'LIGHT_DISABLED', message: 'not stored' });
+  };
+  const { url } = await startTestServer({ evccRates });
+
+  expect((await http(`${url}/evcc/grid`)).status).toBe(501);
 });

@@ -7,7 +7,9 @@ import { block, client, type Message } from './testing/socket-client.ts';
 /** A chain for `chain_getBlocks`, in pages of three. */
 function chainHandlers(tip: () => number) {
   return exampleHandlers({
-    chain_getBlocks({ from = 0 }) {
+    chain_getBlocks({ from = 0, order }) {
+      expect(order).toBe('asc');
+
       const items = [];
       for (let height = from; height <= tip() && items.length < 3; height++) items.push(block(height));
       const next = from + items.length;
@@ -174,6 +176,21 @@ describe('subscriptions', () => {
     await expect.poll(() => events()).toHaveLength(8);
     expect(events().map((event) => event.data.height)).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
     expect(events().map((event) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+  });
+
+  it('replay from genesis, and count the events that overflow their queue meanwhile', async () => {
+    const handlers = {
+      chain_getBlocks({ from }) {
+        for (const height of [1, 2, 3]) server.emit('newBlock', block(height));
+        return { items: [block(from)], nextFrom: null };
+      },
+    };
+    const { url, server } = await startTestServer({ handlers, limits: { maxWaitingEvents: 2 } });
+    const { call, events } = await client(url);
+
+    await call('sub_subscribe', { topic: 'newBlock', fromHeight: 0 });
+    await expect.poll(() => events().map(({ data }) => data.height)).toEqual([0, 1, 2]);
+    expect(events()[2]).toMatchObject({ seq: 3, dropped: 1 });
   });
 
   it('start live when the requested height is not reached yet', async () => {

@@ -34,7 +34,7 @@ it('stores only a hash, and accepts the password regardless of case and separato
   expect(readFileSync(path, 'utf8')).toMatch(/^[0-9a-f]{64}\n$/);
   expect(statSync(path).mode & 0o777).toBe(SECRET_MODE);
   const { headers } = await logIn(` ${password.toUpperCase().replaceAll('-', ' ')}`);
-  expect(headers['set-cookie']).toMatch(/; HttpOnly; SameSite=Strict$/);
+  expect(headers['set-cookie']).toMatch(/; Max-Age=2592000; Path=\/; HttpOnly; SameSite=Strict$/);
   const proxied = await logIn(password, {
     headers: { host: 'home.example', origin: 'https://home.example' },
   });
@@ -63,7 +63,9 @@ it('locks an address for five minutes after five wrong passwords', async () => {
   for (let i = 0; i < 5; i++) expect((await logIn('wrong')).statusCode).toBe(401);
   expect((await logIn(password)).statusCode).toBe(429);
   expect((await logIn(password, { remoteAddress: '192.168.1.9' })).statusCode).toBe(204);
-  clock.nowMs += 300_000;
+  clock.nowMs += 299_999;
+  expect((await logIn(password)).statusCode).toBe(429);
+  clock.nowMs += 1;
   expect((await logIn(password)).statusCode).toBe(204);
 });
 
@@ -78,4 +80,14 @@ it('refuses a foreign Host, a foreign Origin, a form and a public client', async
   for (const address of ['::ffff:10.0.0.5', 'fe80::1%eth0']) expect(await from(address)).toBe(200);
   for (const address of ['203.0.113.5', '::ffff:203.0.113.5', '2001:db8::1'])
     expect(await from(address)).toBe(403);
+});
+
+it('forgets wrong passwords after a login, and keeps the 32 newest sessions', async () => {
+  const { clock, password, logIn, cookieFor, status } = setUp();
+  const cookies = [];
+  for (let i = 0; i < 4; i++) await logIn('wrong');
+  for (let i = 0; i < 33; i++) cookies.push(await cookieFor(password));
+
+  clock.nowMs += 30 * 86_400_000 - 1;
+  expect([await status(cookies[0]), await status(cookies[1])]).toEqual([401, 200]);
 });

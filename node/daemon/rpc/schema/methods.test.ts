@@ -169,6 +169,22 @@ describe('parameters', () => {
     expect(parse('community_getKpis', { fromStep: 6, toStep: 5 }).success).toBe(false);
   });
 
+  // The generated reference guards bounds and defaults, but cannot express rules between fields.
+  it.each([
+    ['billing_getSteps', { fromStep: 5, untilStep: 6 }, { untilStep: 5 }],
+    ['billing_getActivity', { fromStep: 5, untilStep: 6 }, { untilStep: 5 }],
+    ['billing_getActivity', { fromStep: 5, untilStep: 6 }, { detail: 'lines' }],
+    ['chain_getProof', { tradeId: id }, { policy: {} }],
+    ['chain_getProof', { tradeId: id }, { tradeId: undefined }],
+    ['chain_getProof', { action: { kind: 'lift' } }, { action: { member: '1' } }],
+    ['lab_act', { verb: 'partition' }, { verb: 'kill' }],
+  ])('%s takes %j, but not with %j', (name, params, change) => {
+    expect([parse(name, params).success, parse(name, { ...params, ...change }).success]).toEqual([
+      true,
+      false,
+    ]);
+  });
+
   it('takes fromHeight for blocks only', () => {
     expect(parse('sub_subscribe', { topic: 'newBlock', fromHeight: 1 }).success).toBe(true);
     expect(parse('sub_subscribe', { topic: 'newStep', fromHeight: 1 }).success).toBe(false);
