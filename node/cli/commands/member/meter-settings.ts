@@ -1,5 +1,6 @@
 /** Puts a replacement meter into `node.json`. */
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -20,7 +21,7 @@ export function prepareMeterSettings(
   }
   const path = dataFolder(dataDir).config;
   readNodeConfig({ path, env: process.env, settings: [] });
-  const file = JSON.parse(readText(path)) as { metering?: { meters?: { id: string }[] } | null };
+  const file = readJsonText(readText(path)).value as { metering?: { meters?: { id: string }[] } | null };
   const [old, ...others] = file.metering?.meters ?? [];
   if (old?.id === meterId)
     throw usageError(`the old meter has the id ${meterId}`, 'choose another --meter-id');
