@@ -42,6 +42,9 @@ export interface NodeOptions {
   json: boolean;
 }
 
+/** About 24 days. A longer timer would fire at once. */
+const MAX_TIMEOUT_S = 2_147_483;
+
 /** Adds the options that select the target node and the output format. */
 export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
   return y
@@ -49,7 +52,12 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
     .option('node', { type: 'string', describe: 'Testnet node: its name (n03), member id or peer id' })
     .option('dir', TESTNET_DIR_OPTION)
     .option('data-dir', { type: 'string', describe: 'Node data directory' })
-    .option('timeout', { type: 'number', default: 30, describe: 'Request timeout in seconds' })
+    .option('timeout', {
+      type: 'number',
+      default: 30,
+      describe: 'Request timeout in seconds',
+      coerce: (seconds: number) => Math.min(seconds, MAX_TIMEOUT_S),
+    })
     .option('json', JSON_OPTION) as unknown as Argv<T & NodeOptions>;
 }
 
