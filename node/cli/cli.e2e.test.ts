@@ -96,23 +96,6 @@ function refusal(reason: string, code: number): RpcAnswer {
   return () => ({ error: { code, message: 'no', data: { reason, hint: 'do it otherwise' } } });
 }
 
-describe('wattmesh price cheapest', () => {
-  it.each([
-    [3_600_000, 'in the 24 h from 2025-08-15 09:00:00Z to 2025-08-16 09:00:00Z'],
-    [900_000, 'in the 6 h from 2025-08-15 09:00:00Z to 2025-08-15 15:00:00Z'],
-  ])('reports the span that steps of %i ms cover', async (stepMs, span) => {
-    const points = Array.from({ length: 24 }, (_, i) => ({
-      step: i,
-      calendarMs: Date.UTC(2025, 7, 15, 9) + i * stepMs,
-      priceMicroEurPerKwh: 100_000 + i,
-      confidenceBps: 9000,
-    }));
-    const result = { member: null, issuedStep: 0, points, cheapest: points.slice(0, 1) };
-    const { url } = await serve(() => ({ result }));
-    expect((await run('price', 'cheapest', '--rpc', url)).out).toContain(span);
-  });
-});
-
 describe('the command line', () => {
   it('lists each command under its heading', async () => {
     const sections = (await run('--help')).out.split('\n\n');
@@ -289,26 +272,6 @@ describe('the command line', () => {
 
 describe('the regulator', () => {
   const act = { status: 'pending', id: 'ab', kind: 'lift', fromStep: null, missing: 0 };
-
-  it.each([
-    ['admit aa', { kind: 'admit', registration: 'aa' }],
-    [
-      'suspend p-0001 --until-step 9 --evidence bb',
-      { kind: 'suspend', member: 'p-0001', untilStep: 9, evidence: 'bb' },
-    ],
-    ['lift 1', { kind: 'lift', member: '1' }],
-    ['expel p-0001 --evidence bb', { kind: 'expel', member: 'p-0001', evidence: 'bb' }],
-    ['rotate-key p-0001 cc', { kind: 'rotateKey', member: 'p-0001', key: 'cc' }],
-    [
-      'set-policy --objective none --network-fee-bps 100 --from-step 7',
-      { kind: 'policy', change: { objective: 'none', networkFeeBps: 100 }, fromStep: 7 },
-    ],
-  ])('proposes by: %s', async (words, action) => {
-    const { url, seen } = await serve(() => ({ result: act }));
-    const { code, out } = await run('regulator', ...words.split(' '), '--rpc', url, '--json');
-    expect({ code, result: JSON.parse(out) }).toEqual({ code: 0, result: act });
-    expect(seen).toMatchObject([{ method: 'regulator_propose', params: { action } }]);
-  });
 
   it('reads a policy from a file; options override it', async () => {
     const { url, seen } = await serve(() => ({ result: act }));

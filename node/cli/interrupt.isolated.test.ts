@@ -19,3 +19,14 @@ it('exits on a second Ctrl-C, but not on the echo of the first', async () => {
     expect(exit).toHaveBeenCalledWith(130);
   });
 });
+
+it.each(['SIGTERM', 'SIGHUP'])('aborts the work on %s, and listens no longer than that', async (name) => {
+  const before = process.listeners(name);
+
+  await withInterrupt(async (signal) => {
+    process.listeners(name)[before.length](name);
+    expect(signal.reason.message).toContain(name);
+  });
+
+  expect(process.listeners(name)).toEqual(before);
+});

@@ -117,6 +117,18 @@ describe('a founded community', () => {
     expect([60_000, 60_001].map(spaced)).toEqual([undefined, 'GENESIS_SPACING']);
   });
 
+  it('previews its terms without writing anything', async () => {
+    await build();
+
+    const preview = await accept(4, '--dry-run');
+
+    expect(preview).toMatch(/every 30 s.*\nfinality +7 of 10 .*\nregulator +2 of 3 keys\noracles +3,/s);
+    expect(preview.match(/^p-\d+/gm)).toHaveLength(10);
+    expect(preview.match(/^warning: .*/gm)).toEqual([expect.stringContaining('only one founder')]);
+    expect(preview).toContain('You are p-0004, Home 4.');
+    expect(readdirSync(at('home4'))).not.toContain('genesis.json');
+  });
+
   it('keeps secrets in the data folder and names in the register', async () => {
     await build();
     await accept(1);

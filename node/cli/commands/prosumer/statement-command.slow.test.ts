@@ -55,6 +55,7 @@ describe('wattmesh proof', () => {
     expect(out).toBe(readFileSync(file('proof-5.json'), 'utf8'));
     const { out: json } = await run('proof', 'verify', file('proof-3.json'), '--json');
     expect(JSON.parse(json)).toMatchObject({ ok: true, facts: [{ subject: 'balance', index: 2 }] });
+    expect((await run('proof', 'verify', file('proof-3.json'), '--currency', 'CHF')).out).toContain(' CHF');
   });
 
   it("proves finality, and reports when a block rests on one miner's signature", async () => {
@@ -108,6 +109,15 @@ describe('wattmesh proof', () => {
     expect((await run('proof', 'verify', file('none.json'))).code).toBe(4);
     expect((await run('proof', 'verify', sound, '--genesis', 'x')).code).toBe(2);
     expect((await run('proof', 'verify', sound, '--genesis', './genesis.jsn')).code).toBe(4);
+  });
+
+  it('checks an audit file against the trusted genesis', async () => {
+    await ask('audit', 'export', '--step', '1', '--out', file('audit.json'));
+    const verify = (root) => run('audit', 'verify', file('audit.json'), '--genesis', root);
+
+    expect((await verify(`0x${toHex(fixture.core.chain.rules.genesisRoot)}`)).code).toBe(0);
+    expect((await verify('f'.repeat(64))).code).toBe(7);
+    expect((await run('audit', 'verify', file('audit.json'), '--checkpoint', '12')).code).toBe(2);
   });
 
   it('shows help with examples', async () => {
