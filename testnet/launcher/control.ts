@@ -101,6 +101,15 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
   return record;
 }
 
+/** Shuts down one node cleanly, if it runs. A signal would also end the other nodes of a shared process. */
+export async function shutDownNode(testnet: Testnet, name: string, graceMs: number): Promise<void> {
+  const record = runningNodes(testnet.dir, testnet.manifest).get(name);
+  if (record === undefined) return;
+
+  if (sharersOf(testnet, name).length > 0) await stopSharedNode(testnet, name);
+  else await stopNodes(testnet.dir, [[name, record]], graceMs);
+}
+
 /** Waits until the supervisor has started the node; the supervisor's pipe ends the node when it exits. */
 async function startBySupervisor(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
   requestStart(testnet.dir, name);

@@ -10,9 +10,9 @@ import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
+import { shutDownNode } from './control.ts';
 import { requireNode } from './locate.ts';
-import { runningNodes, type Testnet } from './state.ts';
-import { stopNodes } from './stop-nodes.ts';
+import type { Testnet } from './state.ts';
 
 const STOP_GRACE_MS = 10_000;
 
@@ -91,8 +91,7 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
     });
   }
 
-  const record = runningNodes(dir, manifest).get(name);
-  if (record !== undefined) await stopNodes(dir, [[name, record]], STOP_GRACE_MS);
+  await shutDownNode({ dir, manifest }, name, STOP_GRACE_MS);
 
   const next = { ...manifest, nodes };
   writeManifest(dir, next);

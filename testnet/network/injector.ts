@@ -11,11 +11,10 @@ import {
 } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { adminCall, killNode, notRunning, sharersOf, startDownNode } from '../launcher/control.ts';
+import { adminCall, killNode, notRunning, shutDownNode, startDownNode } from '../launcher/control.ts';
 import { runningMeters } from '../launcher/meters.ts';
 import type { ProcessRecord } from '../launcher/processes.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import { stopNodes } from '../launcher/stop-nodes.ts';
 import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
 import * as faults from './faults.ts';
@@ -129,13 +128,8 @@ async function prepareStop({ testnet, down, paused, idle }: State, name: string)
 }
 
 async function stopNode(state: State, name: string): Promise<void> {
-  const { testnet } = state;
   await prepareStop(state, name);
-
-  // A signal would end the other nodes of its process too.
-  const record = runningNodes(testnet.dir, testnet.manifest).get(name)!;
-  if (sharersOf(testnet, name).length > 0) await killNode(testnet, name);
-  else await stopNodes(testnet.dir, [[name, record]], STOP_GRACE_MS);
+  await shutDownNode(state.testnet, name, STOP_GRACE_MS);
 }
 
 async function startNode(state: State, name: string, resync: boolean): Promise<string> {
