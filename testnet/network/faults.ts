@@ -259,6 +259,14 @@ export async function healLinks(testnet: Testnet): Promise<{ silent: string[] }>
   return { silent: await imposeEverywhere(testnet) };
 }
 
+/** Deletes the faults of a removed node, so that a new node with its name does not get them. */
+export function forgetFaults(dir: string, name: string): void {
+  const faults = readFaults(dir);
+  delete faults.links[name];
+  delete faults.skewsMs[name];
+  writeFaults(dir, faults);
+}
+
 export interface Slowness {
   delayMs: number;
   jitterMs: number;

@@ -11,7 +11,13 @@ import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
-import { halves, joinSide, MAX_DELAY_MS, MAX_SKEW_MS } from '../../../../testnet/network/faults.ts';
+import {
+  forgetFaults,
+  halves,
+  joinSide,
+  MAX_DELAY_MS,
+  MAX_SKEW_MS,
+} from '../../../../testnet/network/faults.ts';
 import { MAX_KBIT_PER_SECOND } from '../../../daemon/rpc/schema/dev.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -231,6 +237,7 @@ export async function add(args: { dir: string | undefined; json: boolean }): Pro
 export async function rm({ json, ...args }: OnNode): Promise<void> {
   const { testnet, name } = findNode(args);
   await removeNode(testnet, name);
+  forgetFaults(testnet.dir, name);
   printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
 }
 
