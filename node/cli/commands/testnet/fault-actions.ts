@@ -109,13 +109,13 @@ export async function blackHole({ json, ...args }: OnNode): Promise<void> {
   ]);
 }
 
+function checkKbit(kbit: number): void {
+  if (Number.isInteger(kbit) && kbit >= 1 && kbit <= MAX_KBIT_PER_SECOND) return;
+  throw usageError(`--kbit must be an integer from 1 to ${MAX_KBIT_PER_SECOND}`, 'for example: --kbit 512');
+}
+
 export async function throttle({ json, kbit, ...args }: OnNode & { kbit: number }): Promise<void> {
-  if (!Number.isInteger(kbit) || kbit < 1 || kbit > MAX_KBIT_PER_SECOND) {
-    throw usageError(
-      `--kbit must be an integer from 1 to ${MAX_KBIT_PER_SECOND}`,
-      'for example: wattmesh testnet throttle n04 --kbit 96',
-    );
-  }
+  checkKbit(kbit);
 
   const { testnet, name } = findNode(args);
   await withNetwork(testnet, ({ faults }) => faults.throttle(name, kbit));
@@ -157,12 +157,14 @@ export async function slow(
   const whole = [args.delay, args.jitter].every(
     (ms) => Number.isInteger(ms) && ms >= 0 && ms <= MAX_DELAY_MS,
   );
-  if (!whole || (args.kbit !== undefined && (!Number.isInteger(args.kbit) || args.kbit < 1))) {
+  if (!whole) {
     throw usageError(
-      '--delay and --jitter must be integers up to 60000 ms, and --kbit a positive integer',
+      `--delay and --jitter must be integers from 0 to ${MAX_DELAY_MS} ms`,
       'for example: wattmesh testnet slow n03 --delay 300 --jitter 50 --kbit 512',
     );
   }
+  if (args.kbit !== undefined) checkKbit(args.kbit);
+
   const { testnet, name } = findNode(args);
   await withNetwork(testnet, ({ faults }) => faults.slow(name, slowness));
   const width = args.kbit === undefined ? '' : ` at ${args.kbit} kbit/s`;
