@@ -15,17 +15,19 @@ export interface Flip {
   offset: number;
 }
 
-/** Draws the bytes to flip from a seed, uniformly over all bytes of all files. */
+/** Draws bytes from a seed, uniformly over all files. None is drawn twice, because a second flip would repair it. */
 export function drawFlips(
   files: readonly { name: string; bytes: number }[],
   options: { seed: bigint; count: number },
 ): Flip[] {
   const total = files.reduce((sum, { bytes }) => sum + bytes, 0);
-  if (total === 0) return [];
-
   const rng = createRng(options.seed);
-  return Array.from({ length: options.count }, () => {
-    let offset = Math.floor(rng.next() * total);
+
+  const positions = new Set<number>();
+  while (positions.size < Math.min(options.count, total)) positions.add(Math.floor(rng.next() * total));
+
+  return [...positions].map((position) => {
+    let offset = position;
     const file = files.find(({ bytes }) => {
       if (offset < bytes) return true;
       offset -= bytes;
