@@ -20,7 +20,7 @@ export interface LogsOptions {
   /** Nodes to read, or the meters; empty: all. */
   names: readonly string[];
   filter: LogFilter;
-  /** Number of existing lines to show. */
+  /** Number of existing lines to show; negative: all. */
   tail: number;
   follow: boolean;
   signal: AbortSignal;
@@ -58,7 +58,10 @@ export async function readLogs(
       .filter((line) => matchesFilter(line, options.filter));
   };
 
-  for (const line of collect().slice(-options.tail)) print(line);
+  const existing = collect();
+  const skipped = options.tail < 0 ? 0 : Math.max(0, existing.length - Math.floor(options.tail));
+  for (const line of existing.slice(skipped)) print(line);
+
   while (options.follow && !options.signal.aborted) {
     await delay(FOLLOW_POLL_MS, undefined, { signal: options.signal }).catch(() => {});
     for (const line of collect()) print(line);

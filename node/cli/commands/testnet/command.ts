@@ -88,7 +88,7 @@ function logsCommand(y: Argv): Argv {
         })
         .option('level', { choices: LOG_LEVELS, default: 'info' as const, describe: 'Minimum log level' })
         .option('grep', { type: 'string', describe: 'Filter lines by regular expression' })
-        .option('tail', { type: 'number', default: 100, describe: 'Number of existing lines to show' })
+        .option('tail', { type: 'number', default: 100, describe: 'Number of existing lines (-1: all)' })
         .option('follow', {
           alias: 'f',
           type: 'boolean',
