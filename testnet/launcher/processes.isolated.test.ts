@@ -1,11 +1,20 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { holdPorts, isPortFree, reservePorts } from '../setup/ports.ts';
-import { birthOf, isRunning, signalProcess, spawnProcess, stopProcesses, waitForExit } from './processes.ts';
+import {
+  birthOf,
+  isRunning,
+  ownRecord,
+  resumeProcesses,
+  signalProcess,
+  spawnProcess,
+  stopProcesses,
+  waitForExit,
+} from './processes.ts';
 
 const HAS_PROC = birthOf(process.pid) !== null;
 
@@ -25,6 +34,10 @@ describe('ports', () => {
     for (const base of [0, 65_533, 1.5]) {
       await expect(reservePorts(4, base)).rejects.toMatchObject({ code: 'PORT_RANGE' });
     }
+
+    const last = await reservePorts(1, 65_535);
+    await last.releaseAll();
+    expect(last.base).toBe(65_535);
   });
 });
 
@@ -60,6 +73,21 @@ describe('processes', () => {
     // No await: the last threads outlive the main one by milliseconds.
     while (birthOf(child.pid!) !== null);
     expect(await isPortFree(Number(port))).toBe(true);
+  });
+
+  it.skipIf(!HAS_PROC).each([
+    ['SIGKILL', 'kill'],
+    ['SIGTERM', 'stop'],
+  ])('in a slot get %s as a request to %s (needs /proc)', (signal, ending) => {
+    const home = mkdtempSync(join(tmpdir(), 'wattmesh-processes-'));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    const slot = join(home, 'n01');
+    writeFileSync(slot, '');
+
+    const record = { ...ownRecord(home), slot };
+    resumeProcesses([record]);
+    expect(signalProcess(record, signal)).toBe(true);
+    expect(readdirSync(home).filter((name) => name.startsWith('n01.'))).toEqual([`n01.${ending}`]);
   });
 
   it('that are bound see EOF on stdin when the parent releases it', async () => {

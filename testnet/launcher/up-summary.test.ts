@@ -24,3 +24,21 @@ it('prints the token only to a terminal, in the fragment of the dashboard link',
     expect.stringMatching(/^n03 +p-0002 +miner +http:\S+ +\/ip4\/127.0.0.1\/tcp\/2$/),
   );
 });
+
+it.each([
+  [20, /^$/],
+  [21, /^and 1 more/],
+])('lists 20 of %i nodes, and offers the dashboard of the first full one', (length, afterTable) => {
+  const nodes = Array.from({ length }, (_, i) => ({
+    name: `n${i + 1}`,
+    roles: i === 0 ? ['light'] : [],
+    rpc: `rpc${i + 1}`,
+    p2p: '',
+    dataDir: '',
+  }));
+  const lines = describeUp({ nodes }, nodes, false);
+
+  expect(lines[21]).toMatch(/^n20 /);
+  expect(lines[22]).toMatch(afterTable);
+  expect(lines).toContain('Dashboard: rpc2/live');
+});

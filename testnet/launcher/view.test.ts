@@ -39,7 +39,7 @@ const FRAME: ViewFrame = {
       finalHeight: 30,
       finality: true,
       trades: 17,
-      p2pWh: 0,
+      p2pWh: 1100,
       auctionWh: 12_300,
       gridBuyWh: 4000,
       gridSellWh: 500,
@@ -62,11 +62,11 @@ describe('the live view', () => {
     const text = renderFrame(FRAME, plain).join('\n');
     expect(text).toContain('step 3 of 0-23, delivery');
     expect(text).toContain('auction at 0.141-0.152 EUR/kWh');
-    expect(text).toContain('market 12.3 kWh');
+    expect(text).toMatch(/trades 17: market 12.3 kWh, contracts 1.1 kWh.* 4.0 kWh bought, 0.5 kWh sold/);
     expect(text).toMatch(/n01 +m .*42 .*000aaaaaaa… +30 +8 +5 +22\.5 kH\/s/);
     expect(text).toMatch(/n02 +DOWN/);
     expect(text).toMatch(/n12 +r .* - +-$/m);
-    expect(text).toContain('forks 2');
+    expect(text).toMatch(/height 42 +final 30 +forks 2/);
     expect(text).toContain('42 %  3:10 left');
   });
 
@@ -86,7 +86,7 @@ describe('the live view', () => {
 
   it('has a plain one-line form without control sequences', () => {
     const line = plainLine(FRAME);
-    expect(line).toContain('height 42');
+    expect(line).toMatch(/^ 42 %.*trades 17.* 13.4 kWh +height 42 +final 30 +forks 2.*3:10 left/);
     expect(line).toContain('nodes 2/3');
     expect(line).not.toContain('\n');
     expect(line).not.toContain(ESC);

@@ -181,7 +181,12 @@ describe('temporary nodes', () => {
     expect(newNodeName(larger.manifest)).toBe('x02');
     const folder = dataFolder(nodeFolder(testnet.dir, 'x01'));
     const config = NodeConfig.parse(JSON.parse(readFileSync(folder.config, 'utf8')));
-    expect(config).toMatchObject({ member: null, dev: true, p2p: { seeds: { length: 3 } } });
+    expect(config).toMatchObject({
+      member: null,
+      dev: true,
+      mining: { enabled: false },
+      p2p: { port: node.p2pPort, seeds: { length: 3 } },
+    });
     expect(readFileSync(folder.genesis, 'utf8')).toBe(
       readFileSync(dataFolder(nodeFolder(testnet.dir, 'n01')).genesis, 'utf8'),
     );
@@ -189,6 +194,12 @@ describe('temporary nodes', () => {
     expect(smaller.manifest).toEqual(testnet.manifest);
     expect(() => readFileSync(folder.config)).toThrow(/ENOENT/);
     await expect(removeNode(smaller, 'x01')).rejects.toThrow(codeOf('NODE_UNKNOWN'));
+  });
+
+  it('can be removed until one is left', async () => {
+    const manifest = { ...testnet.manifest, nodes: testnet.manifest.nodes.slice(0, 2) };
+    const single = await removeNode({ dir: home, manifest }, 'n01');
+    await expect(removeNode(single, 'n02')).rejects.toThrow(codeOf('NODE_LAST'));
   });
 });
 

@@ -1,0 +1,295 @@
+/** Where exactly each wait for a testnet ends. `scriptTestnet` gives the heights of the steps. */
+import { writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
+import { markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { checkThat } from '../../node/outputs/reports/chain/check.ts';
+import * as amounts from '../checks/amounts/index.ts';
+import * as evidence from '../checks/evidence.ts';
+import * as judging from '../checks/judge.ts';
+import { waitForPeers, waitUntilReady } from '../launcher/launcher.ts';
+import * as pacing from '../launcher/pacer.ts';
+import { type ScriptedTestnet, scriptTestnet } from '../testing/scripted-testnet.ts';
+import { advance } from './advance.ts';
+import { startClock } from './clock.ts';
+import { finalEverywhere, findStepFinal, heightEverywhere, listLacking, oneTip } from './conditions.ts';
+import { askTips } from './observer.ts';
+import * as recovery from './recovery.ts';
+import { startWatch, type Watch } from './verdict.ts';
+
+const { signal } = new AbortController();
+
+let net: ScriptedTestnet;
+let genesis: Genesis;
+
+beforeEach(() => {
+  net = scriptTestnet();
+  genesis ??= buildGenesis(net.testnet.manifest);
+});
+afterEach(() => vi.restoreAllMocks());
+
+/** Each `run` of this clock takes 2 s, and gives all nodes a block if n01 mines. */
+function createParts() {
+  let nowMs = 80_000;
+  const run = vi.fn(() => {
+    nowMs += 2000;
+    if (net.nodes.n01.isMining) net.setAll({ height: net.nodes.n01.height + 1 });
+  });
+  return {
+    testnet: net.testnet,
+    start: { signal },
+    clock: { pacer: {}, nowMs: () => nowMs, run, stand: vi.fn() },
+  };
+}
+
+describe('conditions', () => {
+  it.each([
+    [0, 0, { awaited: 'the first block' }],
+    [11, 0, { awaited: 'step 0' }],
+    [23, 0, { awaited: expect.stringContaining('the end of step 1') }],
+    [24, 0, { awaited: expect.stringContaining('settlement of step 1') }],
+    [40, 29, { awaited: expect.stringContaining('settlement of step 1') }],
+    [40, 30, { awaited: null, height: 30 }],
+    [40, 33, { awaited: null, height: 33 }],
+  ])('find step 1 at height %i, with %i final on one node', async (height, finalHeight, finding) => {
+    net.setAll({ height, finalHeight: 0 });
+    net.nodes.n02.finalHeight = finalHeight;
+    expect(await findStepFinal(genesis, net.addresses, 1)).toEqual(finding);
+  });
+
+  it.each([
+    [{ settlements: [{ step: 0 }] }, undefined],
+    [{ emptyRanges: [{ endStep: 1 }] }, undefined],
+    [{ emptyRanges: [{ endStep: 2 }] }, 30],
+  ])('with the receipts %j find step 1 final at %s', async (receipts, found) => {
+    net.nodes.n01.answers.chain_getBlock = ({ height }) =>
+      height === 'final' ? { height: 30, marketClockMs: 60_000, receipts } : { marketClockMs: 0 };
+    expect((await findStepFinal(genesis, net.addresses, 1)).height).toBe(found);
+  });
+
+  it('wait for each node to make exactly the height final', async () => {
+    const condition = finalEverywhere(() => net.addresses, 30);
+    net.nodes.n01.finalHeight = 29;
+    net.nodes.n04.isSilent = true;
+    expect((await condition()).awaited).toMatch(/ on n01, n04$/);
+
+    net.setAll({ finalHeight: 30, isSilent: false });
+    expect((await condition()).awaited).toBeNull();
+  });
+
+  it.each([
+    [{ height: 40 }, undefined, null],
+    [{ height: 39 }, { allowsSilence: true }, 'block 40'],
+    [{ isSilent: true }, undefined, 'block 40'],
+    [{ isSilent: true }, { allowsSilence: true }, null],
+  ])('with one node at %j and %j, await %s', async (values, options, awaited) => {
+    Object.assign(net.nodes.n04, values);
+    expect(await heightEverywhere(net.addresses, 40, options)()).toEqual({ awaited });
+  });
+
+  it("name the nodes without the leader's block, and those away from its tip", async () => {
+    net.nodes.n01.branch = 'b';
+    net.nodes.n02.height = 42;
+    net.nodes.n04.height = 39;
+
+    const [leader] = await askTips(net.addresses);
+    expect(await listLacking(net.addresses, leader, 40)).toEqual(['n01', 'n04']);
+
+    const { times, ...finding } = await oneTip(() => net.addresses, ['n03', 'n04'])();
+    expect(finding).toEqual({ awaited: 'one tip', missing: [{ name: 'n04', height: 39 }], topHeight: 42 });
+    expect([...times.keys()]).toEqual(['n03']);
+  });
+
+  it('call a node ready with three peers and one block', async () => {
+    const options = { signal, readyLimitMs: 0, onProgress() {} };
+    net.setAll({ height: 1, answers: { net_peers: () => [{}, {}, {}] } });
+    net.nodes.n01.answers = { net_peers: () => [{}, {}] };
+    net.nodes.n02.height = 0;
+    net.nodes.n04.isSilent = true;
+
+    await expect(waitUntilReady(net.addresses, options)).rejects.toMatchObject({
+      details: { laggards: ['n01 (2 of 3 peers)', 'n02 (no block yet)', 'n04 (no response)'] },
+    });
+    await expect(waitForPeers(net.addresses.slice(0, 3), options)).resolves.toBeUndefined();
+  });
+});
+
+describe('advance', () => {
+  it.each([
+    [{ blocks: 1 }, 41, 2],
+    [{ blocks: 2 }, 42, 3],
+    [{ steps: 2 }, 48, 4],
+    [{ settledStep: 2 }, 40, 2],
+    [{ settledStep: 3 }, 42, 3],
+    [{ seconds: 2 }, 41, 2],
+  ])(
+    'by %j ends at height %i, with step %i settled and the clock standing',
+    async (goal, height, settledStep) => {
+      const parts = createParts();
+      expect(await advance(parts, goal)).toEqual({ height, settledStep });
+
+      const { run, stand } = parts.clock;
+      expect(stand.mock.invocationCallOrder.at(-1)).toBeGreaterThan(run.mock.invocationCallOrder.at(-1) ?? 0);
+    },
+  );
+
+  it.each([
+    [{ seconds: 1.5 }, true, [undefined, undefined, 81_500]],
+    [{ blocks: 2 }, true, [undefined, undefined, 82_000]],
+    [{ blocks: 2 }, false, [undefined, 42, 82_000]],
+  ])('by %j, with rival miners: %s, limits the clock to %j', async (goal, isMining, limits) => {
+    for (const name of ['n02', 'n03']) net.nodes[name].isMining = isMining;
+    const parts = createParts();
+
+    await advance(parts, goal);
+    expect(parts.clock.run.mock.lastCall).toEqual(limits);
+  });
+
+  it.each([
+    [false, 41],
+    [true, 40],
+  ])('waits for a node that lags, unless it is paused: %s', async (isPaused, height) => {
+    net.nodes.n04.height = 39;
+    if (isPaused) markStopped(nodeFolder(net.testnet.dir, 'n04'));
+    expect((await advance(createParts(), { settledStep: 2 })).height).toBe(height);
+  });
+
+  it.each([
+    [{ isMining: false }, /is mining; exited by itself: n03$/],
+    [{ isSilent: true }, /no full node answers/],
+  ])('fails if all nodes have %j', async (values, cause) => {
+    net.setAll(values);
+    net.exit('n03');
+    await expect(advance(createParts(), { blocks: 1 })).rejects.toThrow(cause);
+  });
+});
+
+describe('the wait for finality', () => {
+  /** After the first look at the tips, `passedMs` pass and `finalHeight` becomes final. */
+  function wait({ hadFault, finalHeight, passedMs = 1001 }) {
+    let nowMs = 5000;
+    net.nodes.n02.height = 41;
+    net.nodes.n01.answers.mining_getInfo = () => {
+      nowMs = 5000 + passedMs;
+      net.setAll({ finalHeight });
+      return { enabled: true };
+    };
+
+    const options = { listRunning: () => net.addresses, params: genesis.params, signal, limitMs: 1000 };
+    return recovery.awaitFinality({ ...options, nowMs: () => nowMs }, hadFault);
+  }
+
+  it.each([
+    [false, 1, { afterHeight: 0, wasCutShort: false }],
+    [true, 41, { afterHeight: 41, wasCutShort: true, waitedMs: 1001 }],
+    [true, 42, { afterHeight: 41, wasCutShort: false }],
+  ])('after a fault: %s, with %i final gives %j', async (hadFault, finalHeight, expected) => {
+    const found = await wait({ hadFault, finalHeight });
+    expect(found).toMatchObject(expected);
+    expect(found.nodes[3]).toEqual({
+      name: 'n04',
+      state: { height: 40, finalHeight, quorum: 2, isMining: false },
+    });
+  });
+
+  it.each([
+    [60_000, true],
+    [60_001, false],
+  ])('takes too few miners for a fault, and after %i ms still hopes: %s', async (passedMs, wasCutShort) => {
+    net.setAll({ isMining: false });
+    expect(await wait({ hadFault: false, finalHeight: 30, passedMs })).toMatchObject({
+      afterHeight: 41,
+      wasCutShort,
+    });
+  });
+});
+
+it('a paced clock keeps to its speed, and jumps no faster than real time over a slow link', async () => {
+  const pacer = { setGoal: vi.fn(), setLastHeight: vi.fn(), setMaxRate: vi.fn(), stand: vi.fn() };
+  const startPacer = vi.spyOn(pacing, 'startPacer').mockReturnValue(pacer);
+  const clock = startClock(net.testnet, { speed: 8, startMs: 5, singleProcess: true });
+
+  clock.run();
+  clock.run(2, 41, 9000);
+  clock.run(9);
+  await clock.stand();
+  expect(pacer.setMaxRate.mock.calls.flat()).toEqual([8, 2, 8]);
+  expect(pacer.setLastHeight.mock.calls.flat()).toEqual([undefined, 41, undefined, 0]);
+  expect(pacer.setGoal.mock.calls.flat()).toEqual([undefined, 9000, undefined]);
+
+  const [{ startMs, fullNodes, hasFaults, limitJumps }] = startPacer.mock.lastCall;
+  expect([startMs, fullNodes, hasFaults(), limitJumps()]).toEqual([5, 3, false, Infinity]);
+
+  const slow = {
+    name: 'slow',
+    peers: [],
+    drop: false,
+    swallow: false,
+    delayMs: 1,
+    jitterMs: 0,
+    kbitPerSecond: null,
+  };
+  writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: { n01: [slow] }, skewsMs: {} }));
+  expect([hasFaults(), limitJumps()]).toEqual([true, 1]);
+});
+
+describe('the verdict', () => {
+  let watch: Watch;
+
+  // The checks of the market have their own tests.
+  beforeEach(() => {
+    const nodes = [{ name: 'n01', state: { finalHeight: 30, quorum: 1 } }];
+    vi.spyOn(recovery, 'awaitFinality').mockResolvedValue({ afterHeight: 0, nodes, waitedMs: 0 });
+    vi.spyOn(evidence, 'gatherEvidence').mockResolvedValue({});
+    vi.spyOn(judging, 'prepareEvidence').mockReturnValue({ data: { complete: false } });
+    vi.spyOn(judging, 'judgeEvidence').mockReturnValue([]);
+    vi.spyOn(amounts, 'checkAmounts').mockResolvedValue([]);
+
+    watch = startWatch(createParts());
+    return watch.observer.stop;
+  });
+
+  // The nodes recover at 84 s, when steps 6 and 7 are open. So step 8 is the first whole one.
+  it.each([
+    [
+      null,
+      { couldFork: false, hadRestarts: false },
+      { height: undefined, fromStep: 0, steps: 5, sinceMs: 80_000 },
+    ],
+    ['kill', { couldFork: false, hadRestarts: true }, { height: 72, interrupted: [], wasAttacked: false }],
+    ['pause', { couldFork: true, hadRestarts: false }, { height: 72, interrupted: ['n02'] }],
+  ])('after the fault %s allows for %j', async (fault, observation, subject) => {
+    watch.onFault({ fault, node: 'n02' });
+
+    expect(await watch.judge()).toMatchObject({
+      observation: { ...observation, finalBlocks: 30 },
+      violations: [],
+    });
+    expect(evidence.gatherEvidence.mock.lastCall[0]).toMatchObject(subject);
+    expect(recovery.awaitFinality).toHaveBeenCalledWith(expect.anything(), true);
+  });
+
+  it('holds conflicts, exits, earlier splits and failed checks against the network', async () => {
+    net.nodes.n03.branch = 'b';
+    await watch.beforeFault();
+    await watch.waitOneTip({ limitMs: 0 });
+    net.exit('n03');
+    watch.onFault({ fault: 'exit', node: 'n02' });
+    judging.judgeEvidence.mockReturnValue([checkThat('market', false, 'wrong')]);
+    amounts.checkAmounts.mockResolvedValue([checkThat('amounts', false, 'wrong')]);
+
+    const { violations, checks } = await watch.judge();
+    expect(violations).toMatchObject([
+      { invariant: 'two final blocks at one height', nodes: ['n01', 'n03'] },
+      { invariant: 'no node dies by itself', nodes: ['n02'] },
+      { invariant: 'no node dies by itself', nodes: ['n03'] },
+      { invariant: 'all nodes share one tip', nodes: ['n03'], heights: [40] },
+      { invariant: 'market' },
+      { invariant: 'amounts' },
+    ]);
+    expect(checks.filter(({ status }) => status === 'failed')).toHaveLength(5);
+  });
+});
