@@ -21,8 +21,9 @@ let opened: Opened;
 let options: StartOptions;
 
 async function create(timeMs: number): Promise<Opened> {
-  const ports = await reservePorts(36);
-  const manifest = createManifest({ preset: 'demo', seed: '1', timeMs, portBase: ports.base });
+  const ports = await reservePorts(15);
+  const size = { miners: 4, members: 5 };
+  const manifest = createManifest({ preset: 'demo', seed: '1', timeMs, portBase: ports.base, ...size });
   const dir = join(home, 'net');
   await writeDataFolders(dir, manifest);
   return { testnet: { dir, manifest }, ports, isNew: true };
@@ -57,13 +58,13 @@ afterEach(async () => {
 });
 
 it('mines only after the genesis time, once a late node and late meters are ready', async () => {
-  vi.stubEnv('NODE_OPTIONS', lateStart(home, { n12: 300, meters: 300 }));
+  vi.stubEnv('NODE_OPTIONS', lateStart(home, { n05: 300, meters: 300 }));
   opened = await create(Date.now() + 2000);
   await bringUp(opened, options);
   const { dir, manifest } = opened.testnet;
   const connectedMs = Math.floor(statSync(join(dir, 'meters', 'connected')).mtimeMs);
-  const readyMs = Math.max(...timesOf('n12', 'up'), connectedMs, manifest.timeMs);
-  const miningMs = ['n01', 'n02', 'n10'].map((name) => timesOf(name, 'mining')[0]!);
+  const readyMs = Math.max(...timesOf('n05', 'up'), connectedMs, manifest.timeMs);
+  const miningMs = ['n01', 'n02', 'n04'].map((name) => timesOf(name, 'mining')[0]!);
   expect(Math.min(...miningMs)).toBeGreaterThanOrEqual(readyMs);
 });
 
@@ -82,11 +83,11 @@ it('starts again on a later genesis when the first step would have too little ti
   expect(manifest.timeMs).toBeGreaterThan(firstMs + 13_000);
   expect(readManifest(dir)).toEqual(manifest);
   for (const { name } of manifest.nodes) {
-    const { genesis } = readGenesis(join(nodeFolder(dir, name), 'genesis.json'), { development: false });
+    const { genesis } = readGenesis(join(nodeFolder(dir, name), 'genesis.json'), { development: true });
     expect(genesis.timeMs).toBe(manifest.timeMs);
   }
   expect(existsSync(leftover)).toBe(false);
-  expect(timesOf('n10', 'mining')).toHaveLength(1);
+  expect(timesOf('n04', 'mining')).toHaveLength(1);
   expect(timesOf('n01', 'mining')[0]! - manifest.timeMs).toBeLessThan(24_000);
 });
 

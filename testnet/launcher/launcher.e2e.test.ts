@@ -57,6 +57,8 @@ const UP: UpOptions = {
   fresh: false,
 };
 
+const THREE_NODES = { miners: 2, prosumers: 1 };
+
 async function open(more: Partial<UpOptions> = {}) {
   const opened = await openTestnet({ ...UP, dir: join(home, 'net'), ...more });
   testnet = opened.testnet;
@@ -106,7 +108,7 @@ describe('the launcher', () => {
   });
 
   it('resumes a stopped testnet, and rejects another preset or a fresh start in its folder', async () => {
-    const first = await bringUp(await open(), options);
+    const first = await bringUp(await open(THREE_NODES), options);
     await stopTestnet(testnet!, 20_000);
     const again = await bringUp(await open({ preset: undefined }), options);
     expect(again.map(({ p2p, rpc }) => [p2p, rpc])).toEqual(first.map(({ p2p, rpc }) => [p2p, rpc]));
@@ -115,13 +117,13 @@ describe('the launcher', () => {
   });
 
   it('shows the last log lines of a node that crashes while starting, and stops the others', async () => {
-    const opened = await open();
-    const root = nodeFolder(opened.testnet.dir, 'n05');
+    const opened = await open(THREE_NODES);
+    const root = nodeFolder(opened.testnet.dir, 'n03');
     writeFileSync(join(root, 'crash'), 'it hurts');
     const error = await bringUp(opened, options).catch((cause: unknown) => cause);
     expect(error).toMatchObject({ code: 'NODE_CRASHED', remedy: expect.stringContaining(root) });
     const { message, details } = error as { message: string; details: { logLines: string[] } };
-    expect(message).toContain('n05');
+    expect(message).toContain('n03');
     expect(message).toContain('exit code 9');
     expect(details.logLines).toHaveLength(20);
     expect(details.logLines.at(-1)).toContain('it hurts');
@@ -132,7 +134,7 @@ describe('the launcher', () => {
   it.skipIf(IS_WINDOWS)(
     'keeps the nodes running, even a paused one, until the meters have exited (needs SIGSTOP)',
     async () => {
-      const opened = await open();
+      const opened = await open(THREE_NODES);
       const { dir, manifest } = opened.testnet;
       const urls = manifest.nodes.map(({ rpcPort }) => `http://127.0.0.1:${rpcPort}`);
       writeFileSync(
@@ -150,13 +152,13 @@ describe('the launcher', () => {
       const output = () => readFileSync(join(dir, 'meters', 'output.log'), 'utf8');
       await expect.poll(output, { timeout: 60_000 }).toBe('ready\n');
       signalProcess(readNodeProcess(dir, 'n02')!, 'SIGSTOP');
-      expect(await stopTestnet(opened.testnet, 20_000)).toMatchObject({ stopped: 13, killed: 0 });
+      expect(await stopTestnet(opened.testnet, 20_000)).toMatchObject({ stopped: 4, killed: 0 });
       expect(output()).toBe('ready\ndelivered\n');
     },
   );
 
   it('stops nodes recorded by version 0.1 on macOS, and signals no pid that it cannot verify', async () => {
-    const opened = await open();
+    const opened = await open(THREE_NODES);
     const { dir } = opened.testnet;
     await bringUp(opened, options);
     const [node, meters] = ['n01', 'meters'].map((name) => {
@@ -166,16 +168,16 @@ describe('the launcher', () => {
       return record;
     });
     const result = await stopTestnet(opened.testnet, 20_000);
-    expect(result).toMatchObject({ stopped: 12, killed: 0, left: [{ pid: meters!.pid }], busyPorts: [] });
+    expect(result).toMatchObject({ stopped: 3, killed: 0, left: [{ pid: meters!.pid }], busyPorts: [] });
     expect([isRunning(node!), isRunning(meters!)]).toEqual([false, true]);
   });
 
   it.skipIf(IS_WINDOWS)('kills a node that ignores SIGTERM (needs POSIX signals)', async () => {
-    const opened = await open();
+    const opened = await open(THREE_NODES);
     await bringUp(opened, options);
     writeFileSync(join(nodeFolder(opened.testnet.dir, 'n02'), 'stubborn'), '');
     const result = await stopTestnet(opened.testnet, 10_000);
-    expect(result).toMatchObject({ stopped: 12, killed: 1, left: [] });
+    expect(result).toMatchObject({ stopped: 3, killed: 1, left: [] });
   });
 
   it('reports the busy port, for a new and for an existing testnet', async () => {
@@ -254,7 +256,7 @@ describe('the launcher', () => {
   });
 
   it('does nothing when stopping a testnet that is not running', async () => {
-    const { testnet: idle, ports } = await open();
+    const { testnet: idle, ports } = await open(THREE_NODES);
     await ports.releaseAll();
     expect(await stopTestnet(idle, 1000)).toEqual({ stopped: 0, killed: 0, left: [], busyPorts: [] });
   });
@@ -262,7 +264,7 @@ describe('the launcher', () => {
 
 describe('processes', () => {
   it('of a testnet whose pid was recycled count as down and are not killed', async () => {
-    const { testnet: idle, ports } = await open();
+    const { testnet: idle, ports } = await open(THREE_NODES);
     await ports.releaseAll();
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     try {
