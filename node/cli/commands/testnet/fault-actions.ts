@@ -11,7 +11,13 @@ import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
-import { halves, joinSide, MAX_DELAY_MS, MAX_SKEW_MS } from '../../../../testnet/network/faults.ts';
+import {
+  forgetFaults,
+  halves,
+  joinSide,
+  MAX_DELAY_MS,
+  MAX_SKEW_MS,
+} from '../../../../testnet/network/faults.ts';
 import { MAX_KBIT_PER_SECOND } from '../../../daemon/rpc/schema/dev.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -103,13 +109,13 @@ export async function blackHole({ json, ...args }: OnNode): Promise<void> {
   ]);
 }
 
+function checkKbit(kbit: number): void {
+  if (Number.isInteger(kbit) && kbit >= 1 && kbit <= MAX_KBIT_PER_SECOND) return;
+  throw usageError(`--kbit must be an integer from 1 to ${MAX_KBIT_PER_SECOND}`, 'for example: --kbit 512');
+}
+
 export async function throttle({ json, kbit, ...args }: OnNode & { kbit: number }): Promise<void> {
-  if (!Number.isInteger(kbit) || kbit < 1 || kbit > MAX_KBIT_PER_SECOND) {
-    throw usageError(
-      `--kbit must be an integer from 1 to ${MAX_KBIT_PER_SECOND}`,
-      'for example: wattmesh testnet throttle n04 --kbit 96',
-    );
-  }
+  checkKbit(kbit);
 
   const { testnet, name } = findNode(args);
   await withNetwork(testnet, ({ faults }) => faults.throttle(name, kbit));
@@ -151,12 +157,14 @@ export async function slow(
   const whole = [args.delay, args.jitter].every(
     (ms) => Number.isInteger(ms) && ms >= 0 && ms <= MAX_DELAY_MS,
   );
-  if (!whole || (args.kbit !== undefined && (!Number.isInteger(args.kbit) || args.kbit < 1))) {
+  if (!whole) {
     throw usageError(
-      '--delay and --jitter must be integers up to 60000 ms, and --kbit a positive integer',
+      `--delay and --jitter must be integers from 0 to ${MAX_DELAY_MS} ms`,
       'for example: wattmesh testnet slow n03 --delay 300 --jitter 50 --kbit 512',
     );
   }
+  if (args.kbit !== undefined) checkKbit(args.kbit);
+
   const { testnet, name } = findNode(args);
   await withNetwork(testnet, ({ faults }) => faults.slow(name, slowness));
   const width = args.kbit === undefined ? '' : ` at ${args.kbit} kbit/s`;
@@ -231,6 +239,7 @@ export async function add(args: { dir: string | undefined; json: boolean }): Pro
 export async function rm({ json, ...args }: OnNode): Promise<void> {
   const { testnet, name } = findNode(args);
   await removeNode(testnet, name);
+  forgetFaults(testnet.dir, name);
   printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
 }
 
