@@ -1,14 +1,74 @@
 /** Decides whether a column writes the day or the month first. */
 
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
-import { type Row, TableError, textAt } from './table.ts';
-import { DATE_ORDERS, type DateOrder, type DateReadings } from './timestamps.ts';
+import { type Cell, type Row, TableError, textAt } from './table.ts';
+import { narrow } from './time-columns.ts';
+import { DATE_ORDERS, type DateOrder, type DateReadings, parseTimeCell } from './timestamps.ts';
 
 interface DateColumn {
   readonly rows: readonly Row[];
   readonly column: number;
   readonly name: string;
   readonly dates: readonly DateReadings[];
+}
+
+/** The orders in which all dates exist. Cells that are no date in any order are ignored. */
+function listValidOrders(cells: readonly (Cell | undefined)[]): DateOrder[] {
+  const dates = [...new Set(cells)]
+    .flatMap((cell) => parseTimeCell(cell)?.start.date ?? [])
+    .filter((date) => Object.values(date).some(Number.isFinite));
+  return DATE_ORDERS.filter((order) => dates.every((date) => Number.isFinite(date[order])));
+}
+
+/** The order that a whole column proves, for a reader that takes only some of its rows at a time. */
+export function findProvenOrder(rows: readonly Row[], column: number): DateOrder | undefined {
+  const [order, rival] = listValidOrders(rows.map(({ cells }) => cells[column]));
+  return rival === undefined ? order : undefined;
+}
+
+function listStatedOrders(heading: string): DateOrder[] {
+  if (/(?:dd|tt|gg|jj)\Wmm/i.test(heading)) return ['dmy'];
+  return /mm\Wdd\Wyy/i.test(heading) ? ['mdy'] : [];
+}
+
+const isDotted = (cell: Cell): boolean => /^\d\d?\./.test(String(cell));
+
+/**
+ * For typed dates in several columns, returns a function that lists the orders left open for a cell. In turn, these
+ * narrow them: its heading, its column's dates, and the other columns. Dates with dots are judged apart from the
+ * others, and put the day first unless something shows otherwise.
+ */
+export function createOrderFinder(
+  header: Row,
+  rows: readonly Row[],
+  columns: readonly number[],
+): (cell: Cell, column: number) => readonly DateOrder[] {
+  const listShown = (some: readonly number[], hasDots: boolean) =>
+    listValidOrders(
+      rows.flatMap((row) => some.map((i) => textAt(row, i))).filter((text) => isDotted(text) === hasDots),
+    );
+
+  const listOpen = (column: number, hasDots: boolean): readonly DateOrder[] => {
+    const stated = listStatedOrders(textAt(header, column));
+    if (stated.length > 0) return stated;
+
+    // Other columns cannot settle one that contradicts itself.
+    const own = listShown([column], hasDots);
+    if (own.length === 0) return hasDots ? ['dmy'] : DATE_ORDERS;
+
+    const headings = columns.map((i) => textAt(header, i)).filter((text) => !hasDots || /mm\./i.test(text));
+    const evidence: DateOrder[][] = [
+      headings.flatMap(listStatedOrders),
+      listShown(columns, hasDots),
+      hasDots ? ['dmy'] : listShown(columns, true),
+    ];
+    return narrow(own, ...evidence.map((orders) => (order: DateOrder) => orders.includes(order)));
+  };
+
+  const known = new Map<string, readonly DateOrder[]>();
+  return (cell, column) =>
+    getOrInsert(known, `${column} ${isDotted(cell)}`, () => listOpen(column, isDotted(cell)));
 }
 
 /** The order implied by a pattern in the heading, by its language, or by dots between the numbers. */

@@ -1,13 +1,17 @@
 /** Reads the cell values of an OpenDocument spreadsheet (.ods), whose sheets are all in one part. */
 
+import { DAY_MS } from '../../platform/util/time.ts';
+import { markMerged } from './merged-cells.ts';
 import type { Sheet } from './sheets.ts';
 import { buildSheetRow, readShownNumber, type SheetCell } from './shown-numbers.ts';
-import { checkGridSize, cleanText, type Row, TableError } from './table.ts';
+import { checkGridSize, cleanText, type MergedRange, type Row, TableError } from './table.ts';
 import { type Element, walk } from './xml-parts.ts';
 import { damagedArchive, type Zip } from './zip.ts';
 
 const CONTENT_PART = 'content.xml';
 const MAX_COLUMNS = 16_384;
+/** A column of times that was filled downwards runs on past 24:00, and means the times that it shows. */
+const MAX_CLOCK_DAYS = 3660;
 
 export const isOpenSpreadsheet = (zip: Zip): boolean =>
   zip.names.includes('mimetype') && zip.read('mimetype').includes('opendocument.spreadsheet');
@@ -15,6 +19,12 @@ export const isOpenSpreadsheet = (zip: Zip): boolean =>
 function readRepeats(text = '1'): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw damagedArchive(`a row or cell is repeated "${cleanText(text)}" times`);
+}
+
+/** Some programs write 0 for a cell that is not merged. */
+function readSpan(text = '1'): number {
+  if (/^\d{1,9}$/.test(text)) return Math.max(1, Number(text));
+  throw damagedArchive(`a cell is merged over "${cleanText(text)}" rows or columns`);
 }
 
 /** In the form of an .xlsx date: to the second, and with a time. */
@@ -27,16 +37,23 @@ function readDate(text: string): string {
   return new Date(Math.round(ms / 1000) * 1000).toISOString().slice(0, 19);
 }
 
-/** A time of day is stored as a duration. */
-function readTime(duration: string): string | undefined {
-  const [, hours, minutes, seconds] = /^PT(\d+)H(\d+)M(\d+(?:\.\d+)?)S$/.exec(duration) ?? [];
-  const total = Math.round(3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+/** A cell in a time format is stored as a duration: since midnight, or since the epoch if it also has a day. */
+function readTime(duration: string, epochMs: number): string | undefined {
+  const match = /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(duration);
+  if (match === null) return undefined;
 
-  if (total === 86_400) return '24:00';
-  return total < 86_400 ? new Date(total * 1000).toISOString().slice(11, 19) : undefined;
+  const [, days = 0, hours = 0, minutes = 0, seconds = 0] = match;
+  const clockSeconds = 3600 * Number(hours) + 60 * Number(minutes) + Number(seconds);
+  const ms = Number(days) * DAY_MS + 1000 * Math.round(clockSeconds);
+  if (ms === DAY_MS) return '24:00';
+  if (ms < DAY_MS) return new Date(ms).toISOString().slice(11, 19);
+
+  const date = new Date(epochMs + ms);
+  const isTimestamp = ms > MAX_CLOCK_DAYS * DAY_MS && date.getUTCFullYear() <= 9999;
+  return isTimestamp ? date.toISOString().slice(0, 19) : undefined;
 }
 
-function readCell({ attributes, text }: Element): SheetCell {
+function readCell({ attributes, text }: Element, epochMs: number): SheetCell {
   const { 'value-type': type, 'date-value': date, 'time-value': time, 'boolean-value': truth } = attributes;
   const shown = text.trim();
 
@@ -44,7 +61,7 @@ function readCell({ attributes, text }: Element): SheetCell {
   if (type === 'error') return shown.startsWith('#') ? shown : '#VALUE!';
   if (type === 'string') return shown || (attributes['string-value'] ?? '');
   if (date !== undefined) return readDate(date);
-  if (time !== undefined) return readTime(time) ?? shown;
+  if (time !== undefined) return readTime(time, epochMs) ?? shown;
   if (truth !== undefined) return truth.toUpperCase();
 
   const value = Number(attributes.value || Number.NaN);
@@ -62,9 +79,21 @@ function readInline({ name, text }: Element): string {
 function createRowCollector() {
   let rows: Row[] = [];
   let cells: SheetCell[] = [];
+  let ranges: MergedRange[] = [];
   let [line, column, cellCount] = [1, 0, 0];
 
   return {
+    /** Notes the size of the next cell. Neighbours of one column's width may be written as repeats. */
+    addSpan(height: number, width: number, repeats: number): void {
+      if (height === 1 && width === 1) return;
+
+      const end = Math.min(MAX_COLUMNS, column + (width === 1 ? repeats : 1));
+      cellCount += Math.max(0, end - column - 1);
+      checkGridSize(0, cellCount);
+      for (let left = column; left < end; left++)
+        ranges.push({ line, lastLine: line + height - 1, column: left, lastColumn: left + width - 1 });
+    },
+
     addCell(cell: SheetCell, repeats: number): void {
       column += repeats;
       if (cell === '') return;
@@ -86,9 +115,9 @@ function createRowCollector() {
       [cells, column, line] = [[], 0, line + repeats];
     },
 
-    endSheet(): Row[] {
-      const ended = rows;
-      [rows, line] = [[], 1];
+    endSheet(): { rows: Row[]; ranges: MergedRange[] } {
+      const ended = { rows, ranges };
+      [rows, ranges, line] = [[], [], 1];
       return ended;
     },
   };
@@ -103,20 +132,26 @@ export function listOpenSheets(zip: Zip): Sheet[] {
   const sheets: Sheet[] = [];
   const hiddenStyles = new Set<string | undefined>();
   const collector = createRowCollector();
+  let epochMs = Date.UTC(1899, 11, 30);
 
   walk(zip, CONTENT_PART, (element, parent) => {
     const { name, attributes } = element;
     if (parent !== undefined) parent.text += readInline(element);
 
-    if (name === 'table-cell' || name === 'covered-table-cell')
-      collector.addCell(readCell(element), readRepeats(attributes['number-columns-repeated']));
+    if (name === 'table-cell' || name === 'covered-table-cell') {
+      const repeats = readRepeats(attributes['number-columns-repeated']);
+      const { 'number-rows-spanned': height, 'number-columns-spanned': width } = attributes;
+      collector.addSpan(readSpan(height), readSpan(width), repeats);
+      collector.addCell(readCell(element, epochMs), repeats);
+    } else if (name === 'null-date' && attributes['date-value'] !== undefined)
+      epochMs = Date.parse(attributes['date-value'].slice(0, 10));
     else if (name === 'table-row') collector.endRow(readRepeats(attributes['number-rows-repeated']));
     else if (name === 'table-properties' && attributes.display === 'false')
       hiddenStyles.add(parent?.attributes.name);
     else if (name === 'table') {
-      const rows = collector.endSheet();
+      const { rows, ranges } = collector.endSheet();
       const isVisible = !hiddenStyles.has(attributes['style-name']);
-      sheets.push({ name: cleanText(attributes.name ?? ''), isVisible, readRows: () => rows });
+      sheets.push({ name: cleanText(attributes.name ?? ''), isVisible, readRows: () => markMerged(rows, ranges) });
     }
   });
 

@@ -9,6 +9,14 @@ export interface ShownNumber {
   readonly shown: string;
 }
 
+/** A block of merged cells. Lines count from 1 and columns from 0; the first cell holds the value. */
+export interface MergedRange {
+  readonly line: number;
+  readonly lastLine: number;
+  readonly column: number;
+  readonly lastColumn: number;
+}
+
 export interface Row {
   /** Line of the file or row of the sheet, from 1; 0 if the source has neither. */
   readonly line: number;
@@ -20,6 +28,8 @@ export interface Row {
   readonly multiline?: readonly (Cell | undefined)[];
   /** By column, for a reader that knows which columns hold identifiers. */
   readonly shownNumbers?: readonly (ShownNumber | undefined)[];
+  /** By column, the range that a cell belongs to. Its cells share one object; see `fillMerged`. */
+  readonly merged?: readonly (MergedRange | undefined)[] | undefined;
 }
 
 /** The non-empty rows of a CSV file or a sheet. */

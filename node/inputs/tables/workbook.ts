@@ -1,9 +1,10 @@
 /** Reads the cell values of one sheet of an .xlsx workbook (ECMA-376). Other sheets are decompressed only on demand. */
 import { posix } from 'node:path';
 import { DAY_MS } from '../../platform/util/time.ts';
+import { markMerged } from './merged-cells.ts';
 import type { Sheet } from './sheets.ts';
 import { buildSheetRow, compileNumberFormat, readShownNumber, type SheetCell } from './shown-numbers.ts';
-import { checkGridSize, cleanText, type Row } from './table.ts';
+import { checkGridSize, cleanText, MAX_ROWS, type MergedRange, type Row } from './table.ts';
 import { type Element, walk } from './xml-parts.ts';
 import { damagedArchive, type Zip } from './zip.ts';
 
@@ -91,8 +92,25 @@ function columnOf(address = ''): number | undefined {
   return letters?.reduce((column, letter) => 26 * (column + 1) + letter.charCodeAt(0) - 65, -1);
 }
 
-function readRows(book: Workbook, part: string | undefined): Row[] {
+/** Reads a reference such as `B2:B5`. Whole columns lack the numbers, and whole rows the letters. */
+function readRange(reference = ''): MergedRange {
+  const match = /^([A-Z]{0,3})(\d*)(?::([A-Z]{0,3})(\d*))?$/.exec(reference.replaceAll('$', '').toUpperCase());
+  if (!match?.[1] && !match?.[2]) throw damagedArchive(`"${cleanText(reference)}" is no range of merged cells`);
+
+  const [, left, top, right = left, bottom = top] = match;
+  const lines = [Number(top || 1), Number(bottom || MAX_ROWS)];
+  const columns = [columnOf(left) ?? 0, columnOf(right) ?? Number.POSITIVE_INFINITY];
+  return {
+    line: Math.min(...lines),
+    lastLine: Math.max(...lines),
+    column: Math.min(...columns),
+    lastColumn: Math.max(...columns),
+  };
+}
+
+function readRows(book: Workbook, part: string | undefined): readonly Row[] {
   const rows: Row[] = [];
+  const ranges: MergedRange[] = [];
   let cells: SheetCell[] = [];
   let [line, column, cellCount, content] = [0, -1, 0, ''];
   walk(book.zip, part, ({ name, attributes, text }, parent) => {
@@ -102,6 +120,7 @@ function readRows(book: Workbook, part: string | undefined): Row[] {
       if (content !== '') cells[column] = cellValue(book, attributes, content);
       content = '';
     }
+    if (name === 'mergeCell') ranges.push(readRange(attributes.ref));
     if (name !== 'row') return;
     line = Number(attributes.r) || line + 1;
     cellCount += cells.length;
@@ -110,7 +129,7 @@ function readRows(book: Workbook, part: string | undefined): Row[] {
     if (row !== null) rows.push(row);
     [cells, column] = [[], -1];
   });
-  return rows;
+  return markMerged(rows, ranges);
 }
 
 export function listWorkbookSheets(zip: Zip): Sheet[] {

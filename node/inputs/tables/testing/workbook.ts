@@ -1,5 +1,6 @@
 /** The smallest workbook: a zip of stored files with one sheet of inline strings and numbers. */
 import { strToU8, zipSync } from 'fflate';
+import { columnLetters } from '../table.ts';
 
 export const zip = (files: readonly (readonly [name: string, text: string])[]): Buffer =>
   Buffer.from(
@@ -13,7 +14,7 @@ const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceA
 
 function sheetXml(rows: readonly (readonly (string | number)[])[]): string {
   const cellXml = (cell: string | number, row: number, column: number): string => {
-    const place = `${String.fromCharCode(65 + column)}${row + 1}`;
+    const place = `${columnLetters(column)}${row + 1}`;
     return typeof cell === 'number'
       ? `<c r="${place}"><v>${cell}</v></c>`
       : `<c r="${place}" t="inlineStr"><is><t xml:space="preserve">${escaped(cell)}</t></is></c>`;
@@ -77,3 +78,40 @@ export const packOpenDocument = (content: string): Buffer =>
     ['mimetype', 'application/vnd.oasis.opendocument.spreadsheet'],
     ['content.xml', content],
   ]);
+
+export const SHEET_FORMATS = ['xlsx', 'ods'] as const;
+
+/** Bytes of a workbook with one sheet. A cell `^` is merged with the one above it, and `<` with the one on its left. */
+export function writeMergedSheet(
+  format: (typeof SHEET_FORMATS)[number],
+  rows: readonly (readonly (string | number)[])[],
+): Buffer {
+  const isMark = (cell: string | number) => cell === '^' || cell === '<';
+  const values = rows.map((row) => row.map((cell) => (isMark(cell) ? '' : cell)));
+  const spans = rows.flatMap((row, top) =>
+    row.map((cell, left) => {
+      let [height, width] = [1, 1];
+      while (!isMark(cell) && rows[top + height]?.[left] === '^') height++;
+      while (!isMark(cell) && row[left + width] === '<') width++;
+      return { top, left, height, width, isCovered: isMark(cell) };
+    }),
+  );
+
+  if (format === 'ods') {
+    const content = writeOpenContent(values).replace(/<table:table-cell .*?<\/table:table-cell>/gs, (xml) => {
+      const { height, width, isCovered } = spans.shift()!;
+      const size = ` table:number-rows-spanned="${height}" table:number-columns-spanned="${width}" `;
+      return isCovered ? '<table:covered-table-cell/>' : xml.replace(' ', size);
+    });
+    return packOpenDocument(content);
+  }
+
+  const ranges = spans
+    .filter(({ height, width }) => height * width > 1)
+    .map(
+      ({ top, left, height, width }) =>
+        `<mergeCell ref="${columnLetters(left)}${top + 1}:${columnLetters(left + width - 1)}${top + height}"/>`,
+    );
+  const sheet = sheetXml(values).replace('</sheetData>', `$&<mergeCells>${ranges.join('')}</mergeCells>`);
+  return workbook([['Sheet1', []]], { 'xl/worksheets/sheet1.xml': sheet });
+}
