@@ -37,7 +37,12 @@ export const namesAllocation = ({ shared, residual, surplus }: AllocationRules, 
 /** What was shared of a total, given what was left of it. */
 function subtract(total: Column, rest: Column) {
   const values = combineValues(total, rest, (whole, left) => Math.max(0, whole - left));
-  return { ...rest, timeline: total.timeline, values: numbersOf({ ...rest, values }) };
+  return {
+    ...rest,
+    timeline: total.timeline,
+    merged: rest.timeline === total.timeline ? rest.merged : [],
+    values: numbersOf({ ...rest, values }),
+  };
 }
 
 function suppliedColumn(

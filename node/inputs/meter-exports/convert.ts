@@ -6,6 +6,7 @@ import { TableError } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import { isCumulative, trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
+import { spreadReadings } from './merged-readings.ts';
 import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
 import { type Interval, isoTime, type Series, seriesOf } from './series.ts';
 import { findSign, type SignRequest } from './signs.ts';
@@ -122,7 +123,7 @@ function intervalEnergy(
   { notify, isSummand }: Conversion,
 ): Interval[] {
   const { timeline } = column;
-  const values = valuesOf(column);
+  const values = spreadReadings(valuesOf(column), column.merged ?? [], power);
   const isSampled =
     power &&
     timeline.stampMs === timeline.startMs &&

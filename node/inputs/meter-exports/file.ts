@@ -2,6 +2,7 @@
 import type { TableError } from '../tables/table.ts';
 import type { Role } from './headings.ts';
 import type { Layout } from './layouts/layouts.ts';
+import type { MergedReadings } from './merged-readings.ts';
 import type { Period } from './series.ts';
 import type { Timeline } from './timeline.ts';
 import type { ProfileUnit } from './units.ts';
@@ -42,6 +43,7 @@ export interface Column {
   readonly timeline: Timeline;
   /** In the order of the timeline, NaN where missing. A faulty column fails only when it is used. */
   readonly values: Float64Array | TableError;
+  readonly merged?: MergedReadings | undefined;
   readonly estimated: readonly Period[];
 }
 

@@ -2,9 +2,11 @@
 
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
+import { findProvenOrder } from '../tables/date-order.ts';
 import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
 import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
+import { fillSeries } from '../tables/merged-series.ts';
 import { currencyBeside, isMissing, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
 import { type Grid, listOf, TableError, textAt } from '../tables/table.ts';
@@ -18,6 +20,7 @@ import { carryDays, joinBlocks } from './layouts/blocks.ts';
 import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
 import { msconsGrid } from './layouts/mscons.ts';
 import { splitCellUnits, stackTables } from './layouts/reshape.ts';
+import { takeMergedReadings } from './merged-readings.ts';
 import { readQuality } from './quality.ts';
 import { isGasEnergy } from './relations.ts';
 import { groupRows, type ValueColumn } from './row-groups.ts';
@@ -81,8 +84,15 @@ function readValues(
         estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
     }
 
+    const { merged, notices } = takeMergedReadings(part.rows, column.index, timeline, values);
     const isSigned = values.some((value) => value < 0);
-    return { values, estimated: joinPeriods(estimated), isSigned, notices: quality.notices };
+    return {
+      values,
+      merged,
+      estimated: joinPeriods(estimated),
+      isSigned,
+      notices: [...quality.notices, ...notices],
+    };
   } catch (error) {
     if (error instanceof TableError) return { values: error, estimated: [], isSigned: false, notices: [] };
     throw error;
@@ -102,9 +112,17 @@ function readColumns(
 ): Column[] {
   const { table, layout, times, rows } = content;
   const source = { ...content, width: rows.valueColumns.length, knownIds: options.knownIds };
+  const dateOrder =
+    options.dateOrder ?? (rows.groups.length > 1 ? findProvenOrder(table.rows, times.date) : undefined);
+
   const columns = rows.groups.flatMap((group) => {
     const part = { ...table, rows: group.rows };
-    const timeline = readTimeline(part, times, options, { ...layout, timeZone: timeZone ?? layout.timeZone });
+    const timeline = readTimeline(
+      part,
+      times,
+      { ...options, dateOrder },
+      { ...layout, timeZone: timeZone ?? layout.timeZone },
+    );
     return rows.valueColumns.flatMap((column) => {
       const { index, unitColumn } = column;
       const { notices, ...read } = readValues(table, part, column, timeline, options);
@@ -165,12 +183,18 @@ const nameCells = (data: ReturnType<typeof readCells>): string =>
 export const readLayoutName = (path: string, sheet: string | undefined): string =>
   nameCells(readCells(path, sheet));
 
+function rewriteCells(cells: Grid, timeFormat: string | undefined): Grid {
+  // A portal's own reshaping may lose the ranges, and would then count a repeated number twice.
+  const filled = fillSeries(cells, detectLayout(cells).reshape === undefined);
+  return timeFormat === undefined ? filled : applyTimeFormat(filled, timeFormat);
+}
+
 function readContent(
   path: string,
   cells: ReturnType<typeof readCells>,
   { timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
 ): Content {
-  const data = 'xml' in cells || timeFormat === undefined ? cells : applyTimeFormat(cells, timeFormat);
+  const data = 'xml' in cells ? cells : rewriteCells(cells, timeFormat);
   const { layout, grid: raw } =
     'xml' in data ? xmlGrid(data.xml) : { layout: detectLayout(data), grid: data };
   const { grid, units } = splitCellUnits(

@@ -88,7 +88,8 @@ export function groupRows(
       rows: [],
     })).rows.push(row);
   }
-  if (groups.size > MAX_GROUPS) throw tooLarge(`${MAX_GROUPS} meters and registers`);
+  if (groups.size > MAX_GROUPS)
+    throw tooLarge(`${MAX_GROUPS} meters and registers`, 'export fewer meters in each file');
   const isRowNumber = (column: number) =>
     numbers.length > 1 && /^(?:|id|index)$/.test(wordsOf(table.names[column]!)) && column < table.dateColumn;
   const values = numbers.filter(

@@ -99,6 +99,9 @@ export function detectDateOrder(
   if (valid.length === 0) {
     const row = rows[Math.max(...firstInvalid)]!;
     const problem = `"${textAt(row, column)}" is not a calendar date${given ? ` in the order ${given}` : ''}`;
+    const proven = findProvenOrder(rows, column);
+    if (proven !== undefined && dates.every((date) => Number.isFinite(date[proven])))
+      throw new TableError(row.line, problem, `correct the date, or choose ${proven}`, 'dateOrder');
     throw new TableError(row.line, problem, 'correct the date, and write all dates in the same order');
   }
   const ambiguous = rows[dates.findIndex((date) => valid.some((order) => date[order] !== date[valid[0]!]))];

@@ -149,6 +149,7 @@ export function dayRowsToTimes(grid: Grid): Grid {
       .map(({ columns, label }) => ({
         line: row.line,
         cells: [...keys, label, ...columns.map((column) => row.cells[column] ?? '')],
+        merged: row.merged && [...keyColumns, -1, ...columns].map((column) => row.merged![column]),
       }));
   };
 

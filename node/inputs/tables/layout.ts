@@ -1,5 +1,6 @@
 /** Separates the title, header, data and footer rows of a time series. */
 import { isTimeZone } from '../../platform/time/time-zone.ts';
+import { fillMerged, isCovered } from './merged-cells.ts';
 import { isNumeric, parseNumber } from './numbers.ts';
 import { cleanText, type Grid, type Row, TableError, textAt, tooLarge, wordsOf } from './table.ts';
 import { isDated } from './timestamps.ts';
@@ -79,6 +80,33 @@ function holdsOnlyUnits(row: Row, names: Row, timeLabel: string): boolean {
   return areNamed && names.cells.length >= row.cells.length && (repeats || isZone);
 }
 
+/** Whether the upper row divides the lower one's columns into groups. One merged cell above all of them is a title. */
+function groupsColumns(upper: Row, lower: Row, dateColumn: number): boolean {
+  const named = [...lower.cells.keys()].filter(
+    (column) => column > dateColumn && textAt(lower, column) !== '',
+  );
+  const groups = named.map((column) => upper.merged?.[column]?.column ?? column);
+  const hasOneTimeLabel = [upper, lower].some((row) => textAt(row, dateColumn) === '');
+
+  return (
+    hasOneTimeLabel &&
+    upper.line === lower.line - 1 &&
+    named.some((column) => isCovered(upper, column)) &&
+    new Set(groups.filter((column) => column > dateColumn && /[^:]$/.test(textAt(upper, column)))).size > 1
+  );
+}
+
+/** A heading that is merged across columns applies to each that the header's other row names. */
+function joinHeadings(header: readonly Row[], column: number, dateColumn: number): string {
+  if (header.every((row) => textAt(row, column) === '')) return '';
+
+  const texts = header.map((row) => {
+    const first = row.merged?.[column]?.column ?? column;
+    return textAt(row, first > dateColumn ? first : column).replace(/^-$/, '');
+  });
+  return texts.join(' ').trim();
+}
+
 /** Selects the header among the rows above the data: none, the names, or the names and their units. */
 function headerRows(above: readonly Row[], dateColumn: number): Row[] {
   const wide = above.filter((row) => row.cells.length > 1);
@@ -98,7 +126,10 @@ function headerRows(above: readonly Row[], dateColumn: number): Row[] {
   const isRemark = /\d:\d\d/.test(textAt(before, dateColumn));
   const hasUnits = (label === '' && !isRemark) || last.cells.some((cell) => VALUE_UNIT.test(String(cell)));
   const isUnitRow = TIME_UNIT.test(label) && hasUnits && before.cells.length >= last.cells.length;
-  return isUnitRow || holdsOnlyUnits(last, before, label) ? [before, last] : [last];
+  if (isUnitRow || holdsOnlyUnits(last, before, label) || groupsColumns(before, last, dateColumn))
+    return [before, last];
+
+  return fillMerged([before, last], () => true).slice(1);
 }
 
 /** Refuses surplus cells that may have moved a value to another column. A trailing remark is harmless. */
@@ -147,7 +178,7 @@ export function findTable(grid: Grid): Table {
   while (dated[first - 1]) first--;
   const above = grid.rows.slice(0, first);
   const header = headerRows(above, dateColumn);
-  const headerWidth = header[0]?.cells.length;
+  const headerWidth = header[0] && Math.max(...header.map(({ cells }) => cells.length));
   const repeated = new Set(above.map(({ cells }) => cells.join()));
   const last = dated.lastIndexOf(true);
   const rows: Row[] = [];
@@ -170,16 +201,15 @@ export function findTable(grid: Grid): Table {
     }
   }
   const width = headerWidth ?? rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
-  if (width > MAX_COLUMNS) throw tooLarge(`${MAX_COLUMNS} columns`);
+  if (width > MAX_COLUMNS) throw tooLarge(`${MAX_COLUMNS} columns`, 'export fewer columns');
   return {
     ...grid,
     rows,
-    titles: above.filter((row) => !header.includes(row)).map((row) => cleanText(filled(row).join(' '))),
+    titles: above
+      .filter((row) => !header.some(({ line }) => line === row.line))
+      .map((row) => cleanText(filled(row).join(' '))),
     names: Array.from({ length: Math.max(width, dateColumn + 1) }, (_, i) =>
-      header
-        .map((row) => textAt(row, i).replace(/^-$/, ''))
-        .join(' ')
-        .trim(),
+      joinHeadings(header, i, dateColumn),
     ),
     headerLine: header[0]?.line ?? 0,
     dateColumn,

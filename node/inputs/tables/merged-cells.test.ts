@@ -28,7 +28,11 @@ describe('merged cells', () => {
     );
     const filled = fillMerged(rows.slice(1), (column) => column !== 3);
 
-    expect(listCells(filled)).toEqual([['Flat left', '', 'a', 5], ['Flat left', '', 'b'], ['', '', 'c']]);
+    expect(listCells(filled)).toEqual([
+      ['Flat left', '', 'a', 5],
+      ['Flat left', '', 'b'],
+      ['', '', 'c'],
+    ]);
     expect(filled[1].multiline[0]).toBe('Flat\nleft');
   });
 
@@ -48,13 +52,35 @@ describe('merged cells', () => {
   });
 
   it.each([
-    ['A1:A2', [[1, 2], ['', 4]]],
+    [
+      'A1:A2',
+      [
+        [1, 2],
+        ['', 4],
+      ],
+    ],
     ['$B$2:$B$1', [[1, 2], [1]]],
     ['1:1', [[1], [1, 4]]],
-    ['A1', [[1, 2], [1, 4]]],
+    [
+      'A1',
+      [
+        [1, 2],
+        [1, 4],
+      ],
+    ],
     ['A1:XFD1048576', [[1]]],
   ])('drops the values that %s hides', (range, expected) => {
-    expect(listCells(readNumberSheet([[1, 2], [1, 4]], range))).toEqual(expected);
+    expect(
+      listCells(
+        readNumberSheet(
+          [
+            [1, 2],
+            [1, 4],
+          ],
+          range,
+        ),
+      ),
+    ).toEqual(expected);
   });
 
   it('refuses a broken range, and ranges of too many cells', () => {

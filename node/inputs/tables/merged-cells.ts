@@ -91,7 +91,8 @@ export function fillMerged(
     const sources = new Map<number, Row | null>();
     for (const [column, range] of row.merged.entries()) {
       const first = range?.column === column ? byLine.get(range.line) : undefined;
-      if (first !== undefined && first !== row) sources.set(column, applies(column, row, first) ? first : null);
+      if (first !== undefined && first !== row)
+        sources.set(column, applies(column, row, first) ? first : null);
     }
     return replaceCells(row, sources);
   });

@@ -10,8 +10,8 @@ import { damagedArchive, type Zip } from './zip.ts';
 
 const CONTENT_PART = 'content.xml';
 const MAX_COLUMNS = 16_384;
-/** A column of times that was filled downwards runs on past 24:00, and means the times that it shows. */
-const MAX_CLOCK_DAYS = 3660;
+/** An earlier day is a placeholder, such as 1 January 1970, or comes from times that run on past 24:00. */
+const FIRST_YEAR = 1971;
 
 export const isOpenSpreadsheet = (zip: Zip): boolean =>
   zip.names.includes('mimetype') && zip.read('mimetype').includes('opendocument.spreadsheet');
@@ -39,17 +39,19 @@ function readDate(text: string): string {
 
 /** A cell in a time format is stored as a duration: since midnight, or since the epoch if it also has a day. */
 function readTime(duration: string, epochMs: number): string | undefined {
-  const match = /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(duration);
+  // LibreOffice writes an instant just before a full hour with minus one minute: PT1106713H0-1M59.999999162S.
+  const match = /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:0?(-?\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(duration);
   if (match === null) return undefined;
 
   const [, days = 0, hours = 0, minutes = 0, seconds = 0] = match;
   const clockSeconds = 3600 * Number(hours) + 60 * Number(minutes) + Number(seconds);
   const ms = Number(days) * DAY_MS + 1000 * Math.round(clockSeconds);
+  if (ms < 0) return undefined;
   if (ms === DAY_MS) return '24:00';
   if (ms < DAY_MS) return new Date(ms).toISOString().slice(11, 19);
 
   const date = new Date(epochMs + ms);
-  const isTimestamp = ms > MAX_CLOCK_DAYS * DAY_MS && date.getUTCFullYear() <= 9999;
+  const isTimestamp = date.getUTCFullYear() >= FIRST_YEAR && date.getUTCFullYear() <= 9999;
   return isTimestamp ? date.toISOString().slice(0, 19) : undefined;
 }
 
@@ -151,7 +153,11 @@ export function listOpenSheets(zip: Zip): Sheet[] {
     else if (name === 'table') {
       const { rows, ranges } = collector.endSheet();
       const isVisible = !hiddenStyles.has(attributes['style-name']);
-      sheets.push({ name: cleanText(attributes.name ?? ''), isVisible, readRows: () => markMerged(rows, ranges) });
+      sheets.push({
+        name: cleanText(attributes.name ?? ''),
+        isVisible,
+        readRows: () => markMerged(rows, ranges),
+      });
     }
   });
 

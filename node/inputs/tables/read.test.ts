@@ -93,6 +93,21 @@ describe('workbooks', () => {
     ]);
   });
 
+  it.each([
+    ['PT1106712H14M59.999999162S', '1899-12-30', '2026-04-01T00:15:00'],
+    ['P46113DT15M', '1899-12-30', '2026-04-01T00:15:00'],
+    ['P44651DT15M', '1904-01-01', '2026-04-01T00:15:00'],
+    ['PT00H15M00S', '1899-12-30', '00:15:00'],
+    ['PT24H15M00S', '1899-12-30', '00:15'],
+    ['P25569DT15M', '1899-12-30', '00:15'],
+    ['P99999999999DT15M', '1899-12-30', '00:15'],
+  ])('reads the .ods time %s since %s as %s', (duration, epoch, expected) => {
+    const row = `<table-row><table-cell time-value="${duration}"><p>00:15</p></table-cell></table-row>`;
+    const bytes = packOpenDocument(`<body><null-date date-value="${epoch}"/><table>${row}</table></body>`);
+
+    expect(read(bytes).rows[0].cells).toEqual([expected]);
+  });
+
   it('takes the first sheet with data, or the named one', () => {
     const bytes = workbook([
       ['Notes', [['text']]],
@@ -115,6 +130,14 @@ describe('size limits', () => {
     const bytes = workbook([['Sheet1', [['2025-01-15', 1]]]]);
     bytes.writeUInt32LE(1e9, bytes.lastIndexOf('PK\x01\x02') + 24);
     expect(() => read(bytes)).toThrow('size is more than 128 MiB unpacked');
+  });
+
+  it('names the smaller formats for an .ods file that is too large', () => {
+    const bytes = packOpenDocument('<table/>');
+    bytes.writeUInt32LE(1e9, bytes.lastIndexOf('PK\x01\x02') + 24);
+    expect(() => read(bytes)).toThrow(
+      expect.objectContaining({ remedy: expect.stringMatching(/CSV.*xlsx/) }),
+    );
   });
 
   it('counts rows before parsing them', () => {

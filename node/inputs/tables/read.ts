@@ -2,6 +2,7 @@
 import { gunzipSync } from 'node:zlib';
 import { decodeText, isTooLarge, MIB, readFileLimited } from '../../platform/files/read-file.ts';
 import { csvGrid } from './csv.ts';
+import { fillNumbersAcross, fillSeries } from './merged-series.ts';
 import { isOpenSpreadsheet, listOpenSheets } from './open-document.ts';
 import { chooseSheet, type SheetChoice } from './sheets.ts';
 import { type Grid, listOf, TableError, tooLarge } from './table.ts';
@@ -19,6 +20,8 @@ interface ReadOptions extends SheetChoice {
   missing(cause: unknown): Error;
   /** The user's format of the table's times; see `applyTimeFormat`. */
   readonly timeFormat?: string | undefined;
+  /** The table is a series of prices or other rates, so a merged cell applies to each row and column of its data. */
+  readonly holdsRates?: boolean;
   /** Throws for a format that the importer knows but does not read. */
   readonly checkText?: (text: string) => void;
   /** Without it, EDIFACT is refused. */
@@ -61,7 +64,7 @@ function unwrapZip(bytes: Buffer, sheet: string | undefined): { bytes: Buffer; i
   const problem = `this zip archive is not an .xlsx workbook; it holds ${listOf(files)}`;
   const isDocument =
     data.length === 0 || files.some((name) => /^(?:mimetype|\[Content_Types\]\.xml)$/.test(name));
-  if (isDocument) throw new TableError(0, problem, `unpack it, or ${CONVERT}`);
+  if (isDocument) throw new TableError(0, problem, CONVERT);
   throw new TableError(0, problem, 'unpack it, or choose one of its files', 'sheet');
 }
 
@@ -73,7 +76,12 @@ function readContent(path: string, options: ReadOptions): Grid | { readonly xml:
     const sheets = isOpenSpreadsheet(zip) ? listOpenSheets(zip) : listWorkbookSheets(zip);
     return chooseSheet(sheets, isChosen ? { ...options, sheet: undefined } : options);
   }
-  if (is(bytes, 'xls')) throw new TableError(0, 'this is an .xls or password-protected workbook', CONVERT);
+  if (is(bytes, 'xls'))
+    throw new TableError(
+      0,
+      'this is an .xls or password-protected workbook',
+      `${CONVERT}, without a password`,
+    );
   const { text, encoding } = decodeText(bytes);
   const content = text.trim();
   options.checkText?.(content);
@@ -90,9 +98,11 @@ function readContent(path: string, options: ReadOptions): Grid | { readonly xml:
 /** The cells of a table, or the text of an XML document. Throws TableError and `options.missing`. */
 export function readDataFile(path: string, options: ReadOptions): Grid | { readonly xml: string } {
   const content = readContent(path, options);
-  return 'xml' in content || options.timeFormat === undefined
-    ? content
-    : applyTimeFormat(content, options.timeFormat);
+  if ('xml' in content) return content;
+
+  const filled = options.holdsRates ? fillSeries(content) : content;
+  const grid = options.timeFormat === undefined ? filled : applyTimeFormat(filled, options.timeFormat);
+  return options.holdsRates ? fillNumbersAcross(grid) : grid;
 }
 
 /** `readDataFile` for importers without an XML format. */

@@ -71,12 +71,8 @@ export class TableError extends Error {
   }
 }
 
-export const tooLarge = (limit: string): TableError =>
-  new TableError(
-    0,
-    `the file is too large: its size is more than ${limit}`,
-    'export a shorter period or fewer columns',
-  );
+export const tooLarge = (limit: string, remedy = 'export a shorter period'): TableError =>
+  new TableError(0, `the file is too large: its size is more than ${limit}`, remedy);
 
 export function checkGridSize(rows: number, cells: number): void {
   if (rows > MAX_ROWS) throw tooLarge(`${MAX_ROWS} rows`);

@@ -4,6 +4,7 @@ import { isTimeZone, offsetMsAt, timeZoneNamedIn, wallClockResolver } from '../.
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { findLateRepeats, repairInstants, repairLengths } from './clock-changes.ts';
 import { detectDateOrder } from './date-order.ts';
+import { placeLateInstants } from './late-instants.ts';
 import type { Table } from './layout.ts';
 import { countedPeriods, numberedPeriods, ordinalAt } from './numbered-periods.ts';
 import { type Row, TableError, textAt } from './table.ts';
@@ -216,6 +217,17 @@ function describeRepairs(rows: readonly Row[]): string[] {
   ];
 }
 
+function checkTimeZone(given: TimeOptions): void {
+  if (given.timeZone !== undefined && !isTimeZone(given.timeZone)) {
+    throw new TableError(
+      0,
+      `"${given.timeZone}" is not a time zone`,
+      'give a name such as Europe/Rome',
+      'timeZone',
+    );
+  }
+}
+
 /**
  * `given` holds the user's choices, which override headings; `usual` the conventions of a recognized format, which
  * headings override. A UTC offset in a cell always takes precedence. Throws TableError.
@@ -226,14 +238,8 @@ export function readTimeAxis(
   given: TimeOptions = {},
   usual: TimeOptions = {},
 ): TimeAxis {
-  if (given.timeZone !== undefined && !isTimeZone(given.timeZone)) {
-    throw new TableError(
-      0,
-      `"${given.timeZone}" is not a time zone`,
-      'give a name such as Europe/Rome',
-      'timeZone',
-    );
-  }
+  checkTimeZone(given);
+
   const { rows } = table;
   const cells = readCells(table, columns);
   const isNumbered = columns.hour >= 0 || columns.period >= 0;
@@ -253,7 +259,9 @@ export function readTimeAxis(
     given.dateOrder,
     usual.dateOrder,
   );
-  const localRow = rows[cells.findIndex(({ start }) => start.offsetMs === undefined)];
+
+  const placed = placeLateInstants(rows, cells, order, given.timeZone);
+  const localRow = rows[placed.cells.findIndex(({ start }) => start.offsetMs === undefined)];
   const timeZone =
     localRow === undefined ? 'UTC' : (given.timeZone ?? timeZoneOf(table, columns, localRow, usual.timeZone));
   const marks = hasTimes ? marksOf(cells, columns) : 'period';
@@ -263,12 +271,14 @@ export function readTimeAxis(
       ? countedPeriods(rows, midnights, timeZone)
       : numberedPeriods(rows, midnights, columns, timeZone);
   const { periods, repaired } = hasTimes
-    ? stampedPeriods(cells, order, marks === 'end', timeZone)
+    ? stampedPeriods(placed.cells, order, marks === 'end', timeZone)
     : { periods: listPeriods(), repaired: [] };
+  const repairs = describeRepairs([...placed.moved, ...repaired].map((i) => rows[i]!));
+
   return {
     timeZone: localRow === undefined ? null : timeZone,
     marks,
-    notices: isCounted ? [COUNTED] : describeRepairs(repaired.map((i) => rows[i]!)),
+    notices: isCounted ? [COUNTED] : [placed.notice ?? [], repairs].flat(),
     exists: (i) => periods[i]!.startMs !== null,
     periodAt(i) {
       const { startMs, lengthMs } = periods[i]!;

@@ -3,7 +3,7 @@
 import { timeZoneNamedIn } from '../../platform/time/time-zone.ts';
 import { type Table, valuesOf } from './layout.ts';
 import { isNumeric } from './numbers.ts';
-import { wordsOf } from './table.ts';
+import { textAt, wordsOf } from './table.ts';
 import { parseTimeCell } from './timestamps.ts';
 
 /** Column indexes; -1 where the table has none. */
@@ -25,6 +25,7 @@ const SAMPLE_ROWS = 200;
 const END = /\b(?:end|ending|ende|to|until|till?|bis|fine?|hasta|tot|eind|cas do)\b/;
 const START = /\b(?:start|from|von|van|inizio|debut|desde)\b/;
 const METADATA = /\b(?:creat|updat|publi|fetch|export|modif|revis|trad(?:e|ing) date|auction)/;
+const DAY = /^(?:date|day|datum|tag|data|giorno|fecha|jour|dato|dag)$/;
 const HOUR = /^(?:delivery )?(?:hours?|or[ae]|hora|stunde|heure|uur)\b/;
 const PERIOD = /^(?:settlement |delivery )?(?:period[eo]?|quarto|quarter|viertelstunde|intervall?o?|mtu)\b/;
 const QUANTITY = /\b(?:[km]?wh|eur|price)\b/;
@@ -32,6 +33,20 @@ const QUANTITY = /\b(?:[km]?wh|eur|price)\b/;
 /** Whether a heading names an hour or a period, and not what was measured in it. */
 export const namesNumberedPeriod = (heading: string): boolean =>
   [HOUR, PERIOD].some((pattern) => pattern.test(wordsOf(heading))) && !QUANTITY.test(wordsOf(heading));
+
+const WORKBOOK_DATE = /^[\d-]{10}T[\d:]{8}$/;
+
+/** Whether a workbook's times were copied from one day to the others, which a date column on their left gives. */
+function hasCopiedDay({ rows, names, dateColumn }: Table, column: number): boolean {
+  if (column <= dateColumn || !DAY.test(wordsOf(names[dateColumn]!))) return false;
+
+  const stamps = rows.map((row) => textAt(row, column));
+  if (!stamps.every((stamp) => WORKBOOK_DATE.test(stamp))) return false;
+
+  const pairs = new Set(rows.map((row, i) => `${textAt(row, dateColumn)} ${stamps[i]}`));
+  const count = new Set(stamps).size;
+  return count > 1 && pairs.size > 1.25 * count;
+}
 
 function describeColumns(table: Table) {
   const sample = { ...table, rows: table.rows.slice(0, SAMPLE_ROWS) };
@@ -47,7 +62,7 @@ function describeColumns(table: Table) {
       isTime,
       isNumber: !isTime && (texts.length === 0 || texts.some((text) => isNumeric(text.replace(/^H/i, '')))),
       isEnd: END.test(words) && !START.test(words),
-      hasDate: isTime && cells.some(({ start }) => start.date !== undefined),
+      hasDate: isTime && cells.some(({ start }) => start.date !== undefined) && !hasCopiedDay(sample, index),
       // Spreadsheets and pandas write a plain date as midnight.
       hasClock: new Set(cells.map(({ start }) => start.timeMs ?? 0)).size > 1,
       hasOffset,

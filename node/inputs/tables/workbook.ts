@@ -94,8 +94,11 @@ function columnOf(address = ''): number | undefined {
 
 /** Reads a reference such as `B2:B5`. Whole columns lack the numbers, and whole rows the letters. */
 function readRange(reference = ''): MergedRange {
-  const match = /^([A-Z]{0,3})(\d*)(?::([A-Z]{0,3})(\d*))?$/.exec(reference.replaceAll('$', '').toUpperCase());
-  if (!match?.[1] && !match?.[2]) throw damagedArchive(`"${cleanText(reference)}" is no range of merged cells`);
+  const match = /^([A-Z]{0,3})(\d*)(?::([A-Z]{0,3})(\d*))?$/.exec(
+    reference.replaceAll('$', '').toUpperCase(),
+  );
+  if (!match?.[1] && !match?.[2])
+    throw damagedArchive(`"${cleanText(reference)}" is no range of merged cells`);
 
   const [, left, top, right = left, bottom = top] = match;
   const lines = [Number(top || 1), Number(bottom || MAX_ROWS)];

@@ -10,6 +10,9 @@ export interface Element {
   text: string;
 }
 
+const SIZE_REMEDY =
+  'save the sheet as CSV, which needs the least space (.xlsx needs less than .ods), or export a shorter period';
+
 const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
 
 /** Visits each element of a part when it closes. Namespace prefixes are dropped. */
@@ -38,6 +41,6 @@ export function walk(
     throw damagedArchive(`${part}: ${error.message}`);
   });
 
-  parser.parse(decodeText(zip.read(part)).text);
+  parser.parse(decodeText(zip.read(part, SIZE_REMEDY)).text);
   if (open.length > 0) throw damagedArchive(`${part} is truncated`);
 }

@@ -5,13 +5,18 @@ import { TableError, tooLarge } from './table.ts';
 
 export interface Zip {
   readonly names: readonly string[];
-  read(name: string): Buffer;
+  /** `sizeRemedy` is for an entry that exceeds the budget. */
+  read(name: string, sizeRemedy?: string): Buffer;
 }
 
 const MAX_ENTRIES = 10_000;
 
 export const damagedArchive = (reason: string): TableError =>
-  new TableError(0, `this is a damaged workbook or zip archive: ${reason}`, 'download it again');
+  new TableError(
+    0,
+    `this is a damaged workbook or zip archive: ${reason}`,
+    'download it again, or save the table again from its spreadsheet program',
+  );
 
 function unzip(bytes: Uint8Array, filter: UnzipFileFilter): Unzipped {
   try {
@@ -25,17 +30,18 @@ function unzip(bytes: Uint8Array, filter: UnzipFileFilter): Unzipped {
 export function openZip(bytes: Uint8Array, maxMib: number): Zip {
   const names: string[] = [];
   unzip(bytes, ({ name }) => {
-    if (names.push(name) > MAX_ENTRIES) throw tooLarge(`${MAX_ENTRIES} zip entries`);
+    if (names.push(name) > MAX_ENTRIES)
+      throw tooLarge(`${MAX_ENTRIES} zip entries`, 'unpack it, and give the files that you need');
     return false;
   });
   let unpacked = 0;
   return {
     names,
-    read(name) {
+    read(name, sizeRemedy) {
       const content = unzip(bytes, (entry) => {
         if (entry.name !== name) return false;
         unpacked += Math.max(entry.size, entry.originalSize);
-        if (unpacked > maxMib * MIB) throw tooLarge(`${maxMib} MiB unpacked`);
+        if (unpacked > maxMib * MIB) throw tooLarge(`${maxMib} MiB unpacked`, sizeRemedy);
         return true;
       })[name];
       if (!(content instanceof Uint8Array)) throw damagedArchive(`${name} is missing`);

@@ -1,14 +1,16 @@
 /** The operator's own tables: the register of names and lists of payments. */
 import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { hasMinorUnit } from '../../chain/protocol/locale.ts';
-import { detectDateOrder } from '../../inputs/tables/date-order.ts';
+import { detectDateOrder, findProvenOrder } from '../../inputs/tables/date-order.ts';
 import { isSummaryRow } from '../../inputs/tables/layout.ts';
+import { fillMerged, isCovered, nameRange } from '../../inputs/tables/merged-cells.ts';
 import { parseNumber } from '../../inputs/tables/numbers.ts';
 import { readGrid } from '../../inputs/tables/read.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../inputs/tables/table.ts';
 import { type DateOrder, parseTimeCell } from '../../inputs/tables/timestamps.ts';
 import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { NANO_PER_CENT } from './cents.ts';
 
 /** By member id. */
@@ -37,11 +39,13 @@ export function withListErrors<T>(path: string, read: (options: { missing(cause:
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
     const { line, message, remedy, option } = error;
+    // No command has an option that chooses the sheet of a list.
+    const advice = option === 'sheet' ? 'save the table as a file of its own' : remedy;
     const flag = option && DATE_FLAGS[option];
     throw new WattmeshError({
       code: 'BILLING_FILE',
       message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
-      remedy: flag ? `${remedy} with ${flag}` : remedy,
+      remedy: flag ? `${remedy} with ${flag}` : advice,
     });
   }
 }
@@ -54,8 +58,13 @@ function columnsOf(grid: Grid) {
     0,
     grid.rows.findIndex((row) => headingsOf(row).includes('member')),
   );
-  const [header, ...rows] = grid.rows.slice(start);
+  const [header, ...below] = grid.rows.slice(start);
   const headings = headingsOf(header);
+  const rows = fillMerged(
+    below,
+    (_, row) => !/^(?:total|sum)$/.test(wordsOf(String(row.cells.find(Boolean)))),
+  );
+
   const wide = rows.find(({ cells }) => cells.length > (header?.fields ?? Number.POSITIVE_INFINITY));
   if (wide)
     throw new TableError(
@@ -70,7 +79,7 @@ function columnsOf(grid: Grid) {
     throw new TableError(
       header?.line ?? 0,
       `there is no column "${names[0]}"`,
-      'name the columns in the first row',
+      `add it, or write "${names[0]}" above its values in the row of headings`,
     );
   };
   return { rows, headings, optional, required };
@@ -96,7 +105,7 @@ function uniqueCheck(what: string) {
 
 /** Throws TableError. */
 export function parseRegister(grid: Grid): Register {
-  const { rows, optional, required } = columnsOf(grid);
+  const { rows, headings, optional, required } = columnsOf(grid);
   const [member, name, address, meter] = [
     required('member'),
     required('name'),
@@ -104,15 +113,21 @@ export function parseRegister(grid: Grid): Register {
     optional('meter'),
   ];
   const unique = uniqueCheck('member');
+  const byMember = new Map<string, Row[]>();
+  for (const row of rows) {
+    const id = accountIn(row, member(row), { isMember: true });
+    if (!isCovered(row, headings.indexOf('member'))) unique(row, id);
+    getOrInsert(byMember, id, () => []).push(row);
+  }
+
+  const listTexts = (own: readonly Row[], read: CellReader) => [...new Set(own.map(read))].filter(Boolean);
   return new Map(
-    rows.map((row) => [
-      unique(row, accountIn(row, member(row), { isMember: true })),
+    [...byMember].map(([id, own]) => [
+      id,
       {
-        name: name(row),
-        address: address(row),
-        meters: meter(row)
-          .split(/\s*[+,;]\s*/)
-          .filter(Boolean),
+        name: listTexts(own, name).join(', '),
+        address: listTexts(own, address).join(', '),
+        meters: listTexts(own, meter).flatMap((text) => text.split(/\s*[+,;]\s*/).filter(Boolean)),
       },
     ]),
   );
@@ -164,13 +179,34 @@ function withoutTotal(
   );
 }
 
+/** A merged amount is one payment, which its first row describes. */
+function dropMergedAmounts(rows: readonly Row[], column: number, member: CellReader): Row[] {
+  return rows.filter((row, i) => {
+    const range = row.merged?.[column];
+    if (range === undefined || range !== rows[i - 1]?.merged?.[column]) return true;
+    if (member(row) === '' || member(row) === member(rows[i - 1]!)) return false;
+
+    throw new TableError(
+      row.line,
+      `the amount in ${nameRange(range)} is merged over several members`,
+      "unmerge the cells, and enter each member's own amount",
+    );
+  });
+}
+
 function readPaymentRows(grid: Grid, currency: string, readAccount: (row: Row, text: string) => string) {
-  const { rows, optional, required } = columnsOf(grid);
+  const { rows: all, headings, optional, required } = columnsOf(grid);
   const [member, amount, reference] = [
     required('member'),
     required('amount', 'amountdue'),
     required('reference', 'number'),
   ];
+  const rows = dropMergedAmounts(
+    all,
+    headings.indexOf(headings.includes('amount') ? 'amount' : 'amountdue'),
+    member,
+  );
+
   const unique = uniqueCheck('reference');
   const entries = withoutTotal(rows, member, amount, currency).flatMap((row) => {
     const account = readAccount(row, member(row));
@@ -225,10 +261,11 @@ function readDates(all: readonly Row[], column: number, dateOrder?: DateOrder): 
 /** The same list for the books, which also know names and days. Throws TableError. */
 export function parseHandPayments(grid: Grid, currency: string, dateOrder?: DateOrder) {
   const rows = readPaymentRows(grid, currency, (_, text) => text);
+  const column = columnsOf(grid).headings.indexOf('date');
   const dates = readDates(
     rows.map(({ row }) => row),
-    columnsOf(grid).headings.indexOf('date'),
-    dateOrder,
+    column,
+    dateOrder ?? findProvenOrder(grid.rows, column),
   );
 
   return rows.map(({ row, account, ...payment }) => ({ ...payment, member: account, date: dates.get(row) }));

@@ -10,10 +10,11 @@ import { ReadingLog } from '../../../node/inputs/meter-exports/reading-log.ts';
 import { intervalsOf } from '../../../node/inputs/meter-exports/series.ts';
 import { EXPORT_VARIANTS } from '../../../node/inputs/meter-exports/testing/export-variants.ts';
 import { MSCONS, NEM12, PORTALS, SDAT } from '../../../node/inputs/meter-exports/testing/portals.ts';
-import { workbook } from '../../../node/inputs/tables/testing/workbook.ts';
+import { SHEET_FORMATS, writeMergedSheet } from '../../../node/inputs/tables/testing/workbook.ts';
 import { readPvFile } from '../../../node/lab/studies/forecast/pv-file.ts';
+import { readPaymentFile } from '../../../node/outputs/billing/bank/read.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
   'Title\nutc,roof\n2024-08-15T00:10Z,0.5\n2024-08-15T01:10Z,\nTotal,0.5',
@@ -21,6 +22,7 @@ const TEXTS = [
   'MTU (CET/CEST),Area,Sequence,Price,Currency\n"30/03/2025 01:45 (CET) - 30/03/2025 03:00 (CEST)",BZN|FR,1,50,EUR',
   'Date\tTime (EET)\tPrice\n\t\tct/kWh\nOct 15, 2024\t1:00 PM\t1.5',
   'Data;Ora;Periodo;PUN\n20251026;1;1;1,5\n20251026;25;100;2',
+  'time,EUR/MWh\n1761433200,1\n1761436800,2\n1761436860,3\n1761444000,4',
   'OMIE;;15/10/2025\n;H1Q1;H1Q2\nPrecio (EUR/MWh);10;20',
   'MARGINALPDBC;\n2025;01;15;1;10.5;10.5;\n*',
   '<NewDataSet><Prezzi><Data>20250218</Data><Ora>1</Ora><PUN>54,8</PUN></Prezzi></NewDataSet>',
@@ -98,9 +100,10 @@ function open(check: (path: string) => void, code: string, texts = TEXTS): OpenT
   const sheet = [
     ['utc', 'value'],
     ['2025-01-15 00:00', 1.5],
+    ['2025-01-15 01:00', '^'],
   ];
   return {
-    seeds: [...bytesOfTexts(texts), new Uint8Array(workbook([['Sheet1', sheet]]))],
+    seeds: [...bytesOfTexts(texts), new Uint8Array(writeMergedSheet('xlsx', sheet))],
     words: bytesOfTexts(WORDS),
     run(input) {
       writeFileSync(path, input);
@@ -117,9 +120,53 @@ function open(check: (path: string) => void, code: string, texts = TEXTS): OpenT
   };
 }
 
+/** Cells as `writeMergedSheet` takes them. */
+const MERGED_TABLES = [
+  'Date,Start,Import,<,Export\n^,^,HT kWh,NT kWh,kWh\n2026-04-01,00:00,1,2,0\n^,01:00,^,3,1\n^,Total,1,5,1',
+  'Date,Time (UTC),Price EUR/MWh\n2026-04-01,00:00,50\n^,01:00,^',
+  'Date,Text,Amount,<\n^,^,Debit,Credit\n2026-04-01,Flat,,36\n^,April,,^\n^,Fee,2',
+  'member,amount,reference\nFlat,36,a\n^,^,b\n^,2,c',
+];
+
+function checkPayments(path: string): void {
+  const file = readPaymentFile(path, 'EUR');
+  for (const { cents } of 'list' in file ? file.list : file.statement.transactions)
+    invariant(Number.isSafeInteger(cents), 'an amount is not a number of cents');
+}
+
+function openMerged(): OpenTarget {
+  const readers = [
+    open(checkProfile, 'PROFILE_FILE_INVALID'),
+    open(checkPrices, 'PRICE_FILE_FORMAT'),
+    open(checkPayments, 'BILLING_FILE'),
+  ];
+  return {
+    seeds: bytesOfTexts(MERGED_TABLES),
+    words: bytesOfTexts([',^', ',<', '\n^', ',', '\n', 'Total', '2026-04-02']),
+    run(input) {
+      const rows = textOf(input)
+        .split('\n')
+        .map((line) => line.split(','));
+      const sheet = writeMergedSheet(SHEET_FORMATS[input.length % 2]!, rows);
+      return readers.map((reader) => reader.run(sheet)).includes('read') ? 'read' : 'refused';
+    },
+    async close() {
+      for (const reader of readers) await reader.close?.();
+    },
+  };
+}
+
 const SHARED = { maxBytes: 8192, briefRuns: 500, mustReach: ['read', 'refused'] };
 
 export const tableTargets: readonly Target[] = [
+  {
+    ...SHARED,
+    maxBytes: 1024,
+    briefRuns: 150,
+    name: 'table-merged',
+    about: 'workbooks with merged cells, as meter, price and bank tables: read, or refused with a remedy',
+    open: openMerged,
+  },
   {
     ...SHARED,
     name: 'table-prices',

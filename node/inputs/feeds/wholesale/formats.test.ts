@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { tempFiles } from '../../tables/testing/temp-files.ts';
+import { SHEET_FORMATS, writeMergedSheet } from '../../tables/testing/workbook.ts';
 import { readPriceFile } from './load.ts';
 import type { PriceReadOptions } from './options.ts';
 
@@ -176,6 +177,18 @@ describe('A44 documents', () => {
   });
 });
 
+it.each(SHEET_FORMATS)('applies a merged day and price of an .%s file to each hour and zone', (format) => {
+  const sheet = writeMergedSheet(format, [
+    ['Data', 'Ora', 'NORD', 'SUD'],
+    [20260401, 1, 50, '<'],
+    ['^', 2, '^', '^'],
+    ['^', 3, 60, 70],
+  ]);
+  const { prices } = readPriceFile(fileWith(sheet), { priceColumn: 'SUD' });
+
+  expect(prices.map((price) => price.priceMicroEurPerKwh)).toEqual([50_000, 50_000, 70_000]);
+});
+
 describe('a repeated autumn hour that is stamped a minute late', () => {
   const table = (times: string) =>
     ['Time,Price (EUR/MWh)', ...times.split(' ').map((time, i) => `2025-10-26 ${time},${i}`)].join('\n');
@@ -201,7 +214,39 @@ describe('a repeated autumn hour that is stamped a minute late', () => {
     expect(listPrices('03:00 02:01 02:00 01:00')).toEqual([3, 2, 1, 0]);
   });
 
+  // 1761436800 is midnight UTC, the first 02:00 in Rome.
+  const readUnix = (minutes, options = {}) => {
+    const rows = minutes.map((minute, i) => `${1_761_436_800 + 60 * minute},${i}`);
+    return readPriceFile(fileWith(['Time,Price (EUR/MWh)', ...rows].join('\n')), options);
+  };
+
+  it.each([
+    ['in winter time', [-60, 0, 61, 120], {}],
+    ['in summer time', [-60, 0, 1, 120], {}],
+    ['with its twin in winter time', [-60, 60, 61, 120], {}],
+    ['with a zone', [-60, 0, 1, 120], { priceTimeZone: 'UTC' }],
+    ['with a format', [-60, 0, 1, 120], { priceTimeFormat: 'X' }],
+    ['as local time', [60, 120, 121, 180], { priceTimeZone: 'Europe/Brussels' }],
+  ])('is read in Unix seconds %s', (_, minutes, options) => {
+    const { prices, notes } = readUnix(minutes, options);
+
+    expect(prices).toEqual(
+      ['25T23', '26T00', '26T01', '26T02'].map((hour, i) => ({
+        startUtcMs: Date.parse(`2025-10-${hour}:00Z`),
+        lengthMs: 3_600_000,
+        priceMicroEurPerKwh: 1000 * i,
+      })),
+    );
+    expect(notes.join()).toContain('clock change');
+  });
+
+  it('asks for the zone of Unix seconds that count local time', () => {
+    const remedy = expect.stringMatching(/Europe\/Brussels.*--price-time-zone/);
+    expect(() => readUnix([60, 120, 121, 180])).toThrow(expect.objectContaining({ remedy }));
+  });
+
   it('is refused in any other hour', () => {
+    expect(() => readUnix([240, 300, 301, 360])).toThrow('does not start on a quarter hour');
     expect(() => readLocal('04:00 05:00 05:01 06:00')).toThrow('does not start on a quarter hour');
   });
 });

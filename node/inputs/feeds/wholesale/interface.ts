@@ -56,7 +56,11 @@ export function ordered(prices: readonly (WholesalePrice & { readonly line?: num
   return sorted.map(({ line = 0, startUtcMs, lengthMs, priceMicroEurPerKwh }, i) => {
     const invalid = (problem: string, remedy = 'give prices for periods of 15, 30 or 60 minutes') =>
       new TableError(line, `the period at ${new Date(startUtcMs).toISOString()} ${problem}`, remedy);
-    if (startUtcMs % QUARTER_MS !== 0) throw invalid('does not start on a quarter hour');
+    if (startUtcMs % QUARTER_MS !== 0)
+      throw invalid(
+        'does not start on a quarter hour',
+        'correct its time to :00, :15, :30 or :45, or remove the row',
+      );
     if (!LENGTHS_MS.includes(lengthMs))
       throw invalid(lengthMs > 0 ? `lasts ${lengthMs / 60_000} minutes` : 'has no valid end');
     const before = sorted[i - 1];

@@ -25,6 +25,7 @@ const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
 const fileOptions = (path: string, { priceSheet, priceTimeFormat }: PriceReadOptions) => ({
   sheet: priceSheet,
   timeFormat: priceTimeFormat,
+  holdsRates: true,
   defaultSheet: 'Prezzi-Prices',
   missing: (cause: unknown) =>
     new WattmeshError({

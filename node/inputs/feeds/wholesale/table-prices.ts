@@ -1,4 +1,5 @@
 /** Prices from a table with one row per period. */
+import { findProvenOrder } from '../../tables/date-order.ts';
 import { dayRowsToTimes } from '../../tables/day-rows.ts';
 import { findColumn, findTable, type Table, valuesOf } from '../../tables/layout.ts';
 import { currencyBeside, readNumbers } from '../../tables/numbers.ts';
@@ -93,7 +94,8 @@ function notesOn(table: Table, isUnitAssumed: boolean): string[] {
 
 /** A row without a price is a gap. Throws TableError. */
 export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?: Format): PriceFileContent {
-  const { table, zone } = selectRows(findTable(dayRowsToTimes(grid)), options);
+  const whole = findTable(dayRowsToTimes(grid));
+  const { table, zone } = selectRows(whole, options);
   const columns = findTimeColumns(table);
   const format = knownFormat ?? recognize(table, columns, options);
   const column = choosePriceColumn(table, columns.all, options, zone);
@@ -111,12 +113,11 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
   }
   const unitless = entries.filter(({ unit }) => unit === undefined).map(({ value }) => value);
   checkAssumedUnit(unitless, table.headerLine);
-  const axis = readTimeAxis(
-    table,
-    columns,
-    { timeZone: options.priceTimeZone, dateOrder: options.priceDateOrder },
-    format,
-  );
+
+  const isPart = table.rows.length < whole.rows.length;
+  const dateOrder =
+    options.priceDateOrder ?? (isPart ? findProvenOrder(whole.rows, columns.date) : undefined);
+  const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format);
   const padding = new Set(entries.filter(({ index, value }) => value === 0 && !axis.exists(index)));
   const prices = entries
     .filter((entry) => !padding.has(entry))

@@ -114,8 +114,9 @@ export function joinBlocks(grid: Grid): Grid {
       .join(' ')
       .trim();
     const keys = [findMeterNumber(label) ?? '', label];
-    return block.rows.map(({ line, cells }) => ({
+    return block.rows.map(({ line, cells, merged }) => ({
       line,
+      merged,
       cells: [...header.cells.map((_, column) => cells[column] ?? ''), ...keys],
     }));
   });

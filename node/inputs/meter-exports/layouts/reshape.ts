@@ -43,18 +43,22 @@ export function periodColumnsToRows(grid: Grid): Grid {
   return { ...grid, rows: [{ line: header.line, cells: ['start', 'register', 'unit', 'value'] }, ...rows] };
 }
 
+/** A heading may be merged across the columns of its meter. */
+const readHeading = (row: Row, column: number): string => textAt(row, row.merged?.[column]?.column ?? column);
+
 /** Joins EDA's header rows that identify a column. The direction is added only where the heading contradicts it. */
 export function edaColumns(grid: Grid): Grid {
   const ids = rowNamed(grid, 'MeteringpointID');
   const codes = rowNamed(grid, 'Metercode');
   const directions = grid.rows.find((row) => /^energy ?direction$/i.test(textAt(row, 0)));
   const names = codes.cells.map((code, i) => {
-    const isProducer = directions?.cells[i] === 'GENERATION' && /^Gesamtverbrauch/.test(String(code));
-    return i === 0 ? 'start' : `${textAt(ids, i)} ${isProducer ? 'GENERATION ' : ''}${code}`;
+    const isProducer =
+      directions && readHeading(directions, i) === 'GENERATION' && /^Gesamtverbrauch/.test(String(code));
+    return i === 0 ? 'start' : `${readHeading(ids, i)} ${isProducer ? 'GENERATION ' : ''}${code}`;
   });
   const rows = grid.rows
     .filter((row) => row.line > codes.line && /^\d/.test(textAt(row, 0)))
-    .map(({ line, cells }) => ({ line, cells: cells.with(0, toWholeMinute(cells[0]!)) }));
+    .map(({ line, cells, merged }) => ({ line, merged, cells: cells.with(0, toWholeMinute(cells[0]!)) }));
   return { ...grid, rows: [{ line: codes.line, cells: names }, ...rows] };
 }
 
@@ -124,7 +128,11 @@ export function stackTables(grid: Grid): Grid {
     return grid.rows
       .slice(first)
       .filter((row) => partOf(row, start).some((cell) => cell !== ''))
-      .map((row) => ({ line: row.line, cells: [...partOf(row, start), meter, label] }));
+      .map((row) => ({
+        line: row.line,
+        cells: [...partOf(row, start), meter, label],
+        merged: row.merged?.slice(start, start + width),
+      }));
   });
   const common = titles.filter((row) => !own.includes(row));
   return {

@@ -109,12 +109,17 @@ export function readPvFile(path: string, timeFormat?: string): PvFile {
     });
 
   try {
-    return pvFileOf(findTable(readGrid(path, { missing, timeFormat })));
+    return pvFileOf(findTable(readGrid(path, { missing, timeFormat, holdsRates: true })));
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
 
     const { line, message: problem, remedy, option } = error;
-    const withOption = option === 'timeFormat' ? `${remedy} with --time-format` : REMEDY;
+    const withOption =
+      option === 'timeFormat'
+        ? `${remedy} with --time-format`
+        : option === 'sheet'
+          ? 'save the table as a file of its own'
+          : REMEDY;
     throw new WattmeshError({
       code: 'PV_FILE_FORMAT',
       message: `${path}${line > 0 ? `, line ${line}` : ''}: ${problem}`,

@@ -1,6 +1,6 @@
 /** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
-import { detectDateOrder } from '../../../inputs/tables/date-order.ts';
+import { detectDateOrder, findProvenOrder } from '../../../inputs/tables/date-order.ts';
 import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
@@ -121,7 +121,7 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
   const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
   const order = detectDateOrder(
     { rows, column: columns.date, name: textAt(header, columns.date), dates },
-    options.dateOrder,
+    options.dateOrder ?? findProvenOrder(table.below, columns.date),
   );
   const tableCurrency = currencyInHeading(
     textAt(header, columns.amount < 0 ? columns.credit : columns.amount),
@@ -195,10 +195,13 @@ function checkReading(
       others.filter((row) => isDate(textAt(row, date)) && isBalanceRow(row)),
       'that state a balance',
     );
-  warnOf(
-    rows.filter((row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)))),
-    'without an amount',
-  );
+
+  const lacksAmount = (row: Row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)));
+  warnOf(rows.filter(lacksAmount), 'without an amount');
+
+  const isDayTotal = (row: Row) =>
+    (row.merged?.[date]?.line ?? 0) > table.header.line && textAt(row, date) === '' && !lacksAmount(row);
+  if (!isProven) warnOf(others.filter(isDayTotal), 'that state a total');
 
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isAssumed =

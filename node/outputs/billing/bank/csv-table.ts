@@ -20,6 +20,7 @@ import {
   hasAmounts,
   hasEntries,
 } from './csv-headings.ts';
+import { findMergedHeader, resolveMergedRows } from './merged-rows.ts';
 
 export interface BankTable {
   /** Entries with the same text here are compared word for word, so it must not change between releases. */
@@ -146,7 +147,11 @@ export function checkFilled({ header, columns }: BankTable, rows: readonly Row[]
 function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null {
   // A heading that the user names can identify any row as the header; a column number cannot.
   const likely = findHeader(rows) ?? findHeadingRow(rows);
-  const candidates = [...(likely ? [likely] : []), ...(choosesByHeading(options) ? rows : [])];
+  const candidates = [
+    findMergedHeader(rows) ?? [],
+    likely ?? [],
+    choosesByHeading(options) ? rows : [],
+  ].flat();
 
   for (const header of candidates) {
     if (listUnknownHeadings(header, options).length > 0) continue;
@@ -156,7 +161,7 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
     ).find(hasEntries);
     if (!columns) continue;
 
-    const position = rows.indexOf(header);
+    const position = rows.findIndex(({ line }) => line === header.line);
     const layout = header.cells.map((cell) => wordsOf(String(cell))).join('|');
     const [above, below] = [rows.slice(0, position), rows.slice(position + 1)];
     return {
@@ -243,5 +248,5 @@ export function findBankTable(grid: Grid, options: BankOptions): BankTable {
   if (absent !== undefined)
     throw new TableError(0, `there is no column ${absent + 1}`, `give a number from 1 to ${width}`);
 
-  return table;
+  return { ...table, below: resolveMergedRows(table.below, table.columns) };
 }

@@ -1,0 +1,101 @@
+/** Bank tables and the operator's lists with merged cells. All values are invented. */
+import { describe, expect, it } from 'vitest';
+import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
+import { SHEET_FORMATS, writeMergedSheet } from '../../../inputs/tables/testing/workbook.ts';
+import { parseRegister, readList } from '../lists.ts';
+import { readPaymentFile } from './read.ts';
+
+const write = tempFiles();
+const DAY = '2026-04-01';
+
+describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
+  const writeSheet = (text) =>
+    write(
+      writeMergedSheet(
+        format,
+        text.split('|').map((row) => row.split(',')),
+      ),
+    );
+  const read = (text, options, saved) => readPaymentFile(writeSheet(text), 'EUR', options, saved);
+  const listHashes = (text) => read(text).statement.transactions.map(({ row }) => row);
+  const SPLIT = `Date,Text,Amount,<|^,^,Debit,Credit|${DAY},Flat,,36|^,Fee,2`;
+
+  it.each([
+    ['a day', `Statement,<,<|Date,Text,Amount|${DAY},Flat,36|^,Shop,72`, ['3600 Flat', '7200 Shop']],
+    [
+      'a day in a given format',
+      'Date,Text,Amount|010426,Flat,36|^,Shop,72',
+      ['3600 Flat', '7200 Shop'],
+      { timeFormat: 'DDMMYY' },
+    ],
+    [
+      'a day across two columns',
+      `Value date,Booking date,Amount|${DAY},<,36|${DAY},${DAY},72`,
+      [`3600 ${DAY}`, `7200 ${DAY}`],
+    ],
+    ['a name', `Date,Text,Amount|${DAY},Flat,36|${DAY},^,36`, ['3600 Flat', '3600 Flat']],
+    [
+      'a direction',
+      `Date,Text,Amount,S/H|${DAY},Fee,1,S|^,Tax,2,^|^,Flat,3,H`,
+      ['-100 Fee', '-200 Tax', '300 Flat'],
+    ],
+    ['an amount', `Date,Text,Amount|${DAY},Flat,36|^,2026-00002,^|^,April,^`, ['3600 Flat 2026-00002 April']],
+    ['an amount beside two dates', `Date,Text,Amount|${DAY},Flat,36|2026-04-02,April,^`, ['3600 Flat April']],
+    [
+      'a collective entry',
+      `Date,Text,Amount,Amount details|${DAY},All,5|^,Flat,^,2|^,Shop,^,3`,
+      ['200 Flat', '300 Shop'],
+    ],
+    ['headings above others', SPLIT, ['3600 Flat', '-200 Fee']],
+    ['headings beside a unit', `Date,Text,Amount|^,^,EUR|${DAY},Flat,36`, ['3600 Flat']],
+  ])('reads %s', (_, table, expected, options = {}) => {
+    const { transactions, warning } = read(table, options).statement;
+
+    expect(transactions.map(({ date, cents, text }) => `${date} ${cents} ${text}`)).toEqual(
+      expected.map((entry) => `${DAY} ${entry}`),
+    );
+    expect(warning).toBeUndefined();
+  });
+
+  it('finds merged headings by their names', () => {
+    const options = { dateColumn: 'Date', debitColumn: 'Debit', creditColumn: 'Credit' };
+    expect(read(SPLIT, options).statement.transactions).toMatchObject([{ cents: 3600 }, { cents: -200 }]);
+  });
+
+  it("leaves out a day's total with a warning, and each row of a merged pending status", () => {
+    expect(read(`Date,Text,Amount|${DAY},Flat,36|^,Total,36`).statement).toMatchObject({
+      transactions: [{ cents: 3600 }],
+      warning: expect.stringMatching(/total.*line 3/),
+    });
+    expect(read(`Date,Amount,Status|${DAY},1,pending|^,2,^|^,3,booked`).statement).toMatchObject({
+      transactions: [{ cents: 300 }],
+      pending: 2,
+    });
+  });
+
+  it('identifies a row as it was booked without its merged cells, but never without its day', () => {
+    const table = `Date,Text,Amount|${DAY},Flat,36|${DAY},^,5|^,April,^`;
+    expect(listHashes(table)).toEqual(listHashes(table.replaceAll('^', '')));
+
+    const days = `Date,Text,Amount|${DAY},Flat,36|^,Shop,72`;
+    expect(listHashes(days)).toEqual(listHashes(days.replace('^', DAY)));
+  });
+
+  it('reads a list of payments, unless members share an amount', () => {
+    expect(read(`Member,Amount,Reference,Date|Flat,36,a,${DAY}|^,^,b,^|^,5,c,^`).list).toMatchObject([
+      { member: 'Flat', cents: 3600, date: DAY },
+      { member: 'Flat', cents: 500, date: DAY },
+    ]);
+    expect(() => read('Member,Amount,Reference|Flat,36,a|Shop,^,b')).toThrow('B2:B3');
+  });
+
+  it("joins a member's meters in the register", () => {
+    const register = readList(writeSheet('Member,Name,Meter|p-0001,Flat,a|^,^,b'), parseRegister);
+    expect([...register]).toEqual([['p-0001', { name: 'Flat', address: '', meters: ['a', 'b'] }]]);
+  });
+});
+
+it('takes the date order from a row that is not booked', () => {
+  const path = write('Datum,Amount,Status\n04/01/2026,36,booked\n04/15/2026,5,pending');
+  expect(readPaymentFile(path, 'EUR').statement.transactions).toMatchObject([{ date: DAY }]);
+});
