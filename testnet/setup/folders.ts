@@ -120,6 +120,8 @@ export function configOf(
             controllerFile: manifest.controller!.file,
           }),
           ...(manifest.agents === false && { trading: false }),
+          // What a steered battery delivers depends on when its set-points arrive, so a seed would not repeat a bill.
+          ...(manifest.agents === false && node.meter === undefined && { batteryTrading: false }),
         },
     metering: configureMetering(manifest, node),
     log: {},
