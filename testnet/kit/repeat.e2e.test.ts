@@ -23,7 +23,7 @@ async function runSale({ isTraded, singleProcess, steps = 1 }) {
     fromStep: 0,
     toStep: 0,
   });
-  const { warnings } = await seller.call('node_info');
+  const { warnings } = await seller.call('node_health');
   await net.close();
 
   return {
