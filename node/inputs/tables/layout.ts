@@ -55,6 +55,9 @@ const notADate = (row: Row, column: number): TableError =>
     'timeFormat',
   );
 
+const missingDate = (row: Row): TableError =>
+  new TableError(row.line, '"" is not a date', 'write the date in every row, or remove this row');
+
 /** The column with the most dates, or -1. */
 export function findDateColumn(rows: readonly Row[]): number {
   const counts = new Array<number>(MAX_COLUMNS).fill(0);
@@ -196,7 +199,8 @@ export function findTable(grid: Grid): Table {
         (i > last || filled(row).length === 1);
       const isTotal = () =>
         isSummaryRow(row, dateColumn) || (i === last + 1 && isUnlabelledTotal(row, rows, dateColumn));
-      if (!isRemark && !isComment(row) && !isTotal()) throw notADate(row, dateColumn);
+      if (!isRemark && !isComment(row) && !isTotal())
+        throw textAt(row, dateColumn) === '' ? missingDate(row) : notADate(row, dateColumn);
       skippedLines.push(row.line);
     }
   }

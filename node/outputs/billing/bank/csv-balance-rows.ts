@@ -1,4 +1,4 @@
-/** Recognises the rows of a bank's table that state a balance. */
+/** Recognises the rows of a bank's table that state a balance or a total. */
 import { type Row, wordsOf } from '../../../inputs/tables/table.ts';
 import { isDate } from './csv-headerless.ts';
 import { isCurrency } from './csv-headings.ts';
@@ -11,6 +11,7 @@ export const LABELS = {
     /^(?:(?:end|eind|schluss)(?:saldo|bestand)|neuer (?:saldo|kontostand)|(?:closing|ending) balance|saldo (?:contabile )?finale?|solde final|nouveau solde)$/,
   other: /^(?:(?:tages|zwischen)?saldo|kontostand|balance|solde)$/,
 };
+const TOTAL = /^(?:grand |sub ?|day |daily |tages|zwischen)?(?:totale?|totaal|sum|summe|somma|gesamt)$/;
 const TRAILING_DATE = /(?: (?:am|per|vom|al|au|on|at|op))? \d[\d ]*$/;
 const INVOICE_NUMBER = /(?<!\d)2\d{3}[-_/. ]{0,3}\d{5}(?!\d)/;
 
@@ -27,4 +28,10 @@ export function isBalanceRow(row: Row): boolean {
     !INVOICE_NUMBER.test(texts[0]!) &&
     Object.values(LABELS).some((label) => findLabel({ ...row, cells: texts }, label) >= 0)
   );
+}
+
+/** Whether a row's only text labels it as a total or a balance. */
+export function isTotalRow(row: Row): boolean {
+  const texts = row.cells.map(String).filter((text) => /\p{L}{2}/u.test(text) && !isCurrency(text));
+  return isBalanceRow(row) || (texts.length === 1 && TOTAL.test(wordsOf(texts[0]!)));
 }

@@ -4,9 +4,10 @@ import { detectDateOrder, findProvenOrder } from '../../../inputs/tables/date-or
 import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
+import { sumCents } from '../cents.ts';
 import { centsIn } from '../lists.ts';
-import { isBalanceRow } from './csv-balance-rows.ts';
-import { checkRunningBalance, checkTotal, type ReadRow } from './csv-balances.ts';
+import { isBalanceRow, isTotalRow } from './csv-balance-rows.ts';
+import { checkRunningBalance, checkTotal, type ReadRow, readBalance } from './csv-balances.ts';
 import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
@@ -171,6 +172,27 @@ function listTransactions(
   });
 }
 
+/** An amount without a day may be a payment, as in a sheet that has lost its merged cells. */
+function warnOfUndated({ columns }: BankTable, entries: readonly ReadRow[], others: readonly Row[]) {
+  const { date, amount, credit, debit } = columns;
+  const sides = [entries, entries.filter(({ cents }) => cents > 0), entries.filter(({ cents }) => cents < 0)];
+  const totals = sides.map((side) => Math.abs(sumCents(side)));
+
+  const undated = others.filter((row) => {
+    const amounts = [amount, credit, debit].flatMap((column) => readBalance(textAt(row, column)) || []);
+    if (textAt(row, date) !== '' || amounts.length === 0 || isBalanceRow(row)) return false;
+    if (isTotalRow(row)) return row.merged?.[date] !== undefined;
+
+    const isBare = row.cells.filter(Boolean).length === amounts.length;
+    return !isBare || amounts.some((cents) => !totals.includes(Math.abs(cents)));
+  });
+  if (undated.length === 0) return [];
+
+  return [
+    `${undated.length} row(s) without a date of their own are taken for totals and not booked, from line ${undated[0]!.line}. Give each payment its date`,
+  ];
+}
+
 /** `others` are the booked rows that are no entries. Throws TableError if the table contradicts its reading. */
 function checkReading(
   table: BankTable,
@@ -199,9 +221,7 @@ function checkReading(
   const lacksAmount = (row: Row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)));
   warnOf(rows.filter(lacksAmount), 'without an amount');
 
-  const isDayTotal = (row: Row) =>
-    (row.merged?.[date]?.line ?? 0) > table.header.line && textAt(row, date) === '' && !lacksAmount(row);
-  if (!isProven) warnOf(others.filter(isDayTotal), 'that state a total');
+  if (!isProven) warnings.push(...warnOfUndated(table, entries, others));
 
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isAssumed =

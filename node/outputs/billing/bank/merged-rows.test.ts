@@ -99,3 +99,13 @@ it('takes the date order from a row that is not booked', () => {
   const path = write('Datum,Amount,Status\n04/01/2026,36,booked\n04/15/2026,5,pending');
   expect(readPaymentFile(path, 'EUR').statement.transactions).toMatchObject([{ date: DAY }]);
 });
+
+it.each([
+  [',Shop,36', expect.stringContaining('line 3')],
+  [',,72', expect.stringContaining('line 3')],
+  [',Total,36', undefined],
+  [',,36', undefined],
+])('warns of the undated row %s unless it is a total', (row, warning) => {
+  const path = write(`Date,Text,Amount\n${DAY},Flat,36\n${row}`);
+  expect(readPaymentFile(path, 'EUR').statement.warning).toEqual(warning);
+});

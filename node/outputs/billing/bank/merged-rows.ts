@@ -1,14 +1,13 @@
 /** Merged cells in a bank's table: a date or a text applies to each row, and an amount counts once. */
 import { fillMerged, isCovered } from '../../../inputs/tables/merged-cells.ts';
 import { isNumeric } from '../../../inputs/tables/numbers.ts';
-import { type Row, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { type Row, textAt } from '../../../inputs/tables/table.ts';
 import type { RewrittenRow } from '../../../inputs/tables/time-format.ts';
-import { isBalanceRow } from './csv-balance-rows.ts';
+import { isTotalRow } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
-import { type Columns, findHeader, isCurrency } from './csv-headings.ts';
+import { type Columns, findHeader } from './csv-headings.ts';
 
 const HEADER_ROWS = 40;
-const TOTAL = /^(?:grand |sub ?|day |daily |tages|zwischen)?(?:totale?|totaal|sum|summe|somma|gesamt)$/;
 
 /** The lower of two rows of headings, if it needs those merged down into it: "Date" beside "Debit" and "Credit". */
 export function findMergedHeader(rows: readonly Row[]): Row | undefined {
@@ -24,11 +23,6 @@ export function findMergedHeader(rows: readonly Row[]): Row | undefined {
     return findHeader([row]) !== undefined && findHeader([inherited]) === undefined;
   };
   return fillMerged(top, () => true).find(addsColumns);
-}
-
-function isTotalRow(row: Row): boolean {
-  const texts = row.cells.map(String).filter((text) => /\p{L}{2}/u.test(text) && !isCurrency(text));
-  return isBalanceRow(row) || (texts.length === 1 && TOTAL.test(wordsOf(texts[0]!)));
 }
 
 /** A day may be merged across the value date and the booking date. */
