@@ -1,12 +1,13 @@
 /** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
-import { detectDateOrder } from '../../../inputs/tables/date-order.ts';
+import { detectDateOrder, findProvenOrder } from '../../../inputs/tables/date-order.ts';
 import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
+import { sumCents } from '../cents.ts';
 import { centsIn } from '../lists.ts';
-import { isBalanceRow } from './csv-balance-rows.ts';
-import { checkRunningBalance, checkTotal, type ReadRow } from './csv-balances.ts';
+import { isBalanceRow, isTotalRow } from './csv-balance-rows.ts';
+import { checkRunningBalance, checkTotal, type ReadRow, readBalance } from './csv-balances.ts';
 import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
@@ -121,7 +122,7 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
   const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
   const order = detectDateOrder(
     { rows, column: columns.date, name: textAt(header, columns.date), dates },
-    options.dateOrder,
+    options.dateOrder ?? findProvenOrder(table.below, columns.date),
   );
   const tableCurrency = currencyInHeading(
     textAt(header, columns.amount < 0 ? columns.credit : columns.amount),
@@ -171,6 +172,27 @@ function listTransactions(
   });
 }
 
+/** An amount without a day may be a payment, as in a sheet that has lost its merged cells. */
+function warnOfUndated({ columns }: BankTable, entries: readonly ReadRow[], others: readonly Row[]) {
+  const { date, amount, credit, debit } = columns;
+  const sides = [entries, entries.filter(({ cents }) => cents > 0), entries.filter(({ cents }) => cents < 0)];
+  const totals = sides.map((side) => Math.abs(sumCents(side)));
+
+  const undated = others.filter((row) => {
+    const amounts = [amount, credit, debit].flatMap((column) => readBalance(textAt(row, column)) || []);
+    if (textAt(row, date) !== '' || amounts.length === 0 || isBalanceRow(row)) return false;
+    if (isTotalRow(row)) return row.merged?.[date] !== undefined;
+
+    const isBare = row.cells.filter(Boolean).length === amounts.length;
+    return !isBare || amounts.some((cents) => !totals.includes(Math.abs(cents)));
+  });
+  if (undated.length === 0) return [];
+
+  return [
+    `${undated.length} row(s) without a date of their own are taken for totals and not booked, from line ${undated[0]!.line}. Give each payment its date`,
+  ];
+}
+
 /** `others` are the booked rows that are no entries. Throws TableError if the table contradicts its reading. */
 function checkReading(
   table: BankTable,
@@ -195,10 +217,11 @@ function checkReading(
       others.filter((row) => isDate(textAt(row, date)) && isBalanceRow(row)),
       'that state a balance',
     );
-  warnOf(
-    rows.filter((row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)))),
-    'without an amount',
-  );
+
+  const lacksAmount = (row: Row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)));
+  warnOf(rows.filter(lacksAmount), 'without an amount');
+
+  if (!isProven) warnings.push(...warnOfUndated(table, entries, others));
 
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isAssumed =
