@@ -42,7 +42,7 @@ export function openBooks(
   if (closing === undefined) printWarnings(source.copyWarnings ?? []);
 
   // An undo is the remedy that this warning names.
-  if (undo === undefined) printWarnings(listWriteOffWarnings(request.books));
+  if (undo === undefined) printWarnings(listWriteOffWarnings(request));
   return request;
 }
 

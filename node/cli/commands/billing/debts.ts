@@ -110,7 +110,7 @@ export async function remind(
   const draft = openClosedBooks(args);
   const key = args.member && findAccount(draft, args.member);
   const reminders = listReminders(draft).filter(({ member }) => !key || accountKey(member) === key);
-  printWarnings(unbookedWarnings(draft, reminders));
+  printWarnings([...draft.warnings, ...unbookedWarnings(draft, reminders)]);
 
   const isRepeat = args.again === true;
   const mails: ReminderMail[] = [];
@@ -131,6 +131,8 @@ export async function bookWriteOff(
     reason,
     cents: amount === undefined ? undefined : centsOf(amount),
   });
+  printWarnings(draft.warnings);
+
   const isNew = draft.records.length > 0;
   if (isNew) await appendEntry(draft.books, buildJournalEntry(draft));
 

@@ -9,6 +9,7 @@ import {
   readBooks,
 } from '../../../outputs/billing/books/journal.ts';
 import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
+import { resolveReference } from '../../../outputs/billing/books/references.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { checkIssue, requireNoStops } from '../../../outputs/billing/checks/check-issue.ts';
 import { findingText } from '../../../outputs/billing/checks/finding.ts';
@@ -25,7 +26,11 @@ import {
   removeDrafts,
   writeDraftDocuments,
 } from '../../../outputs/billing/invoices/documents.ts';
-import { type IssueRequest, prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
+import {
+  findUpdatedMembers,
+  type IssueRequest,
+  prepareIssue,
+} from '../../../outputs/billing/invoices/issue.ts';
 import { listMoneyWarnings } from '../../../outputs/billing/invoices/notices.ts';
 import { summariseInvoice } from '../../../outputs/billing/invoices/summary.ts';
 import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
@@ -172,9 +177,14 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
   return { issue, review, withdrawal, withdrawn, stops: verdict.stops.map(findingText) };
 }
 
+const warn = (warning: string): void => printWarnings([warning]);
+
 function openRequest(args: InvoiceOptions): IssueRequest {
   const { reprice = false, recalculate = false, update = [], rebuild = false } = args;
-  return { ...openBooks(args, args.month), reprice, recalculate, update, rebuild };
+  const request = { ...openBooks(args, args.month), reprice, recalculate, update, rebuild };
+
+  findUpdatedMembers(request, warn);
+  return request;
 }
 
 function monthOf({ month }: InvoiceOptions, books: Books): string {
@@ -202,6 +212,22 @@ function previewVerdict(
     : `${month} is closed. "billing close --revise" would issue these corrections.`;
 }
 
+/** The drafts that `--member` names. A shared name gives those of all who have it. */
+function selectInvoices(
+  { source, books }: IssueRequest,
+  issue: Issue,
+  text: string | undefined,
+): readonly Invoice[] {
+  if (text === undefined) return issue.invoices;
+
+  // On a chain, only the drafts know a newcomer's id.
+  const drafted = { source, books: { ...books, entries: [...books.entries, issue] } };
+  const key = resolveReference(drafted, text, { warn, preferred: ['name', 'shared name', 'id'] });
+  return issue.invoices.filter(
+    ({ account, member, recipient }) => account === key || member === text || recipient.name === text,
+  );
+}
+
 export async function previewInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<void> {
   reduceInlining();
   const request = openRequest(args);
@@ -210,14 +236,9 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
   const { missing, errors } = data;
   printWarnings([...data.warnings, ...errors, ...missing]);
   const { issue, review, stops } = await prepare(args, request, data, false);
-  const shown = issue.invoices.filter(({ member, recipient }) =>
-    [undefined, member, recipient.name].includes(args.member),
-  );
+  const shown = selectInvoices(request, issue, args.member);
   if (shown.length === 0 && issue.revision === 1)
-    throw usageError(
-      `"${args.member}" has no invoice in ${month}`,
-      'give a name from the community file, or an id such as p-0003',
-    );
+    throw usageError(`"${args.member}" has no invoice in ${month}`, 'omit --member to see who has one');
   const folder =
     shown.length === 0 ? null : await writeDraftDocuments(request.books.dir, { ...issue, invoices: shown });
   const isComplete = data.isOver && missing.length + errors.length + stops.length === 0;

@@ -1,37 +1,23 @@
 /** Members' spreadsheets as people keep them, through the books to invoices and bank files. */
-import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, rmSync, utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { packOpenDocument, writeOpenContent } from '../../../inputs/tables/testing/workbook.ts';
 import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
 import { openBooks } from './books.ts';
 import { amounts, close } from './testing/lane-commands.ts';
+import { readDocument, readSample, startSheetLane } from './testing/sheet-lane.ts';
 import { setDay, testLane } from './testing/test-lane.ts';
 
-const readSample = (name: string) => readFileSync(join(import.meta.dirname, 'testing/sheets', name));
-
-function startLane(content: string | Uint8Array, name = 'members.csv') {
-  const lane = testLane();
-  lane.write(name, content);
-  lane.edit((file) => Object.assign(file, { members: name }));
-  return lane;
-}
-
 const readMembers = (name: string) =>
-  readCommunityFile(startLane(readSample(name), name).at('community.json5')).file.members;
-
-function readDocument({ at }, month: string, pattern: RegExp): string {
-  const name = readdirSync(at(`billing/${month}`)).find((own) => pattern.test(own));
-  return readFileSync(at(`billing/${month}/${name}`), 'utf8');
-}
+  readCommunityFile(startSheetLane(readSample(name), name).at('community.json5')).file.members;
 
 const HEAD = 'Member no.,Name,Meters,IBAN,Mandate,Mandate signed,Joined,Left,Former name\n1,Roof,roof\n';
 const DEBIT = 'AT749999900000000002,M-2,2026-10-01';
 
 /** November is closed, and Flat, number 2, owes 30.00. With `isPaid`, its direct debit is confirmed. */
 async function closeNovember({ isPaid = false, name = 'Flat' } = {}) {
-  const lane = startLane(`${HEAD}2,${name},flat,${DEBIT}`);
+  const lane = startSheetLane(`${HEAD}2,${name},flat,${DEBIT}`);
   await lane.issue('2026-11');
 
   setDay('2027-01-08');
@@ -41,7 +27,7 @@ async function closeNovember({ isPaid = false, name = 'Flat' } = {}) {
 
 describe('what a sheet shows', () => {
   it('reaches the invoice and the bank with its zeros', async () => {
-    const lane = startLane(readSample('members-zeros.xlsx'), 'members.xlsx');
+    const lane = startSheetLane(readSample('members-zeros.xlsx'), 'members.xlsx');
     expect((await close(lane, '2026-11')).code).toBe(0);
 
     expect(readDocument(lane, '2026-11', /debits/)).toContain('<MndtId>0007</MndtId>');
@@ -70,7 +56,7 @@ describe('what a sheet shows', () => {
   });
 
   it('may be in a newer copy, which a close names', async () => {
-    const lane = startLane(readSample('members.csv'));
+    const lane = startSheetLane(readSample('members.csv'));
     await lane.issue('2026-11');
 
     setDay('2027-01-08');
@@ -84,7 +70,7 @@ describe('what a sheet shows', () => {
   });
 
   it('is billed as one member where each meter has a row', async () => {
-    const lane = startLane(`${HEAD}2,Flat,flat\n2,Flat,loft`);
+    const lane = startSheetLane(`${HEAD}2,Flat,flat\n2,Flat,loft`);
     expect(amounts(await close(lane, '2026-11'))).toEqual({ Roof: -36, Flat: 45 });
   });
 });
@@ -92,7 +78,7 @@ describe('what a sheet shows', () => {
 describe('an identifier that gains its zeros', () => {
   it('is reported to the bank as an amendment of the mandate, once', async () => {
     const listFlat = (mandate: string) => `${HEAD}2,Flat,flat,AT749999900000000002,${mandate},2026-10-01`;
-    const lane = startLane(listFlat('7'));
+    const lane = startSheetLane(listFlat('7'));
     await lane.issue('2026-11');
 
     setDay('2027-01-08');
@@ -163,7 +149,7 @@ describe('a recipient that release 0.4.0 read in part', () => {
   it('is corrected only for the member that a revision names, or whose address was edited', async () => {
     const list = (headings: string, street: string) =>
       `Name,Meters,Address,${headings}\nRoof,roof,Weg 1,Linz,ATU1\nFlat,flat,Weg 2,Linz\nShop,shop,${street},Linz`;
-    const lane = startLane(list('#,#', 'Weg 3'));
+    const lane = startSheetLane(list('#,#', 'Weg 3'));
     await lane.issue('2026-11');
 
     lane.write('members.csv', list('Wohnort,MwSt-Nr', 'Weg 4'));
@@ -174,7 +160,7 @@ describe('a recipient that release 0.4.0 read in part', () => {
 
   it('is not corrected for the zeros of its postcode and VAT id', async () => {
     const sheet = readSample('members-zeros.xlsx');
-    const lane = startLane(sheet, 'members.xlsx');
+    const lane = startSheetLane(sheet, 'members.xlsx');
     const members = readCommunityFile(lane.at('community.json5')).file.members;
     const dropZeros = (text: string) => text.replace(/^0+/, '');
     lane.edit((file) => {
@@ -194,7 +180,7 @@ describe('a recipient that release 0.4.0 read in part', () => {
 
 describe("a member's number", () => {
   it('is its account, and is printed on its invoice', async () => {
-    const lane = startLane(readSample('members.csv'));
+    const lane = startSheetLane(readSample('members.csv'));
     const { bills } = await close(lane, '2026-11');
 
     expect(bills[1]).toMatchObject({ member: 'p-0001', name: 'Flat' });
@@ -207,7 +193,7 @@ describe("a member's number", () => {
   });
 
   it('tells two members of one name apart', async () => {
-    const lane = startLane(`${HEAD}2,Huber,flat\n3,Huber,shop`);
+    const lane = startSheetLane(`${HEAD}2,Huber,flat\n3,Huber,shop`);
     await close(lane, '2026-11');
     expect(readDocument(lane, '2026-11', /00003.*html/)).not.toContain('(no. 3)');
 
@@ -277,7 +263,7 @@ describe("a newcomer with a missing member's mandate", () => {
 });
 
 it('bills a download saved as .ods, but no working copy, and no other .ods file stops a close', async () => {
-  const lane = startLane(`${HEAD}2,Flat,flat\n3,Loft,loft`);
+  const lane = startSheetLane(`${HEAD}2,Flat,flat\n3,Loft,loft`);
   const rows = readFileSync(lane.at('downloads/flat.csv'), 'utf8').trim().split('\n');
   const saved = packOpenDocument(writeOpenContent(rows.map((row) => row.split(','))));
 

@@ -101,7 +101,11 @@ export async function pay(args: PaymentOptions): Promise<void> {
   // Throws for a day that does not exist.
   if (args.date !== undefined) nextDate(args.date);
 
-  if (args.list) return printList(args, draft.ledger, args.member && findAccount(draft, args.member));
+  if (args.list) {
+    const key = args.member && findAccount(draft, args.member);
+    printWarnings(draft.warnings);
+    return printList(args, draft.ledger, key);
+  }
 
   const lifted = args.liftStop === undefined ? [] : liftStops(draft, args.liftStop);
   if ((args.file ?? args.liftStop) === undefined) decide(draft, args);

@@ -7,6 +7,7 @@ import { type AcceptOptions, acceptFounding } from '../../../daemon/setup/foundi
 import { type BuildOptions, buildFounding } from '../../../daemon/setup/founding/build.ts';
 import { createRequest } from '../../../daemon/setup/founding/request.ts';
 import { findFolderPassword } from '../../../daemon/setup/keys/keys-file.ts';
+import { listModelWarnings } from '../../../inputs/community/file/member-rows.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { unusedKeyWarnings } from '../../../inputs/community/file/unused-keys.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
@@ -35,8 +36,9 @@ const folderOption = ({ dataDir }: FolderArgs): string =>
   dataDir === undefined ? '' : ` --data-dir ${shellWord(dataDir)}`;
 
 function printFileWarnings(community: string): void {
-  const { file } = readCommunityFile(community);
-  for (const warning of unusedKeyWarnings(file, 'founding')) printNote(`warning: ${warning}`);
+  const { file, rowNotes } = readCommunityFile(community);
+  for (const warning of [...listModelWarnings(rowNotes), ...unusedKeyWarnings(file, 'founding')])
+    printNote(`warning: ${warning}`);
   const homes = file.members.length;
   if (homes >= MIN_MINERS) return;
   printNote(

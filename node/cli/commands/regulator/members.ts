@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
 import { withRegisterOptions } from '../member/meter.ts';
@@ -28,8 +28,12 @@ function registerHomeCommand(y: Argv): Argv {
     async (args) => {
       const { readCommunityFile } = await import('../../../inputs/community/file/read.ts');
       const { founderHome, requireMember } = await import('../../../daemon/setup/founding/request.ts');
-      const { file } = readCommunityFile(args.community);
+      const { listModelWarnings } = await import('../../../inputs/community/file/member-rows.ts');
+      const { file, rowNotes } = readCommunityFile(args.community);
       const index = requireMember(file, args.community, args.name);
+      for (const warning of listModelWarnings(rowNotes?.slice(index, index + 1)))
+        printNote(`warning: ${warning}`);
+
       const { client } = await connectToNode(args);
       const home = founderHome(file, index, (await client.call('node_info')).protocolVersion);
       const sent = await client.call('regulator_registerHome', { home });

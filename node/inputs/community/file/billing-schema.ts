@@ -197,6 +197,7 @@ export const MemberBilling = z
       .describe('When meters start or end: [{meter: "AT001", from: "2027-03-20"}].'),
     joined: localDate.describe('First billed day, such as "2027-03-15".'),
     left: localDate.describe('Last billed day, inclusive.'),
+    company: label.describe('Printed on invoices above the name, which is then its contact.'),
     address: address.describe('Postal address: one line, or a list of lines.'),
     email: label.describe('Where "billing send" mails the invoice.'),
     language: language.describe('Overrides billing.language.'),

@@ -20,6 +20,7 @@ import { labelHabits } from './habits.ts';
 import { placeOf, statedLocation, zonesOf } from './homes.ts';
 import { checkMeasurements, createMeasurementReader, type Measurement, type Warn } from './measurements.ts';
 import { type ChannelEnergy, resolveMember } from './member-model.ts';
+import { listModelWarnings } from './member-rows.ts';
 import { type Coverage, requireCoverage, type StepGrid, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
 import { priceOptionsOf } from './prices.ts';
@@ -182,7 +183,7 @@ export interface OpenCommunity {
 /** Throws as `loadCommunity`. */
 export function openCommunity(given: string | object, run: RunOptions = {}): OpenCommunity {
   const written = readCommunityFile(given);
-  const notices = new Set(written.warnings);
+  const notices = new Set([...(written.warnings ?? []), ...listModelWarnings(written.rowNotes)]);
   const today = assumeLocation(attachDownloads(written, (notice) => void notices.add(notice)));
   const read = createMeasurementReader(today, true);
   const measured = read(today, (notice) => void notices.add(notice));

@@ -80,7 +80,7 @@ export const MEMBER_COLUMNS: readonly MemberColumn[] = [
   column('other', 'Other keys', 'keys', 'keys'),
 ];
 
-/** Names a member whose row has no other name. */
+/** Printed above the contact's name. It names a member whose row has no other name. */
 const COMPANY = column('company', 'Company', 'text', 'company');
 
 const NUMBER = '(?:n[oº]?|num(?:ero)?)(?:d[eu]?)?';
@@ -128,7 +128,8 @@ const BY_NAME = new Map(
 export function findMemberColumn(heading: Cell): MemberColumn | undefined {
   if (String(heading).startsWith('#')) return undefined;
 
-  const name = compact(String(heading).replace(/\(.*\)|\[.*\]/, ''));
+  const bare = String(heading).replace(/\((?:DD\/MM|MM\/DD)\/YYYY\)/i, '');
+  const name = compact(bare.replace(/\(.*\)|\[.*\]/, ''));
   const matches = ({ aliases }: MemberColumn) => aliases.test(name);
   return BY_NAME.get(name) ?? MEMBER_COLUMNS.find(matches) ?? ADDED_HEADINGS.find(matches);
 }
@@ -145,10 +146,12 @@ function readId(cell: Cell): string {
       : /^\d(?:[.,]\d+E\+?|E\+)\d+$/i.test(cell) || (/^[1-9]\d{14}0{3,}$/.test(cell) && !hasCheckDigit(cell));
   if (!isRounded) return String(cell);
 
+  const mayBeWhole = typeof cell === 'string' && /^\d+$/.test(cell);
+  const otherwise = mayBeWhole ? "; if a meter's id does end in these zeros, put a space before them" : '';
   throw new TableError(
     0,
     `the spreadsheet has rounded this number to ${cell}`,
-    'format the column as text, then enter the whole number again',
+    `format the column as text, then enter the whole number again${otherwise}`,
   );
 }
 
@@ -175,8 +178,20 @@ function readNumber(cell: Cell): number {
   );
   if (value !== undefined && other === undefined) return value;
 
-  const problem = value === undefined ? 'is not a number' : `can mean ${value} or ${other}`;
-  throw new TableError(0, `"${cell}" ${problem}`, 'write it like 1250 or 12.50, or leave the cell empty');
+  if (value === undefined)
+    throw new TableError(
+      0,
+      `"${cell}" is not a number`,
+      'write it like 1250 or 12.50, or leave the cell empty',
+    );
+
+  // Three decimals look like a group of thousands.
+  const spell = (own: number) => String(own).replace(/\.\d{3}$/, (decimals) => `${decimals}0`);
+  throw new TableError(
+    0,
+    `"${cell}" can mean ${value} or ${other}`,
+    `write ${spell(value)} or ${spell(other!)}`,
+  );
 }
 
 /** A workbook stores 20 % as 0.2, and no VAT is below 1 %. */

@@ -1,7 +1,9 @@
 /** Reads the dates of a members' spreadsheet. Unlike readings, they form no sequence that shows their order. */
+
+import { createOrderFinder } from '../../tables/date-order.ts';
 import { type Cell, TableError, textAt } from '../../tables/table.ts';
-import { DATE_ORDERS, type DateOrder, parseTimeCell } from '../../tables/timestamps.ts';
-import type { Table } from './member-table.ts';
+import { type DateOrder, parseTimeCell } from '../../tables/timestamps.ts';
+import { nameColumn, type Table } from './member-table.ts';
 
 const ENGLISH_HEADING = /join|moved|since|left|\bsigned|mandate.?(?:signed|date)/i;
 
@@ -12,18 +14,6 @@ const MONTH_FIRST_ZONE =
 /** These countries also write the year first. */
 const YEAR_FIRST_ZONE = /^Europe\/(?:Budapest|Stockholm|Vilnius)/;
 const ENGLISH_ZONE = /^(?:Europe\/(?:London|Dublin)|Australia|Pacific|America|US)/;
-
-/** The order that a heading states, or else those in which all dates exist. */
-function listPossibleOrders(headings: readonly string[], cells: readonly Cell[]): DateOrder[] {
-  if (/(?:dd|tt|gg|jj)\Wmm/i.test(headings.join())) return ['dmy'];
-  if (/mm\Wdd\Wyy/i.test(headings.join())) return ['mdy'];
-
-  const dates = cells
-    .flatMap((cell) => parseTimeCell(cell)?.start.date ?? [])
-    .filter((date) => Object.values(date).some(Number.isFinite));
-  const possible = DATE_ORDERS.filter((order) => dates.every((date) => Number.isFinite(date[order])));
-  return possible.length > 0 ? possible : [...DATE_ORDERS];
-}
 
 /** German, French and Italian put the day first; English has both orders. */
 function listUsualOrders(isEnglish: boolean, timeZone: string): DateOrder[] {
@@ -44,29 +34,26 @@ export function createDateReader(
   { path, header, columns, rows }: Table,
   timeZone: string,
   warn: (warning: string) => void,
-): (cell: Cell) => string {
-  const dated = columns.filter(({ kind }) => kind === 'date');
-  const headings = dated.map(({ index }) => textAt(header, index));
-  const possible = listPossibleOrders(
-    headings,
-    rows.flatMap(({ cells }) => dated.map(({ index }) => cells[index] ?? '')),
-  );
+): (cell: Cell, column: number) => string {
+  const dated = columns.filter(({ kind }) => kind === 'date').map(({ index }) => index);
+  const findOrders = createOrderFinder(header, rows, dated);
 
-  const isEnglish = headings.some((heading) => ENGLISH_HEADING.test(heading));
-  const usual = listUsualOrders(isEnglish, timeZone).filter((order) => possible.includes(order));
+  const isEnglish = dated.some((index) => ENGLISH_HEADING.test(textAt(header, index)));
+  const usualOrders = listUsualOrders(isEnglish, timeZone);
   const stateOrder = 'add (DD/MM/YYYY) or (MM/DD/YYYY) to the heading';
 
   // An American program may have saved an English sheet, wherever its user lives.
-  let isInDoubt = isEnglish && possible.includes('mdy') && !ENGLISH_ZONE.test(timeZone);
+  let isInDoubt = isEnglish && !ENGLISH_ZONE.test(timeZone);
 
-  return (cell) => {
-    const isDotted = /^\d\d?\./.test(String(cell)) && possible.includes('dmy');
-    const [day, other] = listDays(cell, isDotted ? ['dmy'] : possible);
+  return (cell, column) => {
+    const possible = findOrders(cell, column);
+    const [day, other] = listDays(cell, possible);
     if (day === undefined) throw new TableError(0, `"${cell}" is not a date`, 'write it like 2027-03-15');
     if (other === undefined) return day;
 
     // In any country, 26-01-15 may be a shortened ISO date.
     const mayBeIso = /^\d\d-\d\d-\d\d(?!\d)/.test(String(cell)) && possible.includes('ymd');
+    const usual = usualOrders.filter((order) => possible.includes(order));
     const [decided, rival] = mayBeIso ? [] : listDays(cell, usual);
     if (decided === undefined || rival !== undefined)
       throw new TableError(
@@ -75,8 +62,10 @@ export function createDateReader(
         `write it in that form, or ${stateOrder}`,
       );
 
-    if (isInDoubt && listDays(cell, ['mdy'])[0] !== decided) {
-      warn(`${path}: "${cell}" is read as ${decided}, as is usual in ${timeZone}; to be sure, ${stateOrder}`);
+    if (isInDoubt && possible.includes('mdy') && listDays(cell, ['mdy'])[0] !== decided) {
+      warn(
+        `${path}, ${nameColumn(header, column)}: "${cell}" is read as ${decided}, as is usual in ${timeZone}; to be sure, ${stateOrder}`,
+      );
       isInDoubt = false;
     }
     return decided;

@@ -2,26 +2,25 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { meterKey } from './billing-schema.ts';
-import { invalid, nameColumn, type Table } from './member-table.ts';
+import { findJoinDoubt, type JoinDoubt } from './member-identity.ts';
+import { addQuantities } from './member-quantities.ts';
+import { invalid, nameColumn, quoteHeading, type ReadRow, type Table, type Values } from './member-table.ts';
 
-/** By the key of their columns. */
-export type Values = Record<string, unknown> & {
-  number?: string;
-  name?: string;
-  meter?: string[];
-  joined?: string;
-  left?: string;
-};
-
-export interface ReadRow {
-  readonly line: number;
-  readonly values: Values;
-  /** Whether it can only add to another row's member. */
-  readonly isOptional?: boolean;
+/** What a member's rows say beyond its entry. Each command reports the part that it uses. */
+export interface RowNotes {
+  readonly doubt?: JoinDoubt | undefined;
+  /** Warnings, by the key of their column. */
+  readonly quantities?: Readonly<Record<string, string>>;
+  /** The peak power in each meter's row, by `meterKey`. */
+  readonly kwpByMeter?: ReadonlyMap<string, number>;
 }
 
-/** Each shows that two rows of one name are one person. */
-const PERSONAL_KEYS = ['number', 'address', 'email', 'iban', 'mandate.id', 'vatId'];
+export interface JoinedRows {
+  readonly lines: readonly number[];
+  readonly values: Values;
+  readonly notes: RowNotes;
+}
+
 const METER_KEYS = ['meter', 'joined', 'left'];
 
 /** Rows that give one meter for different days are a tenant and its successor. */
@@ -31,6 +30,22 @@ function isRowPerMeter(rows: readonly ReadRow[]): boolean {
     meter.every((id) => getOrInsert(spans, meterKey(id), () => `${joined} ${left}`) === `${joined} ${left}`),
   );
   return isConsistent && rows.filter(({ values }) => values.meter === undefined).length <= 1;
+}
+
+/** A company's further rows need not repeat its contact, if they share its number or its merged cell. */
+function repeatContacts(rows: readonly ReadRow[]): ReadRow[] {
+  const withContact = rows.filter(({ values: { name, company } }) => company && company !== name);
+
+  return rows.map((row) => {
+    const { number, name, company } = row.values;
+    if (company === undefined || company !== name) return row;
+
+    const first = withContact.find(
+      ({ line, values }) =>
+        values.company === company && (number ? values.number === number : line === row.nameLine),
+    );
+    return first ? { ...row, values: { ...row.values, name: first.values.name! } } : row;
+  });
 }
 
 function groupRows(rows: readonly ReadRow[]): ReadRow[][] {
@@ -81,68 +96,90 @@ function joinMeters(rows: readonly ReadRow[]): Values {
   };
 }
 
-const isProven = (values: Values, first: Values): boolean =>
-  PERSONAL_KEYS.some((key) => key in values && key in first);
-
-/** Two people can have one name, and neither may pay for the other or get its payout. */
-function requireProof({ path }: Table, [first, ...others]: readonly ReadRow[], member: Values): void {
-  const unproven = others.find(({ values }) => !isProven(values, first!.values));
-  if (unproven === undefined || (member.iban ?? member['mandate.id']) === undefined) return;
-
-  throw invalid(
-    path,
-    unproven.line,
-    '',
-    `only the name shows that this is "${member.name}" of row ${first!.line}, and one bank account would be used for both`,
-    'give both rows the same "Member no.", or different ones for two members',
-  );
-}
-
-function listDoubts(rows: readonly ReadRow[]): string[] {
+function listWarnings(rows: readonly ReadRow[], { company }: Values): string[] {
   const [{ line, values: first }, ...others] = rows as [ReadRow, ...ReadRow[]];
   const isDated = ({ joined, left }: Values) => (joined ?? left) !== undefined;
 
   return others.flatMap(({ line: own, values }) => {
     const lacksDates = first.meter !== undefined && isDated(first) && !isDated(values);
     return [
-      !isProven(values, first) &&
-        `rows ${line} and ${own} are billed as one member, "${first.name}"; give them the same "Member no.", or different ones for two members`,
+      (values.company ?? company) !== company &&
+        `row ${own} is billed to "${company}", not to "${values.company}"; write one company, or give each its own member number`,
       lacksDates &&
         `row ${own} has no dates, so its meter is billed on all days; if the dates of row ${line} apply, repeat them`,
-    ].filter((doubt) => doubt !== false);
+    ].filter((warning) => warning !== false);
   });
 }
 
-function joinGroup({ path, header, columns }: Table, rows: readonly ReadRow[]): Values {
-  const joined: Values = {};
-  const refuse = (line: number, key: string, problem: string, remedy: string) => {
-    const column = columns.find((own) => own.key === key);
-    return invalid(path, line, column ? nameColumn(header, column.index) : '', problem, remedy);
-  };
+function refuse(
+  { path, header, columns }: Table,
+  line: number,
+  key: string,
+  problem: string,
+  remedy: string,
+) {
+  const column = columns.find((own) => own.key === key);
+  return invalid(path, line, column ? nameColumn(header, column.index) : '', problem, remedy);
+}
 
-  const names = new Set(rows.flatMap(({ values }) => values.name?.normalize() ?? []));
-  if (names.size > 1 || !isRowPerMeter(rows))
-    throw refuse(
-      rows[1]!.line,
-      'number',
-      'another member has this number',
-      'give a new member the next unused one',
-    );
+function requireOneMember(table: Table, rows: readonly ReadRow[], name: string): void {
+  const renamed = rows.find(({ values }) => (values.name ?? name).normalize() !== name.normalize());
+  if (renamed === undefined && isRowPerMeter(rows)) return;
+
+  const { line } = renamed ?? rows.find((_, i) => !isRowPerMeter(rows.slice(0, i + 1)))!;
+  const otherwise = renamed ? 'write that name' : 'keep one row for each of its meters';
+  throw refuse(
+    table,
+    line,
+    'number',
+    'another member has this number',
+    `give a new member the next unused one; if this is "${name}", ${otherwise}`,
+  );
+}
+
+/** The values that a member has once, however many meters it has. */
+function joinDetails(table: Table, rows: readonly ReadRow[], name: string): Values {
+  const keys = table.columns.filter(({ kind }) => kind === 'number').map(({ key }) => key);
+  const skipped = new Set([...METER_KEYS, ...keys]);
+  const joined: Values = {};
 
   for (const { line, values } of rows)
-    for (const [key, value] of Object.entries(values)) {
-      if (METER_KEYS.includes(key) || (key === 'name' && key in joined)) continue;
-      if (key in joined && !isDeepStrictEqual(joined[key], value))
-        throw refuse(
-          line,
-          key,
-          `an earlier row of "${joined.name}" has another value`,
-          'keep one of them; if these are two members, give each its own "Member no."',
-        );
-      joined[key] = value;
-    }
+    for (const [key, value] of Object.entries(values).filter(([own]) => !skipped.has(own))) {
+      joined[key] ??= value;
+      if (key === 'name' || key === 'company' || isDeepStrictEqual(joined[key], value)) continue;
 
-  return { ...joined, ...joinMeters(rows) };
+      throw refuse(
+        table,
+        line,
+        key,
+        `an earlier row of "${name}" has another value`,
+        `give both rows the same value and the same ${quoteHeading(table, 'number')}, or different numbers for two members`,
+      );
+    }
+  return joined;
+}
+
+const listPlants = ({ values: { meter = [], 'pv.kwp': kwp } }: ReadRow): [string, number][] =>
+  typeof kwp === 'number' ? meter.map((id) => [meterKey(id), kwp]) : [];
+
+function joinGroup(table: Table, rows: readonly ReadRow[]): JoinedRows {
+  const name = rows.find(({ values }) => values.name)?.values.name ?? '';
+  requireOneMember(table, rows, name);
+
+  const values: Values = { ...joinDetails(table, rows, name), ...joinMeters(rows) };
+  const quantities: Record<string, string> = {};
+  for (const column of table.columns.filter(({ kind }) => kind === 'number')) {
+    const { value, warning } = addQuantities(table, column, rows, name) ?? {};
+    if (value !== undefined) values[column.key] = value;
+    if (warning !== undefined) quantities[column.key] = warning;
+  }
+
+  const notes = {
+    doubt: findJoinDoubt(table, rows, name),
+    quantities,
+    kwpByMeter: new Map(rows.flatMap(listPlants)),
+  };
+  return { lines: rows.map(({ line }) => line), values, notes };
 }
 
 /** The rows of a group, without the optional ones that join no member. */
@@ -155,9 +192,13 @@ function selectRows(group: readonly ReadRow[]): ReadRow[] {
   return group.filter((row) => !row.isOptional || joins(row));
 }
 
-/** One entry per member, with the line of its first row. Throws CONFIG_INVALID. */
-export function joinRows(table: Table, rows: readonly ReadRow[], warn: (warning: string) => void): ReadRow[] {
-  return groupRows(rows).flatMap((all) => {
+/** One entry per member. Throws CONFIG_INVALID. */
+export function joinRows(
+  table: Table,
+  rows: readonly ReadRow[],
+  warn: (warning: string) => void,
+): JoinedRows[] {
+  return groupRows(repeatContacts(rows)).flatMap((all) => {
     const group = selectRows(all);
     for (const { line } of all.filter((row) => !group.includes(row)))
       warn(
@@ -166,11 +207,19 @@ export function joinRows(table: Table, rows: readonly ReadRow[], warn: (warning:
 
     // The schema decides about other rows of one name.
     const isNumbered = group.filter(({ values }) => values.number !== undefined).length > 1;
-    if (group.length <= 1 || (!isNumbered && !isRowPerMeter(group))) return group;
+    if (group.length <= 1 || (!isNumbered && !isRowPerMeter(group)))
+      return group.map(({ line, values }) => ({ lines: [line], values, notes: {} }));
 
-    const values = joinGroup(table, group);
-    requireProof(table, group, values);
-    for (const doubt of listDoubts(group)) warn(`${table.path}: ${doubt}`);
-    return { line: group[0]!.line, values };
+    const joined = joinGroup(table, group);
+    for (const warning of listWarnings(group, joined.values)) warn(`${table.path}: ${warning}`);
+    return joined;
   });
+}
+
+/** The warnings for commands that model the members' homes, and move no money. */
+export function listModelWarnings(notes: readonly RowNotes[] = []): string[] {
+  return notes.flatMap(({ doubt, quantities = {} }) => [
+    ...(doubt ? [doubt.warning] : []),
+    ...Object.entries(quantities).flatMap(([key, warning]) => (key === 'openingBalance' ? [] : warning)),
+  ]);
 }

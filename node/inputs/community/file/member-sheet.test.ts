@@ -1,20 +1,7 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { scratchFile } from '../../../platform/files/testing/scratch.ts';
 import { isSameIdentifier } from '../../tables/shown-numbers.ts';
 import { packOpenDocument, workbook, writeOpenContent } from '../../tables/testing/workbook.ts';
-import { readCommunityFile } from './read.ts';
-
-function read(sheet: string | Uint8Array, timeZone = 'UTC') {
-  const { dir } = scratchFile();
-  writeFileSync(join(dir, 'members'), sheet);
-  writeFileSync(
-    join(dir, 'c.json5'),
-    `{name: "C", timeZone: "${timeZone}", tariff: {buyPerKwh: 0.3}, members: "members"}`,
-  );
-  return readCommunityFile(join(dir, 'c.json5'));
-}
+import { readSheet as read } from './testing/read-sheet.ts';
 
 const HEADINGS = 'Name,Meters,Address,Mandate,Mandate signed,Joined,VAT %,Opening balance';
 const MEMBERS = [
@@ -130,16 +117,6 @@ describe("a members' spreadsheet", () => {
   ])('reads an English date as is usual in %s', (timeZone, joined, warningCount) => {
     const { file, warnings } = read('Name,Joined\nA,01/04/2026', timeZone);
     expect([file.members[0].joined, warnings.length]).toEqual([joined, warningCount]);
-  });
-
-  it('debits no member for a row that only shares its name', () => {
-    const list = (number) =>
-      `Member no.;Name;Meter;IBAN;Address\n7;Anna Huber;A;AT749999900000000002\n${number};Anna Huber;B;;Weg 2`;
-
-    expect(() => read(list(''))).toThrow('row 3: only the name shows that this is "Anna Huber" of row 2');
-    expect(read(list(7)).file.members).toMatchObject([{ meter: ['A', 'B'] }]);
-    expect(read(list(8)).file.members).toMatchObject([{ meter: 'A' }, { meter: 'B' }]);
-    expect(read('Name;Meter\nA;1\nA;2').warnings).toEqual([expect.stringContaining('billed as one member')]);
   });
 
   it('puts a house number after its street', () => {

@@ -1,13 +1,15 @@
 /** Reads a spreadsheet of members into the entries of `members`, which the schema then checks. */
 import { isDeepStrictEqual } from 'node:util';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { isCovered } from '../../tables/merged-cells.ts';
 import { isMissing } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
 import { type Cell, cleanText, type Row, TableError, textAt } from '../../tables/table.ts';
-import type { KeyPath } from './issues.ts';
+import { explainIssue, type KeyPath } from './issues.ts';
 import { CELL_READERS, findMemberColumn, MEMBER_COLUMNS } from './member-columns.ts';
 import { createDateReader } from './member-dates.ts';
-import { joinRows, type ReadRow, type Values } from './member-rows.ts';
+import { findNameLine, listUnusedMerges } from './member-merges.ts';
+import { type JoinedRows, joinRows, type RowNotes } from './member-rows.ts';
 import { MemberSection } from './member-schema.ts';
 import {
   findTable,
@@ -15,7 +17,9 @@ import {
   isList,
   isOptionalRow,
   nameColumn,
+  type ReadRow,
   type Table,
+  type Values,
   warnOfUnread,
 } from './member-table.ts';
 import { listNewerCopies } from './newer-copy.ts';
@@ -30,8 +34,9 @@ export type PrintedDetails = Pick<MemberSection, 'address' | 'vatId'>;
 
 interface MemberSheet {
   readonly members: readonly object[];
-  /** Of each member, as release 0.4.0 read them. */
-  readonly releasedDetails: readonly PrintedDetails[];
+  /** Of each member, as earlier releases read them. */
+  readonly releasedDetails: readonly PrintedDetails[][];
+  readonly rowNotes: readonly RowNotes[];
   readonly warnings: readonly string[];
   /** Release 0.4.0 did not know the meters' heading, and found downloads by the members' names. */
   readonly hasOptionalMeters: boolean;
@@ -44,10 +49,13 @@ type Warn = (warning: string) => void;
 /** Not meters: their ids must match the downloads, which a sheet's label would not. */
 const IDENTIFIER_KEYS = ['number', 'mandate.id', 'vatId', 'postCode', 'houseNumber'];
 
+const ITALIAN_NAME = /nome|nominativo|socio/i;
+const TICK = /^(?:x|yes|no|ja|nein|oui|non|s[iì]|true|false|wahr|falsch|privat|private|[01jny✓✔])$/i;
+
 const joinWords = (...words: unknown[]) => words.filter(Boolean).join(' ') || undefined;
 
 /** Member numbers fix the order, however the rows are sorted. Rows without one follow. */
-function sortRows(rows: readonly ReadRow[]): ReadRow[] {
+function sortRows(rows: readonly JoinedRows[]): JoinedRows[] {
   const { compare } = new Intl.Collator('en', { numeric: true });
   const numbered = rows
     .filter(({ values }) => values.number !== undefined)
@@ -56,12 +64,38 @@ function sortRows(rows: readonly ReadRow[]): ReadRow[] {
   return [...numbered, ...rows.filter(({ values }) => values.number === undefined)];
 }
 
+/** "Firma" is also Italian for a signature, and a column of ticks only says who is a company. */
+function checkCompany({ path, header, columns }: Table, company: string, warn: Warn): boolean {
+  const { index } = columns.find(({ key }) => key === 'company')!;
+  const isSignature =
+    /^firma\b/i.test(textAt(header, index)) &&
+    columns.some((own) => /name$/i.test(own.key) && ITALIAN_NAME.test(textAt(header, own.index)));
+  if (!isSignature && !TICK.test(company)) return true;
+
+  const [what, remedy] = isSignature
+    ? ['may hold signatures, and', 'rename it to "Company"']
+    : [`"${company}"`, "write the company's name or nothing"];
+  warn(
+    `${path}, ${nameColumn(header, index)}: ${what} is not read; ${remedy}, or start the heading with # to ignore it`,
+  );
+  return false;
+}
+
+function joinNames(table: Table, { firstName, lastName, company, ...values }: Values, warn: Warn): Values {
+  const contact = joinWords(firstName, values.name, lastName);
+  const name = contact ?? company;
+  const hasCompany = company !== undefined && (contact === undefined || checkCompany(table, company, warn));
+
+  return { ...values, ...(name !== undefined && { name }), ...(hasCompany && { company }) };
+}
+
 function readRow(
-  { path, header, columns }: Table,
+  table: Table,
   row: Row,
-  readDate: (cell: Cell) => string,
+  readDate: (cell: Cell, column: number) => string,
   warn: Warn,
 ): ReadRow {
+  const { path, header, columns } = table;
   const values: Values = {};
   for (const column of columns) {
     const { key, kind, index } = column;
@@ -77,7 +111,7 @@ function readRow(
       const lines = String(row.multiline?.[index] ?? cell)
         .split('\n')
         .map(cleanText);
-      const value = kind === 'date' ? readDate(cell) : CELL_READERS[kind](cell, lines);
+      const value = kind === 'date' ? readDate(cell, index) : CELL_READERS[kind](cell, lines);
       values[key] = isList(column) ? [values[key] ?? [], value].flat() : value;
     } catch (error) {
       if (!(error instanceof TableError)) throw error;
@@ -88,18 +122,22 @@ function readRow(
     }
   }
 
-  const { firstName, lastName, company, ...rest } = values;
-  const name = joinWords(firstName, values.name, lastName) ?? joinWords(company);
-  const isOptional = isOptionalRow(row, columns);
-  return { line: row.line, isOptional, values: name === undefined ? rest : { ...rest, name } };
+  return {
+    line: row.line,
+    nameLine: findNameLine(row, columns),
+    isOptional: isOptionalRow(row, columns),
+    values: joinNames(table, values, warn),
+  };
 }
 
-function buildMember({ houseNumber, postCode, town, other, name, ...keys }: Values): object {
+function buildMember({ houseNumber, postCode, town, other, name, company, ...keys }: Values): object {
   const [street, ...lines] = [keys.address ?? []].flat();
   if (houseNumber) keys.address = [joinWords(street, houseNumber), ...lines];
   if (postCode || town) keys.address = [keys.address ?? [], joinWords(postCode, town)].flat();
 
-  const member: Record<string, unknown> = { ...(other as object), name };
+  const member: Record<string, unknown> = { ...other, name };
+  if (company !== undefined && company !== name) member.company = company;
+
   for (const [path, value] of Object.entries(keys)) {
     const [key = '', inner] = path.split('.');
     const single = Array.isArray(value) && value.length === 1 && key !== 'meterDates' ? value[0] : value;
@@ -110,13 +148,21 @@ function buildMember({ houseNumber, postCode, town, other, name, ...keys }: Valu
 
 const PRINTED_KEYS = ['address', 'houseNumber', 'postCode', 'town', 'vatId', 'other'];
 
-/** Release 0.4.0 knew fewer headings, and read numbers without their format. */
-function readReleasedDetails(table: Table, line: number, warn: Warn): PrintedDetails {
-  const columns = table.columns.filter(({ key, isAdded }) => !isAdded && PRINTED_KEYS.includes(key));
-  const { shownNumbers, ...row } = table.rows.find((own) => own.line === line)!;
-  const cells = row.cells.map((cell, index) => shownNumbers?.[index]?.value ?? cell);
+/** No release up to 0.5.0 repeated merged cells. 0.4.0 also knew fewer headings, and ignored a number's format. */
+function readReleasedDetails(table: Table, rows: readonly Row[], warn: Warn): PrintedDetails[] {
+  const read = (row: Row, columns: Table['columns']) => {
+    const own = columns.filter(({ key, index }) => PRINTED_KEYS.includes(key) && !isCovered(row, index));
+    return readRow({ ...table, columns: own }, row, String, warn).values;
+  };
 
-  return buildMember(readRow({ ...table, columns }, { ...row, cells }, String, warn).values);
+  const { shownNumbers, ...first } = rows[0]!;
+  const cells = first.cells.map((cell, index) => shownNumbers?.[index]?.value ?? cell);
+  const oldest = table.columns.filter(({ isAdded }) => !isAdded);
+
+  return [
+    buildMember(read({ ...first, cells }, oldest)),
+    buildMember(Object.assign({}, ...rows.map((row) => read(row, table.columns)))),
+  ];
 }
 
 function placeKey({ header, columns }: Table, keyPath: KeyPath): string {
@@ -129,10 +175,13 @@ function placeKey({ header, columns }: Table, keyPath: KeyPath): string {
 }
 
 /** Leaves out the optional cells that make a member invalid, such as a mandate without its date. */
-function buildValidMember(table: Table, { line, values }: ReadRow, warn: Warn): object {
+function buildValidMember(table: Table, { lines, values }: JoinedRows, warn: Warn): object {
   const optional = table.columns.filter(({ isOptional, key }) => isOptional && key in values);
   const member = buildMember(values);
-  if (optional.length === 0 || MemberSection.safeParse(member).success) return member;
+  if (optional.length === 0) return member;
+
+  const issue = MemberSection.safeParse(member, { reportInput: true }).error?.issues[0];
+  if (issue === undefined) return member;
 
   const sections = optional.map(({ key }) =>
     optional.filter((own) => own.key.startsWith(key.split('.')[0]!)),
@@ -143,7 +192,10 @@ function buildValidMember(table: Table, { line, values }: ReadRow, warn: Warn): 
     if (!MemberSection.safeParse(reduced).success) continue;
 
     const places = dropped.map(({ index }) => nameColumn(table.header, index)).join(' and ');
-    warn(`${table.path}, row ${line}, ${places}: invalid or incomplete, and not read; correct the row`);
+    const [keyPath, problem, remedy] = explainIssue(MemberSection, issue);
+    warn(
+      `${table.path}, row ${lines[0]}, ${places}: invalid or incomplete, and not read (${placeKey(table, keyPath)}: ${problem}); ${remedy}`,
+    );
     return reduced;
   }
   return member;
@@ -177,18 +229,28 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
     throw invalid(path, error.line, '', error.message, error.remedy);
   }
 
-  const warnings = warnOfUnread(table);
-  const warn: Warn = (warning) => void warnings.push(warning);
+  const warnings = new Set(warnOfUnread(table));
+  const warn: Warn = (warning) => void warnings.add(warning);
   const readDate = createDateReader(table, timeZone, warn);
   const read = table.rows.map((row) => readRow(table, row, readDate, warn));
   const rows = sortRows(joinRows(table, read, warn));
 
+  const byLine = new Map(table.rows.map((row) => [row.line, row]));
+  const listRows = ({ lines }: JoinedRows) => lines.map((line) => byLine.get(line)!);
+  for (const member of rows)
+    for (const warning of listRows(member).flatMap((row) =>
+      listUnusedMerges(row, table.columns, member.lines),
+    ))
+      warn(`${path}: ${warning}`);
+
   return {
     members: rows.map((row) => buildValidMember(table, row, warn)),
-    releasedDetails: rows.map(({ line }) => readReleasedDetails(table, line, warn)),
-    warnings,
+    releasedDetails: rows.map((member) => readReleasedDetails(table, listRows(member), warn)),
+    rowNotes: rows.map(({ notes }) => notes),
+    warnings: [...warnings],
     hasOptionalMeters: table.columns.some(({ key, isOptional }) => key === 'meter' && isOptional),
-    fail: (member, keyPath, ...text) => invalid(path, rows[member]!.line, placeKey(table, keyPath), ...text),
+    fail: (member, keyPath, ...text) =>
+      invalid(path, rows[member]!.lines[0]!, placeKey(table, keyPath), ...text),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Finds the header, the known columns and the members' rows of a spreadsheet. */
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { isCovered } from '../../tables/merged-cells.ts';
 import {
   columnLetters,
   type Grid,
@@ -9,7 +10,8 @@ import {
   textAt,
   wordsOf,
 } from '../../tables/table.ts';
-import { findMemberColumn, type MemberColumn } from './member-columns.ts';
+import { findMemberColumn, MEMBER_COLUMNS, type MemberColumn } from './member-columns.ts';
+import { fillMemberRows, joinHeaderRows } from './member-merges.ts';
 import { MAX_LISTED_MEMBERS } from './schema.ts';
 
 export type Column = MemberColumn & {
@@ -23,6 +25,27 @@ export interface Table {
   readonly header: Row;
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
+}
+
+/** By the key of their columns. */
+export type Values = Record<string, unknown> & {
+  number?: string;
+  name?: string;
+  company?: string;
+  meter?: string[];
+  joined?: string;
+  left?: string;
+  iban?: string;
+  other?: { iban?: string };
+};
+
+export interface ReadRow {
+  readonly line: number;
+  /** Equal in rows that share a merged name. */
+  readonly nameLine: number;
+  readonly values: Values;
+  /** Whether it can only add to another row's member. */
+  readonly isOptional: boolean;
 }
 
 const MAX_TITLE_ROWS = 50;
@@ -49,6 +72,12 @@ export function invalid(
 
 export const nameColumn = (header: Row, index: number): string =>
   `column ${columnLetters(index)} ("${textAt(header, index)}")`;
+
+/** The sheet's own heading for a key, or else the one to add. */
+export function quoteHeading({ header, columns }: Table, key: string): string {
+  const column = columns.find((own) => own.key === key);
+  return `"${column ? textAt(header, column.index) : MEMBER_COLUMNS.find((own) => own.key === key)!.title}"`;
+}
 
 /** Numbers rows as a spreadsheet shows them: a CSV cell with line breaks takes several lines, but one row. */
 function numberRows({ rows, separator }: Grid): readonly Row[] {
@@ -130,7 +159,9 @@ const listFilled = (row: Row, columns: readonly Column[]): Column[] =>
 
 /** Release 0.4.0 skipped such a row, which may hold the main meter or a signature. It is no member by itself. */
 export const isOptionalRow = (row: Row, columns: readonly Column[]): boolean =>
-  listFilled(row, columns).every(({ isOptional }) => isOptional);
+  listFilled(row, columns).every(
+    (column) => column.isOptional || (isCovered(row, column.index) && !isName(column)),
+  );
 
 function isMemberRow(row: Row, { header, columns }: Heading): boolean {
   const first = String(row.cells.find(Boolean));
@@ -152,7 +183,8 @@ function isMemberRow(row: Row, { header, columns }: Heading): boolean {
 /** Throws TableError and CONFIG_INVALID. */
 export function findTable(path: string, grid: Grid): Table {
   const all = numberRows(grid);
-  const { header, columns } = findHeader(all);
+  const header = joinHeaderRows(all, findHeader(all).header);
+  const columns = listColumns(header);
 
   const twice = columns.find(
     (column) => !isList(column) && columns.find(({ key }) => key === column.key) !== column,
@@ -166,7 +198,9 @@ export function findTable(path: string, grid: Grid): Table {
       'remove one, or start its heading with # to ignore it',
     );
 
-  const rows = all.slice(all.indexOf(header) + 1).filter((row) => isMemberRow(row, { header, columns }));
+  // A merged cell alone makes no row a member.
+  const below = all.filter(({ line }) => line > header.line);
+  const rows = fillMemberRows(below, columns).filter((_, i) => isMemberRow(below[i]!, { header, columns }));
   if (rows.length === 0 || rows.length > MAX_ROWS)
     throw new TableError(
       0,

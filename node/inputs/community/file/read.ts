@@ -7,6 +7,7 @@ import { isObject, JsonTextError, readJsonText } from '../../config/json-text.ts
 import { offChainKeyOf } from '../../tariffs/schema.ts';
 import { labelMembers } from './billing-schema.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
+import type { RowNotes } from './member-rows.ts';
 import { type PrintedDetails, readMemberSheet, warnOfNewerCopy } from './member-sheet.ts';
 import { type CommunityFile, WrittenFile } from './schema.ts';
 
@@ -26,8 +27,10 @@ export type CommunitySource = CheckedFile<CommunityFile> & {
   readonly readings?: string | undefined;
   /** The members' own names, by the unique names that `file` gives those who share one. */
   readonly namesakes?: ReadonlyMap<string, string>;
-  /** In the order of the members: what release 0.4.0 read from their spreadsheet. */
-  readonly releasedDetails?: readonly PrintedDetails[];
+  /** In the order of the members: what earlier releases read from their spreadsheet. */
+  readonly releasedDetails?: readonly PrintedDetails[][];
+  /** In the order of the members. */
+  readonly rowNotes?: readonly RowNotes[];
   /** Members whose meters have no downloads are looked for by name. */
   readonly hasOptionalMeters?: boolean;
   /** Those of `warnings` that name a newer copy of the spreadsheet. */
@@ -134,7 +137,7 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
       ? sheet.fail(index, rest, ...text)
       : parsed.fail(keyPath, ...text);
   };
-  const { members, hasOptionalMeters, releasedDetails } = sheet;
+  const { members, hasOptionalMeters, releasedDetails, rowNotes } = sheet;
   const warnings = [...copyWarnings, ...sheet.warnings];
   return {
     path,
@@ -143,6 +146,7 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
     membersPath,
     hasOptionalMeters,
     releasedDetails,
+    rowNotes,
     copyWarnings,
     warnings,
   };

@@ -1,4 +1,4 @@
-/** Finds each member's account in the books. In new books it is the member's number, or else its name. */
+/** Finds each member's account in the books. In new books it is the member's number, or else its name, but never another's name. */
 import {
   type BookedMember,
   bareMeterKey,
@@ -32,11 +32,15 @@ interface Listed {
 /** Releases up to 0.4.0 read a cell that shows 007 as 7. */
 const simplify = (text: string): string => dropLeadingZeros(text.normalize().trim());
 
+/** Whether the key is a name with a count added, because the name itself was not free. */
+const hasSpareKey = ({ account, recipient }: Invoice): boolean =>
+  /^(.*) \(\d+\)$/.exec(account)?.[1] === recipient.name.normalize().trim();
+
 function listKnown(books: Books): Known[] {
   return [...buildLedger(books).accounts].map(([key, { documents }]) => {
     const invoices = documents.map(({ invoice }) => invoice);
     const earlierNames = invoices
-      .filter(({ memberNumber }) => memberNumber !== undefined)
+      .filter((invoice) => invoice.memberNumber !== undefined || hasSpareKey(invoice))
       .map(({ recipient }) => simplify(recipient.name));
 
     const names = [...earlierNames.slice(-1), ...(invoices[0]?.memberNumber === key ? [] : [simplify(key)])];
@@ -112,6 +116,16 @@ function matchAccounts(members: readonly Listed[], accounts: readonly Known[]): 
   return keys;
 }
 
+/** Returns a test of whether a text is no other member's name or stated account. */
+function createKeyTest(members: readonly Listed[]): (listed: Listed, text: string) => boolean {
+  const owners = new Map<string, Listed[]>();
+  for (const listed of members)
+    for (const text of [listed.name, listed.member.name, listed.stated ?? []].flat())
+      getOrInsert(owners, text.normalize().trim(), () => []).push(listed);
+
+  return (listed, text) => (owners.get(text) ?? []).every((owner) => owner === listed);
+}
+
 /** Returns the source with each member's `booksKey`. Throws CONFIG_INVALID. */
 export function bindAccounts(source: CommunitySource, books: Books): CommunitySource {
   const members = source.file.members.map((member) => ({
@@ -123,22 +137,31 @@ export function bindAccounts(source: CommunitySource, books: Books): CommunitySo
   const accounts = listKnown(books);
   const keys = matchAccounts(members, accounts);
 
-  // An account without an invoice holds only the advance payments of a newcomer.
-  const taken = new Set([...keys.values(), ...accounts.flatMap(({ key, last }) => (last ? key : []))]);
-  const reserved = new Set(
-    members.flatMap(({ stated, number, name }) => stated ?? (number === undefined ? name : [])),
-  );
+  const isFree = createKeyTest(members);
 
   // Books that were begun by name go on by name, as scripts that read them expect.
   const first = listIssues(books)[0]?.invoices;
   const isNumbered = first?.some(({ account, memberNumber }) => account === memberNumber) ?? true;
 
+  // An account without an invoice holds only the advance payments of a newcomer.
+  const advances = new Set(accounts.flatMap(({ key, last }) => (last ? [] : key)));
+
+  // An advance under a newcomer's number does not pass to a later member who has that number as its name.
+  for (const [listed, key] of isNumbered ? keys : []) {
+    const usesNumber =
+      listed.stated === undefined && listed.number !== undefined && isFree(listed, listed.number);
+    if (advances.has(key) && usesNumber && members.some((other) => other.number === key && !keys.has(other)))
+      keys.delete(listed);
+  }
+
+  const taken = new Set([...keys.values(), ...accounts.flatMap(({ key, last }) => (last ? key : []))]);
   const bound = members.map((listed, index): MemberSection & BookedMember => {
     const { member, name, number, stated } = listed;
     const own = member.name.normalize().trim();
-    const numbers = number === undefined || reserved.has(number) ? [] : [number];
+    const numbers = number === undefined ? [] : [number];
     const defaults = isNumbered ? [...numbers, own] : [own, ...numbers];
-    const choices = stated === undefined ? [...defaults, `${own} (${taken.size})`] : [stated];
+    const allowed = defaults.filter((key) => isFree(listed, key) || advances.has(key));
+    const choices = stated === undefined ? [...allowed, `${own} (${taken.size})`] : [stated];
 
     const booksKey = keys.get(listed) ?? choices.find((key) => !taken.has(key));
     if (booksKey === undefined)

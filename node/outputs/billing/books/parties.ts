@@ -36,9 +36,13 @@ export function readIssuer({ file, fail }: CommunitySource): Issuer {
   };
 }
 
-export function readRecipient({ name, ownName, address, vatId, iban }: MemberSection & BookedMember): Party {
+export function readRecipient(member: MemberSection & BookedMember): Party {
+  const { name, ownName = name, company, address, vatId, iban } = member;
+  const addsCompany = company !== undefined && ![ownName, ...addressLines(address)].includes(company);
+
   return {
-    name: ownName ?? name,
+    name: ownName,
+    ...(addsCompany && { company }),
     address: addressLines(address),
     vatId: vatId ?? null,
     iban: iban === undefined ? null : validIban(iban),

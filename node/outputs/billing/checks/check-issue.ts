@@ -9,6 +9,7 @@ import { listVatWarnings } from '../model/vat.ts';
 import { checkFirstNumber, checkLostMonths, checkSecondBooks } from './books.ts';
 import { editWarnings, warnOfKeptRecipients } from './edits.ts';
 import { type Finding, findingText } from './finding.ts';
+import { checkJoinedRows } from './joined-rows.ts';
 import {
   checkBankDetails,
   checkCopiedOpenings,
@@ -27,7 +28,10 @@ interface IssueFindings {
   readonly warnings: readonly string[];
 }
 
-/** `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books. */
+/**
+ * `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books.
+ * Throws CONFIG_INVALID.
+ */
 export function checkIssue(request: IssueRequest, issue: Issue): IssueFindings {
   const { file } = request.source;
   const findings = [
@@ -49,6 +53,7 @@ export function checkIssue(request: IssueRequest, issue: Issue): IssueFindings {
     stops: findings.filter(({ level }) => level === 'stop'),
     hasDoubts: findings.some(({ level }) => level === 'doubt'),
     warnings: [
+      ...checkJoinedRows(request, issue),
       ...findings.filter(({ level }) => level !== 'stop').map(findingText),
       ...listTermsWarnings(file, issue.month),
       ...editWarnings(request, issue),

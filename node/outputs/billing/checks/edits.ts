@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
+import { buildLedger } from '../books/ledger.ts';
+import { formatUpdateOption } from '../books/references.ts';
 import { isAddressedTo } from '../invoices/content.ts';
 import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
@@ -51,13 +52,16 @@ export function warnOfKeptRecipients({ source, books }: IssueRequest, { month, i
   const latest = findLatestInvoices(books, month);
   for (const { account } of invoices) latest.delete(account);
 
-  const names = source.file.members.flatMap((member) => {
+  const kept = source.file.members.filter((member) => {
     const invoice = latest.get(accountKey(member));
-    return invoice && !isAddressedTo(invoice, member) ? member.name : [];
+    return invoice && !isAddressedTo(invoice, member);
   });
-  return names.length === 0
-    ? []
-    : [`${month} keeps the address and VAT id of ${listOf(names)}; --update NAME applies the spreadsheet's`];
+  if (kept.length === 0) return [];
+
+  const community = { source, books, ledger: buildLedger(books) };
+  const names = listOf(kept.map(({ name }) => name));
+  const options = kept.map((member) => formatUpdateOption(community, member)).join(' ');
+  return [`${month} keeps the address and VAT id of ${names}; ${options} applies the spreadsheet's`];
 }
 
 export function editWarnings(request: IssueRequest, issue: Issue): string[] {
@@ -77,7 +81,8 @@ export function editWarnings(request: IssueRequest, issue: Issue): string[] {
     ...members
       .filter((member) => !updated.includes(member))
       .map(
-        ({ name }) => `"${name}" keeps its VAT of ${month}; --update ${shellWord(name)} applies the file's`,
+        (member) =>
+          `"${member.name}" keeps its VAT of ${month}; ${formatUpdateOption(request, member)} applies the file's`,
       ),
   ];
 }

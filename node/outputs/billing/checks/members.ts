@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { accountKey, bareMeterKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { validIban } from '../bank/identifiers.ts';
 import { balanceCents, fileOpeningCents, uncoveredCents } from '../books/account.ts';
 import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount } from '../books/ledger.ts';
+import { formatUpdateOption } from '../books/references.ts';
 import { centsText } from '../cents.ts';
 import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
 import { listCharges } from '../invoices/lines.ts';
@@ -58,14 +58,17 @@ export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): 
 
     const own = `"account" to "${key}"`;
     const numberedRemedy = `if it is a successor, give it an entry with a new number, and keep the former member with its number and "left" set to ${addDays(joined, -1)}. If it is the same person, give it "${older.recipient.name}" as its "account" (in a spreadsheet, "Former name")`;
+    const namedRemedy = `if it is a successor, set its "account" to "${key} from ${joined}". Keep the former member under another name, and set its ${own} and "left" to ${addDays(joined, -1)}. If it is the same person, set its ${own}`;
+    const correction =
+      issue.revision === 1
+        ? `. If ${older.number} billed too many days, first run "billing close" with --month ${older.from.slice(0, 7)} --revise`
+        : '';
+
     return [
       {
         level: 'stop',
         message: `"${name}" joined on ${joined}, but its account has the earlier invoice ${older.number} and a balance of ${centsText(openCents)}`,
-        remedy:
-          member.number !== undefined
-            ? numberedRemedy
-            : `if it is a successor, set its "account" to "${key} from ${joined}". Keep the former member under another name, and set its ${own} and "left" to ${addDays(joined, -1)}. If it is the same person, set its ${own}`,
+        remedy: (member.number === undefined ? namedRemedy : numberedRemedy) + correction,
       },
     ];
   });
@@ -245,7 +248,7 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
       level: 'warning',
       message,
       remedy: month
-        ? `correct the file, or run "billing close" with --month ${month} --revise --update ${shellWord(name)}`
+        ? `correct the file, or run "billing close" with --month ${month} --revise ${formatUpdateOption({ ...request, ledger }, member)}`
         : otherwise,
     });
 

@@ -1,12 +1,13 @@
 /** Finds write-offs that count as payments. Format 3 booked them so, and an upgrade changes no balance. */
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { type Account, orderState } from '../books/account.ts';
-import type { Books } from '../books/journal.ts';
 import { buildLedger, deriveHandle, ensureAccount } from '../books/ledger.ts';
+import { chooseReference } from '../books/references.ts';
 import { centsText, sumCents } from '../cents.ts';
+import type { IssueRequest } from '../invoices/issue.ts';
 
 /** `rightCents` is what should still be written off. */
-function describeRepair(key: string, account: Account, rightCents: number): string {
+function describeRepair(request: IssueRequest, key: string, account: Account, rightCents: number): string {
   const { writeOffs, orders } = account;
   const wrongCents = sumCents(writeOffs) - rightCents;
 
@@ -23,14 +24,15 @@ function describeRepair(key: string, account: Account, rightCents: number): stri
   ];
   if (rightCents !== 0)
     steps.push(
-      `Then run "billing write-off" with --member ${shellWord(key)} --amount ${centsText(Math.abs(rightCents))} --reason TEXT`,
+      `Then run "billing write-off" with --member ${shellWord(chooseReference(request, key, key))} --amount ${centsText(Math.abs(rightCents))} --reason TEXT`,
     );
 
   const problem = `"${key}" was ${wrongCents > 0 ? 'credited' : 'charged'} ${centsText(Math.abs(wrongCents))} too much, because a write-off counted as a payment`;
   return [problem, ...steps].join('\n  ');
 }
 
-export function listWriteOffWarnings(books: Pick<Books, 'entries'>): string[] {
+export function listWriteOffWarnings(request: IssueRequest): string[] {
+  const { books } = request;
   const hasWriteOff = books.entries
     .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
     .some((record) => record.type === 'booking' && record.source === 'write-off');
@@ -40,6 +42,6 @@ export function listWriteOffWarnings(books: Pick<Books, 'entries'>): string[] {
   return [...buildLedger(books).accounts].flatMap(([key, account]) => {
     const rightCents = sumCents(ensureAccount(right, key).writeOffs);
     const isWrong = Math.abs(sumCents(account.writeOffs)) > Math.abs(rightCents);
-    return isWrong ? describeRepair(key, account, rightCents) : [];
+    return isWrong ? describeRepair(request, key, account, rightCents) : [];
   });
 }

@@ -12,10 +12,10 @@ import type { Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { assignMemberIds } from '../books/identity.ts';
 import { listIssues } from '../books/journal.ts';
+import { formatUpdateOption } from '../books/references.ts';
 import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Invoice } from '../model/invoice.ts';
 
@@ -32,6 +32,8 @@ export interface MonthMember {
   readonly kept: Invoice | undefined;
   /** The directions that count as missing data if no download has them. */
   readonly expects: { readonly import: boolean; readonly export: boolean };
+  /** The option that makes a revision take this member from the file. */
+  formatUpdate(): string;
 }
 
 /** The part of a period from one local day to another, inclusive. It may be empty. */
@@ -126,14 +128,16 @@ export function selectMembers(
     const key = accountKey(entry);
     const isFrozen = closed.size > 0 && !updated.includes(entry);
     const kept = isFrozen ? closed.get(key) : undefined;
-    const update = `--update ${shellWord(name)}`;
+    const formatUpdate = () => formatUpdateOption(request, entry);
     const isMember = joined !== undefined || left?.startsWith(month) || earlier.has(key);
     if (isFrozen && !kept && !isMember) {
-      warn(`"${name}" has no invoice for ${month} and is left out; set "joined", or bill it with ${update}`);
+      warn(
+        `"${name}" has no invoice for ${month} and is left out; set "joined", or bill it with ${formatUpdate()}`,
+      );
       return [];
     }
 
-    const member = { index, id: ids.get(key)!, entry, span, kept };
+    const member = { index, id: ids.get(key)!, entry, span, kept, formatUpdate };
     const listed = listMeters(entry, month);
     if (!kept) {
       const last = closed.size > 0 ? closed.get(key) : before.get(key);
@@ -148,7 +152,7 @@ export function selectMembers(
 
     const meters = billedMeters(kept, month);
     if (listed !== null && !isDeepStrictEqual(meterSet(listed), meterSet(meters)))
-      warn(`"${name}" keeps its meters of ${month}; ${update} applies the file's`);
+      warn(`"${name}" keeps its meters of ${month}; ${formatUpdate()} applies the file's`);
     return [{ ...member, meters, expects: { import: kept.importWh > 0, export: kept.exportWh > 0 } }];
   });
 }

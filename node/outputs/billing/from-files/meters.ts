@@ -15,7 +15,6 @@ import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports
 import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { type Channel, type Period, periodOf, type Series } from '../../../inputs/meter-exports/series.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
 export interface Flow {
@@ -126,6 +125,9 @@ export function namedFlows(
     );
     checkMeasured(source, index, named);
 
+    const kwpWarning = source.rowNotes?.[index]?.quantities?.['pv.kwp'];
+    if (kwpWarning && named.some(({ channel }) => channel === 'pv')) warn(kwpWarning);
+
     const flows = named.flatMap((flow) => {
       const dates = namedDates(source, member, flow.meter);
       return dates === null ? [] : { ...flow, span: clipToDays(span, dates, source.file.timeZone) };
@@ -134,7 +136,7 @@ export function namedFlows(
       throw source.fail(
         ['members', index],
         `names other meters than ${kept!.number} billed (${kept!.meters.join(', ')})`,
-        `give their downloads with --readings FOLDER, or accept the change with --update ${shellWord(entry.name)}`,
+        `give their downloads with --readings FOLDER, or accept the change with ${member.formatUpdate()}`,
       );
 
     // One pair of files cannot hold both a former and a new meter.
@@ -181,6 +183,11 @@ function findMeter(
   });
 }
 
+/** Data per kWp are scaled by the plant in their own row of a spreadsheet, not by the member's total. */
+function findKwp({ file, rowNotes }: CommunitySource, member: MemberSection, id = ''): number | undefined {
+  return rowNotes?.[file.members.indexOf(member)]?.kwpByMeter?.get(meterKey(id)) ?? member.pv?.kwp;
+}
+
 /** Like `namedFlows`, from a folder. Throws BILLING_METER, PROFILE_FILE_*. */
 export function folderFlows(
   source: CommunitySource,
@@ -202,7 +209,7 @@ export function folderFlows(
     unused.delete(meter);
     return meter.flows.map(({ channel, series, allocation, needsKwp, source: file }) => ({
       channel,
-      series: needsKwp ? reader.series(file, channel, member.pv?.kwp).series : series,
+      series: needsKwp ? reader.series(file, channel, findKwp(source, member, id)).series : series,
       allocation,
       meter: id ?? meter.id,
       span,

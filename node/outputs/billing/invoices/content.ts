@@ -67,7 +67,12 @@ export function buildCancellation({ member, meters, from, to, supplyVatBps }: In
 }
 
 export function isAddressedTo({ recipient }: Invoice, member: MemberSection): boolean {
-  const listPrinted = ({ name, address, vatId }: Invoice['recipient']) => [name, address, vatId];
+  const listPrinted = ({ name, company, address, vatId }: Invoice['recipient']) => [
+    name,
+    company,
+    address,
+    vatId,
+  ];
   return isDeepStrictEqual(listPrinted(recipient), listPrinted(readRecipient(member)));
 }
 

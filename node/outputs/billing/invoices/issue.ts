@@ -7,10 +7,11 @@ import { localDateAt } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { executionDay } from '../bank/calendar.ts';
 import { type Account, fileOpeningCents } from '../books/account.ts';
-import { assignMemberIds, checkAccounts } from '../books/identity.ts';
+import { checkAccounts } from '../books/identity.ts';
 import { type Books, findLastNumber, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readIssuer, readRecipient } from '../books/parties.ts';
+import { resolveReference } from '../books/references.ts';
 import { grossCents, type Invoice, type Issue } from '../model/invoice.ts';
 import {
   type BillingTerms,
@@ -58,19 +59,17 @@ export interface IssueRequest {
 }
 
 /** Finds the members that `--update` names. Throws USAGE. */
-export function findUpdatedMembers(request: IssueRequest): MemberSection[] {
+export function findUpdatedMembers(request: IssueRequest, warn?: (warning: string) => void): MemberSection[] {
   const { source, update = [] } = request;
-  const ids = assignMemberIds(request);
 
   return update.map((given) => {
-    const member =
-      source.file.members.find(({ name }) => name.normalize() === given.normalize()) ??
-      source.file.members.find((entry) => ids.get(accountKey(entry)) === given) ??
-      source.file.members.find((entry) => readMemberNumber(entry) === given);
+    const key = resolveReference(request, given, { warn, preferred: ['name', 'id', 'number'] });
+    const member = source.file.members.find((entry) => accountKey(entry) === key);
     if (member !== undefined) return member;
+
     throw usageError(
-      `${source.path} has no member "${given}"`,
-      'give --update a name, a member number, or an id such as p-0003',
+      `${source.membersPath ?? source.path} has no member "${given}"`,
+      'list this former member again, or leave it out of --update',
     );
   });
 }
@@ -226,7 +225,7 @@ function isReissued({ request, issue, ledger }: Run, { account, number }: Invoic
   return issuerEdits.length > 0 || awaitsReplacement(request.books, issue.month, account);
 }
 
-/** What release 0.4.0 did not read from a spreadsheet is no edit, unless `--update` names the member. */
+/** What an earlier release did not read from a spreadsheet is no edit, unless `--update` names the member. */
 function hasSameRecipient(
   { request: { source }, updated }: Run,
   earlier: Invoice,
@@ -236,7 +235,9 @@ function hasSameRecipient(
 
   const released = source.releasedDetails?.[source.file.members.indexOf(member)];
   if (released === undefined || updated.includes(member)) return false;
-  return isAddressedTo(earlier, { ...member, address: released.address, vatId: released.vatId });
+  return released.some(({ address, vatId }) =>
+    isAddressedTo(earlier, { ...member, company: undefined, address, vatId }),
+  );
 }
 
 /** Undefined if the member gets no document. */

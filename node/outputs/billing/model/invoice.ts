@@ -25,6 +25,8 @@ export interface InvoiceLine {
 
 export interface Party {
   readonly name: string;
+  /** The company whose contact `name` is. Absent up to release 0.5.0. */
+  readonly company?: string;
   readonly address: readonly string[];
   readonly vatId: string | null;
   /** Valid and without spaces. */
@@ -148,6 +150,9 @@ export interface Issue {
   readonly incentive: { readonly cents: number; readonly isEstimate: boolean } | null;
   readonly invoices: readonly Invoice[];
 }
+
+export const listAddressLines = ({ company, name, address }: Party): string[] =>
+  company === undefined ? [name, ...address] : [company, name, ...address];
 
 export const grossCents = (lines: readonly InvoiceLine[]): number =>
   sumBy(lines, ({ netCents, vatCents }) => netCents + vatCents);

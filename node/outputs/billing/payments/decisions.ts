@@ -1,9 +1,7 @@
 /** The operator's decisions about bank entries and orders. Each throws USAGE if it does not fit the books. */
-import { accountKey, readMemberNumber } from '../../../inputs/community/file/billing-schema.ts';
-import { listOf } from '../../../inputs/tables/table.ts';
+
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { findConfirmation, isUnconfirmed, type Order, orderState } from '../books/account.ts';
-import { assignMemberIds } from '../books/identity.ts';
 import {
   deriveHandle,
   type EntryState,
@@ -13,6 +11,7 @@ import {
   nameAccount,
 } from '../books/ledger.ts';
 import type { Booking, OrderEvent } from '../books/records.ts';
+import { resolveReference } from '../books/references.ts';
 import { centsText } from '../cents.ts';
 import { listCandidates, quotes, readClues } from './clues.ts';
 import { addFee, addRecord, addRemark, addShare, addUndo, type Draft, findUnusedId } from './draft.ts';
@@ -20,40 +19,9 @@ import { buildOrderShare, canConfirm, canReturn, findOrdersWithTotal } from './e
 
 const SEE_LIST = '"billing pay --list" shows the ids';
 
-/** The key of the member with this name, number, key or invoice id. */
-export function findAccount({ source, books, ledger }: Draft, member: string): string {
-  const { members } = source.file;
-  const text = member.normalize().trim();
-  const named = members.find(({ name }) => name.normalize() === text);
-  if (named) return accountKey(named);
-
-  const namesakes = [...(source.namesakes ?? [])].filter(([, name]) => name.normalize() === text);
-  if (namesakes.length > 0)
-    throw usageError(
-      `several members are named "${member}"`,
-      `give one of ${listOf(namesakes.map(([label]) => label))}, or its number`,
-    );
-
-  const listed =
-    members.find(({ account }) => account?.normalize() === text) ??
-    members.find((entry) => readMemberNumber(entry) === text);
-  if (listed) return accountKey(listed);
-
-  const key = [...ledger.accounts.keys()].find((own) => own === text || nameAccount(ledger, own) === text);
-  if (key !== undefined) return key;
-
-  const id = text.toLowerCase();
-  const invoiced = [...ledger.documents.values()].findLast(({ invoice }) => invoice.member === id);
-  if (invoiced) return invoiced.invoice.account;
-
-  const newcomer = [...assignMemberIds({ source, books })].find(([, own]) => own === id);
-  if (newcomer) return newcomer[0];
-
-  throw usageError(
-    `${source.path} has no member "${member}"`,
-    'give its name, or the number or id on its invoice, such as p-0003',
-  );
-}
+/** The key of the member that the operator names. The draft gets a warning if another member fits too. */
+export const findAccount = (draft: Draft, member: string): string =>
+  resolveReference(draft, member, { warn: (warning) => draft.warnings.push(warning) });
 
 export const isForeign = ({ source }: Draft, { currency }: EntryState): boolean =>
   currency !== null && currency !== source.file.currency;

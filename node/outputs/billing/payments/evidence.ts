@@ -13,6 +13,7 @@ import {
 import { type EntryState, ensureAccount, nameAccount } from '../books/ledger.ts';
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import type { Doubt } from '../books/records.ts';
+import { chooseReference } from '../books/references.ts';
 import { centsText, sumCents } from '../cents.ts';
 import { type Clues, isOfAnotherMember, listCandidates, quotes } from './clues.ts';
 import type { Draft, Share } from './draft.ts';
@@ -155,7 +156,9 @@ function judgeMember(draft: Draft, key: string, clues: Clues): Share | Doubt {
   const reason = `${number ? `it quotes ${number} of` : 'the account is that of'} "${name}", but ${problem}`;
   const order = suggestOrder(account, clues);
   if (order) return { reason, hint: ['order', order.number] };
-  return clues.holders.includes(key) ? { reason, hint: ['member', name] } : { reason };
+  return clues.holders.includes(key)
+    ? { reason, hint: ['member', chooseReference(draft, key, name)] }
+    : { reason };
 }
 
 /** A member's own statement shows an order reversed, on its execution day, with the community as the other party. */

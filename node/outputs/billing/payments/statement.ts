@@ -13,6 +13,7 @@ import {
 } from '../books/ledger.ts';
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import { type Booking, BY_HAND_DAYS, type Doubt } from '../books/records.ts';
+import { chooseReference } from '../books/references.ts';
 import { daysBetween } from '../period.ts';
 import { type Clues, findNumbers, isOfAnotherMember, listCandidates, quotes, readClues } from './clues.ts';
 import { isForeign, showsAmount, tieEntry } from './decisions.ts';
@@ -215,7 +216,8 @@ function assignEntry(item: NewEntry, readUntil: string | undefined): Doubt | nul
 
   const verdict = judgeEntry(draft, entry, clues);
   if ('reason' in verdict) return describeUnissued(item) ?? verdict;
-  if (wasListed) return { reason, hint: ['member', verdict.account] };
+  if (wasListed)
+    return { reason, hint: ['member', chooseReference(draft, verdict.account, verdict.account)] };
 
   addShare(draft, entry, verdict);
   addFee(draft, entry);

@@ -3,6 +3,7 @@
 import { readMemberNumber } from '../../../inputs/community/file/billing-schema.ts';
 import { readRecipient } from '../books/parties.ts';
 import { sumCents } from '../cents.ts';
+import { listAddressLines } from '../model/invoice.ts';
 import type { Reminder } from '../payments/reminders.ts';
 import { transferFields } from './due.ts';
 import { translatorOf } from './language.ts';
@@ -15,7 +16,6 @@ export function reminderView({ member, id, issuer, date, dueDate, items }: Remin
   const language = member.language ?? last.invoice.language;
   const speaker = translatorOf(language, last.issue.terms.currency);
   const { say } = speaker;
-  const { name, address } = readRecipient(member);
   const { number } = last.invoice;
 
   const rows = items.map(({ issue, invoice, cents }) => {
@@ -28,7 +28,7 @@ export function reminderView({ member, id, issuer, date, dueDate, items }: Remin
     title: say('reminder'),
     period: `${speaker.date(first.invoice.from)} – ${speaker.date(last.invoice.to)}`,
     issuer: issuerLines(issuer, speaker),
-    recipient: [name, ...address],
+    recipient: listAddressLines(readRecipient(member)),
     facts: [
       { name: say('issueDate'), value: speaker.date(date) },
       memberField(readMemberNumber(member), id, speaker),

@@ -1,7 +1,14 @@
 /** The content of an invoice in the member's language. The PDF, the HTML page and the mail only lay it out. */
 import { percentToBps, toMicro } from '../../../inputs/tariffs/bands.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
-import { type Invoice, type InvoiceLine, type Issue, type Issuer, supplierEnergy } from '../model/invoice.ts';
+import {
+  type Invoice,
+  type InvoiceLine,
+  type Issue,
+  type Issuer,
+  listAddressLines,
+  supplierEnergy,
+} from '../model/invoice.ts';
 import { changesTariff, ratesOn } from '../model/terms.ts';
 import { isSaleLine, sumVat, supplyVatCents } from '../model/vat.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
@@ -281,7 +288,7 @@ export function viewOf(issue: Issue, invoice: Invoice, { isDraft = false } = {})
     title: `${isDraft ? `${say('draft')}: ` : ''}${titleOf(context)} ${invoice.number}`,
     period,
     issuer: issuerLines(issue.issuer, speaker),
-    recipient: [recipient.name, ...recipient.address],
+    recipient: listAddressLines(recipient),
     facts: present<Field>([
       { name: say('issueDate'), value: date(issue.issueDate) },
       settledBy !== 'nothing' &&

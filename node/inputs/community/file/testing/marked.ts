@@ -22,6 +22,7 @@ export const PRIVATE_MEMBER_FIELDS = {
   meterDates: [{ meter: 'SECRET1', from: '1999-01-01' }],
   joined: '1999-01-01',
   left: '1999-09-01',
+  company: 'SECRET Ltd',
   address: 'SECRET Lane',
   email: 'SECRET@example.org',
   language: 'de',

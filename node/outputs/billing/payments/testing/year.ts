@@ -84,7 +84,7 @@ export class Year {
       [...this.ledger.orders.values()].filter(isUnconfirmed).map(({ number }) => number),
       [],
     );
-    assert.deepEqual(listWriteOffWarnings({ entries: this.journal }), [], 'balance of the write-offs');
+    assert.deepEqual(listWriteOffWarnings(this.request()), [], 'balance of the write-offs');
   }
 
   private pick<T>(items: readonly T[]): T {
