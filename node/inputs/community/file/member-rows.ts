@@ -198,7 +198,7 @@ export function joinRows(
   rows: readonly ReadRow[],
   warn: (warning: string) => void,
 ): JoinedRows[] {
-  return groupRows(repeatContacts(rows)).flatMap((all) => {
+  return groupRows(repeatContacts(rows)).flatMap((all): JoinedRows | JoinedRows[] => {
     const group = selectRows(all);
     for (const { line } of all.filter((row) => !group.includes(row)))
       warn(
