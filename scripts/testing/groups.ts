@@ -20,11 +20,27 @@ export const GROUPS: Record<string, TestGroup> = {
       (name) => `node/lab/simulation/${name}.slow`,
     ),
   },
-  studies: { files: ['node/lab/studies/**/*.slow', 'node/cli/commands/simulate/*.slow'] },
+  studies: {
+    files: ['node/lab/studies/**/*.slow', 'node/cli/commands/simulate/*.slow', 'node/library/simulate.slow'],
+  },
+  storage: {
+    files: [
+      'node/daemon/store/chain/archive/*.slow',
+      'node/platform/storage/level-damage.slow',
+      'node/daemon/host/corruption.slow',
+      'node/lab/simulation/engine/power-cut.slow',
+    ],
+  },
+  billing: {
+    files: [
+      'node/cli/commands/billing/{chain-months,changes,repeats.isolated,review.isolated,slips}.slow',
+      'node/outputs/billing/{payments/year.isolated,review/review}.slow',
+    ],
+  },
   homes: {
     files: [
       'node/cli/long-commands.slow',
-      'node/daemon/host/corruption.slow',
+      'node/cli/commands/meters/simulate.slow',
       'node/home/**/*.slow',
       'node/daemon/roles/metering/*.slow',
       'scripts/{bench,fuzz,mining,mutants}/*.slow',
@@ -64,8 +80,10 @@ export const GROUPS: Record<string, TestGroup> = {
   // These sign with the keys of the release fixtures, which only one process on a machine may hold.
   upgrade: { files: ['testnet/compatibility/upgrade.e2e'] },
   package: { files: ['testnet/compatibility/package.e2e'] },
+  compatibility: { files: ['testnet/compatibility/released-outputs.e2e'] },
   releases: { files: ['testnet/compatibility/*.e2e'], workers: 1 },
 
+  // With `releases`, these three are in the gate.
   main: { files: e2e('demo') },
   edges: {
     files: [
@@ -76,7 +94,8 @@ export const GROUPS: Record<string, TestGroup> = {
     ],
     workers: 3,
   },
-  slow: { files: ['{node,testnet,scripts}/**/*.slow'] },
+  slow: { files: ['testnet/compatibility/files.slow', '{node,testnet,scripts}/**/*.slow'] },
+
   chaos: { files: ['testnet/**/*.chaos'], workers: 1 },
 };
 
