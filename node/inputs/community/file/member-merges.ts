@@ -1,5 +1,5 @@
 /** Merged cells in a members' spreadsheet. */
-import { fillMerged, nameRange } from '../../tables/merged-cells.ts';
+import { fillMerged, isCovered, nameRange } from '../../tables/merged-cells.ts';
 import { type Row, textAt } from '../../tables/table.ts';
 import { findMemberColumn, type MemberColumn } from './member-columns.ts';
 
@@ -22,6 +22,17 @@ function joinHeading(rows: readonly Row[], index: number): string {
   return isHolder && /name$/i.test(findMemberColumn(lowest)!.key) ? whole : lowest;
 }
 
+/** Whether a row has a name below a heading of names, and not a further heading or a remark in brackets. */
+function holdsName(row: Row, header: Row): boolean {
+  if (row.line <= header.line || row.cells.some(findMemberColumn)) return false;
+
+  return header.cells.some((heading, index) => {
+    const text = textAt(row, index);
+    const isNameColumn = PARTS[0]!.test(findMemberColumn(heading)?.key ?? '');
+    return isNameColumn && text !== '' && !findMemberColumn(`${heading} ${text}`);
+  });
+}
+
 /** Joins the rows that a tall heading spans, with the line of the last. */
 export function joinHeaderRows(all: readonly Row[], header: Row): Row {
   const tall = header.merged?.find((range) => {
@@ -31,6 +42,8 @@ export function joinHeaderRows(all: readonly Row[], header: Row): Row {
   if (tall === undefined) return header;
 
   const rows = all.filter(({ line }) => line >= tall.line && line <= tall.lastLine);
+  if (rows.some((row) => holdsName(row, header))) return header;
+
   const length = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   const cells = Array.from({ length }, (_, index) => joinHeading(rows, index));
   return { line: rows.at(-1)!.line, cells };
@@ -39,12 +52,16 @@ export function joinHeaderRows(all: readonly Row[], header: Row): Row {
 /** Repeats merged names, ids, dates and rates. Quantities count once, as do "Other keys", which can hold charges. */
 export function fillMemberRows(rows: readonly Row[], columns: Columns): Row[] {
   const names = columns.filter(({ key }) => /name$/i.test(key));
+  const companies = columns.filter(({ key }) => key === 'company');
   const mandates = columns.filter(({ key }) => key === 'mandate.id');
 
   return fillMerged(rows, (position, row, first) => {
     const column = columns.find(({ index }) => index === position);
-    if (column?.key === 'number')
-      return names.every(({ index }) => ['', textAt(first, index)].includes(textAt(row, index)));
+    if (column?.key === 'number') {
+      const hasContact = names.some(({ index }) => textAt(row, index) !== '' || isCovered(row, index));
+      const naming = hasContact ? names : companies;
+      return naming.every(({ index }) => ['', textAt(first, index)].includes(textAt(row, index)));
+    }
     if (column?.key === 'mandate.signed')
       return mandates.some(({ index }) => row.merged?.[index] ?? /\w/.test(textAt(row, index)));
 

@@ -32,19 +32,29 @@ function isRowPerMeter(rows: readonly ReadRow[]): boolean {
   return isConsistent && rows.filter(({ values }) => values.meter === undefined).length <= 1;
 }
 
-/** A company's further rows need not repeat its contact, if they share its number or its merged cell. */
-function repeatContacts(rows: readonly ReadRow[]): ReadRow[] {
+/** The row whose merged company or surname is this row's only name, unless another member stands between them. */
+function findMergedName(rows: readonly ReadRow[], position: number): ReadRow | undefined {
+  const { nameLine, values } = rows[position]!;
+  let start = position;
+  while (rows[start - 1]?.nameLine === nameLine) start--;
+
+  const first = rows[start]!;
+  return start < position && [undefined, first.values.number].includes(values.number) ? first : undefined;
+}
+
+/** Further rows need not repeat a contact or first name, if they share a merged name, or a company and its number. */
+function completeNames(rows: readonly ReadRow[]): ReadRow[] {
   const withContact = rows.filter(({ values: { name, company } }) => company && company !== name);
 
-  return rows.map((row) => {
+  return rows.map((row, position) => {
     const { number, name, company } = row.values;
-    if (company === undefined || company !== name) return row;
+    const numbered =
+      number && company === name
+        ? withContact.find(({ values }) => values.company === company && values.number === number)
+        : undefined;
 
-    const first = withContact.find(
-      ({ line, values }) =>
-        values.company === company && (number ? values.number === number : line === row.nameLine),
-    );
-    return first ? { ...row, values: { ...row.values, name: first.values.name! } } : row;
+    const whole = (numbered ?? findMergedName(rows, position))?.values.name;
+    return whole === undefined ? row : { ...row, values: { ...row.values, name: whole } };
   });
 }
 
@@ -198,7 +208,7 @@ export function joinRows(
   rows: readonly ReadRow[],
   warn: (warning: string) => void,
 ): JoinedRows[] {
-  return groupRows(repeatContacts(rows)).flatMap((all): JoinedRows | JoinedRows[] => {
+  return groupRows(completeNames(rows)).flatMap((all): JoinedRows | JoinedRows[] => {
     const group = selectRows(all);
     for (const { line } of all.filter((row) => !group.includes(row)))
       warn(
