@@ -24,10 +24,14 @@ const readIban = ({ values }: ReadRow): string | undefined => values.iban ?? val
 const haveOtherCompanies = ({ values: a }: ReadRow, { values: b }: ReadRow): boolean =>
   a.company !== undefined && b.company !== undefined && a.company !== b.company;
 
+/** A word such as "none" in place of a VAT id or an IBAN identifies nobody. */
+const hasIdentifier = ({ values }: ReadRow, key: string): boolean =>
+  key in values && (!['iban', 'vatId'].includes(key) || /\d/.test(String(values[key])));
+
 function isProven(a: ReadRow, b: ReadRow): boolean {
   // One person can be the contact of several companies.
   const keys = haveOtherCompanies(a, b) ? ['number'] : PERSONAL_KEYS;
-  return keys.some((key) => key in a.values && key in b.values);
+  return keys.some((key) => hasIdentifier(a, key) && hasIdentifier(b, key));
 }
 
 function groupHouseholds(rows: readonly ReadRow[]): ReadRow[][] {

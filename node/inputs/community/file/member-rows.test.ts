@@ -26,6 +26,8 @@ describe('rows of one name', () => {
     ['Company;E-mail', 'X Ltd;a@example.org', 'Y Ltd;a@example.org', true, true],
     ['Member no.;IBAN', `7;${IBAN}`, '7', false, false],
     ['E-mail;IBAN', `a@example.org;${IBAN}`, 'a@example.org', false, false],
+    ['UID;IBAN', `none;${IBAN}`, 'none', true, true],
+    ['UID;IBAN', `ATU12345678;${IBAN}`, 'ATU12345678', false, false],
     ['IBAN', IBAN, IBAN, false, false],
   ])('with %s as %j and %j: warning %s, refusal %s', (headings, first, second, isWarned, isRefused) => {
     const result = read(`Name;Meter;${headings}\nA;1;${first}\nA;2;${second}`);
@@ -84,6 +86,13 @@ describe.each(SHEET_FORMATS)('merged cells in an .%s file', (format) => {
     [`Name;Meter;IBAN|A;a;${IBAN}|^;b`, [{ meter }], containing('one bank account')],
     ['Company;Name;Meter|X Ltd;A;a|^;;b', [{ name: 'A', company: 'X Ltd', meter }], []],
     ['First name;Last name|A;C|B;^', [{ name: 'A C' }, { name: 'B C' }], []],
+    ['First name;Last name;Meter|A;C;a|;^;b', [{ name: 'A C', meter }], []],
+    ['Member no.;First name;Last name;Meter|1;A;C;a|1;;^;b', [{ name: 'A C', meter }], []],
+    ['Member no.;First name;Last name;Meter|1;A;C;a|2;;^;b', [{ name: 'A C' }, { name: 'C' }], []],
+    ['Company;Name;Meter|X Ltd;A;a|^;B;b|^;;c', [{ meter: 'a' }, { meter: 'b' }, { name: 'X Ltd' }], []],
+    ['Member no.;Company;Meter|1;X Ltd;a|^;Y Ltd;b', [{ meter: 'a' }, { meter: 'b' }], containing('A2:A3')],
+    ['Name;Meter;IBAN|A;a;^|B;b', [{ name: 'A' }, { name: 'B' }], containing('C1:C2')],
+    ['Name;Meter|(in full);^|A;a', [{ name: 'A' }], []],
     ['Name;Notes|A;one|^;two', [{ name: 'A' }], []],
     [`Name;Mandate;Mandate signed|A;M1;${day}|B;M2;^`, [{}, { mandate: { id: 'M2', signed: day } }], []],
     [`Name;Membership;<|^;Joined;Left|A;;${day}`, [{ name: 'A', left: day }], []],
