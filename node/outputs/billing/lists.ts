@@ -167,7 +167,9 @@ function withoutTotal(
   const [last, payments] = [rows.at(-1), rows.slice(0, -1)];
   if (last === undefined || payments.length === 0 || accountFromName(member(last).toLowerCase()) !== null)
     return rows;
-  const isBare = last.cells.filter((cell) => cell !== '').length === 1 && amount(last) !== '';
+
+  const filled = last.cells.filter((cell, column) => cell !== '' && !isCovered(last, column));
+  const isBare = filled.length === 1 && member(last) === '' && amount(last) !== '';
   if (!isBare && !isSummaryRow(last)) return rows;
   const sum = payments.reduce((cents, row) => cents + centsIn(row, amount(row), currency), 0);
   // A spreadsheet that was never recalculated saves its formula without a value.

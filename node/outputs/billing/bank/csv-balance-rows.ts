@@ -35,3 +35,7 @@ export function isTotalRow(row: Row): boolean {
   const texts = row.cells.map(String).filter((text) => /\p{L}{2}/u.test(text) && !isCurrency(text));
   return isBalanceRow(row) || (texts.length === 1 && TOTAL.test(wordsOf(texts[0]!)));
 }
+
+/** Whether a row has a word such as "total". A payment's text can have one too. */
+export const mentionsTotal = ({ cells }: Row): boolean =>
+  cells.flatMap((cell) => wordsOf(String(cell)).split(' ')).some((word) => TOTAL.test(word));

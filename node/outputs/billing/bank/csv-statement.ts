@@ -181,7 +181,8 @@ function warnOfUndated({ columns }: BankTable, entries: readonly ReadRow[], othe
   const undated = others.filter((row) => {
     const amounts = [amount, credit, debit].flatMap((column) => readBalance(textAt(row, column)) || []);
     if (textAt(row, date) !== '' || amounts.length === 0 || isBalanceRow(row)) return false;
-    if (isTotalRow(row)) return row.merged?.[date] !== undefined;
+    if (row.merged?.[date] !== undefined) return true;
+    if (isTotalRow(row)) return false;
 
     const isBare = row.cells.filter(Boolean).length === amounts.length;
     return !isBare || amounts.some((cents) => !totals.includes(Math.abs(cents)));

@@ -46,6 +46,7 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
       `Date,Text,Amount,Amount details|${DAY},All,5|^,Flat,^,2|^,Shop,^,3`,
       ['200 Flat', '300 Shop'],
     ],
+    ['a currency below its amount', `Date,Text,Amount|${DAY},Flat,36|^,^,EUR`, ['3600 Flat']],
     ['headings above others', SPLIT, ['3600 Flat', '-200 Fee']],
     ['headings beside a unit', `Date,Text,Amount|^,^,EUR|${DAY},Flat,36`, ['3600 Flat']],
   ])('reads %s', (_, table, expected, options = {}) => {
@@ -71,6 +72,24 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
       transactions: [{ cents: 300 }],
       pending: 2,
     });
+  });
+
+  it.each([
+    ['^,^,May,72|^,^,,108', [3600, 7200], true],
+    ['^,^,Total for the day,36', [3600], true],
+    ['^,^,Total for May,72', [3600, 7200], false],
+    ['^,^,,36', [3600, 3600], false],
+    ['^,^,May,72|^,^,June,108', [3600, 7200, 10800], false],
+  ])('tells payments from their sum in %s', (rows, amounts, isWarned) => {
+    const { transactions, warning } = read(`Date,Name,Text,Amount|${DAY},Flat,April,36|${rows}`).statement;
+
+    expect(transactions.map(({ cents }) => cents)).toEqual(amounts);
+    expect(warning).toEqual(isWarned ? expect.stringContaining('taken for totals') : undefined);
+  });
+
+  it("leaves out a list's total beside a merged date", () => {
+    const { list } = read(`Member,Amount,Reference,Date|Flat,36,a,${DAY}|Shop,5,b,^|,41,,^`);
+    expect(list).toMatchObject([{ cents: 3600 }, { cents: 500 }]);
   });
 
   it('identifies a row as it was booked without its merged cells, but never without its day', () => {

@@ -3,9 +3,11 @@ import { fillMerged, isCovered } from '../../../inputs/tables/merged-cells.ts';
 import { isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Row, textAt } from '../../../inputs/tables/table.ts';
 import type { RewrittenRow } from '../../../inputs/tables/time-format.ts';
-import { isTotalRow } from './csv-balance-rows.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import { isTotalRow, mentionsTotal } from './csv-balance-rows.ts';
+import { readBalance } from './csv-balances.ts';
 import { isDate } from './csv-headerless.ts';
-import { type Columns, findHeader } from './csv-headings.ts';
+import { type Columns, findHeader, isCurrency } from './csv-headings.ts';
 
 const HEADER_ROWS = 40;
 
@@ -44,6 +46,21 @@ function appendLine(entry: Row, line: Row, roles: readonly number[]): Row {
   return { ...entry, cells };
 }
 
+/** Whether the last row of a merged day adds up the others, and either says so or is the only one without a text. */
+function isDayTotal(row: Row, rows: readonly Row[], date: number, amounts: readonly number[]): boolean {
+  const day = row.merged?.[date];
+  const isBare = ({ cells }: Row) => cells.every((cell, column) => cell === '' || amounts.includes(column));
+  if (day?.lastLine !== row.line || !(isBare(row) || mentionsTotal(row))) return false;
+
+  const above = rows.filter(({ line }) => line >= day.line && line < row.line);
+  if (above.length < (isBare(row) ? 2 : 1) || above.some(isBare)) return false;
+
+  return amounts.every((column) => {
+    const readCents = (own: Row) => readBalance(textAt(own, column)) ?? 0;
+    return sumBy(above, readCents) === readCents(row);
+  });
+}
+
 /** The rows below the header, with one row for each entry. */
 export function resolveMergedRows(rows: readonly RewrittenRow[], columns: Columns): readonly RewrittenRow[] {
   if (!rows.some(({ merged }) => merged)) return rows;
@@ -54,8 +71,11 @@ export function resolveMergedRows(rows: readonly RewrittenRow[], columns: Column
   const hasAmount = (row: Row) =>
     amounts.some((column) => textAt(row, column) !== '' && !isCovered(row, column));
   const isPart = (row: Row) => !hasAmount(row) && textAt(row, partAmount) !== '';
-  const applies = (column: number, row: Row) =>
-    !countedOnce.includes(column) && !isPart(row) && !isTotalRow(row);
+
+  const isNoEntry = (row: Row) =>
+    isTotalRow(row) || isDayTotal(row, rows, date, amounts) || isCurrency(textAt(row, amount));
+  const unfilled = new Set(rows.filter((row) => isPart(row) || isNoEntry(row)).map(({ line }) => line));
+  const applies = (column: number, row: Row) => !countedOnce.includes(column) && !unfilled.has(row.line);
 
   const stored = rows.map((row) => ({ ...row, cells: row.original ?? row.cells }));
   const shown = fillMerged(stored, applies);
