@@ -9,7 +9,7 @@ import { createGridUseTally } from '../../home/analytics/kpi/grid-use.ts';
 import type { KpiReferences, KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import { createKpiTally } from '../../home/analytics/kpi/kpi-tally.ts';
 import { createMeteredTally } from '../../home/analytics/kpi/metered.ts';
-import { addPayments } from '../../home/analytics/kpi/regulation.ts';
+import { addPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
 import { countStores } from '../../outputs/reports/closing.ts';
@@ -61,6 +61,7 @@ export async function createResultTally(options: ResultOptions) {
   const gridUse = createGridUseTally(genesis);
   const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
   const reporter = await createSavingsReporter(options);
+  let unpaidRewardsNanoEur = 0n;
   let simulatedExpelledWh = 0;
 
   return {
@@ -71,6 +72,7 @@ export async function createResultTally(options: ResultOptions) {
       metered.add(settled, step);
       simulatedExpelledWh += sumExpelled(settled).importWh;
       addPayments(payments, settled, netPaid);
+      unpaidRewardsNanoEur += sumUnpaidRewards(settled);
       gridUse.add(settled);
       reporter.add(settled, step);
       feeder?.add(settled);
@@ -101,7 +103,7 @@ export async function createResultTally(options: ResultOptions) {
       const summary = {
         figures,
         outcome,
-        regulator: regulatorReportOf({ ...regulation, genesis, steps, payments, netPaid }),
+        regulator: regulatorReportOf({ ...regulation, genesis, steps, payments, unpaidRewardsNanoEur, netPaid }),
         gridUse: gridUse.result(),
         ...(grid && { feeder: grid.feeder }),
       };

@@ -3,7 +3,7 @@
 import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
 import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
-import { type HomeModels, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
+import { type HomeModels, isWorseOff, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -33,8 +33,11 @@ export interface RunOutcome {
   /** The same figures with the energy left in devices counted; see `withUnusedEnergy`. */
   withUnusedEnergy?: {
     savingsNanoEur: string;
+    /** Counts only losses beyond the uncertainty of that energy's value. */
     membersWorseOff: number;
     leastSavingNanoEur: string;
+    /** The members with a loss within that uncertainty, and the largest uncertainty among them; absent without any. */
+    uncertainLosses?: { members: number; uncertaintyNanoEur: string };
     /** By member id. Missing in the results of earlier releases. */
     memberSavingsNanoEur?: Record<string, string>;
   };
@@ -46,6 +49,7 @@ interface MemberEnd {
   readonly id: string;
   readonly savingNanoEur: string;
   readonly storedDifferenceNanoEur: string;
+  readonly storedUncertaintyNanoEur?: string;
 }
 
 /** Null if nothing was settled. */
@@ -78,11 +82,21 @@ export function withUnusedEnergy(
   const values = members.map((member) => BigInt(member.storedDifferenceNanoEur));
   if (values.every((value) => value === 0n)) return outcome;
   const savings = members.map((member, i) => BigInt(member.savingNanoEur) + values[i]!);
+
+  const losers = members.filter((member) => isWorseOff(member.savingNanoEur, member));
+  const uncertainties = members
+    .filter((member, i) => savings[i]! < 0n && !losers.includes(member))
+    .map((member) => BigInt(member.storedUncertaintyNanoEur!));
+  const uncertaintyNanoEur = String(uncertainties.reduce((most, each) => (each > most ? each : most), 0n));
+
   return {
     ...outcome,
     withUnusedEnergy: {
       savingsNanoEur: String(values.reduce((sum, value) => sum + value, BigInt(outcome.savingsNanoEur))),
-      membersWorseOff: savings.filter((saving) => saving < 0n).length,
+      membersWorseOff: losers.length,
+      ...(uncertainties.length > 0 && {
+        uncertainLosses: { members: uncertainties.length, uncertaintyNanoEur },
+      }),
       leastSavingNanoEur: String(savings.reduce((least, saving) => (saving < least ? saving : least))),
       memberSavingsNanoEur: Object.fromEntries(members.map(({ id }, i) => [id, String(savings[i])])),
     },

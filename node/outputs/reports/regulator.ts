@@ -26,6 +26,8 @@ type FundPayment = `${'levies' | 'penalties' | 'rewards' | 'bonuses' | 'refunds'
 export interface RegulatorReport extends EffectSource {
   /** Decimal nanoEUR. */
   payments: Record<FundPayment, string>;
+  /** `payments.rewardsNanoEur` plus the policy's rewards that the fund could not pay. Earlier releases lack it. */
+  rewardsDueNanoEur?: string;
   /** Steps from a suspension's cause to its start; absent without suspensions. */
   suspensionDelay?: { leastSteps: number; mostSteps: number; isDecreed: boolean };
   /** With the run's number of steps. Absent without sanctions, and in summaries of earlier releases. */
@@ -37,6 +39,8 @@ export interface RegulatorReport extends EffectSource {
 /** The regulator's totals, and by member what it paid to the regulator less what it received. */
 interface Paid {
   payments: Payments;
+  /** Of the rewards at announced rates. */
+  unpaidRewardsNanoEur?: bigint;
   netPaid?: ReadonlyMap<number, bigint>;
 }
 
@@ -97,6 +101,7 @@ export function regulatorReportOf(
     ),
   ];
   const netPayers = findNetPayers(genesis, run.netPaid);
+  const unpaidNanoEur = (run.unpaidRewardsNanoEur ?? 0n) + BigInt(customPolicy?.unpaidRewardsNanoEur ?? 0);
 
   const isDecreed = customPolicy !== undefined;
   const first = customPolicy?.name ?? OBJECTIVES[genesis.policy.objective]!;
@@ -118,6 +123,7 @@ export function regulatorReportOf(
       bonusesNanoEur: String(payments.bonusesNanoEur),
       refundsNanoEur: String(payments.refundsNanoEur),
     },
+    rewardsDueNanoEur: String(payments.rewardsNanoEur + unpaidNanoEur),
     effect,
     ...(customPolicy?.failedSteps && {
       failure: { steps: customPolicy.failedSteps, ofSteps: customPolicy.steps },

@@ -5,6 +5,7 @@ import { calendarMs } from '../../../chain/market/windows.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { communityCostNanoEur, createBillTotals, type MemberBill } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
@@ -14,7 +15,7 @@ import { netExchangeWh } from './power-kpis.ts';
 import type { SettledStep } from './settled-step.ts';
 import { communityStepOf } from './settled-step.ts';
 import { sharingKpis } from './sharing-kpis.ts';
-import { createStoreTally, type StoreTally } from './stores.ts';
+import { createStoreTally, isWorseOff, type StoreTally } from './stores.ts';
 
 /** `netPaid` sums, by member, what it paid to the regulator less what it received. */
 export function addPayments(
@@ -32,6 +33,16 @@ export function addPayments(
     const netNanoEur = penaltyNanoEur - bonusNanoEur - (line.sharing?.refundNanoEur ?? 0n);
     netPaid.set(line.member, (netPaid.get(line.member) ?? 0n) + netNanoEur);
   }
+}
+
+/** The part of a step's announced rewards that the fund could not pay. */
+export function sumUnpaidRewards({ lines }: Pick<SettledStep, 'lines'>): bigint {
+  return sumBigints(lines, ({ importWh, exportWh, sharing, incentives }) => {
+    if (sharing === undefined || incentives === undefined) return 0n;
+
+    const rewardedWh = Math.min(sharing.sharedWh, Math.abs(importWh - exportWh));
+    return valueNanoEur(rewardedWh, incentives.sharedRewardMicroEurPerKwh) - incentives.rewardNanoEur;
+  });
 }
 
 /** A simulated community's metered flows. Expelled homes count as stand-alone where their flows are known. */
@@ -72,9 +83,7 @@ export interface FlowTally {
 }
 
 function countWorseOff(bills: readonly MemberBill[], stores: StoreTally): number {
-  return bills.filter(
-    ({ member, savingsNanoEur }) => savingsNanoEur + stores.gain(member).storedDifferenceNanoEur < 0n,
-  ).length;
+  return bills.filter(({ member, savingsNanoEur }) => isWorseOff(savingsNanoEur, stores.gain(member))).length;
 }
 
 export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]): FlowTally {

@@ -17,14 +17,15 @@ import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
 import { communityStepOf, emptyTradeQuality, type SettledStep, type TradeQuality } from './settled-step.ts';
 import { communityStepFromOutcome } from './to-community-step.ts';
+import type { StoreGain } from './stores.ts';
 
 /** A scheme's outcome for one community. */
 export interface SchemeResult {
   readonly kpis: KpiTable;
   readonly quality: TradeQuality;
   readonly bills: readonly MemberBill[];
-  /** By bill: the value that the member's stores gained beyond stand-alone. Absent: none. */
-  readonly storeGainsNanoEur?: readonly bigint[];
+  /** By bill: what the member's stores gained beyond stand-alone. Absent: none. */
+  readonly storeGains?: readonly StoreGain[];
   /** What homes imported after their expulsion, which the KPIs omit. */
   readonly expelledImportWh?: number;
 }

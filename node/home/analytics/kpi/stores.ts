@@ -24,14 +24,35 @@ export function sumPostponedAtStart(models: HomeModels): { community: number; st
   return postponed;
 }
 
+/** What a member's battery, cars and water heaters gained over a run, beyond stand-alone. */
+export interface StoreGain {
+  readonly storedDifferenceWh: number;
+  /** At the mean pool price. */
+  readonly storedDifferenceNanoEur: bigint;
+  /** How much higher that value may be: gained energy may save a purchase, and lost energy may only have been fed in. */
+  readonly storedUncertaintyNanoEur: bigint;
+}
+
+/** Whether a loss remains at the most favourable value of the stored energy. Earlier releases lack these amounts. */
+export function isWorseOff(
+  savingNanoEur: bigint | string,
+  gain: { storedDifferenceNanoEur?: bigint | string; storedUncertaintyNanoEur?: bigint | string } = {},
+): boolean {
+  const { storedDifferenceNanoEur = 0n, storedUncertaintyNanoEur = 0n } = gain;
+  return BigInt(savingNanoEur) + BigInt(storedDifferenceNanoEur) + BigInt(storedUncertaintyNanoEur) < 0n;
+}
+
 export function createStoreTally(genesis: Genesis, models: HomeModels = []) {
   const homes = new Map<number, { batteryWh: number; devicesWh: number }>();
-  const pool = { steps: 0, sumMicroEurPerKwh: 0 };
+  const priceSums = { pool: 0, buy: 0, sell: 0 };
+  let steps = 0;
 
   return {
     add(settled: SettledStep): void {
-      pool.steps++;
-      pool.sumMicroEurPerKwh += computePoolPrices(
+      steps++;
+      priceSums.buy += settled.prices.buyMicroEurPerKwh;
+      priceSums.sell += settled.prices.sellMicroEurPerKwh;
+      priceSums.pool += computePoolPrices(
         policyOfStep(genesis, settled).tariff,
         settled.prices,
       ).poolMicroEurPerKwh;
@@ -47,12 +68,18 @@ export function createStoreTally(genesis: Genesis, models: HomeModels = []) {
       }
     },
 
-    /** The gain of a member's battery, cars and water heaters, and its value at the mean pool price. */
-    gain(member: number): { storedDifferenceWh: number; storedDifferenceNanoEur: bigint } {
+    gain(member: number): StoreGain {
       const { batteryWh = 0, devicesWh = 0 } = homes.get(member) ?? {};
       const storedDifferenceWh = batteryWh + devicesWh;
-      const price = Math.round(pool.sumMicroEurPerKwh / Math.max(1, pool.steps));
-      return { storedDifferenceWh, storedDifferenceNanoEur: valueNanoEur(storedDifferenceWh, price) };
+      const valueAtMean = (sum: number) => valueNanoEur(storedDifferenceWh, Math.round(sum / Math.max(1, steps)));
+
+      const { pool, buy, sell } = priceSums;
+      const favourable = storedDifferenceWh > 0 ? Math.max(pool, buy) : Math.min(pool, sell);
+      return {
+        storedDifferenceWh,
+        storedDifferenceNanoEur: valueAtMean(pool),
+        storedUncertaintyNanoEur: valueAtMean(favourable) - valueAtMean(pool),
+      };
     },
   };
 }

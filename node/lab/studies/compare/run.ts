@@ -187,7 +187,7 @@ function countStores(result: SchemeResult, { community, genesis, steps }: SeedRu
 
   return {
     ...result,
-    storeGainsNanoEur: result.bills.map(({ member }) => stores.gain(member).storedDifferenceNanoEur),
+    storeGains: result.bills.map(({ member }) => stores.gain(member)),
   };
 }
 

@@ -1,5 +1,6 @@
 /** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
 
+import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import { FIGURES, type FigureKey } from '../../../chain/accounting/figures.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
@@ -32,8 +33,8 @@ interface Measure {
 
 const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
 
-const savingsWithStores = ({ bills, storeGainsNanoEur = [] }: SchemeResult): bigint[] =>
-  bills.map(({ savingsNanoEur }, i) => savingsNanoEur + (storeGainsNanoEur[i] ?? 0n));
+const savingsWithStores = ({ bills, storeGains = [] }: SchemeResult): bigint[] =>
+  bills.map(({ savingsNanoEur }, i) => savingsNanoEur + (storeGains[i]?.storedDifferenceNanoEur ?? 0n));
 
 function defineMeasure(key: FigureKey, of: Measure['of']): Measure {
   const { unit, better } = FIGURES[key];
@@ -61,7 +62,7 @@ const EFFECT_MEASURES = [
   ),
   defineMeasure(
     'membersWorseOffWithStores',
-    (result) => savingsWithStores(result).filter((saving) => saving < 0n).length,
+    ({ bills, storeGains = [] }) => bills.filter((bill, i) => isWorseOff(bill.savingsNanoEur, storeGains[i])).length,
   ),
 ];
 

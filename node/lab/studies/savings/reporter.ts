@@ -10,7 +10,7 @@ import { createBillTotals, type MemberBill } from '../../../home/analytics/kpi/b
 import type { CommunityStep } from '../../../home/analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { HomeBattery } from '../../../home/analytics/kpi/stand-alone.ts';
-import { createStoreTally, type StoreTally } from '../../../home/analytics/kpi/stores.ts';
+import { createStoreTally, type StoreTally, type StoreGain } from '../../../home/analytics/kpi/stores.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { createOptimumSolver, type OptimumSolver } from '../optimum/optimum.ts';
@@ -39,10 +39,8 @@ export interface SavingsReporter {
   report(): SavingsReport;
 }
 
-interface Account extends MemberBill, MemberEnergy {
+interface Account extends MemberBill, MemberEnergy, StoreGain {
   readonly ownDevicesGainNanoEur: bigint;
-  readonly storedDifferenceWh: number;
-  readonly storedDifferenceNanoEur: bigint;
   readonly hasIncentive: boolean;
   readonly isNetMetered: boolean;
 }
@@ -65,6 +63,7 @@ function rowOf(accounts: readonly Account[]): SavingsRow {
     ownDevicesGainNanoEur: money('ownDevicesGainNanoEur'),
     storedDifferenceWh: wh((account) => account.storedDifferenceWh),
     storedDifferenceNanoEur: money('storedDifferenceNanoEur'),
+    storedUncertaintyNanoEur: money('storedUncertaintyNanoEur'),
     loadWh,
     pvWh: wh((account) => account.pvWh),
     curtailedWh: wh((account) => account.curtailedWh),

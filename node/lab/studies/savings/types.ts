@@ -20,6 +20,8 @@ export interface SavingsRow {
    */
   storedDifferenceWh: number;
   storedDifferenceNanoEur: string;
+  /** How much higher that value is at the more favourable of the tariff's two prices. Earlier releases lack it. */
+  storedUncertaintyNanoEur?: string;
   loadWh: number;
   /** After curtailment. */
   pvWh: number;

@@ -1,0 +1,83 @@
+/** Tells a policy's effect from the changes that a placebo causes too (docs/market-figures.md#placebos). */
+import type { Measure } from './measures.ts';
+import type { CommunityFlows } from './regulation.ts';
+
+/** Two runs of the same homes, weather, prices and seed. */
+interface Comparison {
+  readonly withPolicy: CommunityFlows;
+  readonly withoutPolicy: CommunityFlows;
+}
+
+export type EffectVerdict = 'unclear' | 'intended' | 'adverse';
+
+interface Scale {
+  /** Null or undefined where the figure does not exist, or an earlier release did not record it. */
+  read(flows: CommunityFlows): number | null | undefined;
+  /** What a change is divided by. */
+  base(withoutPolicy: CommunityFlows): number;
+  /** The sign of an improvement. */
+  readonly better: 1 | -1;
+}
+
+/** Grid import and cost can be near zero in summer, so their changes are related to this instead. */
+const sumNetImportsWh = ({ sharedWh, gridImportWh }: CommunityFlows): number => sharedWh + gridImportWh;
+
+const SCALES: Readonly<Record<Measure, Scale>> = {
+  'traded-energy': { read: (flows) => flows.tradedWh, base: ({ tradedWh = 0 }) => tradedWh, better: 1 },
+  'grid-import': { read: (flows) => flows.gridImportWh, base: sumNetImportsWh, better: -1 },
+  'local-share': { read: (flows) => flows.localShare, base: () => 1, better: 1 },
+  'self-consumption': { read: (flows) => flows.selfConsumptionShare, base: () => 1, better: 1 },
+  'peak-import': {
+    read: (flows) => flows.peakImportWh,
+    base: ({ peakImportWh = 0, peakExportWh = 0 }) => Math.max(peakImportWh, peakExportWh),
+    better: -1,
+  },
+  // MilliEUR per Wh, which is EUR per kWh.
+  cost: { read: (flows) => flows.costNanoEur / 1e6, base: sumNetImportsWh, better: -1 },
+};
+
+const SMALL_HOMES = 12;
+const LARGE_HOMES = 100;
+
+/** The change that a placebo stays within on 19 of 20 days, for 12 and for 100 homes. */
+const THRESHOLDS: Readonly<Record<Measure, readonly [small: number, large: number]>> = {
+  'traded-energy': [0.1, 0.03],
+  'grid-import': [0.05, 0.02],
+  'local-share': [0.05, 0.02],
+  'self-consumption': [0.03, 0.01],
+  'peak-import': [0.1, 0.05],
+  cost: [0.005, 0.001],
+};
+
+/** A measure's change on the scale of its threshold; null if either run lacks the measure. */
+export function computeChange(measure: Measure, { withPolicy, withoutPolicy }: Comparison): number | null {
+  const { read, base } = SCALES[measure];
+  const [before, after] = [read(withoutPolicy), read(withPolicy)];
+  if (before == null || after == null) return null;
+
+  return after === before ? 0 : (after - before) / base(withoutPolicy);
+}
+
+/** Follows the power law through both measured sizes. It does not fall beyond the larger, as homes react alike. */
+export function findPlaceboThreshold(measure: Measure, homes: number): number {
+  const [small, large] = THRESHOLDS[measure];
+  const position = Math.log(Math.min(homes, LARGE_HOMES) / SMALL_HOMES) / Math.log(LARGE_HOMES / SMALL_HOMES);
+  return small * (large / small) ** position;
+}
+
+/** Judges a policy by its own measure, by default grid import; null if either run lacks that measure. */
+export function judgeEffect(
+  { policy, measure = 'grid-import' }: { readonly policy: string; readonly measure?: Measure | undefined },
+  effect: Comparison,
+): EffectVerdict | null {
+  const change = computeChange(measure, effect);
+  if (change === null) return null;
+
+  // Earlier releases did not record the number of members.
+  const { members = SMALL_HOMES } = effect.withoutPolicy;
+  if (Math.abs(change) <= findPlaceboThreshold(measure, members)) return 'unclear';
+
+  const isBetter = Math.sign(change) === SCALES[measure].better;
+  const aimsAtBetter = policy !== 'maximum-chaos';
+  return isBetter === aimsAtBetter ? 'intended' : 'adverse';
+}
