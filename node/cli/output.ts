@@ -1,18 +1,29 @@
 /** Command output: results on stdout, everything else on stderr. */
 
 import { colorsOf, toPrintable } from '../outputs/reports/terminal/colors.ts';
+import { terminalWidth, wrapText } from '../outputs/reports/terminal/paragraph.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 
+function writeWrapped(stream: NodeJS.WriteStream, text: string): void {
+  stream.write(wrapText(toPrintable(`${text}\n`), terminalWidth(stream)).join('\n'));
+}
+
+/** Prints text for people, wrapped on a terminal. */
 export function printLine(text: string): void {
-  process.stdout.write(toPrintable(`${text}\n`));
+  writeWrapped(process.stdout, text);
 }
 
 export function printNote(text: string): void {
-  process.stderr.write(toPrintable(`${text}\n`));
+  writeWrapped(process.stderr, text);
+}
+
+/** Prints data or code, whose lines must stay as they are. */
+export function printVerbatim(text: string): void {
+  process.stdout.write(toPrintable(`${text}\n`));
 }
 
 export function printJson(value: unknown): void {
-  printLine(JSON.stringify(value, null, 2));
+  printVerbatim(JSON.stringify(value, null, 2));
 }
 
 /** Prints a result as JSON or as human-readable text. */
@@ -27,7 +38,7 @@ export function errorLines(error: unknown): string[] {
   if (!(error instanceof WattmeshError)) {
     const message = error instanceof Error ? error.message : String(error);
     return [
-      `error: ${message.split('\n')[0]} (INTERNAL)`,
+      `error: ${message.trimEnd()} (INTERNAL)`,
       'This is a bug in wattmesh; please report it with the command you ran.',
     ];
   }

@@ -56,10 +56,11 @@ describe('errors', () => {
     ]);
   });
 
-  it('show no stack trace for an internal error', () => {
-    const lines = errorLines(new Error('first\n    at second'));
-    expect(lines[0]).toBe('error: first (INTERNAL)');
-    expect(lines.join()).not.toContain('second');
+  it('keep the whole message of an internal error, without its stack trace', () => {
+    expect(errorLines(new Error('first\nsecond'))).toEqual([
+      'error: first\nsecond (INTERNAL)',
+      expect.stringMatching(/^This is a bug/),
+    ]);
   });
 });
 

@@ -5,6 +5,7 @@ import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { describeFaults, findGroups } from '../../node/daemon/testnet-support/topology.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { terminalWidth } from '../../node/outputs/reports/terminal/paragraph.ts';
 import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
 import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
@@ -107,7 +108,11 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
   };
 }
 
-function formatRow({ name, roles, state, paused, pid, rpc, view }: NodeStatus): string[] {
+const TITLES = ['NODE', 'ROLES', 'STATE', 'HEIGHT', 'TIP', 'FINAL', 'PEERS', '?MINED', '?HASH RATE', '?PID'];
+/** A narrower terminal shows each node's port instead of its URL. */
+const MIN_WIDTH_FOR_URLS = 110;
+
+function formatRow({ name, roles, state, paused, pid, view }: NodeStatus): string[] {
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
 
@@ -122,8 +127,21 @@ function formatRow({ name, roles, state, paused, pid, rpc, view }: NodeStatus): 
     roles.includes('miner') ? number(view?.blocksMined) : '-',
     view === null || view.hashesPerSecond === null ? '-' : `${(view.hashesPerSecond / 1000).toFixed(1)} kH/s`,
     number(pid),
-    rpc ?? '-',
   ];
+}
+
+function nodeLines(nodes: readonly NodeStatus[], colors: Colors): string[] {
+  const isNarrow = terminalWidth() < MIN_WIDTH_FOR_URLS;
+  const formatAddress = (url: string): string => (isNarrow ? new URL(url).port : url);
+
+  const rows = nodes.map((node) => {
+    const cells = [...formatRow(node), node.rpc === null ? '-' : formatAddress(node.rpc)];
+    return node.state === 'up' ? cells : cells.map((cell) => colors.red(cell));
+  });
+  const table = tableLines([...TITLES, isNarrow ? 'PORT' : 'RPC'], rows);
+
+  const front = nodes.find(({ state }) => state === 'up');
+  return isNarrow && front ? [...table, `dashboard and JSON-RPC of ${front.name}: ${front.rpc}`] : table;
 }
 
 export function statusLines(status: TestnetStatus, colors: Colors): string[] {
@@ -134,28 +152,12 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
       ? noSummaryText(up > 0)
       : `height ${community.height}  final ${community.finalHeight}  step ${community.step} ${community.phase}  trades ${community.trades}`;
 
-  const titles = [
-    'NODE',
-    'ROLES',
-    'STATE',
-    'HEIGHT',
-    'TIP',
-    'FINAL',
-    'PEERS',
-    'MINED',
-    'HASH RATE',
-    'PID',
-    'RPC',
-  ];
-  const [head, ...rows] = tableLines(titles, nodes.map(formatRow));
-
   // A stopped testnet has no faults to name.
   const isFaulty = status.faults.length > 0 && nodes.some(({ state }) => state !== 'down');
   return [
     ...(isFaulty ? [colors.red(status.faults.join(' | '))] : []),
     `${status.preset}  ${up}/${nodes.length} up  ${step}  seed ${status.seed}`,
-    head!,
-    ...nodes.map((node, i) => (node.state === 'up' ? rows[i]! : colors.red(rows[i]!))),
+    ...nodeLines(nodes, colors),
     ...(meters === null
       ? []
       : [`meters ${meters.state === 'up' ? `up, pid ${meters.pid}` : meters.state.toUpperCase()}`]),

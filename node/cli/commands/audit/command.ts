@@ -6,7 +6,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { LIMIT_OPTION, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
-import { printLine, printNote, printResult } from '../../output.ts';
+import { printJson, printLine, printNote, printResult } from '../../output.ts';
 import { CHECKPOINT_OPTION } from '../proof/options.ts';
 
 function listCommand(y: Argv): Argv {
@@ -126,7 +126,7 @@ function exportCommand(y: Argv): Argv {
       });
       writeText(args.out, bundle);
       if (args.out === undefined) return;
-      if (args.json) printLine(JSON.stringify({ ...result, file: args.out, bytes: bundle.length }, null, 2));
+      if (args.json) printJson({ ...result, file: args.out, bytes: bundle.length });
       printNote(
         `${result.predictions} predictions after step ${result.issuedStep} written to ${args.out}; check it with: wattmesh audit verify ${args.out}`,
       );

@@ -2,12 +2,13 @@
 import type { Argv } from 'yargs';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { stripColors } from '../../../outputs/reports/terminal/paragraph.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
-import { printNote } from '../../output.ts';
+import { printLine, printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
 
 const FORMATS = ['text', 'json', 'csv', 'html'] as const;
@@ -35,7 +36,13 @@ async function textOf(statement: Statement, format: (typeof FORMATS)[number]): P
   if (format === 'html')
     return (await import('../../../outputs/reports/statement/html.ts')).statementHtml(statement);
   const { statementCsv, statementLines } = await import('../../../outputs/reports/statement/text.ts');
-  return format === 'csv' ? statementCsv(statement) : `${statementLines(statement).join('\n')}\n`;
+  if (format === 'csv') return statementCsv(statement);
+  return stripColors(`${statementLines(statement, Number.POSITIVE_INFINITY).join('\n')}\n`);
+}
+
+async function printStatement(statement: Statement): Promise<void> {
+  const { statementLines } = await import('../../../outputs/reports/statement/text.ts');
+  printLine(statementLines(statement).join('\n'));
 }
 
 function statementCommand(y: Argv): Argv {
@@ -84,7 +91,10 @@ function statementCommand(y: Argv): Argv {
       }
 
       const named = addDisplayNames(statement, await listHomeNames(client));
-      writeText(args.out, await textOf(named, args.json ? 'json' : args.format));
+      const format = args.json ? 'json' : args.format;
+      if (format === 'text' && args.out === undefined) await printStatement(named);
+      else writeText(args.out, await textOf(named, format));
+
       if (statement.residualNanoEur === '0') return;
       throw new WattmeshError({
         code: 'CHECK_FAILED',

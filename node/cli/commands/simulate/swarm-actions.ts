@@ -9,7 +9,7 @@ import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simula
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
+import { printJson, printLine, printNote, printVerbatim } from '../../output.ts';
 import type { ReplayArguments, SwarmArguments } from './swarm-options.ts';
 
 function cpuMs(): number {
@@ -126,7 +126,7 @@ export async function replay(args: ReplayArguments): Promise<void> {
   if (args.minimise) {
     const smallest = await minimise(plan, first.checker);
     printNote(`after ${smallest.runs} runs:`);
-    printLine(JSON.stringify(smallest.plan));
+    printVerbatim(JSON.stringify(smallest.plan));
   }
   throw new WattmeshError({
     code: 'CHECK_FAILED',

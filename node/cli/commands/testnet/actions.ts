@@ -20,7 +20,7 @@ import { escapeControls } from '../../../platform/util/terminal-text.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote, printWarning } from '../../output.ts';
+import { printJson, printLine, printNote, printVerbatim, printWarning } from '../../output.ts';
 import { connectStudy, readDescription } from './description.ts';
 import { describeOthers } from './inventory-actions.ts';
 
@@ -152,7 +152,7 @@ export async function logs(args: {
   const names = args.nodes.map((name) => (name === METERS ? name : requireNode(testnet, name).name));
   const filter = { level: args.level, grep: pattern(args.grep) };
   const print = (line: Parameters<typeof formatLogLine>[0]): void => {
-    printLine(args.json ? JSON.stringify(line) : formatLogLine(line));
+    printVerbatim(args.json ? JSON.stringify(line) : formatLogLine(line));
   };
   await withInterrupt((signal) =>
     readLogs(testnet, { names, filter, tail: args.tail, follow: args.follow, signal }, print),

@@ -4,6 +4,7 @@ import { currencyOf } from '../../../chain/protocol/locale.ts';
 import { TARIFF_PARTS } from '../../../daemon/rpc/schema/statement.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 import { kwhText, moneyText } from '../format.ts';
+import { measureText, terminalWidth } from '../terminal/paragraph.ts';
 import { fieldLines, tableLines } from '../terminal/table.ts';
 import { outcomeFields } from './outcome.ts';
 import {
@@ -37,36 +38,45 @@ const lineTitles = (currency: string, timeZone = 'UTC') => [
   `>${currency}`,
 ];
 
+/** The parts of a tariff stand below their entry, or in its notes if the table must be rearranged to fit. */
+function entryLines(statement: Statement, width: number): string[] {
+  const printed = printedLines(statement.lines);
+  if (printed.length === 0) return ['no entries in these steps'];
+
+  const titles = [...lineTitles(currencyOf(statement), statement.timeZone), '>BLOCK', ''];
+  const parts = printed.map(({ line }) => (line.tariff === null ? '' : partsText(line.tariff)));
+  const rows = printed.map((row) => [
+    String(row.line.step),
+    minuteText(row.line.calendarMs, statement.timeZone),
+    ...cellsOf(statement, row),
+    String(row.line.blockHeight),
+    notesOf(row.line),
+  ]);
+
+  const whole = tableLines(titles, rows, Number.POSITIVE_INFINITY);
+  if (whole.every((line) => measureText(line) <= width)) {
+    return whole.flatMap((line, i) => (parts[i - 1] ? [line, `      ${parts[i - 1]}`] : [line]));
+  }
+
+  const annotated = rows.map((row, i) => row.with(-1, `${row.at(-1)} ${parts[i]}`.trim()));
+  return tableLines(titles, annotated, width);
+}
+
 /** The statement as lines of plain text. */
-export function statementLines(statement: Statement): string[] {
-  const { lines, readings, totals } = statement;
-  const currency = currencyOf(statement);
-  const outcome = outcomeFields(statement.outcome, currency);
-  const printed = printedLines(lines);
-  const [titles, ...rows] = tableLines(
-    [...lineTitles(currency, statement.timeZone), '>BLOCK', ''],
-    printed.map((row) => [
-      String(row.line.step),
-      minuteText(row.line.calendarMs, statement.timeZone),
-      ...cellsOf(statement, row),
-      String(row.line.blockHeight),
-      notesOf(row.line),
-    ]),
-  );
-  const withParts = rows.flatMap((row, i) => {
-    const { tariff } = printed[i]!.line;
-    return tariff === null ? [row] : [row, `      ${partsText(tariff)}`];
-  });
+export function statementLines(statement: Statement, width = terminalWidth()): string[] {
+  const { readings, totals } = statement;
+  const outcome = outcomeFields(statement.outcome, currencyOf(statement));
+
   return [
     formatTitle(statement),
     ...(statement.simulated ? [SIMULATED_TEXT] : []),
-    ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome)]),
+    ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome, width)]),
     '',
-    ...(rows.length === 0 ? ['no entries in these steps'] : [titles!, ...withParts]),
+    ...entryLines(statement, width),
     '',
-    ...fieldLines(balanceFields(statement)),
+    ...fieldLines(balanceFields(statement), width),
     ...(totals.tariff === null ? [] : ['', `aggregator: ${partsText(totals.tariff)}`]),
-    ...(readings.length === 0 ? [] : ['', ...readingLines(readings)]),
+    ...(readings.length === 0 ? [] : ['', ...readingLines(readings, width)]),
   ];
 }
 
@@ -76,7 +86,7 @@ function partsText(parts: Parts): string {
     .join(', ');
 }
 
-function readingLines(readings: Statement['readings']): string[] {
+function readingLines(readings: Statement['readings'], width: number): string[] {
   return tableLines(
     [
       '>STEP',
@@ -103,6 +113,7 @@ function readingLines(readings: Statement['readings']): string[] {
       String(reading.blockHeight),
       reading.reasons.join(' '),
     ]),
+    width,
   );
 }
 
