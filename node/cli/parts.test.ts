@@ -65,9 +65,9 @@ describe('errors', () => {
 });
 
 describe('text', () => {
-  it('truncates money to a hundredth of a cent', () => {
-    const texts = ['0', '-1', '1234567899', '-1234567899', '99999'].map(moneyText);
-    expect(texts).toEqual(['0.0000', '-0.0000', '1.2345', '-1.2345', '0.0000']);
+  it('rounds money half away from zero, to a hundredth of a cent', () => {
+    const texts = ['0', '-1', '1234549999', '1234550000', '-2403250000', '99999'].map(moneyText);
+    expect(texts).toEqual(['0.0000', '-0.0000', '1.2345', '1.2346', '-2.4033', '0.0001']);
   });
 
   it('aligns tables, numbers to the right', () => {

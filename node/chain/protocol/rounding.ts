@@ -9,12 +9,9 @@ export type Rounding = (value: bigint, divisor: bigint) => bigint;
 /** For balances: -0.125 becomes -0.12, so paying a rounded balance always leaves one that rounds to 0. */
 export const roundHalfUp: Rounding = (value, divisor) => floorDiv(2n * value + divisor, 2n * divisor);
 
-/** For invoice lines, VAT and messages: -0.125 becomes -0.13, so a credit mirrors the same charge. */
+/** For invoice lines, VAT and all that is shown: -0.125 becomes -0.13, so a credit mirrors the same charge. */
 export const roundHalfAway: Rounding = (value, divisor) =>
   value < 0n ? -roundHalfUp(-value, divisor) : roundHalfUp(value, divisor);
-
-/** For ledger amounts in tables, which never show more than there is. */
-export const roundTowardsZero: Rounding = (value, divisor) => value / divisor;
 
 /** A whole number of 10^-`decimals` units as a decimal number. */
 export function decimalText(units: bigint, decimals: number): string {

@@ -6,10 +6,10 @@ import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
 import { describeController } from './controller.ts';
 import { feederLines } from './feeder.ts';
-import { kwhText } from './format.ts';
+import { kwhText, smallAmountText } from './format.ts';
 import type { RunOutcome } from './outcome.ts';
 import { describeGridUse } from './peaks.ts';
-import { regulatorLines, smallAmountText } from './regulator.ts';
+import { regulatorLines } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
 export interface RunResult

@@ -2,7 +2,7 @@
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
 import { countText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
-import { smallAmountText } from './regulator.ts';
+import { smallAmountText } from './format.ts';
 
 /** Decimal. Bills less incentives and the value of the energy that stores gained. */
 export interface ControllerCosts {

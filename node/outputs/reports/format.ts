@@ -1,15 +1,28 @@
 /** Formats energy, prices, money and times for the CLI and reports. */
 import { TZDate } from '@date-fns/tz';
-import { decimalText, roundTowardsZero } from '../../chain/protocol/rounding.ts';
+import { decimalText, roundHalfAway } from '../../chain/protocol/rounding.ts';
 
 export const kwhText = (wh: number, { decimals = 3 } = {}): string => (wh / 1000).toFixed(decimals);
 export const priceText = (microEurPerKwh: number | null, { decimals = 4 } = {}): string =>
   microEurPerKwh === null ? '-' : (microEurPerKwh / 1_000_000).toFixed(decimals);
 
-/** EUR with four decimals, truncated towards zero. The smallest debt keeps its sign. */
+const CENT_NANO_EUR = 10_000_000n;
+
+/** Rounds half away from zero, as invoices and the dashboard do. */
+export function formatMoney(nanoEur: string | bigint, decimals: number): string {
+  return decimalText(roundHalfAway(BigInt(nanoEur), 10n ** BigInt(9 - decimals)), decimals);
+}
+
+/** EUR with four decimals. The smallest debt keeps its sign. */
 export function moneyText(nanoEur: string): string {
-  const size = roundTowardsZero(BigInt(nanoEur.replace('-', '')), 100_000n);
-  return `${nanoEur.startsWith('-') ? '-' : ''}${decimalText(size, 4)}`;
+  return `${nanoEur.startsWith('-') ? '-' : ''}${formatMoney(nanoEur.replace('-', ''), 4)}`;
+}
+
+/** EUR with two decimals, or four below a cent, so that a small payment is not shown as zero. */
+export function smallAmountText(nanoEur: string | bigint): string {
+  const amount = BigInt(nanoEur);
+  const text = formatMoney(amount, -CENT_NANO_EUR < amount && amount < CENT_NANO_EUR ? 4 : 2);
+  return Number(text) === 0 ? '0.00' : text;
 }
 
 /** `2025-08-15 09:00:00Z`, or `2025-08-15 11:00:00+02:00` in a time zone. */

@@ -16,6 +16,7 @@ import {
   type PolicyEffect,
   tabulateEffect,
 } from './effect.ts';
+import { smallAmountText } from './format.ts';
 import type { PolicyReport } from './policy.ts';
 import { describeSanctions, mergeSanctions } from './sanctions.ts';
 import { tableLines } from './terminal/table.ts';
@@ -135,15 +136,6 @@ export function regulatorReportOf(
       suspensionDelay: { leastSteps: Math.min(...delays), mostSteps: Math.max(...delays), isDecreed },
     }),
   };
-}
-
-const CENT_NANO_EUR = 10_000_000;
-
-/** Amounts below a cent keep four decimals, so that a small payment is not shown as zero. */
-export function smallAmountText(nanoEur: string | number): string {
-  const amount = Number(nanoEur);
-  const text = (amount / 1e9).toFixed(Math.abs(amount) < CENT_NANO_EUR ? 4 : 2);
-  return Number(text) === 0 ? '0.00' : text;
 }
 
 function explainSuspensions({ suspensionDelay }: RegulatorReport): string[] {

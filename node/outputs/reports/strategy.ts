@@ -1,4 +1,5 @@
 /** What a custom negotiation strategy changed for the members who used it. */
+import { withCurrency } from './format.ts';
 
 export interface StrategyReport {
   name: string;
@@ -19,7 +20,7 @@ export function describeStrategy(report: StrategyReport | undefined): string[] {
   if (report === undefined) return [];
 
   const { name, member, currency, costNanoEur, costWithoutNanoEur, isDisabled } = report;
-  const amount = (nanoEur: string) => `${(Number(nanoEur) / 1e9).toFixed(4)} ${currency}`;
+  const amount = (nanoEur: string) => withCurrency(nanoEur, currency);
   const income = Math.min(Number(costNanoEur), Number(costWithoutNanoEur)) < 0 ? '; negative is income' : '';
   return [
     `Strategy ${name}${isDisabled ? ' (disabled during the run)' : ''}: the cost of ${member ?? 'all members'} is ${amount(costNanoEur)} with it and ${amount(costWithoutNanoEur)} without, stores counted${income}.`,

@@ -10,9 +10,8 @@ import {
   includeExpelled,
   isEstimate,
 } from '../../../outputs/reports/effect.ts';
-import { kwhText } from '../../../outputs/reports/format.ts';
+import { kwhText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
-import { smallAmountText } from '../../../outputs/reports/regulator.ts';
 import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
 /** German and Italian are model-translated. */

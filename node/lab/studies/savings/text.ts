@@ -2,12 +2,12 @@
 import { FIGURES } from '../../../chain/accounting/figures.ts';
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { eurText } from '../../../outputs/reports/chain/csv.ts';
-import { kwhText } from '../../../outputs/reports/format.ts';
+import { formatMoney, kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
 
-const money = (nanoEur: string): string => (Number(nanoEur) / 1e9).toFixed(2).replace('-0.00', '0.00');
+const money = (nanoEur: string): string => formatMoney(nanoEur, 2);
 const isCent = (nanoEur: string | undefined): boolean => money(nanoEur ?? '0') !== '0.00';
 const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
 /** A member who counts as worse off never shows a saving of zero. */

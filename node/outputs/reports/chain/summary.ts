@@ -23,7 +23,6 @@ import type { StrategyReport } from '../strategy.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
-import { eurText } from './csv.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
 import type { ChainVerdict, NodeVerdict } from './verdict.ts';
@@ -286,7 +285,7 @@ export function summaryLines(summary: Summary): string[] {
   const { currency } = summary.outcome?.locale ?? DEFAULT_LOCALE;
   const tiers = TRADE_KINDS.map((kind) => {
     const { trades, energyWh, valueNanoEur } = summary.tiers[kind];
-    const eur = eurText(BigInt(valueNanoEur)).slice(0, -5);
+    const eur = moneyText(valueNanoEur);
     return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
   });
   const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;

@@ -138,7 +138,7 @@ ${tariff}
 ${readingTable(statement, currency)}
 <h2>Blocks</h2>
 ${blockTable(statement)}
-<p><small>Chain <code>${escapeMarkup(genesisHash)}</code>, read at block ${asOf.height} <code>${escapeMarkup(asOf.hash)}</code>. Amounts in ${escapeMarkup(currency)}, truncated to four decimals; credits are positive, debits negative.</small></p>
+<p><small>Chain <code>${escapeMarkup(genesisHash)}</code>, read at block ${asOf.height} <code>${escapeMarkup(asOf.hash)}</code>. Amounts in ${escapeMarkup(currency)}, rounded to four decimals; credits are positive, debits negative.</small></p>
 </body></html>
 `;
 }
