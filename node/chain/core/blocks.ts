@@ -204,6 +204,7 @@ export function onHeadersAnswer(
         violation('PEER_HEADERS', 'the headers do not follow the locator'),
       );
     }
+    if (result.outcome === 'later') machine.sync.deferred(peer);
     if (result.outcome === 'deep') machine.deepForks.examine(peer);
     if (result.outcome !== 'added' && result.outcome !== 'known') break;
     last = result.node;

@@ -22,6 +22,8 @@ export type CoreEvent =
   | { type: 'wake' }
   | { type: 'peerUp'; peer: string }
   | { type: 'peerDown'; peer: string }
+  /** The peer's link has stopped answering pings, or answers again. */
+  | { type: 'peerSilence'; peer: string; isSilent: boolean }
   | { type: 'gossip'; topic: Topic; messageId: string; from: string; bytes: Uint8Array }
   | { type: 'request'; requestId: number; from: string; protocol: Protocol; bytes: Uint8Array }
   /** The response to a `request` or `loadState` effect; null: no response. */

@@ -77,7 +77,11 @@ export interface Core {
   readonly mempool: Mempool;
   /** Absent until `withOutbox` wraps the core. */
   readonly outbox?: OutboxView;
-  readonly sync: { status(): SyncStatus };
+  readonly sync: {
+    status(): SyncStatus;
+    /** Whether the peer has pruned the next block that this node needs. */
+    hasPruned(peer: string): boolean;
+  };
   step(event: CoreEvent, now: Now): Effect[];
   /** Market clock of the next block. */
   clockMs(): number;
@@ -106,7 +110,10 @@ export function createCore(options: CoreOptions): Core {
   return {
     chain: machine.chain,
     mempool: machine.mempool,
-    sync: { status: () => readSyncStatus(machine) },
+    sync: {
+      status: () => readSyncStatus(machine),
+      hasPruned: (peer) => machine.transfer === null && machine.sync.hasPruned(peer),
+    },
     clockMs: () => nextClockMs(machine),
     holdBlocks: machine.snapshots.hold,
     mining: () => machine.mining,
@@ -241,6 +248,8 @@ function handle(machine: Machine, event: CoreEvent): void {
     case 'peerDown':
       machine.deepForks.peerDown(event.peer);
       return machine.sync.peerDown(event.peer);
+    case 'peerSilence':
+      return machine.sync.setSilent(event.peer, event.isSilent);
     case 'gossip':
       return event.topic === 'block' ? onBlockGossip(machine, event) : onTransactionGossip(machine, event);
     case 'request':

@@ -9,11 +9,13 @@ const MAX_SYNC_LAG = 2;
 const STUCK_AFTER_MS = 30_000;
 /** Every node keeps at least this many headers below its oldest block. */
 const HEADERS_BELOW_BASE = 768;
+/** One timeout may be due to a pause of this node's own process. */
+const SILENT_AFTER_MISSED = 2;
 
 export interface SyncStatus {
   readonly state: 'in-sync' | 'catching-up' | 'stuck';
   /** Null unless stuck. */
-  readonly cause: 'pruned' | 'no-progress' | 'no-peers' | 'safe-mode' | null;
+  readonly cause: 'pruned' | 'no-progress' | 'no-peers' | 'silent-peers' | 'clock' | 'safe-mode' | null;
   /** Whether a much better chain is known. A node without peers is stuck, but need not be behind. */
   readonly isBehind: boolean;
   readonly targetHeight: number;
@@ -31,9 +33,23 @@ export interface Claimant {
   isDoubted: boolean;
   /** The last valid header that it sent. */
   shown: HeaderNode | null;
+  /** Its last headers led to a valid one that waits for this node's clock. */
+  isDeferred: boolean;
+  /** The host's pings get no answer. */
+  isLinkSilent: boolean;
+  /** Status requests that have failed since it was last heard. */
+  missedStatuses: number;
 }
 
-export const NEW_CLAIMANT: Readonly<Claimant> = { claim: null, isNew: true, isDoubted: false, shown: null };
+export const NEW_CLAIMANT: Readonly<Claimant> = {
+  claim: null,
+  isNew: true,
+  isDoubted: false,
+  shown: null,
+  isDeferred: false,
+  isLinkSilent: false,
+  missedStatuses: 0,
+};
 
 export interface SyncFacts {
   readonly chain: Chain;
@@ -59,6 +75,35 @@ export function hasShownFarAbove({ shown }: Claimant, own: HeaderNode): boolean 
   return shown !== null && shown.work > own.work && isFarAbove(shown, own);
 }
 
+export function hasPrunedBlock({ claim }: Claimant, height: number): boolean {
+  return claim !== null && claim.baseHeight >= height;
+}
+
+/** Records that the peer's link has fallen silent, or answers again. */
+export function recordSilence(peer: Claimant | undefined, isSilent: boolean): void {
+  if (peer !== undefined) Object.assign(peer, { isLinkSilent: isSilent, missedStatuses: 0 });
+}
+
+function isSilent(peer: Claimant, tip: HeaderNode): boolean {
+  // On a slow line, status requests time out behind the blocks that the peer is sending.
+  const mayBeSending = claimsFarAbove(peer, tip) && !peer.isDoubted;
+  return peer.isLinkSilent || (peer.missedStatuses >= SILENT_AFTER_MISSED && !mayBeSending);
+}
+
+function hasAnswered({ isNew, claim, missedStatuses }: Claimant): boolean {
+  return claim !== null || (!isNew && missedStatuses === 0);
+}
+
+function isMajority(some: readonly Claimant[], peers: readonly Claimant[]): boolean {
+  return 2 * some.length > peers.filter(({ claim }) => claim !== null).length;
+}
+
+/** It takes a majority, because any miner can date its own blocks ahead. */
+function isHeldByClock({ chain, peers }: SyncFacts): boolean {
+  const deferred = peers.filter((peer) => peer.isDeferred && claimsFarAbove(peer, chain.tip()));
+  return isMajority(deferred, peers);
+}
+
 /** Whether the peer may have deleted the headers that would prove its claim, and enough time has passed for that. */
 function isBeyondProof({ chain, wallMs }: SyncFacts, { baseHeight, tipHeight }: Status): boolean {
   // A miner that returns moves its tip alone, but not its final block.
@@ -76,11 +121,12 @@ function listBelievedClaims(facts: SyncFacts): Status[] {
 
   // Once headers have shown the better chain, a failure to deliver it may be the fault of this node's line.
   const isShown = ahead.some((peer) => hasShownFarAbove(peer, tip));
-  const standing = ahead.filter((peer) => isShown || !peer.isDoubted || isBeyondProof(facts, peer.claim!));
-  const isMajority = 2 * standing.length > peers.filter(({ claim }) => claim !== null).length;
+  const standing = ahead.filter(
+    (peer) => isShown || !peer.isDoubted || peer.isDeferred || isBeyondProof(facts, peer.claim!),
+  );
 
   const proven = ahead.filter((peer) => !peer.isDoubted && hasShownFarAbove(peer, tip));
-  return (isMajority ? standing : proven).map(({ claim }) => claim!);
+  return (isMajority(standing, peers) ? standing : proven).map(({ claim }) => claim!);
 }
 
 /** Null unless a peer has pruned the next block, and no peer may still supply it. */
@@ -99,8 +145,12 @@ function findGap(facts: SyncFacts, believed: readonly Status[]): SyncStatus['gap
   return { neededHeight, offeredHeight: Math.min(...bases) + 1 };
 }
 
-export function deriveSyncStatus(facts: SyncFacts): SyncStatus {
-  const { chain, peers, stalledMs, isSwitching = false } = facts;
+export function deriveSyncStatus(given: SyncFacts): SyncStatus {
+  const { chain, stalledMs, isSwitching = false } = given;
+  // What a silent peer last said is no evidence of the chain as it is now.
+  const peers = given.peers.filter((peer) => !isSilent(peer, chain.tip()));
+  const facts = { ...given, peers };
+
   const believed = listBelievedClaims(facts);
   const isBehind = isSwitching || believed.length > 0 || isFarAbove(chain.bestHeader(), chain.tip());
 
@@ -110,11 +160,10 @@ export function deriveSyncStatus(facts: SyncFacts): SyncStatus {
   const known = { isBehind, targetHeight: Math.max(chain.bestHeader().height, claimedHeight), gap: null };
 
   if (chain.safeMode() !== null) return { ...known, state: 'stuck', cause: 'safe-mode' };
-  if (peers.length === 0) return { ...known, state: 'stuck', cause: 'no-peers' };
-  if (!isBehind) {
-    const hasHeard = peers.some(({ isNew }) => !isNew);
-    return { ...known, state: hasHeard ? 'in-sync' : 'catching-up', cause: null };
-  }
+  if (given.peers.length === 0) return { ...known, state: 'stuck', cause: 'no-peers' };
+  if (peers.length === 0) return { ...known, state: 'stuck', cause: 'silent-peers' };
+  if (!isBehind) return { ...known, state: peers.some(hasAnswered) ? 'in-sync' : 'catching-up', cause: null };
+  if (isHeldByClock(facts)) return { ...known, state: 'stuck', cause: 'clock' };
 
   const gap = findGap(facts, believed);
   if (gap !== null) return { ...known, state: 'stuck', cause: 'pruned', gap };

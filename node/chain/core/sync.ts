@@ -22,9 +22,11 @@ import {
 import {
   claimsFarAbove,
   deriveSyncStatus,
+  hasPrunedBlock,
   hasShownFarAbove,
   isFarAbove,
   NEW_CLAIMANT,
+  recordSilence,
   type SyncFacts,
   type SyncStatus,
 } from './sync-status.ts';
@@ -32,6 +34,9 @@ import {
 export interface Sync {
   peerUp(peer: string): void;
   peerDown(peer: string): void;
+  setSilent(peer: string, isSilent: boolean): void;
+  /** Whether the peer has pruned the next block that this node needs. */
+  hasPruned(peer: string): boolean;
   status(facts: Pick<SyncFacts, 'wallMs' | 'isSwitching'> & { needsBlocks: boolean }): SyncStatus;
   pendingRequests(): number;
   /** The most work and highest justified height reported by peers; null: no status yet. */
@@ -48,6 +53,8 @@ export interface Sync {
   failed(peer: string): void;
   /** Records the last header of the peer's response that is in the tree, and how many were new. */
   reached(peer: string, node: HeaderNode, added: number): void;
+  /** The peer's response led to a valid header that waits for this node's clock. */
+  deferred(peer: string): void;
   /** The peer announced a block with transactions that are unknown here. */
   announced(peer: string, node: HeaderNode): void;
   /** The peer announced a block with an unknown parent: request its headers. */
@@ -69,8 +76,11 @@ function findBestStatus(statuses: readonly Status[]): ReturnType<Sync['bestPeerS
 }
 
 function updatePeerStatus(sync: SyncState, peer: PeerState, status: Status): void {
+  peer.missedStatuses = 0;
   if (peer.status === status) return;
+
   Object.assign(peer, { status, claim: status, isNew: false });
+  peer.isDeferred &&= status.work > sync.chain.tip().work;
   sync.comparedVersion = null;
 }
 
@@ -88,11 +98,15 @@ function recordFailure(sync: SyncState, name: string): void {
 function judgeAnswer(sync: SyncState, peer: PeerState, answer: Answer): void {
   const { chain } = sync;
   const protocol = 'protocol' in answer ? answer.protocol : answer.kind;
+  if (answer.kind !== 'failed') peer.missedStatuses = 0;
+  else if (protocol === 'status') peer.missedStatuses++;
+
   if (protocol === 'status') {
     peer.isNew = false;
     return;
   }
 
+  if (protocol === 'headers') peer.isDeferred = false;
   if (answer.kind === 'headers' && answer.headers.length > 0) {
     peer.isForked = toHex(answer.headers[0]!.header.body.parent) !== answer.asked[0];
   }
@@ -185,14 +199,17 @@ function recordHeaders(sync: SyncState, peer: PeerState, last: HeaderNode, added
   if (added === peer.askedHeaders.count && added > 0) sync.stalledSinceMs = null;
 }
 
+function findNeededHeight(chain: Chain): number {
+  return chain.missingBodies(1)[0]?.height ?? chain.tip().height + 1;
+}
+
 function readStatus(sync: SyncState, { needsBlocks, ...facts }: Parameters<Sync['status']>[0]): SyncStatus {
   const { chain, peers, monoMs, stalledSinceMs } = sync;
-  const neededHeight = chain.missingBodies(1)[0]?.height ?? chain.tip().height + 1;
   return deriveSyncStatus({
     ...facts,
     chain,
     peers: [...peers.values()],
-    neededHeight: needsBlocks ? neededHeight : null,
+    neededHeight: needsBlocks ? findNeededHeight(chain) : null,
     stalledMs: monoMs - (stalledSinceMs ?? monoMs),
   });
 }
@@ -221,6 +238,8 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
   return {
     peerUp: (peer) => addPeer(sync, peer),
     peerDown: (peer) => removePeer(sync, peer),
+    setSilent: (peer, isSilent) => recordSilence(peers.get(peer), isSilent),
+    hasPruned: (peer) => hasPrunedBlock(peers.get(peer) ?? NEW_CLAIMANT, findNeededHeight(chain)),
     status: (facts) => readStatus(sync, facts),
     pendingRequests: () => pending.size,
     bestPeerStatus: () => findBestStatus(listPeerStatuses(sync)),
@@ -229,6 +248,10 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     reached(peer, node, added) {
       const known = peers.get(peer);
       if (known !== undefined) recordHeaders(sync, known, node, added);
+    },
+    deferred(peer) {
+      const known = peers.get(peer);
+      if (known !== undefined) known.isDeferred = true;
     },
     announced(peer, node) {
       const known = peers.get(peer);

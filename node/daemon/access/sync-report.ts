@@ -1,5 +1,6 @@
 /** The node's sync status in words. Readiness, warnings, `doctor`, the metrics and the dashboard all read it here. */
 import type { SyncStatus } from '../../chain/core/sync-status.ts';
+import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
 
@@ -9,7 +10,7 @@ type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy'>
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
 
-/** A development chain's only miner needs no peers, and neither does the view of a stopped testnet. */
+/** A chain's only miner needs no peers, and neither does the view of a stopped testnet. */
 export function hasFellowMiners({ core, config }: Pick<NodeAccess, 'core' | 'config'>): boolean {
   return !config.review && core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
 }
@@ -45,6 +46,12 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
     const why = `its peers have pruned the blocks that it needs (it lacks block ${gap.neededHeight}, and their oldest is ${gap.offeredHeight})`;
     return stuck(why, access.rejoinNote?.() ?? CHECKPOINT_REMEDY);
   }
+  if (cause === 'clock') {
+    return stuck(
+      "its peers' newer blocks are dated ahead of this computer's clock",
+      `compare this computer's time with its peers'; where it is wrong, ${SET_CLOCK}`,
+    );
+  }
   if (cause === 'no-progress') {
     return stuck(
       'its peers have a longer chain, but no blocks arrive',
@@ -55,6 +62,12 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
   if (!isBehind && !hasFellowMiners(access)) return inSync;
   if (cause === 'no-peers')
     return stuck('no full node among the peers', 'check the internet connection and p2p.seeds');
+  if (cause === 'silent-peers') {
+    return stuck(
+      'no full node among the peers answers',
+      "check this computer's internet connection, and that its peers are running; it reconnects by itself",
+    );
+  }
   if (state === 'in-sync') return inSync;
 
   const detail = isBehind ? `catching up, ${at}` : `${at}, waiting for the first answer of a peer`;

@@ -6,7 +6,7 @@ import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { protocolStatusOf } from '../access/protocol-status.ts';
-import { reportSync } from '../access/sync-report.ts';
+import { hasFellowMiners, reportSync } from '../access/sync-report.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { summariseWaiting } from './outbox.ts';
 import { memberName, type Queries } from './queries.ts';
@@ -37,7 +37,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
     checks: [
       {
         name: 'peers',
-        ok: peers > 0,
+        ok: peers > 0 || !hasFellowMiners(access),
         detail: `${peers} peers, ${network.meshPeers('block').length} in the mesh`,
       },
       { name: 'sync', ok: sync.state === 'in-sync', detail: sync.detail },

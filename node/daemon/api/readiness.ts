@@ -1,8 +1,7 @@
 /** Readiness: the sync status, and what a node needs beside it in order to take part. */
 import { isProven } from '../../chain/core/light/proven-state.ts';
-import type { Network } from '../../platform/p2p/interface.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { reportSync } from '../access/sync-report.ts';
+import { hasFellowMiners, reportSync } from '../access/sync-report.ts';
 
 /** A light node is ready once a full node has sent it the state at the tip. */
 function listLightReasons({ core: { chain, sync } }: NodeAccess): string[] {
@@ -10,8 +9,11 @@ function listLightReasons({ core: { chain, sync } }: NodeAccess): string[] {
   return isProven(chain.execution(chain.tip()).state) ? [] : ['no state received from a full node yet'];
 }
 
-/** A full node needs mesh peers, from which it hears of new blocks. */
-function listFullReasons(network: Network): string[] {
+/** A full node needs mesh peers, from which it hears of the other miners' blocks. */
+function listFullReasons(access: NodeAccess): string[] {
+  if (!hasFellowMiners(access)) return [];
+
+  const { network } = access;
   if (network.peers().length > 0) {
     return network.meshPeers('block').length === 0 ? ['no peers in the gossip mesh'] : [];
   }
@@ -22,7 +24,7 @@ function listFullReasons(network: Network): string[] {
 
 /** The reasons why the node is not ready, or an empty list. */
 export function listUnreadyReasons(access: NodeAccess): string[] {
-  const reasons = access.store.isLight ? listLightReasons(access) : listFullReasons(access.network);
+  const reasons = access.store.isLight ? listLightReasons(access) : listFullReasons(access);
   const { state, cause, detail } = reportSync(access);
 
   const isSaid = cause === 'no-peers' && reasons.length > 0;

@@ -14,6 +14,7 @@ export function createFollowedPeers(dispatch: (event: CoreEvent) => void) {
     for (const peer of wanted.filter((peer) => !followed.has(peer))) {
       followed.add(peer);
       dispatch({ type: 'peerUp', peer });
+      if (isSilentByPeer.get(peer)) dispatch({ type: 'peerSilence', peer, isSilent: true });
     }
     for (const peer of [...followed].filter((peer) => !wanted.includes(peer))) {
       followed.delete(peer);
@@ -35,6 +36,7 @@ export function createFollowedPeers(dispatch: (event: CoreEvent) => void) {
       if (!isSilentByPeer.has(peer)) return;
 
       isSilentByPeer.set(peer, isSilent);
+      if (followed.has(peer)) dispatch({ type: 'peerSilence', peer, isSilent });
       update();
     },
     isFollowed: (peer: string): boolean => followed.has(peer),

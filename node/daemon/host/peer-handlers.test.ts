@@ -20,7 +20,7 @@ function createLightSide() {
     config,
     chain: {},
     log: SILENT,
-    runtime: () => ({ dispatch: ({ type, peer }) => void events.push(`${type} ${peer}`) }),
+    runtime: () => ({ dispatch: (event) => void events.push(Object.values(event).join(' ')) }),
   });
   return { handlers, takeEvents: () => events.splice(0) };
 }
@@ -42,11 +42,11 @@ describe('a light node among its peers', () => {
     takeEvents();
 
     handlers.onPeerSilence('a', true);
-    expect(takeEvents()).toEqual(['peerDown a']);
+    expect(takeEvents()).toEqual(['peerSilence a true', 'peerDown a']);
     handlers.onPeerSilence('b', true);
-    expect(takeEvents()).toEqual(['peerUp a']);
+    expect(takeEvents()).toEqual(['peerSilence b true', 'peerUp a', 'peerSilence a true']);
     handlers.onPeerSilence('a', false);
-    expect(takeEvents()).toEqual(['peerDown b']);
+    expect(takeEvents()).toEqual(['peerSilence a false', 'peerDown b']);
     handlers.onPeerSilence('b', false);
     expect(takeEvents()).toEqual(['peerUp b']);
   });

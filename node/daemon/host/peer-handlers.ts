@@ -85,7 +85,7 @@ function createFullSide({ config, chain, log, runtime, network }: SideParts): Pe
       protocols: [...PROTOCOLS.map(limitsOf), limitsOf('checkpoint'), ...LIGHT_LIMITS, FILL_PROTOCOL],
       askedProtocols: [],
       exploreMs: EXPLORE_MS,
-      fullPeers: { protocol: 'headers', target: config.p2p.targetPeers },
+      fullPeers: { protocol: 'headers', target: config.p2p.targetPeers, isUseless: core.sync.hasPruned },
     },
     handlers: {
       onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
@@ -93,7 +93,10 @@ function createFullSide({ config, chain, log, runtime, network }: SideParts): Pe
         fellSilent.delete(peer);
         runtime().dispatch({ type: 'peerDown', peer });
       },
-      onPeerSilence: (peer) => void fellSilent.add(peer),
+      onPeerSilence(peer, isSilent) {
+        fellSilent.add(peer);
+        runtime().dispatch({ type: 'peerSilence', peer, isSilent });
+      },
       onPeerIntroduced(peer, protocols) {
         // The gossip of a replaced connection is lost, so the core starts anew and asks for the peer's status.
         if (fellSilent.delete(peer)) {
@@ -131,7 +134,11 @@ function createLightSide({ chain, runtime, network }: SideParts): PeerSide {
       protocols: [],
       askedProtocols: [...LIGHT_LIMITS, ...['headers', 'status', 'checkpoint'].map(limitsOf), FILL_PROTOCOL],
       exploreMs: 10 * EXPLORE_MS,
-      fullPeers: { protocol: 'follow', target: LIGHT_FULL_PEERS },
+      fullPeers: {
+        protocol: 'follow',
+        target: LIGHT_FULL_PEERS,
+        isUseless: (peer) => chain.core.sync.hasPruned(peer),
+      },
       // A light node gossips only intents, which do not wait for a heartbeat.
       heartbeatMs: 3_000,
       // A home keeps links to dozens of trading partners, and each of them has peers of its own.

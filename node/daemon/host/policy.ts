@@ -40,6 +40,9 @@ function followObjective(access: NodeAccess): Follow {
   let follow: Follow | null = null;
   return async () => {
     if (whyCannotAnnounce(access) !== null || access.unready().length > 0) return;
+    // A sole miner is ready without a full peer, but announces no incentives by itself.
+    if (access.network.meshPeers('block').length === 0) return;
+
     if (hasAnnouncingObjective(tipState(access)))
       follow ??= followChain(access, createObjectiveRegulator(genesisOf(access), access.config));
     await follow?.();

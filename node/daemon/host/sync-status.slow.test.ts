@@ -76,8 +76,9 @@ describe.each([
     ['alone', [pruned]],
     ['beside a peer that is stuck too', [pruned, lagging]],
   ])('is stuck behind a pruning peer %s, until one with all blocks connects', async (_name, peers) => {
-    const { line, status, reach } = await start(open, peers);
+    const { node, line, status, reach } = await start(open, peers);
     await line.run(5000);
+    expect(['p0', 'p1'].map(node.core.sync.hasPruned)).toEqual([true, false]);
 
     const gap = {
       neededHeight: peers.length === 1 ? 1 : 16,
@@ -90,6 +91,7 @@ describe.each([
     expect(await line.run(1, () => status().state === 'catching-up')).toBe(true);
     expect(await reach(HEIGHT)).toBe(true);
     expect(status().state).toBe('in-sync');
+    expect(node.core.sync.hasPruned('p0')).toBe(false);
   });
 
   it('is told of pruning by a peer that has deleted the headers too, if the time allows for its chain', async () => {
@@ -149,6 +151,86 @@ describe.each([
     await line.run(30_000);
 
     expect(await line.run(5 * MINUTE_MS, () => status().state !== 'in-sync')).toBe(false);
+  });
+
+  it.each([1, 3])('blames its slow clock for as long as the blocks of %i peers wait for it', async (count) => {
+    const startMs = made.nodes[15].timestampMs;
+    const { line, status, reach } = await start(open, Array(count).fill(archive), { startMs });
+    await line.run(10_000);
+
+    expect(status()).toMatchObject({ state: 'stuck', cause: 'clock', isBehind: true, targetHeight: HEIGHT });
+    expect(await line.run(35_000, () => status().cause !== 'clock')).toBe(false);
+
+    line.clock.skewMs = made.nodes[HEIGHT].timestampMs - startMs;
+    expect(await reach(HEIGHT)).toBe(true);
+    expect(status().state).toBe('in-sync');
+  });
+
+  it('blames its slow clock beside a pruning peer too', async () => {
+    const startMs = made.nodes[0].timestampMs - 10 * MINUTE_MS;
+    const { line, status } = await start(open, [pruned], { startMs });
+    await line.run(5000);
+
+    expect(await line.run(MINUTE_MS, () => status().cause !== 'clock')).toBe(false);
+  });
+
+  it('stays in sync beside one peer whose valid blocks are dated ahead', async () => {
+    const { line, status, reach } = await start(open, [lagging]);
+    await reach(15);
+
+    line.clock.skewMs = made.nodes[15].timestampMs - made.nodes[HEIGHT].timestampMs - 10 * MINUTE_MS;
+    line.connect('ahead', archive);
+    expect(await line.run(MINUTE_MS, () => status().state !== 'in-sync')).toBe(false);
+  });
+
+  it('is in sync on an idle chain while one peer answers, and not while none does', async () => {
+    const peers = [lagging, lagging];
+    const ask = (i) => (protocol, bytes) => peers[i](protocol, bytes);
+    const { line, status, reach } = await start(open, [ask(0), ask(1)]);
+    await reach(15);
+
+    peers[0] = silent;
+    expect(await line.run(5 * MINUTE_MS, () => status().state !== 'in-sync')).toBe(false);
+
+    peers[1] = silent;
+    await line.run(MINUTE_MS);
+    expect(await line.run(5 * MINUTE_MS, () => status().cause !== 'silent-peers')).toBe(false);
+
+    peers[0] = lagging;
+    expect(await line.run(15_000, () => status().state === 'in-sync')).toBe(true);
+  });
+
+  it('stays in sync when one request of each kind times out, as after a pause of its process', async () => {
+    const failing = new Set();
+    const peer = async (protocol, bytes) => (failing.delete(protocol) ? null : lagging(protocol, bytes));
+    const { line, status, reach } = await start(open, [peer]);
+    await reach(15);
+
+    failing.add('status').add('follow');
+    expect(await line.run(2 * MINUTE_MS, () => status().state !== 'in-sync')).toBe(false);
+    expect(failing.has('status')).toBe(false);
+  });
+
+  it('is never in sync with a peer that has not answered once', async () => {
+    const { line, status } = await start(open, [silent]);
+
+    expect(await line.run(MINUTE_MS, () => status().state === 'in-sync')).toBe(false);
+    expect(status().cause).toBe('silent-peers');
+  });
+
+  it('follows the silence of its links, also while its clock stands', async () => {
+    const { line, status, reach } = await start(open, [lagging, lagging]);
+    await reach(15);
+    await line.run(1000);
+
+    for (const [peer, isSilent, expected] of [
+      ['p0', true, { state: 'in-sync' }],
+      ['p1', true, { state: 'stuck', cause: 'silent-peers', isBehind: false }],
+      ['p0', false, { state: 'in-sync' }],
+    ]) {
+      await line.step({ type: 'peerSilence', peer, isSilent });
+      expect(status()).toMatchObject(expected);
+    }
   });
 
   it('is stuck while blocks do not arrive, and recovers', async () => {

@@ -1,10 +1,8 @@
 /** The warning about a system clock that differs from the peers'. */
 
 import { spanText } from '../../platform/util/time.ts';
-import type { ClockOffset } from '../roles/clock/offset.ts';
+import { type ClockOffset, SET_CLOCK } from '../roles/clock/offset.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
-
-export const SET_CLOCK = 'turn on time synchronisation (NTP), on Linux with: sudo timedatectl set-ntp true';
 
 function peersText({ peers, agreeing }: ClockOffset): string {
   if (peers === 1) return 'its only measured peer';

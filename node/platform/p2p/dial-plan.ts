@@ -32,13 +32,15 @@ export interface Census {
 }
 
 /** Relayed links fail with their relay and non-members carry no gossip, so neither counts towards a target. */
-export function countPeers({ node, admission, links, liveness }: PlanParts): Census {
+export function countPeers({ settings, node, admission, links, liveness }: PlanParts): Census {
   const [answering, full, silent] = [new Set<string>(), new Set<string>(), new Set<string>()];
 
   for (const connection of node.getConnections()) {
     if (!connection.direct || admission.standing(connection) !== 'member') continue;
 
     const peerId = connection.remotePeer.toString();
+    if (settings.fullPeers?.isUseless?.(peerId)) continue;
+
     // A dialled peer gets the time to identify itself.
     const isFull = links.isFull(peerId) ?? connection.direction === 'outbound';
     const isSilent = liveness.isSilent(connection);

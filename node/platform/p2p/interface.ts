@@ -220,7 +220,12 @@ export interface NetworkOptions {
   /** Connections the redial loop aims for; default 8. */
   targetPeers?: number;
   /** Full nodes serve `protocol`, and `target` of the peers should be such. Default null: every peer counts as one. */
-  fullPeers?: { protocol: string; target: number } | null;
+  fullPeers?: {
+    protocol: string;
+    target: number;
+    /** Whether a full node lacks what this node needs. It stays connected, but counts towards no target. */
+    isUseless?(peerId: string): boolean;
+  } | null;
   /** Default 64. */
   maxConnections?: number;
   addressBook: AddressBookPort;

@@ -80,6 +80,17 @@ test('a silent full node does not count, so a light node without a seed turns to
   expect(home.downs).toEqual([]);
 });
 
+test('a full node that lacks what is needed does not count, and stays connected', async () => {
+  const archive = await cluster.node({ ...FULL, fullPeers: null });
+  const pruned = await cluster.node({ ...FULL, seeds: [archive.address()] });
+  await waitForLink(pruned, archive);
+
+  const fullPeers = { ...LIGHT.fullPeers, isUseless: (peerId) => peerId === pruned.network.peerId };
+  const home = await cluster.node({ ...LIGHT, fullPeers, seeds: [pruned.address()] });
+  await waitForLink(home, archive);
+  expect(home.downs).toEqual([]);
+});
+
 test('a request gets past a silent first address', async () => {
   const [neighbour, far] = [await cluster.node(FULL), await cluster.node(FULL)];
   const near = await cluster.node({ ...FULL, seeds: [neighbour.address()] });

@@ -21,7 +21,7 @@ import { PENALTY } from '../penalties.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import { claimsFarAbove } from '../sync-status.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
-import { avoidPeer, listBestPeers, readSyncStatus } from './full-peers.ts';
+import { avoidPeer, hasPruned, listBestPeers, readSyncStatus } from './full-peers.ts';
 import {
   type FullPeer,
   type LightBlock,
@@ -108,6 +108,9 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
   const { now } = machine;
   const peer = machine.peers.get(asked.peer)!;
   const before = machine.blocks.size;
+  if (bytes !== null) peer.missedStatuses = 0;
+  // A peer that has pruned the next block proves its chain by headers instead.
+  peer.isDeferred &&= hasPruned(peer, machine.chain.bestHeader());
 
   const answer = bytes && decode(FollowAnswer, bytes);
   if (answer !== null && answer.facts.length === answer.headers.length) {
@@ -140,7 +143,7 @@ function judgeAnswer(
 
   // Only its status tells how far ahead a peer is whose answer ends below its tip.
   const hasMore = isNew && chain.node(toHex(answer.tip)) === undefined;
-  if (hasMore && !claimsFarAbove(peer, chain.bestHeader())) peer.probeAtMs = now.monoMs;
+  if ((hasMore || peer.isDeferred) && !claimsFarAbove(peer, chain.bestHeader())) peer.probeAtMs = now.monoMs;
   peer.isDoubted = !hasMore && claimsFarAbove(peer, chain.bestHeader());
 }
 
@@ -191,6 +194,7 @@ function importBlock(
   if (isAvoided(machine, signed)) return false;
   const result = chain.addHeader(signed, now.wallMs);
   if (result.outcome === 'known') return true;
+  if (result.outcome === 'later') machine.peers.get(peer)!.isDeferred = true;
   if (result.outcome === 'deep') machine.deepForks.examine(peer);
   if (result.outcome === 'invalid') penalise(machine, peer, PENALTY.fatal, result.violation);
   if (result.outcome === 'orphan') {

@@ -9,6 +9,7 @@ import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import {
   claimsFarAbove,
   deriveSyncStatus,
+  hasPrunedBlock,
   hasShownFarAbove,
   NEW_CLAIMANT,
   type SyncStatus,
@@ -34,8 +35,7 @@ export function createFullPeer(peer: string): FullPeer {
   };
 }
 
-const hasPruned = ({ claim }: FullPeer, best: HeaderNode): boolean =>
-  claim !== null && claim.baseHeight > best.height;
+export const hasPruned = (peer: FullPeer, best: HeaderNode): boolean => hasPrunedBlock(peer, best.height + 1);
 
 /** Lower is better; infinite: the peer has proven that asking it is useless. */
 function rankPeer({ chain, now }: LightMachine, peer: FullPeer): number {
@@ -105,6 +105,7 @@ function onStatus(machine: LightMachine, peer: FullPeer, status: Status | null):
   const best = chain.bestHeader();
   peer.isNew = false;
   peer.isSilent = status === null;
+  peer.missedStatuses = status === null ? peer.missedStatuses + 1 : 0;
   if (status !== null && equalBytes(status.genesisId, chain.genesis.id)) peer.claim = status;
 
   const isWatched = peer.failures > 0 || claimsFarAbove(peer, best) || hasPruned(peer, best);
@@ -125,12 +126,16 @@ function onProof(machine: LightMachine, peer: FullPeer, best: HeaderNode, bytes:
   const { chain, now } = machine;
   const headers = (bytes && decode(HeadersAnswer, bytes)) ?? [];
   const first = headers[0]?.header.body.parent;
+  peer.isDeferred = false;
 
   // The node's last blocks before its absence may have been replaced.
   let top = [best, chain.final()].find(({ id }) => first !== undefined && equalBytes(id, first));
   for (const signed of headers) {
     if (top === undefined || !equalBytes(signed.header.body.parent, top.id)) break;
-    if (chain.checkChild(top, signed, now.wallMs) !== null) break;
+
+    const refusal = chain.checkChild(top, signed, now.wallMs);
+    peer.isDeferred = refusal?.outcome === 'later';
+    if (refusal !== null) break;
     top = linkHeader(top, signed);
   }
 

@@ -22,8 +22,9 @@ import { noStats } from '../machine.ts';
 import { createMempool } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import { createReorgedTransactions } from '../reorged-transactions.ts';
+import { recordSilence } from '../sync-status.ts';
 import { FIRST_PATIENCE_MS, followNext, hasState, onFollowAnswer } from './following.ts';
-import { createFullPeer, onProbeAnswer, probePeers, readSyncStatus } from './full-peers.ts';
+import { createFullPeer, hasPruned, onProbeAnswer, probePeers, readSyncStatus } from './full-peers.ts';
 import { clockMs, emit, type LightBlock, type LightMachine, type RestoredBlock } from './machine.ts';
 import { createMemberState, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
@@ -78,7 +79,10 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
     account: () => machine.account ?? NO_ACCOUNT,
     heldState: (account) => (machine.held?.account === account ? machine.held.facts : null),
-    sync: { status: () => readSyncStatus(machine) },
+    sync: {
+      status: () => readSyncStatus(machine),
+      hasPruned: (peer) => peers.has(peer) && hasPruned(peers.get(peer)!, machine.chain.bestHeader()),
+    },
     clockMs: () => clockMs(machine),
     mining: () => false,
     author: () => null,
@@ -197,6 +201,8 @@ function handle(machine: LightMachine, event: CoreEvent): void {
       for (const [id, { peer }] of machine.asked) if (peer === event.peer) machine.asked.delete(id);
       machine.deepForks.peerDown(event.peer);
       return;
+    case 'peerSilence':
+      return recordSilence(machine.peers.get(event.peer), event.isSilent);
     case 'answer': {
       const asked = machine.asked.get(event.requestId);
       machine.asked.delete(event.requestId);

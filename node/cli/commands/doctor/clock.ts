@@ -1,6 +1,7 @@
 /** The clock finding of `wattmesh doctor`. */
+import { SET_CLOCK } from '../../../daemon/roles/clock/offset.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { clockWarnings, SET_CLOCK } from '../../../daemon/warnings/clock.ts';
+import { clockWarnings } from '../../../daemon/warnings/clock.ts';
 import { offsetText } from '../../warning-lines.ts';
 import type { Finding } from './checks.ts';
 

@@ -71,8 +71,8 @@ export function statusCommand(y: Argv): Argv {
         client.call('chain_getInfo'),
       ]);
       // A node that is behind cannot tell whether finality has stalled.
-      const isBehind =
-        health.sync !== undefined && health.sync.state !== 'in-sync' && health.sync.cause !== 'no-peers';
+      const { state = 'in-sync', cause } = health.sync ?? {};
+      const isBehind = state !== 'in-sync' && cause !== 'no-peers' && cause !== 'silent-peers';
       const isStalled = !chain.finality.reached && !isBehind;
 
       printResult(args.json, { info, health, chain }, () => [

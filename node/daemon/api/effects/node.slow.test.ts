@@ -9,6 +9,7 @@ const syncWith = (status) => ({
   sync: { status: () => ({ state: 'stuck', cause: null, gap: null, targetHeight: 50, ...status }) },
 });
 const behind = syncWith({ state: 'catching-up', isBehind: true });
+const soleMiner = { miners: () => [{ member: 1 }] };
 
 it('identifies the node, also to Ethereum clients', async () => {
   const genesis = { idHex: `${'f'.repeat(52)}0123456789ab` };
@@ -50,6 +51,11 @@ it.each([
   [['no peers'], { network: { peers: () => [] }, core: syncWith({ cause: 'no-peers' }) }],
   [['no peers', 'refuse'], { network: { peers: () => [], isRefused: () => true } }],
   [['45 of 50'], { core: behind }],
+  [['clock'], { core: syncWith({ cause: 'clock', isBehind: true }) }],
+  [['answers'], { core: syncWith({ cause: 'silent-peers' }) }],
+  [[], { chain: soleMiner, network: { meshPeers: () => [] }, core: syncWith({ cause: 'silent-peers' }) }],
+  [[], { chain: soleMiner, network: { peers: () => [] }, core: syncWith({ cause: 'no-peers' }) }],
+  [['45 of 50'], { chain: soleMiner, core: behind }],
   [['stuck'], { core: syncWith({ cause: 'no-peers' }) }],
   [[], { store: { isLight: true }, network: { meshPeers: () => [] } }],
   [['no full node'], { store: { isLight: true }, core: syncWith({ cause: 'no-peers' }) }],

@@ -42,6 +42,7 @@ export function createLine(
   const peers = new Map<string, LinePeer>();
   const queue: { atMs: number; event: CoreEvent }[] = [];
   const requests: { atMs: number; peer: string; protocol: string; answerBytes: number }[] = [];
+  const clock = { skewMs: 0 };
   let [nowMs, wakeMs, freeMs] = [0, Number.POSITIVE_INFINITY, 0];
 
   async function send({ peer, protocol, bytes, requestId, timeoutMs }: Request): Promise<void> {
@@ -55,7 +56,7 @@ export function createLine(
   }
 
   async function step(event: CoreEvent): Promise<void> {
-    for (const effect of node.core.step(event, { wallMs: startMs + nowMs, monoMs: nowMs })) {
+    for (const effect of node.core.step(event, { wallMs: startMs + nowMs + clock.skewMs, monoMs: nowMs })) {
       if (effect.type === 'wake') wakeMs = effect.atMonoMs;
       if (effect.type === 'request' || effect.type === 'askFull') await send(effect);
       if (effect.type !== 'persist') continue;
@@ -67,6 +68,8 @@ export function createLine(
 
   return {
     requests,
+    clock,
+    step,
     nowMs: () => nowMs,
     connect(peer: string, answer: LinePeer): void {
       peers.set(peer, answer);

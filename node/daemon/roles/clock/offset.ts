@@ -3,6 +3,8 @@
 /** Clocks within this distance agree. Equals the minimum tolerance for a block's future timestamp. */
 export const CLOCK_TOLERANCE_MS = 10_000;
 
+export const SET_CLOCK = 'turn on time synchronisation (NTP), on Linux with: sudo timedatectl set-ntp true';
+
 export interface ClockOffset {
   /** `disputed`: no group of agreeing clocks is a majority, as with a single peer that differs. */
   readonly state: 'ok' | 'wrong' | 'disputed';

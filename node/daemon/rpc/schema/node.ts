@@ -32,7 +32,7 @@ function syncReport() {
   return z.strictObject({
     state: z.enum(SYNC_STATES),
     cause: z
-      .enum(['pruned', 'no-progress', 'no-peers', 'safe-mode', 'disk-full'])
+      .enum(['pruned', 'no-progress', 'no-peers', 'safe-mode', 'disk-full', 'silent-peers', 'clock'])
       .nullable()
       .describe('null unless stuck'),
     height: uint32(),

@@ -25,6 +25,7 @@ const TYPES: Readonly<Record<CoreEvent['type'], number>> = {
   upgradeFile: 12,
   outboxSaved: 13,
   blockLoaded: 14,
+  peerSilence: 15,
 };
 
 /**
