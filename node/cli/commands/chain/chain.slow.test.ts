@@ -12,20 +12,27 @@ const HEADER = { hash: 'aa', author: 'p-0002', timestampMs: 1000, stateRoot: 'bb
 
 it('prints the tip and the final block', async () => {
   const info = { ...HEADER, finalHash: 'cc', leadingZeros: 4, reorgs: 6, maxReorgDepth: 5 };
+  const health = {
+    sync: { detail: 'in sync at block 42' },
+    warnings: [{ code: 'NETWORK_SPLIT', message: 'split', remedy: 'heal' }],
+  };
 
-  expect((await ask('chain info', { chain_getInfo: info })).lines).toEqual([
+  expect((await ask('chain info', { chain_getInfo: info, node_health: health })).lines).toEqual([
     'height 42',
     'hash aa',
     'author n03 (p-0002)',
     'time 1970-01-01 00:00:01Z',
     'state root bb',
     'final 30 cc',
-    'finality reached',
+    'finality 12 blocks behind the tip',
+    'sync in sync at block 42',
     'mean spacing 2010 ms',
     'leading zeros 4',
     'step 3 delivery',
     'reorganisations 6 (deepest 5), stale blocks 2',
     'safe mode no',
+    'warning: split (NETWORK_SPLIT)',
+    'heal',
   ]);
 
   const stalled = { finality: { reached: false, quorum: 7 }, safeMode: 'deep fork' };

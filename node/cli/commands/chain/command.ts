@@ -2,7 +2,6 @@
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName } from '../../../daemon/rpc/block-names.ts';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -11,42 +10,8 @@ import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { infoCommand } from './info.ts';
 import { pendingCommand, txCommand } from './transactions.ts';
-
-function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'chain_getInfo'>): string {
-  const stale = `stale blocks ${staleBlocks}`;
-  if (ended?.areReorgsKnown === false) return ended.run ? `not recorded, ${stale}` : 'not recorded';
-  return `${reorgs} (deepest ${maxReorgDepth}), ${stale}`;
-}
-
-function infoCommand(y: Argv): Argv {
-  return y.command(
-    'info',
-    'Show the chain tip, finality, work and market clock',
-    (options) => withNodeOptions(options).example('$0 chain info --json', 'Print JSON'),
-    async (args) => {
-      const { client } = await connectToNode(args);
-      const info = await client.call('chain_getInfo');
-      const homes = await listHomeNames(client);
-      printResult(args.json, info, () =>
-        fieldLines([
-          ['height', info.height],
-          ['hash', info.hash],
-          ['author', displayName(homes, info.author)],
-          ['time', timeText(info.timestampMs)],
-          ['state root', info.stateRoot],
-          ['final', `${info.finalHeight} ${info.finalHash}`],
-          ['finality', info.finality.reached ? 'reached' : `no quorum of ${info.finality.quorum} authors`],
-          ['mean spacing', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms`],
-          ['leading zeros', info.leadingZeros],
-          ['step', `${info.step} ${info.phase}`],
-          ['reorganisations', describeLosses(info)],
-          ['safe mode', info.safeMode ?? 'no'],
-        ]),
-      );
-    },
-  );
-}
 
 function blockCommand(y: Argv): Argv {
   return y.command(

@@ -1,0 +1,52 @@
+/** `wattmesh chain info`. */
+import type { Argv } from 'yargs';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { connectToNode, listHomeNames } from '../../connect.ts';
+import { withNodeOptions } from '../../options.ts';
+import { printJson, printLine } from '../../output.ts';
+import { warningLines } from '../../warning-lines.ts';
+import { describeFinality } from './finality.ts';
+
+function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'chain_getInfo'>): string {
+  const stale = `stale blocks ${staleBlocks}`;
+  if (ended?.areReorgsKnown === false) return ended.run ? `not recorded, ${stale}` : 'not recorded';
+  return `${reorgs} (deepest ${maxReorgDepth}), ${stale}`;
+}
+
+export function infoCommand(y: Argv): Argv {
+  return y.command(
+    'info',
+    'Show the chain tip, finality, sync status and warnings',
+    (options) => withNodeOptions(options).example('$0 chain info --json', 'Print JSON'),
+    async (args) => {
+      const { client } = await connectToNode(args);
+      const info = await client.call('chain_getInfo');
+      if (args.json) return printJson(info);
+
+      const [homes, { sync, warnings }] = await Promise.all([
+        listHomeNames(client),
+        client.call('node_health'),
+      ]);
+      const fields = fieldLines([
+        ['height', info.height],
+        ['hash', info.hash],
+        ['author', displayName(homes, info.author)],
+        ['time', timeText(info.timestampMs)],
+        ['state root', info.stateRoot],
+        ['final', `${info.finalHeight} ${info.finalHash}`],
+        ['finality', describeFinality(info)],
+        ['sync', sync?.detail ?? null],
+        ['mean spacing', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms`],
+        ['leading zeros', info.leadingZeros],
+        ['step', `${info.step} ${info.phase}`],
+        ['reorganisations', describeLosses(info)],
+        ['safe mode', info.safeMode ?? 'no'],
+      ]);
+
+      for (const line of [...fields, ...warningLines({ warnings })]) printLine(line);
+    },
+  );
+}
