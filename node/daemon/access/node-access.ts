@@ -15,6 +15,7 @@ import type { SealedOrders } from '../roles/member/sealed-orders.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
 import type { Ending } from '../rpc/schema/ending.ts';
+import type { SyncProgress } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../store/chain/history.ts';
@@ -84,6 +85,8 @@ export interface NodeAccess {
   unready(): string[];
   /** What becomes of the checkpoint of a node behind its peers' pruning; null: none is set. */
   rejoinNote?(): string | null;
+  /** Null unless the node is catching up. */
+  syncProgress?(): SyncProgress | null;
   shutdown(): void;
   /** Absent: this node was not configured for development. */
   readonly dev?: DevControls;

@@ -1,11 +1,15 @@
 /** The node's sync status in words. Readiness, warnings, `doctor`, the metrics and the dashboard all read it here. */
 import type { SyncStatus } from '../../chain/core/sync-status.ts';
+import { MINUTE_MS } from '../../platform/util/time.ts';
 import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
+import { describeProgress } from './sync-progress.ts';
 
-type SyncAccess = Pick<NodeAccess, 'core' | 'config' | 'store' | 'rejoinNote'>;
-type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy'>;
+type SyncAccess = Pick<NodeAccess, 'core' | 'config' | 'store' | 'rejoinNote' | 'syncProgress'>;
+type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy' | 'progress'>;
+
+const LONG_SYNC_MS = 10 * MINUTE_MS;
 
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
@@ -15,10 +19,36 @@ export function hasFellowMiners({ core, config }: Pick<NodeAccess, 'core' | 'con
   return !config.review && core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
 }
 
-function describeLag({ core: { chain }, store }: SyncAccess, { targetHeight }: SyncStatus): string {
-  // A light node's tip moves only once it has the newest state.
-  const { height } = store.isLight ? chain.bestHeader() : chain.tip();
+/** The tip of a light node, or of one that awaits a snapshot, moves only once it has a state. */
+export function readSyncedHeight({ core: { chain }, config, store }: SyncAccess): number {
+  const awaitsSnapshot = chain.tip().height === 0 && config.chain.start === 'snapshot';
+  return (store.isLight || awaitsSnapshot ? chain.bestHeader() : chain.tip()).height;
+}
+
+function describeLag(access: SyncAccess, { targetHeight }: SyncStatus): string {
+  const height = readSyncedHeight(access);
   return targetHeight > height ? `at block ${height} of ${targetHeight}` : `at block ${height}`;
+}
+
+/** A node that has blocks ignores a checkpoint while its peers can serve it, so its database has to go. */
+function suggestCheckpoint({ store }: SyncAccess): string {
+  return (
+    'wait, or skip the older blocks and their statements: on a node that you trust, run wattmesh chain checkpoint; ' +
+    `stop this node, move ${store.isLight ? 'headers/' : 'chain/'} out of its data folder, and start it with ` +
+    '--from-checkpoint HEIGHT:HASH; you then trust whoever gave you the checkpoint for the whole chain up to it'
+  );
+}
+
+function explainCatchingUp(access: SyncAccess, at: string): Omit<SyncExplanation, 'state' | 'cause'> {
+  const progress = access.syncProgress?.();
+  if (!progress) return { detail: `catching up, ${at}`, remedy: null };
+
+  const isLong = progress.remainingMs !== null && progress.remainingMs > LONG_SYNC_MS;
+  return {
+    progress,
+    detail: `catching up, ${at}: ${describeProgress(progress)}`,
+    remedy: isLong ? suggestCheckpoint(access) : null,
+  };
 }
 
 function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation {
@@ -70,8 +100,8 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
   }
   if (state === 'in-sync') return inSync;
 
-  const detail = isBehind ? `catching up, ${at}` : `${at}, waiting for the first answer of a peer`;
-  return { state, cause, detail, remedy: null };
+  if (isBehind) return { state, cause, ...explainCatchingUp(access, at) };
+  return { state, cause, detail: `${at}, waiting for the first answer of a peer`, remedy: null };
 }
 
 export function reportSync(access: SyncAccess): SyncReport {

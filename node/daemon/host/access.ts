@@ -15,6 +15,7 @@ import { endingFile } from '../rpc/schema/ending.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
 import { isLight, type LiveNode } from './assembly.ts';
+import { watchSync } from './sync-watch.ts';
 
 export interface Served
   extends Pick<
@@ -105,5 +106,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),
     ...(hasEnded && { ending: readJsonFile(folder.ending, endingFile()) }),
   };
+
+  access.syncProgress = watchSync(node.assembly, access);
   return access;
 }

@@ -32,7 +32,7 @@ export interface StartOptions {
   strategyFile?: string | undefined;
   /** From the command line, each `NAME=VALUE`; they override the environment and the file. */
   settings?: readonly string[];
-  /** Progress of a node that waits for its admission or its checkpoint. */
+  /** Progress of a node that waits for its admission, its checkpoint or a long sync. */
   onWaiting?: (message: string) => void;
   /** Called before the node first opens its ports. From then on, ending the process without `stop` leaves traces. */
   onOpening?: (node: NodeControl) => void;

@@ -59,7 +59,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   const health = () =>
     healthOf({
       network: { peers: () => [{}], meshPeers: () => [{}] },
-      config: {},
+      config: { chain: {} },
       core: node.core,
       store: node.store,
       nowMs: () => node.core.clockMs(),

@@ -10,6 +10,6 @@ export function checkSync(sync: SyncReport | undefined): Finding[] {
 
   // The check of the peers decides whether a node without them has failed.
   const state = sync.cause === 'no-peers' ? 'note' : STATES[sync.state];
-  const remedy = sync.state === 'catching-up' ? 'wait: wattmesh status shows its progress' : sync.remedy;
-  return [{ name: 'sync', state, detail: sync.detail, remedy }];
+  const wait = sync.state === 'catching-up' ? 'wait: wattmesh status shows its progress' : null;
+  return [{ name: 'sync', state, detail: sync.detail, remedy: sync.remedy ?? wait }];
 }

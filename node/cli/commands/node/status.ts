@@ -43,9 +43,15 @@ function describeOutbox({ outbox }: Result<'node_info'>): [string, string][] {
 
 /** The sync status is also a reason for not being ready, and is shown once. */
 function checkLines({ checks, sync }: Result<'node_health'>): string[] {
+  // A stuck node's remedy comes with its warning.
+  const remedy = sync?.state === 'catching-up' && sync.remedy ? [`         ${sync.remedy}`] : [];
+
   return checks
     .filter(({ name, detail }) => name !== 'readiness' || detail !== sync?.detail)
-    .map(({ ok, name, detail }) => `  ${ok ? 'ok    ' : 'not ok'} ${name}: ${detail}`);
+    .flatMap(({ ok, name, detail }) => [
+      `  ${ok ? 'ok    ' : 'not ok'} ${name}: ${detail}`,
+      ...(name === 'sync' ? remedy : []),
+    ]);
 }
 
 function seedLines({ network }: Result<'node_health'>): string[] {

@@ -38,11 +38,19 @@ function syncReport() {
     height: uint32(),
     headerHeight: uint32().describe("the best verified header; a light node's progress"),
     targetHeight: uint32().describe('the height of the best chain that the node knows of'),
+    progress: z
+      .strictObject({
+        doneBps: uint32().describe('the share fetched of the blocks that were missing; 10000 is all'),
+        remainingMs: ms().nullable().describe("at the last minute's speed; null: not known"),
+      })
+      .optional()
+      .describe('only while catching up'),
     detail: text(),
     remedy: text().nullable(),
   });
 }
 export type SyncReport = z.infer<ReturnType<typeof syncReport>>;
+export type SyncProgress = NonNullable<SyncReport['progress']>;
 
 /** Readiness of each part, as also used by `/readyz`. */
 export function health() {
