@@ -59,7 +59,14 @@ export function watchSync({ log, options, stack }: Assembly, access: NodeAccess)
     announce(reportSync(access));
   };
 
-  const timer = setInterval(sample, SAMPLE_MS).unref();
+  const timer = setInterval(() => {
+    try {
+      sample();
+    } catch (err) {
+      log.error({ err }, 'cannot measure the sync');
+    }
+  }, SAMPLE_MS).unref();
+
   stack.push({ name: 'sync watch', stop: () => clearInterval(timer) });
   return () => progress;
 }

@@ -76,6 +76,7 @@ describe('status', () => {
     [undefined, true],
     [{ state: 'in-sync' }, true],
     [{ state: 'stuck', cause: 'no-peers' }, true],
+    [{ state: 'stuck', cause: 'silent-peers' }, true],
     [{ state: 'catching-up' }, false],
   ])('without a quorum and with sync %j reports a stall: %s', async (sync, isStalled) => {
     const { out } = await ask('status', {
@@ -84,6 +85,14 @@ describe('status', () => {
     });
 
     expect(out.includes('stalled')).toBe(isStalled);
+  });
+
+  it('gives the remedy for a long sync', async () => {
+    const sync = { state: 'catching-up', detail: '3 % done', remedy: 'use a checkpoint' };
+    const checks = ['sync', 'readiness'].map((name) => ({ name, ok: false, detail: sync.detail }));
+
+    const { lines } = await ask('status', { node_health: { sync, checks } });
+    expect(lines.slice(-2)).toEqual(['not ok sync: 3 % done', 'use a checkpoint']);
   });
 
   it('prints its three answers as JSON', async () => {
@@ -234,9 +243,8 @@ describe('top', () => {
       },
     });
 
-    expect(out).toMatch(
-      /peers 2\n.* 2\.5000 CHF +shared 0\.750 kWh +worse off 1 of 9 .*\n.* 31\.1 % .*fund 1\.0000 CHF/,
-    );
+    expect(lines).toContain('saved 2.50 CHF against the same energy at grid prices; 1 of 9 lost');
+    expect(out).toMatch(/peers 2\n.* 31\.1 % .*shared 0\.750 kWh +fund 1\.0000 CHF/s);
     expect(out).toMatch(
       /contracts +█{3}·+ +0\.100 kWh\n.* 0\.200 kWh\n.*to members .* 0\.300 kWh\n.* 0\.400 kWh/,
     );

@@ -10,7 +10,7 @@ export function topCommand(y: Argv): Argv {
       withNodeOptions(options)
         .option('once', { type: 'boolean', default: false, describe: 'Print once and exit' })
         .option('interval', { type: 'number', default: 1, describe: 'Refresh interval in seconds' })
-        .example('$0 top', 'Refresh until Ctrl-C')
+        .example('$0 top', 'Refresh until q or Ctrl-C')
         .example('$0 top --once --node n03', 'Print a snapshot from n03'),
     async (args) => (await import('./actions.ts')).top(args),
   );

@@ -17,6 +17,7 @@ function data(change: Partial<TopData> = {}): TopData {
     trades: sample('market_listTrades').items,
     blocks: sample('chain_getBlocks').items,
     peers: 4,
+    price: null,
     forecast: [],
     ...change,
   };
@@ -25,7 +26,7 @@ function data(change: Partial<TopData> = {}): TopData {
 describe('the live text view', () => {
   it('names chain, step, finality, trades, miners and the residual', () => {
     const text = topLines(data(), plain).join('\n');
-    expect(text).toContain('demo  step 3 delivery  height 42  final 30  peers 4');
+    expect(text).toContain('demo  step 3 delivery  height 42  peers 4\nfinal block 30, 12 blocks behind the tip');
     expect(text).toContain('residual 0 Wh, 0 nanoEUR');
     expect(text).toContain('Blocks by miner');
     expect(text).toMatch(/p-\d{4} > p-\d{4}/);
@@ -36,10 +37,38 @@ describe('the live text view', () => {
     const forecast = [3, 4].map((step) => ({ ...point, step, priceMicroEurPerKwh: 100_000 * step }));
     const step = sample('market_getStep');
     const steps = [1, 2, 3].map((number) => ({ ...step, step: number, settled: number < 3 }));
-    const text = topLines(data({ forecast, steps }), plain).join('\n');
+    const text = topLines(data({ price: forecast[0], forecast, steps }), plain).join('\n');
     expect(text).toContain('price now 0.3000, next 0.4000 EUR/kWh');
     expect(text).toContain('Energy of step 2 ');
     expect(topLines(data(), plain).join('\n')).toContain('price not predicted yet');
+  });
+
+  it('shows a finished run with the saving of its summary, its last step and that price', () => {
+    const saving = { savingNanoEur: '2805000000', membersWorseOff: 2, members: Array(12) };
+    const chain = { ...sample('chain_getInfo'), step: 23, ended: { run: { steps: 24, saving } } };
+    const outcome = { savingNanoEur: '3100000000', sharedWh: 0, membersWorseOff: 0, members: 12 };
+    const kpis = { ...sample('community_getKpis'), outcome };
+    const steps = [23, 24, 25].map((step) => ({ ...sample('market_getStep'), step, settled: true }));
+    const [price, ...forecast] = [23, 24].map((step) => ({ step, priceMicroEurPerKwh: 10_000 * step }));
+
+    const text = topLines(data({ chain, kpis, steps, price, forecast }), plain).join('\n');
+    expect(text.match(/^saved .*/gm)).toEqual([
+      'saved 2.81 EUR against the same homes without a community; 2 of 12 lost',
+    ]);
+    expect(text).toContain('Energy of step 23 ');
+    expect(text).toContain('price now 0.2300 EUR/kWh');
+    expect(text).not.toMatch(/^ +2[45] /m);
+  });
+
+  it('fits the sync status, whole warnings and whole blocks into 80 columns', () => {
+    const message = 'the network is split: a partition cuts this node off from 6 nodes';
+    const health = { sync: { detail: 'in sync at block 42' }, warnings: [{ code: 'NETWORK_SPLIT', message }] };
+    const blocks = Array(12).fill({ height: 123_456, author: 'p-0001' });
+
+    const lines = topLines(data({ health, blocks }), plain, 79);
+    expect(lines.filter((line) => line.length > 79)).toEqual([]);
+    expect(lines.join(' ')).toContain(`in sync at block 42 warning: ${message} (NETWORK_SPLIT)`);
+    expect(lines).toContain(Array(5).fill('123456 p-0001').join(' | '));
   });
 
   it('marks the delivering step and no other', () => {

@@ -1,11 +1,12 @@
 /** Renders the dashboard's live view as text lines; a pure function of a node's responses. */
 
 import type pc from 'picocolors';
-import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.ts';
+import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
+import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
+import { describeFinality } from '../chain/finality.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 
@@ -21,7 +22,10 @@ export interface TopData {
   readonly peers: number;
   readonly currency?: string;
   readonly homes?: readonly HomeNames[];
-  /** Predicted prices from the step in delivery onwards; empty before the first step is settled. */
+  readonly health?: Result<'node_health'>;
+  /** What `price now` shows; null before the first step is settled. */
+  readonly price: Result<'price_getCurrent'>['now'] | null;
+  /** The newest predicted prices; empty before the first step is settled. */
   readonly forecast: Result<'price_getForecast'>['points'];
 }
 
@@ -63,11 +67,14 @@ function stepLines(steps: TopData['steps'], delivering: number, colors: Colors, 
   ];
 }
 
-function blockStrip({ blocks, homes = [] }: TopData): string {
-  return blocks
+/** The newest blocks that fit on one line. */
+function blockStrip({ blocks, homes = [] }: TopData, width: number): string {
+  const entries = blocks
     .slice(0, BLOCKS)
-    .map(({ height, author }) => `${height} ${findHome(homes, author)?.node ?? author}`)
-    .join(' | ');
+    .map(({ height, author }) => `${height} ${findHome(homes, author)?.node ?? author}`);
+
+  while (entries.join(' | ').length > width) entries.pop();
+  return entries.join(' | ');
 }
 
 function minerLines({ kpis, homes = [] }: TopData, colors: Colors): string[] {
@@ -81,60 +88,88 @@ function minerLines({ kpis, homes = [] }: TopData, colors: Colors): string[] {
   ];
 }
 
-function tradeLines({ trades, homes = [] }: TopData, colors: Colors, currency: string): string[] {
+function tradeLines({ chain, trades, homes = [] }: TopData, colors: Colors, currency: string): string[] {
   const rows = trades.map((trade) => {
     const parties = `${displayName(homes, trade.seller)} > ${displayName(homes, trade.buyer)}`;
     const price = priceText(trade.priceMicroEurPerKwh);
     return `  ${String(trade.step).padStart(5)}  ${trade.kind.padEnd(9)} ${parties.padEnd(29)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} ${currency}/kWh`;
   });
-  return [colors.bold('Newest trades'), ...(rows.length === 0 ? ['  none yet'] : rows)];
+
+  const none = chain.ended?.run ? '  none in the last step' : '  none yet';
+  return [colors.bold('Newest trades'), ...(rows.length === 0 ? [none] : rows)];
 }
 
 /** The chain's predicted price per kWh for the step in delivery and the next. */
-function priceWords({ chain, forecast }: TopData, currency: string): string {
-  const of = (step: number) => forecast.find((point) => point.step === step)?.priceMicroEurPerKwh;
-  const [now, next] = [of(chain.step), of(chain.step + 1)];
-  if (now === undefined || next === undefined) return 'price not predicted yet';
-  return `price now ${priceText(now)}, next ${priceText(next)} ${currency}/kWh`;
+function priceWords({ chain, price, forecast }: TopData, currency: string): string {
+  if (price === null) return 'price not predicted yet';
+
+  const next = chain.ended ? undefined : forecast.find(({ step }) => step === price.step + 1);
+  const nextText = next === undefined ? '' : `, next ${priceText(next.priceMicroEurPerKwh)}`;
+  return `price now ${priceText(price.priceMicroEurPerKwh)}${nextText} ${currency}/kWh`;
 }
 
-function outcomeLines({ outcome }: TopData['kpis'], currency: string): string[] {
+/** One saving, with its baseline: that of a finished run's summary, or else the metered one. */
+function describeSaving({ chain, kpis: { outcome } }: TopData, currency: string): string[] {
+  const run = chain.ended?.run?.saving;
+  if (run) {
+    const saved = `saved ${smallAmountText(run.savingNanoEur)} ${currency}`;
+    const lost = `${run.membersWorseOff} of ${run.members.length} lost`;
+    return [`${saved} against the same homes without a community; ${lost}`];
+  }
+
   if (outcome === undefined || outcome.members === 0) return [];
-  const { savingNanoEur, sharedWh, membersWorseOff, members, estimatedReadings } = outcome;
-  const shared = `shared ${kwhText(sharedWh)} kWh`;
-  const { name } = FIGURES.meteredSavingNanoEur;
-  if (savingNanoEur === null) return [`${name} unknown  ${shared}`];
-  const saving = `${estimatedReadings > 0 ? 'estimated ' : ''}${name} ${moneyText(savingNanoEur)} ${currency}`;
-  return [`${saving}  ${shared}  worse off ${membersWorseOff} of ${members} members`];
+  const { savingNanoEur, membersWorseOff, members, estimatedReadings } = outcome;
+  if (savingNanoEur === null) return ['saving unknown'];
+
+  const saved = `saved ${estimatedReadings > 0 ? 'about ' : ''}${smallAmountText(savingNanoEur)} ${currency}`;
+  return [`${saved} against the same energy at grid prices; ${membersWorseOff} of ${members} lost`];
+}
+
+/** The sync status and the warnings. Their remedies would push the market off the screen. */
+function describeHealth({ chain, health }: TopData, colors: Colors): string[] {
+  const { sync, warnings = [] } = health ?? {};
+  const isSafeModeUnsaid = chain.safeMode !== null && sync?.cause !== 'safe-mode';
+
+  return [
+    `final block ${chain.finalHeight}, ${describeFinality(chain)}${sync ? `; ${sync.detail}` : ''}`,
+    ...(isSafeModeUnsaid ? [colors.red(`safe mode: ${chain.safeMode}`)] : []),
+    ...warnings.map(({ code, message }) => `${colors.yellow('warning:')} ${message} (${code})`),
+    ...(warnings.length > 0 || sync?.remedy ? [colors.dim('what to do: wattmesh status')] : []),
+  ];
 }
 
 function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const { chain, kpis, peers } = data;
-  const final = chain.finality.reached ? String(chain.finalHeight) : `${chain.finalHeight} (no quorum)`;
   const share = kpis.localShareBps === null ? '-' : `${(kpis.localShareBps / 100).toFixed(1)} %`;
+  const shared = kpis.outcome?.members ? `shared ${kwhText(kpis.outcome.sharedWh)} kWh  ` : '';
   const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
+
   return [
-    `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  final ${final}  peers ${peers}`,
-    ...outcomeLines(kpis, currency),
-    `between members ${share}  ${priceWords(data, currency)}  fund ${moneyText(kpis.balances.fundNanoEur)} ${currency}`,
-    `residual ${sound ? residual : colors.red(residual)}`,
-    ...(chain.safeMode === null ? [] : [colors.red(`safe mode: ${chain.safeMode}`)]),
+    `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  ${chain.ended ? 'ended' : `peers ${peers}`}`,
+    ...describeHealth(data, colors),
+    ...describeSaving(data, currency),
+    `between members ${share}  ${priceWords(data, currency)}`,
+    `${shared}fund ${moneyText(kpis.balances.fundNanoEur)} ${currency}  residual ${sound ? residual : colors.red(residual)}`,
   ];
 }
 
-/** Renders a full frame, one string per line. */
-export function topLines(data: TopData, colors: Colors): string[] {
+/** Renders a full frame, one string per line of at most `width` columns. */
+export function topLines(data: TopData, colors: Colors, width = Number.POSITIVE_INFINITY): string[] {
   const currency = currencyOf(data);
-  const { chain, steps } = data;
+  const { chain } = data;
+  const runSteps = chain.ended?.run?.steps ?? Number.POSITIVE_INFINITY;
+  const steps = data.steps.filter(({ step }) => step < runSteps);
+
   // Prefer the latest settled step, which shows all its energy; the step in delivery shows only agreed energy.
   const current =
     steps.findLast(({ settled }) => settled) ??
     steps.find(({ step }) => step === Math.max(0, chain.step)) ??
     steps[0];
+
   return [
     ...headLines(data, colors, currency),
-    colors.dim(blockStrip(data)),
+    colors.dim(blockStrip(data, width)),
     '',
     ...(current === undefined ? [] : [...flowLines(current, colors), '']),
     ...stepLines(steps, chain.step, colors, currency),
@@ -142,5 +177,5 @@ export function topLines(data: TopData, colors: Colors): string[] {
     ...tradeLines(data, colors, currency),
     '',
     ...minerLines(data, colors),
-  ];
+  ].flatMap((line) => wrapText(line, width));
 }

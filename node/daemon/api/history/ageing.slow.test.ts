@@ -242,7 +242,7 @@ describe('a policy replay', () => {
 describe('a node that has just joined', () => {
   it('is shown by top', async () => {
     const { call } = await joinedAt(chain.tip().height - 1);
-    const batch = async () => [{ ok: true, result: { points: [] } }];
+    const batch = async (calls) => calls.map(() => ({ ok: true, result: { points: [] } }));
     expect((await readTop({ call, batch } as unknown as RpcClient)).steps.length).toBeGreaterThan(0);
   });
 
