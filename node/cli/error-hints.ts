@@ -1,6 +1,11 @@
 /** CLI hints that suggest the next command after an error. */
+import { Parser } from 'yargs/helpers';
 import { WattmeshError } from '../platform/util/errors.ts';
 import { commandWords } from './command-words.ts';
+import { printError, printNote } from './output.ts';
+
+/** Errors that may be about a testnet's node or port. */
+const ABOUT_NODES = /^(NODE_NONE|NODE_UNREACHABLE|RPC_TIMEOUT|\w*PORT_BUSY)$/;
 
 /** For errors whose own remedy refers to the node's API or is missing. */
 const NEXT: Readonly<Record<string, string>> = {
@@ -9,14 +14,14 @@ const NEXT: Readonly<Record<string, string>> = {
   DATA_FOLDER_IN_USE: 'wattmesh start --data-dir DIR',
   FILE_ACCESS: 'wattmesh doctor',
   NODE_UNREACHABLE: 'wattmesh testnet status, or: wattmesh start',
-  PROSUMER_NOT_FOUND: 'wattmesh rpc prosumer_list',
+  PROSUMER_NOT_FOUND: 'wattmesh member list',
   RPC_METHOD_NOT_FOUND: 'wattmesh rpc rpc_methods',
   RPC_UNAUTHORISED: 'retry with --data-dir DIR or --node NAME to use the token in that data directory',
   TRADE_NOT_FOUND: 'wattmesh market trades',
 };
 
 /** The hint printed after the remedy; null if the remedy is sufficient. */
-export function nextCommand(error: unknown, argv: readonly string[]): string | null {
+function nextCommand(error: unknown, argv: readonly string[]): string | null {
   if (!(error instanceof WattmeshError)) return null;
   const words = commandWords(argv);
   if (error.code === 'RPC_INVALID_PARAMS' && words[0] !== 'rpc') {
@@ -28,4 +33,18 @@ export function nextCommand(error: unknown, argv: readonly string[]): string | n
     return 'To bill from files instead, give --community FILE and name no node.';
   const next = NEXT[error.code];
   return next === undefined ? null : `Next: ${next}`;
+}
+
+/** Prints an error, and the command that helps. */
+export async function reportError(error: unknown, argv: readonly string[]): Promise<void> {
+  if (error instanceof WattmeshError && ABOUT_NODES.test(error.code)) {
+    const { restateForTestnet } = await import('./testnet-errors.ts');
+    const { dir } = Parser([...argv], { string: ['dir'] });
+    const restated = restateForTestnet(error, typeof dir === 'string' ? dir : undefined);
+    if (restated !== null) return printError(restated);
+  }
+
+  printError(error);
+  const next = nextCommand(error, argv);
+  if (next !== null) printNote(next);
 }

@@ -94,9 +94,10 @@ describe('a mistaken command', () => {
     ['threshold', /mean: wattmesh regulator key threshold\n/],
     ['sim run', /mean: wattmesh simulate run\n/],
     ['tesnet up', /unknown command "tesnet up"/],
-    ['tesnet billing', /mean: wattmesh testnet\n/],
+    ['tesnet ps', /mean: wattmesh testnet status\n/],
+    ['tesnet billing', /See: wattmesh --help\n/],
     ['--no-color chain --timeout 3 blok', /mean: wattmesh chain block\n/],
-    ['prosumer show p-0001', /"prosumer show".*\nSee: wattmesh prosumer --help/],
+    ['prosumer show p-0001', /"prosumer show".*\n.*mean: wattmesh chain show p-0001\n/],
     ['regulator miner add', /missing argument.*\nSee: wattmesh regulator miner add --help/],
     ['status now', /unknown argument: now.*\nSee: wattmesh status --help/],
   ])('"%s" gets a remedy', async (line, remedy) => {

@@ -2,11 +2,11 @@
 import '../platform/util/polyfill.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
 import { completeShortWrites } from '../platform/files/redirected-output.ts';
-import { nextCommand } from './error-hints.ts';
+import { reportError } from './error-hints.ts';
 import { EXIT, exitCodeOf } from './exit-codes.ts';
 import { interrupt } from './interrupt.ts';
 import { endWithNpm } from './npm-parent.ts';
-import { printError, printNote } from './output.ts';
+import { printError } from './output.ts';
 import { runCommandLine } from './parser.ts';
 
 /** Once its reader is gone, a long command is interrupted. Any other finishes unheard, so that its exit code is true. */
@@ -35,9 +35,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     await runCommandLine(argv);
   } catch (thrown) {
     const error = asPathError(thrown);
-    printError(error);
-    const next = nextCommand(error, argv);
-    if (next !== null) printNote(next);
+    await reportError(error, argv);
     if (process.env.WATTMESH_DEBUG) console.error(error);
     process.exitCode = exitCodeOf(error);
   }

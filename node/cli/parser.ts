@@ -8,7 +8,7 @@ import { COMMANDS, loadDeclarations } from './command-groups.ts';
 import { groupCommands } from './command-help.ts';
 import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { printLine } from './output.ts';
-import { rejectUnknownCommand } from './unknown-command.ts';
+import { findMeantOption, rejectOtherMeaning, rejectUnknownCommand } from './unknown-command.ts';
 
 const MAX_WIDTH = 110;
 const MISSING_ARGUMENT = 'missing argument';
@@ -102,7 +102,8 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
 
 /** The arguments that are neither options nor their values. */
 function listWords(argv: readonly string[]): string[] {
-  return Parser([...argv], { boolean: ['color', 'help', 'h'] })._.map(String);
+  const configuration = { 'parse-positional-numbers': false };
+  return Parser([...argv], { boolean: ['color', 'help', 'h', 'json'], configuration })._.map(String);
 }
 
 /** Prints the help of the command that `asked` names. The general help covers "help" and "version". */
@@ -111,7 +112,7 @@ async function printHelp(asked: readonly string[]): Promise<void> {
   if (words.length === 0) return printLine(groupCommands(await (await createParser([])).getHelp()));
 
   const command = findCommand(await loadDeclarations(words[0]), words);
-  rejectUnknownCommand(command, words);
+  await rejectUnknownCommand(command, words);
   await (await createParser([...command.path, '--help'])).parseAsync();
 }
 
@@ -119,7 +120,8 @@ async function printHelp(asked: readonly string[]): Promise<void> {
 async function explainMistake(message: string, words: readonly string[]): Promise<void> {
   const command = findCommand(await loadDeclarations(words[0]), words);
   if (command.subcommands.length > 0 && words[command.path.length] === 'help') return printHelp(words);
-  rejectUnknownCommand(command, words);
+  await rejectUnknownCommand(command, words);
+  await rejectOtherMeaning(command, words);
 
   const help = `See: ${formatCommand(command)} --help`;
   const unknown = listUnknownFlags(message);
@@ -127,7 +129,10 @@ async function explainMistake(message: string, words: readonly string[]): Promis
     const isRun = /^(simulate run|testnet (run|up))$/.test(command.path.join(' '));
     const setting = unknown.find((name) => isRun && Object.hasOwn(RUN_SETTINGS, name));
     const cause = `unknown argument${unknown.length === 1 ? '' : 's'}: ${unknown.join(', ')}`;
-    throw usageError(cause, setting === undefined ? help : RUN_SETTINGS[setting]!);
+    if (setting !== undefined) throw usageError(cause, RUN_SETTINGS[setting]!);
+
+    const option = findMeantOption(unknown[0]!, await (await createParser(command.path)).getHelp());
+    throw usageError(cause, option === undefined ? help : `Did you mean --${option}? ${help}`);
   }
 
   const names = command.subcommands.map(({ name }) => name);
@@ -145,7 +150,7 @@ export async function runCommandLine(argv: readonly string[]): Promise<void> {
   // yargs would answer "backup --help" with the general help, which does not mention "data backup".
   if (!COMMANDS.has(first)) {
     const root = findCommand(await loadDeclarations(), []);
-    if (listDescendants(root).some(({ name }) => name === first)) rejectUnknownCommand(root, argv);
+    if (listDescendants(root).some(({ name }) => name === first)) await rejectUnknownCommand(root, listWords(argv));
   }
 
   try {

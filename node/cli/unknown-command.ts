@@ -1,23 +1,25 @@
-/** Answers an unknown command with the existing ones that may have been meant. */
+/** Answers an unknown command or option with the existing ones that may have been meant. */
 import { editDistance } from '../platform/util/edit-distance.ts';
 import { usageError } from '../platform/util/usage-error.ts';
-import { type Command, formatCommand, listDescendants } from './command-tree.ts';
+import { loadDeclarations } from './command-groups.ts';
+import { OPTION_SYNONYMS } from './command-synonyms.ts';
+import { type Command, findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { commandWords } from './command-words.ts';
+import { guessCommand } from './guess-command.ts';
 
 const MIN_PREFIX_LENGTH = 3;
 const MIN_LENGTH_FOR_TWO_TYPOS = 7;
-/** A word in more descriptions than this, such as "node", points to no command in particular. */
-const MAX_DESCRIBED = 3;
-
-const STOP_WORDS = ['stop', 'shutdown', 'quit', 'exit'];
-const HOW_TO_STOP =
-  'Stop a testnet with "wattmesh testnet down", and a node with Ctrl-C or "wattmesh rpc node_shutdown --data-dir DIR".';
+/** With another letter, a shorter word is another word: "cp" is no misspelling of "up". */
+const MIN_LENGTH_FOR_WRONG_LETTER = 4;
 
 /** Swapped letters count as one typo. */
 function countTypos(word: string, name: string): number {
   const distance = editDistance(word, name);
   const hasSameLetters = [...word].sort().join('') === [...name].sort().join('');
-  return distance === 2 && hasSameLetters ? 1 : distance;
+  if (hasSameLetters) return distance === 2 ? 1 : distance;
+
+  const isOtherWord = word.length === name.length && word.length < MIN_LENGTH_FOR_WRONG_LETTER;
+  return isOtherWord ? Number.POSITIVE_INFINITY : distance;
 }
 
 /** The commands of which `word` is the closest misspelling, or else an abbreviation. */
@@ -30,44 +32,60 @@ function findSimilar(commands: readonly Command[], word: string): Command[] {
   return word.length < MIN_PREFIX_LENGTH ? [] : commands.filter(({ name }) => name.startsWith(word));
 }
 
-/** The few commands whose description has `word`, in the singular or plural. */
-function findDescribed(commands: readonly Command[], word: string): Command[] {
-  const found = commands.filter(({ description }) =>
-    description
-      .toLowerCase()
-      .split(/\W+/)
-      .some((used) => used === word || used === `${word}s`),
-  );
-  return found.length > MAX_DESCRIBED || found.length === commands.length ? [] : found;
-}
+/** Follows the words as far as each resembles exactly one subcommand. Null if one resembles none. */
+function descend(command: Command, [word, ...rest]: readonly string[]): Command | null {
+  if (word === undefined || command.subcommands.length === 0) return command;
 
-/** Follows the remaining words as far as each resembles exactly one subcommand. */
-function descend(command: Command, [word, ...rest]: readonly string[]): Command {
-  const similar = word === undefined ? [] : findSimilar(command.subcommands, word);
+  const similar = findSimilar(command.subcommands, word);
+  if (similar.length === 0) return null;
   return similar.length === 1 ? descend(similar[0]!, rest) : command;
 }
 
-function suggestRemedy(group: Command, word: string, rest: readonly string[]): string {
-  // The only command of that name, "mine stop", leaves the node running.
-  if (group.path.length === 0 && STOP_WORDS.includes(word)) return HOW_TO_STOP;
+const loadRoot = async (): Promise<Command> => findCommand(await loadDeclarations(), []);
 
-  // The likeliest mistakes come first: a typo, or a subcommand without its group.
-  const deeper = group.subcommands.flatMap(listDescendants);
-  const meant = [
-    [...findSimilar(group.subcommands, word), ...deeper.filter(({ name }) => name === word)],
-    findDescribed(group.subcommands, word),
-    findSimilar(deeper, word),
-  ].find((found) => found.length > 0);
-  if (meant === undefined) return `See: ${formatCommand(group)} --help`;
+async function suggestRemedy(group: Command, word: string, rest: readonly string[]): Promise<string> {
+  const root = await loadRoot();
+  const guessed = guessCommand(root, [...group.path, word, ...rest]);
+  if (guessed !== null) return guessed;
 
-  return `Did you mean: ${meant.map((command) => formatCommand(descend(command, rest))).join(', or: ')}`;
+  // A misspelling, or a subcommand without its group whose argument is an ordinary word, as in "chaos storm".
+  const similar = findSimilar(group.subcommands, word);
+  const takesRest = ({ positionals, subcommands }: Command): boolean =>
+    rest.length === 0 || positionals.length + subcommands.length > 0;
+  const deeper = group.subcommands.flatMap(listDescendants).filter(({ name }) => name === word);
+  const candidates = [...similar, ...(deeper.length === 1 || rest.length === 0 ? deeper : [])];
+
+  const meant = candidates.filter(takesRest).flatMap((command) => descend(command, rest) ?? []);
+  if (meant.length > 0) return `Did you mean: ${meant.map(formatCommand).join(', or: ')}`;
+
+  const corrected = similar.length === 1 ? guessCommand(root, [...similar[0]!.path, ...rest]) : null;
+  return corrected ?? `See: ${formatCommand(group)} --help`;
 }
 
 /** Throws USAGE if `words`, which lead to `command`, go on with a subcommand that it lacks. */
-export function rejectUnknownCommand(command: Command, words: readonly string[]): void {
+export async function rejectUnknownCommand(command: Command, words: readonly string[]): Promise<void> {
   const [word, ...rest] = words.slice(command.path.length);
   if (word === undefined || command.subcommands.length === 0) return;
 
   const typed = [...command.path, word, ...commandWords(rest)].join(' ');
-  throw usageError(`unknown command "${typed}"`, suggestRemedy(command, word.toLowerCase(), rest));
+  throw usageError(`unknown command "${typed}"`, await suggestRemedy(command, word.toLowerCase(), rest));
+}
+
+/** Throws USAGE if the words after a refused command ask for another one, as in "market order list". */
+export async function rejectOtherMeaning(command: Command, words: readonly string[]): Promise<void> {
+  const extra = words.slice(command.path.length);
+  const hasTooMany = extra.length > command.positionals.length && !command.positionals.join().includes('..');
+  if (!hasTooMany && commandWords(extra).length === 0) return;
+
+  const guessed = guessCommand(await loadRoot(), words);
+  const isSame = `${guessed} `.includes(`${formatCommand(command)} `);
+  if (guessed !== null && (hasTooMany || !isSame)) throw usageError(`unknown command "${words.join(' ')}"`, guessed);
+}
+
+/** The option in a command's help that `flag` is a synonym or misspelling of. */
+export function findMeantOption(flag: string, help: string): string | undefined {
+  const options: string[] = help.match(/(?<=^ {2,6}(?:-\w, )?--)[a-z][a-z-]*/gm) ?? [];
+  const synonyms = Object.keys(OPTION_SYNONYMS).filter((name) => OPTION_SYNONYMS[name]!.split(' ').includes(flag));
+
+  return synonyms.find((name) => options.includes(name)) ?? options.find((name) => countTypos(flag, name) <= 1);
 }

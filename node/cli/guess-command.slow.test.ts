@@ -1,0 +1,113 @@
+/** What a newcomer is told after guessing a command. */
+import { beforeEach, expect, it } from 'vitest';
+import { loadDeclarations } from './command-groups.ts';
+import { ACTING, READING, VALUE_OPTIONS } from './command-synonyms.ts';
+import { findCommand } from './command-tree.ts';
+import { enterSandbox, runTyped } from './testing/sandbox.ts';
+
+beforeEach(enterSandbox);
+
+async function listSuggestions(typed) {
+  const { code, err } = await runTyped(typed);
+  expect(code, err).toBe(2);
+  return /Did you mean: wattmesh (.*)/.exec(err)?.[1].split(', or: wattmesh ') ?? [];
+}
+
+it.each([
+  ['info', 'chain info'],
+  ['block 5', 'chain block 5'],
+  ['tx 12e4', 'chain tx 12e4'],
+  ['logs n03', 'testnet logs n03'],
+  ['statement n03', 'prosumer statement --member n03'],
+  ['chain height', 'chain info'],
+  ['market price', 'price now'],
+  ['node info', 'status'],
+  ['mempool', 'chain mempool'],
+  ['accounts', 'member list'],
+  ['prosumer list', 'member list'],
+  ['chain tips', 'chain info'],
+  ['market buy', 'market order buy'],
+  ['testnet ps', 'testnet status'],
+  ['testnet mine 1', 'mine start'],
+  ['net peers', 'peers'],
+  ['balance n03', 'chain show n03'],
+  ['bill n03', 'prosumer statement --member n03'],
+  ['market order list', 'market orders'],
+  ['market order cancel', 'market cancel'],
+  ['status n03', 'status --node n03'],
+  ['chaos storm', 'testnet chaos'],
+])('answers "%s" with "%s" alone', async (typed, meant) => {
+  expect(await listSuggestions(typed)).toEqual([meant]);
+});
+
+it.each([
+  // cast
+  ['block-number', 'chain info'],
+  ['receipt 7b02ce41', 'chain tx'],
+  ['chain-id', 'status'],
+  ['wallet new', 'key new'],
+  ['wallet list', 'key list'],
+  ['tx-pool content', 'chain mempool'],
+  ['find-block 12', 'chain block'],
+  ['call chain_getInfo', 'rpc'],
+  ['chain head', 'chain info'],
+  ['abi-encode', null],
+  // bitcoin-cli
+  ['getblockcount', 'chain info'],
+  ['getblockchaininfo', 'chain info'],
+  ['getblock 5', 'chain block'],
+  ['getpeerinfo', 'peers'],
+  ['getrawmempool', 'chain mempool'],
+  ['getbalance', 'member list'],
+  ['gettransaction 7b02ce41', 'chain tx'],
+  ['getmininginfo', 'mine info'],
+  ['verifychain', 'chain verify'],
+  ['getconnectioncount', 'peers'],
+  // gh
+  ['block list', 'chain blocks'],
+  ['block view 5', 'chain block'],
+  ['trade list', 'market trades'],
+  ['member view n03', 'chain show'],
+  ['order create', 'market order'],
+  ['search 7b02ce41', 'chain show'],
+  ['api chain_getInfo', 'rpc'],
+  ['config get', 'config show'],
+  ['peer list', 'peers'],
+  ['auth login', null],
+  // docker
+  ['ps', 'testnet status'],
+  ['testnet ls', 'testnet list'],
+  ['testnet stop', 'testnet down'],
+  ['testnet restart n03', 'testnet start'],
+  ['testnet unpause n03', 'testnet resume'],
+  ['system prune', 'testnet clean'],
+  ['node ls', 'testnet status'],
+  ['inspect n03', 'chain show'],
+  ['compose up', 'testnet up'],
+  ['image build', null],
+])('answers the habit "%s" with %s', async (typed, meant) => {
+  const commands = (await listSuggestions(typed)).map((line) => line.replace(/ \S*[\d_].*/, ''));
+
+  expect(commands).toEqual(meant === null ? [] : [meant]);
+});
+
+it.each(['testnet cp', 'block delete 5', 'net frobnicate', 'send n03 5', 'constructor'])('offers nothing for "%s"', async (typed) => {
+  expect(await listSuggestions(typed)).toEqual([]);
+});
+
+it.each([
+  ['dashboard', '"wattmesh testnet status" shows the addresses'],
+  ['status --rpc-url x', 'Did you mean --rpc?'],
+  ['chain blocks -n 5', 'Did you mean --limit?'],
+  ['status -n 5', '\nSee: wattmesh status --help'],
+  ['market order buy', 'missing: kwh'],
+])('explains "%s"', async (typed, text) => {
+  expect((await runTyped(typed)).err).toContain(text);
+});
+
+it('has synonyms only for commands that exist', async () => {
+  const declarations = await loadDeclarations();
+  const lines = Object.keys({ ...READING, ...ACTING, ...VALUE_OPTIONS }).map((line) => line.replace(/ (buy|sell)$/, ''));
+
+  expect(lines.map((line) => findCommand(declarations, line.split(' ')).path.join(' '))).toEqual(lines);
+});

@@ -1,0 +1,126 @@
+/** Finds the commands that some words mean. A command must account for every word, or it is not offered. */
+import { shellWord } from '../platform/util/shell-word.ts';
+import { ACTING, ADVICE, READ_WORDS, READING, SCOPE_WORDS, SYNONYMS, VALUE_OPTIONS } from './command-synonyms.ts';
+import { type Command, listDescendants } from './command-tree.ts';
+
+const VALUE = 'value';
+/** More commands than this point to none in particular. */
+const MAX_SUGGESTIONS = 4;
+/** The plural of these asks for a list, unlike that of "logs". */
+const LISTED = ['block', 'header', 'tx', 'order', 'node', 'miner', 'bid', 'offer', 'ask', 'testnet'];
+
+const CANONICAL = new Map(
+  Object.entries(SYNONYMS).flatMap(([word, others]) => others.split(' ').map((other) => [other, word] as const)),
+);
+
+interface Meaning {
+  /** A command line without the program's name, or a sentence of advice. */
+  answer: string;
+  command: Command | undefined;
+  /** All terms of one phrase must have been typed. The phrase with the highest weight wins. */
+  phrases: { terms: string[]; weight: number }[];
+  /** The terms that may be typed besides. */
+  tolerated: Set<string>;
+}
+
+function toTerms(word: string): string[] {
+  const singular = /..[^su]s$|^txs$/.test(word) ? word.slice(0, -1) : word;
+  const term = CANONICAL.get(singular) ?? singular;
+  return singular !== word && LISTED.includes(term) ? [term, 'list'] : [term];
+}
+
+const parsePhrase = (phrase: string): string[] => phrase.split(/[ -]/).flatMap(toTerms);
+
+/** A general word, such as "info", says less about the command than a subject, such as "mempool". */
+function weighPhrase(phrase: string, bonus: number): Meaning['phrases'][number] {
+  const general = parsePhrase(`${SCOPE_WORDS} ${READ_WORDS} ${VALUE}`);
+  const terms = parsePhrase(phrase);
+  return { terms, weight: terms.reduce((weight, term) => weight + (general.includes(term) ? 2 : 5), bonus) };
+}
+
+function describeMeaning(answer: string, command: Command | undefined): Meaning {
+  const listed = (READING[answer] ?? ACTING[answer] ?? ADVICE[answer])?.split(', ') ?? [];
+  const phrases = listed.map((phrase) => weighPhrase(phrase, 1));
+  if (!(answer in ADVICE)) phrases.push(weighPhrase(answer, 1));
+  if (command !== undefined) phrases.push(weighPhrase(command.name, 0));
+
+  const tolerated = new Set([
+    VALUE,
+    ...phrases.flatMap(({ terms }) => terms),
+    ...(listed.length > 0 ? parsePhrase(SCOPE_WORDS) : []),
+    ...(answer in READING ? parsePhrase(READ_WORDS) : []),
+  ]);
+  return { answer, command, phrases, tolerated };
+}
+
+function listMeanings(root: Command): Meaning[] {
+  const commands = new Map(listDescendants(root).map((command) => [command.path.join(' '), command]));
+  const answers = new Set([...commands.keys(), ...Object.keys({ ...READING, ...ACTING, ...ADVICE })]);
+
+  // "chain pending" is an earlier name, and a group is no answer where one of its commands is.
+  answers.delete('chain pending');
+  return [...answers]
+    .filter((answer) => answer in ACTING || !commands.get(answer)?.subcommands.length)
+    .map((answer) => describeMeaning(answer, commands.get(answer)));
+}
+
+/** Splits a word such as "getblockcount" into known terms; null if that is impossible. */
+function splitCompound(word: string, known: ReadonlySet<string>): string[] | null {
+  // By position, the terms of the rest of the word.
+  const tails = new Map<number, string[]>([[word.length, []]]);
+
+  for (let start = word.length - 1; start >= 0; start--) {
+    for (const [end, tail] of tails) {
+      const terms = toTerms(word.slice(start, end));
+      if (!known.has(terms[0]!)) continue;
+
+      tails.set(start, [...terms, ...tail]);
+      break;
+    }
+  }
+
+  return tails.get(0) ?? null;
+}
+
+/** An id, number, node name, path, method name or placeholder, as opposed to a word of a command. */
+function isValue(word: string, position: number): boolean {
+  if (CANONICAL.has(word)) return false;
+  return /[\d./]|^[a-f]{6,}$/.test(word) || (position > 0 && /_|^[A-Z]+$/.test(word));
+}
+
+function scoreMeaning({ phrases, tolerated }: Meaning, typed: readonly string[]): number {
+  if (!typed.every((term) => tolerated.has(term))) return 0;
+
+  const matching = phrases.filter(({ terms }) => terms.every((term) => typed.includes(term)));
+  return Math.max(0, ...matching.map(({ weight }) => weight));
+}
+
+/** The command line, with the typed values where the command has a place for them. */
+function formatAnswer({ answer, command }: Meaning, values: readonly string[]): string {
+  const line = ['wattmesh', answer];
+  const name = values.find((value) => /^(n|p-)\d+$/.test(value));
+
+  if (command?.positionals.length) line.push(...values.map(shellWord));
+  else if (name !== undefined && answer in VALUE_OPTIONS) line.push(VALUE_OPTIONS[answer]!, name);
+  return line.join(' ');
+}
+
+/** A remedy that names what `words` may have meant; null if nothing fits them all. */
+export function guessCommand(root: Command, words: readonly string[]): string | null {
+  const meanings = listMeanings(root);
+  const known = new Set(meanings.flatMap(({ tolerated }) => [...tolerated]));
+  const readWord = (word: string): string[] =>
+    word.toLowerCase().split(/[-_:]/).flatMap((part) => splitCompound(part, known) ?? part);
+
+  const typed = words.flatMap((word, i) => (isValue(word, i) ? VALUE : readWord(word)));
+  if (typed.every((term) => term === VALUE)) return null;
+
+  const scores = meanings.map((meaning) => scoreMeaning(meaning, typed));
+  const highest = Math.max(...scores);
+  const best = meanings.filter((_, i) => scores[i] === highest);
+  if (highest === 0 || best.length > MAX_SUGGESTIONS) return null;
+
+  const advice = best.find(({ answer }) => answer in ADVICE);
+  const lines = best.map((meaning) => formatAnswer(meaning, words.filter(isValue)));
+  return advice?.answer ?? `Did you mean: ${lines.join(', or: ')}`;
+}

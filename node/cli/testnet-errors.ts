@@ -1,0 +1,87 @@
+/** Restates an error about an address, port or folder that belongs to one of the user's testnets. */
+import { currentTestnet, listTestnetFolders, resolveLinks } from '../../testnet/launcher/locate.ts';
+import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
+import { readProcessState } from '../daemon/testnet-support/survey.ts';
+import { nodeFolder } from '../inputs/community/folder.ts';
+import { type ManifestNode, portsOf } from '../inputs/community/manifest.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { shellWord } from '../platform/util/shell-word.ts';
+
+interface KnownNode {
+  dir: string;
+  node: ManifestNode;
+  /** Undefined while the node is down. */
+  pid: number | undefined;
+  isTestnetUp: boolean;
+}
+
+type Wording = Pick<WattmeshError, 'message' | 'remedy'>;
+
+function listNodes(dir: string): KnownNode[] {
+  try {
+    const { manifest } = findTestnet(dir);
+    const running = runningNodes(dir, manifest);
+    const isTestnetUp = running.size > 0;
+    return manifest.nodes.map((node) => ({ dir, node, pid: running.get(node.name)?.pid, isTestnetUp }));
+  } catch (error) {
+    // A missing or damaged testnet must not hide the error that is being explained.
+    if (error instanceof WattmeshError) return [];
+    throw error;
+  }
+}
+
+function explainBusyPort(port: number, nodes: readonly KnownNode[], isNewTestnet: boolean): Wording | null {
+  const owner = nodes.find(({ node, pid }) => pid !== undefined && portsOf(node).includes(port));
+  if (owner === undefined) return null;
+
+  const other = isNewTestnet ? 'create a testnet with another --port-base' : 'choose another port';
+  return {
+    message: `port ${port} is in use by ${owner.node.name} of your testnet in ${owner.dir}`,
+    remedy: `${other}, or stop that testnet: wattmesh testnet down --dir ${shellWord(owner.dir)}`,
+  };
+}
+
+function explainSilentNode({ dir, node: { name }, pid, isTestnetUp }: KnownNode): Wording {
+  const where = ` --dir ${shellWord(dir)}`;
+  if (!isTestnetUp) {
+    return {
+      message: `the testnet of ${name} is stopped`,
+      remedy: `resume it: wattmesh testnet up${where}\nor only read its chain: wattmesh testnet open${where}`,
+    };
+  }
+
+  const current = currentTestnet();
+  const named = current !== null && resolveLinks(current) === dir ? name : name + where;
+  if (pid === undefined) return { message: `${name} is down`, remedy: `start it: wattmesh testnet start ${named}` };
+
+  return readProcessState(pid) === 'paused'
+    ? { message: `${name} is paused`, remedy: `resume it: wattmesh testnet resume ${named}` }
+    : { message: `${name} is running`, remedy: `read its log: wattmesh testnet logs ${named}` };
+}
+
+function explain({ code, message, remedy, details }: WattmeshError, nodes: readonly KnownNode[]): Wording | null {
+  const { port, url, dataDir } = details;
+  if (typeof port === 'number') return explainBusyPort(port, nodes, code === 'PORT_BUSY');
+
+  const silent = nodes.find(({ dir, node }) =>
+    typeof dataDir === 'string'
+      ? resolveLinks(dataDir) === nodeFolder(dir, node.name)
+      : ['127.0.0.1', 'localhost'].some((host) => url === `http://${host}:${node.rpcPort}`),
+  );
+  if (silent === undefined) return null;
+
+  // A request that was sent may have taken effect, which the error's own remedy deals with.
+  const wasSent = code !== 'NODE_NONE' && details.code !== 'ECONNREFUSED';
+  const cause = explainSilentNode(silent);
+  return { message: `${message}; ${cause.message}`, remedy: wasSent ? `${cause.remedy}\n${remedy}` : cause.remedy };
+}
+
+/** The error with the testnet command that helps; null if it concerns no testnet. `dir` is the value of `--dir`. */
+export function restateForTestnet(error: WattmeshError, dir: string | undefined): WattmeshError | null {
+  // Testnets may share ports, so the one that the command addressed comes first.
+  const addressed = dir ?? currentTestnet();
+  const folders = new Set([...(addressed === null ? [] : [resolveLinks(addressed)]), ...listTestnetFolders()]);
+
+  const wording = explain(error, [...folders].flatMap(listNodes));
+  return wording && new WattmeshError({ code: error.code, details: error.details, ...wording });
+}
