@@ -60,7 +60,7 @@ describe('the generated reference', () => {
   });
 
   it('shows the fields of every RPC parameter, and a valid example of each decree', () => {
-    const page = pages.get('docs/reference/rpc.md')!;
+    const page = [...pages].flatMap(([path, text]) => (path.includes('/rpc') ? text : [])).join('');
     expect(page.match(/^\| `\w+` \| (any|object|object\[\]) \|.*|^ +\w+\??: any\b.*/gm)).toBeNull();
 
     const schema = METHODS.regulator_propose.params();
@@ -68,6 +68,14 @@ describe('the generated reference', () => {
     expect(examples.map(({ action }) => action.kind)).toEqual(
       schema.shape.action.options.map(({ shape }) => shape.kind.value),
     );
+  });
+
+  it("shows the fields of each topic's events", () => {
+    const fields = { newBlock: 'tradeCount', newStep: 'phase', reorg: 'forkHeight', meter: 'importWh' };
+
+    for (const [topic, field] of Object.entries(fields)) {
+      expect(pages.get('docs/reference/rpc.md')).toMatch(new RegExp(`### ${topic}\n[^#]* ${field}: `));
+    }
   });
 
   it('describes every setting', () => {

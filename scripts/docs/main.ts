@@ -10,7 +10,7 @@ import { errorsPage } from './errors.ts';
 import { figuresPage } from './figures.ts';
 import { manPage } from './man.ts';
 import { metricsPage } from './metrics.ts';
-import { openRpcFile, rpcPage } from './rpc.ts';
+import { openRpcFile, rpcPages } from './rpc.ts';
 
 /** Formats JSON with the project's formatter, so that the format check passes. */
 function formatted(root: string, path: string, content: string): string {
@@ -24,7 +24,7 @@ function formatted(root: string, path: string, content: string): string {
 /** Content of every generated page, by path relative to the repository root. */
 export async function referencePages(root: string): Promise<Map<string, string>> {
   const pages: [string, string][] = [
-    ['docs/reference/rpc.md', rpcPage()],
+    ...rpcPages(),
     ['docs/reference/openrpc.json', openRpcFile()],
     ['docs/reference/community.schema.json', `${JSON.stringify(communityJsonSchema(), null, 2)}\n`],
     ['docs/reference/errors.md', errorsPage()],

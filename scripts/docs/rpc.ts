@@ -1,9 +1,8 @@
-/** `rpc.md` and `openrpc.json`: the interface of a running node. */
+/** `rpc.md`, a page for each namespace, and `openrpc.json`: the interface of a running node. */
 
 import { RPC_CODES } from '../../node/daemon/rpc/errors.ts';
 import { DEFAULT_LIMITS } from '../../node/daemon/rpc/limits.ts';
 import { type OpenRpcMethod, openRpcDocument } from '../../node/daemon/rpc/open-rpc.ts';
-import { TOPICS } from '../../node/daemon/rpc/schema/rpc.ts';
 import { DECREES } from './decrees.ts';
 import { cell, code, fenced, page, table } from './markdown.ts';
 import { rangeText, type Schema, typeName } from './schema.ts';
@@ -26,7 +25,7 @@ function describeDecrees({ params: [action] }: OpenRpcMethod): string[] {
   return (action!.schema as Schema).oneOf!.flatMap((variant) => {
     const kind = variant.properties!.kind!.const as keyof typeof DECREES;
     const example = JSON.stringify({ action: { kind, ...DECREES[kind] } });
-    return [`#### Decree: ${kind}`, fenced('text', typeName(variant)), fenced('json', example)];
+    return [`### Decree: ${kind}`, fenced('text', typeName(variant)), fenced('json', example)];
   });
 }
 
@@ -56,7 +55,7 @@ function methodSection(method: OpenRpcMethod): string {
   const only = method['x-web-socket-only'] ? ', WebSocket only' : '';
   const isDecree = method.name === 'regulator_propose';
   return [
-    `### ${method.name}`,
+    `## ${method.name}`,
     `${method.summary}. Access: ${method['x-access']}${only}.`,
     parametersOf(method),
     ...(isDecree ? [] : describeFields(method)),
@@ -76,33 +75,60 @@ const NOTATION = [
 const COLUMNS =
   'A light node serves the methods marked "yes", for its own member only, and refuses the others with `LIGHT_DISABLED`. Calls per minute are shared by all clients without the token; `rpc.callsPerMinute` changes or adds limits.';
 
-export function rpcPage(): string {
+const readNamespace = ({ tags }: OpenRpcMethod): string => tags[0]!.name;
+
+function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
+  const events = methods.flatMap((method) => method['x-events'] ?? []);
+
+  return [
+    '## Subscriptions',
+    'Call [sub_subscribe](rpc-sub.md#sub_subscribe) over a WebSocket with one of these topics. Events arrive as notifications of the method `sub_event`, with the parameters below. `rpc.discover` has their schemas in `x-events` of `sub_subscribe`.',
+    ...events.flatMap(({ name, description, schema }) => [
+      `### ${name}`,
+      `${description}.`,
+      fenced('text', typeName(schema as Schema)),
+    ]),
+  ];
+}
+
+/** The overview and the namespaces' pages, by path. */
+export function rpcPages(): [string, string][] {
+  const { methods } = openRpcDocument();
+  const namespaces = [...new Set(methods.map(readNamespace))].map((name): [string, string] => [
+    `docs/reference/rpc-${name}.md`,
+    page(`JSON-RPC: ${name}`, [
+      'The [overview](rpc.md) explains the notation, access levels, events and errors.',
+      ...methods.filter((method) => readNamespace(method) === name).map(methodSection),
+    ]),
+  ]);
+
+  return [['docs/reference/rpc.md', overviewPage()], ...namespaces];
+}
+
+function overviewPage(): string {
   const { methods, info } = openRpcDocument();
   const limits = Object.entries(DEFAULT_LIMITS).map(([name, value]) => [code(name), String(value)]);
-  const namespaces = [...new Set(methods.map((method) => method.tags[0]!.name))];
   return page('JSON-RPC', [
-    `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this page.`,
+    `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this reference.`,
+    'An optional parameter may be `null`, which means absent unless its type lists `null`. For a first call, and for polling across reorganisations, see [Inspect the chain over JSON-RPC](../tutorials/inspect-the-chain.md).',
     'Access level `read` needs no authentication. Every other level needs the header `Authorization: Bearer TOKEN`; the token is in the file `token` in the data folder (mode 0600) and is regenerated at startup. The server listens on loopback by default and rejects foreign `Host` and `Origin` headers.',
     'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced and connected to mesh peers, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
     ...NOTATION,
     `## Methods\n\n${COLUMNS}\n\n${table(
       ['Method', 'Access', 'Light node', 'Calls per minute', 'Summary'],
       methods.map((method) => [
-        `[${method.name}](#${method.name.toLowerCase().replace(/[^a-z0-9_-]/g, '')})`,
+        `[${method.name}](rpc-${readNamespace(method)}.md#${method.name.toLowerCase().replace(/[^a-z0-9_-]/g, '')})`,
         method['x-access'],
         method['x-light'] ? 'yes' : 'no',
         String(method['x-calls-per-minute'] ?? ''),
         cell(method.summary),
       ]),
     )}`,
-    `## Subscriptions\n\nTopics of \`sub_subscribe\`: ${TOPICS.map(code).join(', ')}. Events come as notifications \`sub_event {subscription, seq, dropped, data}\`; \`seq\` counts from 0 and counts dropped events too, which happen when a client reads too slowly.`,
+    ...describeSubscriptions(methods),
     `## Errors\n\n${table(
       ['Number', 'Name'],
       Object.entries(RPC_CODES).map(([name, number]) => [String(number), name]),
     )}\n\n\`error.data\` is \`{reason, hint}\` and details; \`reason\` is one of the [error codes](errors.md).`,
     `## Limits\n\n${table(['Limit', 'Value'], limits)}`,
-    ...namespaces.map((name) =>
-      [`## ${name}`, ...methods.filter((one) => one.tags[0]!.name === name).map(methodSection)].join('\n\n'),
-    ),
   ]);
 }

@@ -17,7 +17,7 @@ const PATIENCE_MS = 60_000;
 const SEARCHES = [
   ['WATTMESH_SOURCE', 'guides/debugging.html#run-from-source'],
   ['--cpu-prof-dir', 'guides/debugging.html#profile-a-node'],
-  ['chain_getProof', 'reference/rpc.html#chain_getproof'],
+  ['chain_getProof', 'reference/rpc-chain.html#chain_getproof'],
   ['startTestnet', 'api/functions/wattmesh_testnet.startTestnet.html'],
 ] as const;
 

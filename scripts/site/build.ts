@@ -38,7 +38,7 @@ async function renderSite(scratch: string): Promise<boolean> {
     navigation: { includeGroups: false, includeFolders: false },
     visibilityFilters: {},
     sort: ['source-order' as const],
-    highlightLanguages: ['bash', 'csv', 'ini', 'javascript', 'json', 'json5', 'nginx', 'typescript', 'yaml'],
+    highlightLanguages: ['bash', 'csv', 'ini', 'javascript', 'json', 'json5', 'nginx', 'python', 'typescript', 'yaml'],
     ignoredHighlightLanguages: ['mermaid'],
     // As on GitHub, a file name such as `node.mjs` is no address.
     markdownItOptions: { html: true, linkify: false },

@@ -11,6 +11,7 @@ export const INDEX = 'docs/README.md';
 const PARENTS: [RegExp, string][] = [
   [/^docs\/adr\//, 'docs/adr/README.md'],
   [/^docs\/protocol\//, 'docs/protocol.md'],
+  [/^docs\/reference\/rpc-/, 'docs/reference/rpc.md'],
   [/^(node|testnet)\//, 'docs/architecture.md'],
 ];
 

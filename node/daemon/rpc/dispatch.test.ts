@@ -84,3 +84,17 @@ it("starts a batch's consecutive submissions together, and the next call after t
   await dispatcher.handle(body, { access: 'member', subscriptions: null });
   expect(events).toEqual(['start 01', 'start 02', 'end 01', 'end 02', 'other']);
 });
+
+it.each([
+  ['market_listTrades', { cursor: null, limit: null, step: 0 }, { limit: 100, order: 'desc', step: 0 }],
+  ['market_listTrades', { cursr: null }, 'RPC_INVALID_PARAMS'],
+  ['tx_get', { id: null }, 'RPC_INVALID_PARAMS'],
+])('takes null as absent only in an optional parameter: %s %j', async (method, params, expected) => {
+  const handlers = exampleHandlers({ [method]: (checked) => checked });
+  const dispatcher = createDispatcher({ handlers, limits: DEFAULT_LIMITS, log() {}, checkResults: false });
+
+  const body = JSON.stringify(callBody(method, params, 1));
+  const { result, error } = JSON.parse(await dispatcher.handle(body, { access: 'read', subscriptions: null }));
+
+  expect(result ?? error.data.reason).toEqual(expected);
+});

@@ -231,10 +231,18 @@ function checkAccess(name: string, definition: AnyMethod, context: CallContext):
 
 function checkParams(definition: AnyMethod, given: unknown): unknown {
   const schema = definition.params();
-  const params = Array.isArray(given) ? named(definition, schema, given) : (given ?? {});
+  const params = Array.isArray(given) ? named(definition, schema, given) : omitNulls(schema, given ?? {});
   const parsed = schema.safeParse(params);
   if (parsed.success) return parsed.data;
   throw explainInvalidParams(params, parsed.error);
+}
+
+/** Treats null as absent in an optional parameter that gives it no meaning. */
+function omitNulls({ shape }: z.ZodObject, given: object): object {
+  const meansAbsent = (key: string): boolean =>
+    Object.hasOwn(shape, key) && shape[key].safeParse(undefined).success && !shape[key].safeParse(null).success;
+
+  return Object.fromEntries(Object.entries(given).filter(([key, value]) => value !== null || !meansAbsent(key)));
 }
 
 /** Names positional parameters in the order of the schema's keys; null omits one. */

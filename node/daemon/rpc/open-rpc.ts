@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { RPC_CODES } from './errors.ts';
 import type { AnyMethod } from './schema/methods.ts';
 import { findMethod, METHOD_NAMES, RPC_VERSION } from './schema/methods.ts';
+import { describeEvent, TOPIC_SUMMARIES, TOPICS } from './schema/rpc.ts';
 
 type JsonSchema = Record<string, unknown>;
 
@@ -31,6 +32,8 @@ export interface OpenRpcMethod {
   'x-light': boolean;
   /** The default limit without the token; null if there is none. */
   'x-calls-per-minute': number | null;
+  /** Only in `sub_subscribe`: the parameters of `sub_event` for each topic. */
+  'x-events'?: ContentDescriptor[];
 }
 
 export interface OpenRpcDocument {
@@ -97,7 +100,16 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     'x-web-socket-only': method.webSocketOnly === true,
     'x-light': method.light,
     'x-calls-per-minute': method.callsPerMinute ?? null,
+    ...(name === 'sub_subscribe' && { 'x-events': describeEvents(schemas) }),
   };
+}
+
+function describeEvents(schemas: Record<string, JsonSchema>): ContentDescriptor[] {
+  return TOPICS.map((topic) => ({
+    name: topic,
+    description: TOPIC_SUMMARIES[topic],
+    schema: jsonSchema(describeEvent(topic), { io: 'output', prefix: topic, schemas }),
+  }));
 }
 
 function errorsOf(method: AnyMethod): { code: number; message: string }[] {

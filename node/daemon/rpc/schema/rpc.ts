@@ -1,6 +1,6 @@
 /** Methods handled by the server itself: interface discovery and subscriptions. */
 import * as z from 'zod';
-import { heightParam, text } from './common.ts';
+import { heightParam, text, uint } from './common.ts';
 import { stepState } from './market.ts';
 import { meterReading } from './meters.ts';
 import { method } from './method.ts';
@@ -8,14 +8,16 @@ import { blockSummary, reorganisation } from './shared.ts';
 
 /** Subscription topics and the data of their events. */
 export const TOPIC_DATA = {
-  /** Each block that joined the main chain, oldest first. */
   newBlock: blockSummary,
-  /** A step that changed its phase. */
   newStep: stepState,
-  /** Blocks left the main chain; their successors follow as newBlock. */
   reorg: reorganisation,
-  /** A reading of a meter of this node that has reached the disk. */
   meter: meterReading,
+};
+export const TOPIC_SUMMARIES: Readonly<Record<Topic, string>> = {
+  newBlock: 'A block joined the main chain; blocks arrive oldest first',
+  newStep: 'A step changed its phase',
+  reorg: 'The blocks above `forkHeight` left the main chain; their replacements follow as `newBlock`',
+  meter: "A reading of one of this node's meters was stored",
 };
 export const TOPICS = [
   'newBlock',
@@ -28,6 +30,16 @@ export type TopicData<T extends Topic> = z.output<ReturnType<(typeof TOPIC_DATA)
 
 function subscriptionId() {
   return z.string().regex(/^[0-9a-f]{16}$/);
+}
+
+/** The parameters of the notification `sub_event`. */
+export function describeEvent(topic: Topic): z.ZodType<SubscriptionEvent> {
+  return z.strictObject({
+    subscription: subscriptionId(),
+    seq: uint().describe('counts from 0, including dropped events'),
+    dropped: uint().describe('events lost so far because the client read too slowly'),
+    data: TOPIC_DATA[topic](),
+  });
 }
 
 export const rpcMethods = {
