@@ -1,7 +1,7 @@
 /** Finds the node that a command targets. */
 
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import * as z from 'zod';
 import {
   listTestnetFolders,
@@ -39,8 +39,8 @@ const NodeNames = z.object({
   nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })),
 });
 
-function noNode(message: string, remedy: string): WattmeshError {
-  return new WattmeshError({ code: 'NODE_NONE', message, remedy });
+function noNode(message: string, remedy: string, details: { dataDir?: string } = {}): WattmeshError {
+  return new WattmeshError({ code: 'NODE_NONE', message, remedy, details });
 }
 
 function inFolder(dataDir: string): Candidate {
@@ -55,6 +55,7 @@ function inFolder(dataDir: string): Candidate {
   throw noNode(
     `no node is running in ${dataDir}`,
     `start it: wattmesh start --data-dir ${shellWord(dataDir)}`,
+    { dataDir },
   );
 }
 
@@ -172,4 +173,16 @@ export async function findNode(options: NodeOptions): Promise<Target> {
   const token = candidate.dataDir === null ? null : readToken(candidate.dataDir);
   const client = clientOf({ url: candidate.url, token, timeoutMs: Math.round(options.timeout * 1000) });
   return { ...candidate, client };
+}
+
+/** The rest of the target's testnet, with a short timeout. Empty if the user chose the target. */
+export function listOtherNodes(options: NodeOptions, target: Target): { name: string; client: RpcClient }[] {
+  if (options.rpc || options.node || options['data-dir'] || process.env.WATTMESH_RPC) return [];
+
+  const nodes = inOptionalTestnet(options.dir);
+  if (!nodes.some(({ url }) => url === target.url)) return [];
+
+  return nodes
+    .filter(({ url }) => url !== target.url)
+    .map(({ url, dataDir }) => ({ name: basename(dataDir!), client: clientOf({ url, timeoutMs: PROBE_MS }) }));
 }

@@ -30,7 +30,7 @@ export function describeUp(manifest: Manifest, nodes: readonly UpNode[], isTermi
 
   return [
     `${nodes.length} nodes are up`,
-    ...tableLines(['NODE', 'MEMBER', 'ROLES', 'JSON-RPC', 'P2P'], rows),
+    ...tableLines(['NODE', 'MEMBER', 'ROLES', 'JSON-RPC', '?P2P'], rows),
     ...(unlisted === 0 ? [] : [`and ${unlisted} more; "wattmesh testnet status" lists all`]),
     '',
     `JSON-RPC:  curl ${rpc} -H 'content-type: application/json' -d '${request}'`,

@@ -13,6 +13,9 @@ const REGISTERS = {
   opening: { importWh: 30, exportWh: 4 },
 };
 
+/** It also reads as a number. */
+const ID = '12e4'.padStart(64, '1');
+
 it.each([
   ['audit list', 'audit_list', { limit: 20 }],
   ['audit list --to 0 --limit 5', 'audit_list', { toStep: 0, limit: 5 }],
@@ -22,8 +25,11 @@ it.each([
   ['chain block', 'chain_getBlock', { height: 'latest', transactions: 'ids' }],
   ['chain block 0 --full', 'chain_getBlock', { height: 0, transactions: 'full' }],
   ['chain block final', 'chain_getBlock', { height: 'final', transactions: 'ids' }],
-  ['chain block 12e4', 'chain_getBlock', { hash: '12e4', transactions: 'ids' }],
-  ['chain tx 12e4', 'tx_getTimeline', { id: '12e4' }],
+  [`chain block ${ID}`, 'chain_getBlock', { hash: ID, transactions: 'ids' }],
+  [`chain tx ${ID}`, 'tx_getTimeline', { id: ID }],
+  ['chain blocks', 'chain_getBlocks', { limit: 20 }],
+  ['chain blocks --from 0 --limit 5', 'chain_getBlocks', { from: 0, limit: 5 }],
+  ['chain mempool', 'tx_getPending', { limit: 20 }],
   ['chain pending', 'tx_getPending', { limit: 20 }],
   ['chain pending --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
   ['chain verify', 'chain_verify', {}],
@@ -107,15 +113,15 @@ it.each([
 it.each([
   ['audit export', 'audit_export', {}],
   ['audit export --step 0 --member p-3', 'audit_export', { issuedStep: 0, member: 'p-3' }],
-  ['chain proof aa', 'chain_getProof', { tradeId: 'aa' }],
-  ['chain proof --tx aa', 'chain_getProof', { transactionId: 'aa' }],
+  [`chain proof ${ID}`, 'chain_getProof', { tradeId: ID }],
+  [`chain proof --tx ${ID}`, 'chain_getProof', { transactionId: ID }],
   ['price cheapest', 'price_getForecast', { cheapest: 5 }],
   ['price cheapest --member p-3 --count 2', 'price_getForecast', { member: 'p-3', cheapest: 2 }],
-  ['proof trade aa --headers 2', 'chain_getProof', { tradeId: 'aa', headers: 2 }],
+  [`proof trade ${ID} --headers 2`, 'chain_getProof', { tradeId: ID, headers: 2 }],
   [
-    'proof transaction aa --no-finality',
+    `proof transaction ${ID} --no-finality`,
     'chain_getProof',
-    { transactionId: 'aa', headers: 0, finality: false },
+    { transactionId: ID, headers: 0, finality: false },
   ],
   [
     'proof settlement --step 0 --member 3',
@@ -127,7 +133,7 @@ it.each([
     'chain_getProof',
     { balance: { account: '3', height: 7 }, headers: 0 },
   ],
-  ['proof action aa', 'chain_getProof', { action: { id: 'aa' }, headers: 0 }],
+  [`proof action ${ID}`, 'chain_getProof', { action: { id: ID }, headers: 0 }],
   [
     'proof action --kind lift --member 3',
     'chain_getProof',

@@ -21,6 +21,7 @@ import { queriesOf } from './queries.ts';
 import { authorityHandlers } from './recovery.ts';
 import { regulatorHandlers } from './regulator/regulator.ts';
 import { simulatePolicyHandlers } from './regulator/simulate-policy.ts';
+import { searchHandlers } from './search.ts';
 import { billingHandlers } from './statements/billing.ts';
 import { statementHandlers } from './statements/statement.ts';
 import { treeHandlers } from './tree.ts';
@@ -34,6 +35,7 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...netHandlers(queries),
     ...chainHandlers(queries),
     ...treeHandlers(queries),
+    ...searchHandlers(queries),
     ...txHandlers(queries),
     ...miningHandlers(queries),
     ...marketHandlers(queries),

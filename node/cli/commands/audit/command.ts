@@ -6,7 +6,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { LIMIT_OPTION, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
-import { printJson, printLine, printNote, printResult } from '../../output.ts';
+import { printJson, printNote, printResult } from '../../output.ts';
 import { CHECKPOINT_OPTION } from '../proof/options.ts';
 
 function listCommand(y: Argv): Argv {

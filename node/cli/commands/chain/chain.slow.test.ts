@@ -39,10 +39,11 @@ it('prints the tip and the final block', async () => {
   expect((await ask('chain info', { chain_getInfo: stalled })).out).toMatch(/no quorum of 7.*deep fork/s);
 });
 
-it('prints a block with all its trades', async () => {
+it('prints a block with all its transactions and trades', async () => {
   const [trade] = readExample('chain_getBlock').receipts.trades;
   const receipts = { trades: ['t1', 't2'].map((id) => ({ ...trade, id })) };
-  const block = { ...HEADER, parent: 'cc', targetHex: 'dd', confirmations: 13, final: true, receipts };
+  const transactions = [{ ...readExample('tx_get'), id: 'x1' }];
+  const block = { ...HEADER, transactions, parent: 'cc', targetHex: 'dd', confirmations: 13, final: true, receipts };
 
   expect((await ask('chain block', { chain_getBlock: block })).lines).toEqual([
     'height 42',
@@ -55,6 +56,8 @@ it('prints a block with all its trades', async () => {
     'transactions 1',
     'confirmations 13, final',
     'main chain yes',
+    'TRANSACTION FROM STEP CONTENT',
+    'x1 p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
     'TRADE KIND SELLER BUYER kWh CHF/kWh',
     't1 AUCTION p-0007 p-0003 0.750 0.1425',
     't2 AUCTION p-0007 p-0003 0.750 0.1425',
@@ -118,14 +121,14 @@ it.each([
   const blockHash = createHash('sha256').update(Buffer.from('aabb', 'hex')).digest('hex');
   const answers = { chain_getProof: { leaf: 'aa', branch: ['bb'], gindex, blockHash } };
 
-  const [text, json] = [await ask('chain proof aa', answers), await ask('chain proof aa --json', answers)];
+  const [text, json] = [await ask('chain proof aaaa', answers), await ask('chain proof aaaa --json', answers)];
 
   expect([text.code, json.code, JSON.parse(json.out).verified]).toEqual([code, code, verified]);
   expect(text.lines.at(-1)).toMatch(verified ? 'verified yes' : 'verified NO');
 });
 
 // The documented examples have the right form, but no valid signature.
-it.each(['trade aa', 'clearing'])('proof %s saves nothing that does not verify', async (typed) => {
+it.each(['trade aaaa', 'clearing'])('proof %s saves nothing that does not verify', async (typed) => {
   const { code } = await ask(`proof ${typed} --out proof.json`);
 
   expect([code, existsSync('proof.json')]).toEqual([7, false]);

@@ -1,74 +1,18 @@
 /** `wattmesh chain`. */
 import type { Argv } from 'yargs';
-import { displayName } from '../../../chain/protocol/home-names.ts';
-import { parseBlockName } from '../../../daemon/rpc/block-names.ts';
-import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
-import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
+import { connectToNode } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
+import { resolveId } from '../../lookup.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { blockCommand, blocksCommand } from './blocks.ts';
 import { infoCommand } from './info.ts';
-import { pendingCommand, txCommand } from './transactions.ts';
-
-function blockCommand(y: Argv): Argv {
-  return y.command(
-    'block [id]',
-    'Show a block by height or hash',
-    (options) =>
-      withNodeOptions(options)
-        .positional('id', {
-          type: 'string',
-          default: 'latest',
-          describe: 'Block height or hash, "latest" or "final"',
-        })
-        .option('full', {
-          type: 'boolean',
-          default: false,
-          describe: 'Include full transactions instead of IDs',
-        })
-        .example('$0 chain block 12', 'Show block 12')
-        .example('$0 chain block final', 'Show the newest irreversible block')
-        .example('$0 chain block 12 --full --json', 'Include full transactions'),
-    async (args) => {
-      const { client } = await connectToNode(args);
-      const id = parseBlockName(args.id);
-      const block = await client.call('chain_getBlock', { ...id, transactions: args.full ? 'full' : 'ids' });
-      const trades = block.receipts?.trades ?? [];
-      const homes = await listHomeNames(client);
-      const { currency } = await nodeLocale(client);
-      printResult(args.json, block, () => [
-        ...fieldLines([
-          ['height', block.height],
-          ['hash', block.hash],
-          ['parent', block.parent],
-          ['author', displayName(homes, block.author)],
-          ['time', timeText(block.timestampMs)],
-          ['target', block.targetHex],
-          ['state root', block.stateRoot],
-          ['transactions', block.transactions.length],
-          ['confirmations', `${block.confirmations}${block.final ? ', final' : ''}`],
-          ['main chain', block.mainChain ? 'yes' : 'no'],
-        ]),
-        ...(trades.length === 0
-          ? []
-          : tableLines(
-              ['TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`],
-              trades.map((trade) => [
-                trade.id.slice(0, 16),
-                trade.kind,
-                displayName(homes, trade.seller),
-                displayName(homes, trade.buyer),
-                kwhText(trade.energyWh),
-                priceText(trade.priceMicroEurPerKwh),
-              ]),
-            )),
-      ]);
-    },
-  );
-}
+import { showCommand } from './show.ts';
+import { mempoolCommand, pendingCommand, txCommand } from './transactions.ts';
 
 /** A small computer needs hours for each year of blocks. */
 const VERIFY_TIMEOUT_S = { default: 7 * 86_400, least: 300 };
@@ -128,7 +72,7 @@ function proofCommand(y: Argv): Argv {
     async (args) => {
       const { proofRoot } = await import('../proof/verify.ts');
       const { client } = await connectToNode(args);
-      const subject = args.trade === undefined ? { transactionId: args.tx! } : { tradeId: args.trade };
+      const subject = args.trade === undefined ? { transactionId: await resolveId(client, 'transaction', args.tx!) } : { tradeId: await resolveId(client, 'trade', args.trade) };
       const proof = await client.call('chain_getProof', subject);
       const verified = proofRoot(proof) === proof.blockHash;
       printResult(args.json, { ...proof, verified }, () =>
@@ -178,8 +122,11 @@ function checkpointCommand(y: Argv): Argv {
 
 export const chainCommand = declareGroup('chain', 'Inspect and verify the chain', [
   infoCommand,
+  showCommand,
+  blocksCommand,
   blockCommand,
   txCommand,
+  mempoolCommand,
   pendingCommand,
   verifyCommand,
   proofCommand,

@@ -1,4 +1,4 @@
-/** `wattmesh chain tx|pending`. */
+/** `wattmesh chain tx|mempool|pending`. */
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
@@ -13,12 +13,13 @@ import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/rep
 import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
+import { withId } from '../../lookup.ts';
 import { LIMIT_OPTION, type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 const MARKS = { done: '[x]', waiting: '[ ]', failed: '[!]' } as const;
 
-async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
+export async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
   const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
   return {
     name: (account) => displayName(homes, account),
@@ -30,7 +31,7 @@ async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
   };
 }
 
-function timelineLines(
+export function timelineLines(
   timeline: Result<'tx_getTimeline'>,
   formats: TimelineFormats,
   args: NodeOptions,
@@ -70,26 +71,27 @@ export function txCommand(y: Argv): Argv {
     'Follow a transaction, and an order to its line on the bill',
     (options) =>
       withNodeOptions(options)
-        .positional('id', { type: 'string', demandOption: true, describe: 'Transaction ID' })
+        .positional('id', { type: 'string', demandOption: true, describe: 'Transaction ID, or its first digits' })
         .example('$0 chain tx 7b02ce41…', 'Follow an order ("market order" prints the ID)'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const timeline = await client.call('tx_getTimeline', { id: args.id });
+      const wanted = { kind: 'transaction', text: args.id, nodeFlags: repeatNodeOptions(args) } as const;
+      const timeline = await withId(client, wanted, (id) => client.call('tx_getTimeline', { id }));
       const formats = await loadFormats(client);
       printResult(args.json, timeline, () => timelineLines(timeline, formats, args));
     },
   );
 }
 
-export function pendingCommand(y: Argv): Argv {
+function declareMempool(y: Argv, name: string, description: string): Argv {
   return y.command(
-    'pending',
-    "List the transactions in a node's mempool",
+    name,
+    description,
     (options) =>
       withNodeOptions(options)
         .option('member', { type: 'string', describe: 'Filter by sender, such as p-0003' })
         .option('limit', LIMIT_OPTION)
-        .example('$0 chain pending --node n03', 'Show what waits for a block at n03'),
+        .example(`$0 chain ${name} --node n03`, 'Show what waits for a block at n03'),
     async (args) => {
       const { client } = await connectToNode(args);
       const pending = await client.call('tx_getPending', { limit: args.limit, account: args.member });
@@ -106,10 +108,18 @@ export function pendingCommand(y: Argv): Argv {
         count === 0
           ? ['no pending transactions']
           : [
-              ...tableLines(['TRANSACTION', 'RECEIVED', 'FROM', '>STEP', 'CONTENT'], rows),
+              ...tableLines(['~TRANSACTION', 'RECEIVED', 'FROM', '>STEP', 'CONTENT'], rows),
               `${count} pending, ${bytes} bytes${count > items.length ? `; the first ${items.length} are shown (--limit)` : ''}`,
             ],
       );
     },
   );
+}
+
+export function mempoolCommand(y: Argv): Argv {
+  return declareMempool(y, 'mempool', 'List the transactions that wait for a block');
+}
+
+export function pendingCommand(y: Argv): Argv {
+  return declareMempool(y, 'pending', 'Earlier name of "chain mempool"');
 }

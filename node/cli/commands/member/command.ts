@@ -11,6 +11,7 @@ import { dataDirOption, JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
+import { listCommand } from './list.ts';
 import { openMeterCommand, registersText, replaceMeterCommand } from './meter.ts';
 
 function registerCommand(y: Argv): Argv {
@@ -170,7 +171,7 @@ function reportCommand(y: Argv): Argv {
   );
 }
 
-export const memberCommand = declareGroup('member', 'Manage membership and appeals', [
+export const memberCommand = declareGroup('member', 'List members, and manage membership and appeals', [
   registerCommand,
   statusCommand,
   termsCommand,
@@ -181,4 +182,5 @@ export const memberCommand = declareGroup('member', 'Manage membership and appea
   leaveCommand,
   appealCommand,
   reportCommand,
+  listCommand,
 ]);

@@ -8,7 +8,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
-import { printLine, printNote, printResult } from '../../output.ts';
+import { printNote, printResult, printVerbatim } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
 import { withSimulateMetersOptions } from './simulate-options.ts';
 
@@ -77,7 +77,7 @@ function watchCommand(y: Argv): Argv {
         const { closed } = await client.subscribe('meter', ({ data }) => {
           if (args.meter !== undefined && data.meterId !== args.meter) return;
           const { meterId, atMs, importWh, exportWh, powerW } = data;
-          printLine(
+          printVerbatim(
             args.json
               ? JSON.stringify(data)
               : `${timeText(atMs)}  ${meterId}  ${powerW} W  ${importWh} Wh in  ${exportWh} Wh out`,

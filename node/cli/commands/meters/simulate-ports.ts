@@ -11,7 +11,7 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/file
 import { chainClock, sleepOnChain } from '../../../platform/time/clock.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printLine, printNote } from '../../output.ts';
+import { printNote, printVerbatim } from '../../output.ts';
 
 /** Throws USAGE. */
 function lineIn(path: string, option: string): string {
@@ -54,7 +54,7 @@ function createPrinter(meterId: string): MeterPort {
     waiting: () => process.stdout.writableLength,
     publish({ temperatureCentiC, pvW, ...figures }) {
       const reading = { meterId, ...figures, sequence: sequence++, pvW: pvW ?? null };
-      printLine(writePayload(reading, temperatureCentiC === undefined ? {} : { temperatureCentiC }));
+      printVerbatim(writePayload(reading, temperatureCentiC === undefined ? {} : { temperatureCentiC }));
     },
   };
 }

@@ -2,11 +2,13 @@
 
 import type { Argv } from 'yargs';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
+import { resolveId } from '../../lookup.ts';
 import { JSON_OPTION, type NodeOptions, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { CHECKPOINT_OPTION } from './options.ts';
@@ -39,8 +41,18 @@ async function reportExport(lines: string[], rows: Result<'chain_getProof'>[], o
   if (out !== undefined) printNote(`written to ${out}; check it with: wattmesh proof verify ${out}`);
 }
 
+type Subject = ParamsInput<'chain_getProof'>;
+
+async function completeId(client: RpcClient, asked: Subject): Promise<Subject> {
+  const { tradeId, transactionId, action } = asked;
+  if (tradeId !== undefined) return { tradeId: await resolveId(client, 'trade', tradeId) };
+  if (transactionId !== undefined) return { transactionId: await resolveId(client, 'transaction', transactionId) };
+  if (action?.id !== undefined) return { action: { ...action, id: await resolveId(client, 'action', action.id) } };
+  return asked;
+}
+
 /** Requests a proof, verifies it independently of the node, and writes the file. */
-async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getProof'>): Promise<void> {
+async function exportProof(args: ExportOptions, asked: Subject): Promise<void> {
   const [{ provenLines }, { requireProof }, { proofTextOf }, { writeText }] = await Promise.all([
     import('./verify.ts'),
     import('../../../outputs/proofs/verify.ts'),
@@ -50,7 +62,8 @@ async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getPro
   const { client } = await connectToNode(args);
   // Older nodes reject the parameter, so the default is not sent.
   const finality = args.finality ? {} : { finality: false };
-  const row = await client.call('chain_getProof', { ...asked, headers: args.headers, ...finality });
+  const subject = await completeId(client, asked);
+  const row = await client.call('chain_getProof', { ...subject, headers: args.headers, ...finality });
   await completeFinality(client, [row]);
 
   const text = proofTextOf([row]);

@@ -23,6 +23,7 @@ import { priceMethods } from './price.ts';
 import { prosumerMethods } from './prosumer.ts';
 import { regulatorMethods } from './regulator.ts';
 import { rpcMethods } from './rpc.ts';
+import { searchMethods } from './search.ts';
 import { simulatePolicyMethods } from './simulate-policy.ts';
 import { statementMethods } from './statement.ts';
 import { treeMethods } from './tree.ts';
@@ -38,6 +39,7 @@ export const METHODS = {
   ...netMethods,
   ...chainMethods,
   ...treeMethods,
+  ...searchMethods,
   ...txMethods,
   ...miningMethods,
   ...marketMethods,

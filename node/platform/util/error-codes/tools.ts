@@ -20,6 +20,8 @@ export const TOOLS_ERRORS = {
   FILE_UNWRITABLE: ['failure', 'The file cannot be written.'],
   FORECAST_HISTORY_SHORT: ['usage', 'Too little history to train on; choose a later `--from`.'],
   FORECAST_PERIOD: ['usage', 'The evaluation period is not within the file.'],
+  ID_AMBIGUOUS: ['usage', 'Several ids begin with these digits; type more of them.'],
+  ID_NOT_FOUND: ['missing', 'No block, transaction, trade or member has this id or name.'],
   INTERRUPTED: ['interrupted', 'The user interrupted the command.'],
   KPI_INPUT_INVALID: ['failure', 'A KPI input is out of range or inconsistent.'],
   LESSON_NOT_FOUND: ['notFound', 'Unknown lesson; see `wattmesh lesson list`.'],

@@ -13,10 +13,11 @@ import { isDamage } from '../../../../platform/storage/store-errors.ts';
 import { compareBytes } from '../../../../platform/util/bytes.ts';
 import { assert, WattmeshError } from '../../../../platform/util/errors.ts';
 import { createLru } from '../../../../platform/util/lru.ts';
-import { termsOfBlock, termsOfReceipts } from './terms.ts';
+import { boundIdTerms, termsOfBlock, termsOfReceipts } from './terms.ts';
 
 /** Holds the height, in decimal, up to which every stored block is indexed. */
 export const PROGRESS_KEY = metaKey('index');
+const MAX_HEIGHT = 0xffff_ffff;
 const EMPTY = new Uint8Array(0);
 
 interface Content {
@@ -32,6 +33,8 @@ export interface BlockIndex {
   commit(batch: PersistBatch, records: StoreOp[]): Promise<void>;
   /** Candidate heights in [from, to], ascending, including in-flight commits. Throws INDEX_DAMAGED. */
   heights(term: Uint8Array, from: number, to: number): Promise<number[]>;
+  /** The heights of up to `limit` entries whose id may begin with these hex digits. Throws INDEX_DAMAGED. */
+  findIdPrefix(prefix: string, limit: number): Promise<number[]>;
   /** Makes the next start rebuild the index, and throws INDEX_DAMAGED. */
   reportDamage(reason: string): Promise<never>;
 }
@@ -85,6 +88,26 @@ export function createBlockIndex(store: Store): BlockIndex {
     });
   }
 
+  async function readHeights(low: Uint8Array, high: Uint8Array, limit?: number): Promise<number[]> {
+    assert(isEnabled, 'the index is enabled before it is read');
+    const keys = [...unwritten]
+      .flat()
+      .map(({ key }) => key)
+      .filter((key) => compareBytes(key, low) >= 0 && compareBytes(key, high) < 0);
+
+    try {
+      for await (const entry of store.range(low, high, limit)) {
+        if ('damaged' in entry) return await reportDamage('checksum mismatch');
+        keys.push(entry.key);
+      }
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      return reportDamage(error.message);
+    }
+
+    return keys.slice(0, limit).map(indexedHeightOf);
+  }
+
   return {
     enable() {
       isEnabled = true;
@@ -102,24 +125,12 @@ export function createBlockIndex(store: Store): BlockIndex {
       return written;
     },
     async heights(term, from, to) {
-      assert(isEnabled, 'the index is enabled before it is read');
-      const [low, high] = [indexKey(term, from), indexKey(term, to + 1)];
-      const keys = [...unwritten]
-        .flat()
-        .map(({ key }) => key)
-        .filter((key) => compareBytes(key, low) >= 0 && compareBytes(key, high) < 0);
-
-      try {
-        for await (const entry of store.range(low, high)) {
-          if ('damaged' in entry) return await reportDamage('checksum mismatch');
-          keys.push(entry.key);
-        }
-      } catch (error) {
-        if (!isDamage(error)) throw error;
-        return reportDamage(error.message);
-      }
-
-      return [...new Set(keys.map(indexedHeightOf))].sort((a, b) => a - b);
+      const heights = await readHeights(indexKey(term, from), indexKey(term, to + 1));
+      return [...new Set(heights)].sort((a, b) => a - b);
+    },
+    findIdPrefix(prefix, limit) {
+      const [first, last] = boundIdTerms(prefix);
+      return readHeights(indexKey(first, 0), indexKey(last, MAX_HEIGHT), limit);
     },
   };
 }

@@ -5,7 +5,7 @@ import { transactionId } from '../../../../chain/protocol/codec.ts';
 import { type Receipts, RegulatorAction, Trade } from '../../../../chain/protocol/receipts.ts';
 import type { Block } from '../../../../chain/protocol/types.ts';
 import { TERM_BYTES } from '../../../../platform/storage/layout.ts';
-import { concatBytes } from '../../../../platform/util/bytes.ts';
+import { concatBytes, fromHex } from '../../../../platform/util/bytes.ts';
 
 const ID_TAG = Uint8Array.of(8);
 
@@ -32,6 +32,13 @@ export const TERMS = {
   /** A transaction, trade or action, by the start of its id. A collision costs one more block read. */
   id: (id: Uint8Array) => concatBytes(ID_TAG, id.slice(0, TERM_BYTES - 1)),
 };
+
+/** The lowest and highest term of the ids that begin with some hex digits. */
+export function boundIdTerms(prefix: string): [first: Uint8Array, last: Uint8Array] {
+  const digits = 2 * (TERM_BYTES - 1);
+  const fill = (filler: string): Uint8Array => TERMS.id(fromHex(prefix.padEnd(digits, filler).slice(0, digits))!);
+  return [fill('0'), fill('f')];
+}
 
 export function hasResults(receipts: Receipts): boolean {
   return Object.values(receipts).some((list) => list.length > 0);

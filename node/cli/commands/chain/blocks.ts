@@ -1,0 +1,135 @@
+/** `wattmesh chain block|blocks`. */
+import type { Argv } from 'yargs';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import { parseBlockName, parseHeight } from '../../../daemon/rpc/block-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { describeTransaction, type TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
+import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
+import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
+import { heightOption } from '../../height-option.ts';
+import { connectToHolder, withId } from '../../lookup.ts';
+import { LIMIT_OPTION, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { printResult } from '../../output.ts';
+import { loadFormats } from './transactions.ts';
+
+type Block = Result<'chain_getBlock'>;
+
+/** A number that may also be the start of a hash. */
+const HASH_LIKE = /^(?:0\d{3,}|\d{10,})$/;
+
+function transactionLines({ transactions }: Block, formats: TimelineFormats): string[] {
+  const rows = transactions.map((one) =>
+    typeof one === 'string'
+      ? [one]
+      : [one.id, formats.name(one.account), String(one.step), describeTransaction(one, formats)],
+  );
+  return rows.length === 0 ? [] : ['', ...tableLines(['~TRANSACTION', 'FROM', '>STEP', 'CONTENT'], rows)];
+}
+
+function tradeLines({ receipts }: Block, { name }: TimelineFormats, currency: string): string[] {
+  const titles = ['~TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`];
+  const rows = (receipts?.trades ?? []).map((trade) => [
+    trade.id,
+    trade.kind,
+    name(trade.seller),
+    name(trade.buyer),
+    kwhText(trade.energyWh),
+    priceText(trade.priceMicroEurPerKwh),
+  ]);
+  return rows.length === 0 ? [] : ['', ...tableLines(titles, rows)];
+}
+
+/** A block's header, transactions and trades. */
+export async function describeBlock(client: RpcClient, block: Block): Promise<string[]> {
+  const [formats, { currency }] = await Promise.all([loadFormats(client), nodeLocale(client)]);
+
+  return [
+    ...fieldLines([
+      ['height', block.height],
+      ['hash', block.hash],
+      ['parent', block.parent],
+      ['author', formats.name(block.author)],
+      ['time', timeText(block.timestampMs)],
+      ['target', block.targetHex],
+      ['state root', block.stateRoot],
+      ['transactions', block.transactions.length],
+      ['confirmations', `${block.confirmations}${block.final ? ', final' : ''}`],
+      ['main chain', block.mainChain ? 'yes' : 'no'],
+    ]),
+    ...transactionLines(block, formats),
+    ...tradeLines(block, formats, currency),
+  ];
+}
+
+export function blockCommand(y: Argv): Argv {
+  return y.command(
+    'block [id]',
+    'Show a block with its transactions and trades',
+    (options) =>
+      withNodeOptions(options)
+        .positional('id', {
+          type: 'string',
+          default: 'latest',
+          describe: 'Block height, hash or its first digits, "latest" or "final"',
+        })
+        .option('full', {
+          type: 'boolean',
+          default: false,
+          describe: 'With --json, include full transactions instead of IDs',
+        })
+        .example('$0 chain block 12', 'Show block 12')
+        .example('$0 chain block final', 'Show the newest irreversible block')
+        .example('$0 chain block 12 --full --json', 'Include full transactions'),
+    async (args) => {
+      if (['list', 'ls'].includes(args.id)) {
+        throw usageError(`unknown command "chain block ${args.id}"`, 'Did you mean: wattmesh chain blocks');
+      }
+
+      const isHeight = parseHeight(args.id) !== null && !HASH_LIKE.test(args.id);
+      const { client } = await (isHeight ? connectToNode(args) : connectToHolder(args, args.id));
+      const transactions = args.full || !args.json ? 'full' : 'ids';
+      const read = (name: string) => client.call('chain_getBlock', { ...parseBlockName(name), transactions });
+
+      const block = isHeight
+        ? await read(args.id)
+        : await withId(client, { kind: 'block', text: args.id, nodeFlags: repeatNodeOptions(args) }, read);
+
+      const lines = await describeBlock(client, block);
+      printResult(args.json, block, () => lines);
+    },
+  );
+}
+
+export function blocksCommand(y: Argv): Argv {
+  return y.command(
+    'blocks',
+    'List blocks, newest first',
+    (options) =>
+      withNodeOptions(options)
+        .option('from', heightOption('from', 'Newest block to list: a height, "latest" (default) or "final"'))
+        .option('limit', LIMIT_OPTION)
+        .example('$0 chain blocks --from final --limit 5', 'List the five newest irreversible blocks'),
+    async (args) => {
+      const { client } = await connectToNode(args);
+      const page = await client.call('chain_getBlocks', { from: args.from, limit: args.limit });
+      const homes = await listHomeNames(client);
+
+      const rows = page.items.map((block) => [
+        String(block.height),
+        block.hash,
+        timeText(block.timestampMs),
+        displayName(homes, block.author),
+        String(block.transactionCount),
+        String(block.tradeCount),
+        kwhText(block.tradedWh),
+      ]);
+      printResult(args.json, page, () => [
+        ...tableLines(['>HEIGHT', '~HASH', 'TIME', 'AUTHOR', '>TXS', '>TRADES', '?>kWh'], rows),
+        ...(page.nextFrom === null ? [] : [`more: --from ${page.nextFrom}`]),
+      ]);
+    },
+  );
+}

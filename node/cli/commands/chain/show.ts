@@ -1,0 +1,123 @@
+/** `wattmesh chain show`. */
+import type { Argv } from 'yargs';
+import { accountFromName, isSystemAccount } from '../../../chain/protocol/accounts.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
+import { type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { printResult } from '../../output.ts';
+import { describeBlock } from './blocks.ts';
+import { loadFormats, timelineLines } from './transactions.ts';
+
+function tradeLines(trade: NonNullable<Match['trade']>, formats: TimelineFormats): string[] {
+  const extras = Object.entries({
+    fee: trade.feeNanoEur,
+    'seller bonus': trade.sellerBonusNanoEur,
+    'buyer bonus': trade.buyerBonusNanoEur,
+    penalty: trade.penaltyNanoEur,
+  }).filter(([, amount]) => amount !== '0');
+
+  return fieldLines([
+    ['trade', trade.id],
+    ['kind', trade.kind],
+    ['step', trade.step],
+    ['seller', formats.name(trade.seller)],
+    ['buyer', formats.name(trade.buyer)],
+    ['energy', formats.energy(trade.energyWh)],
+    ['price', formats.price(trade.priceMicroEurPerKwh)],
+    ...extras.map(([name, amount]) => [name, formats.money(amount)] as const),
+    ['block', `${trade.blockHeight}, ${trade.final ? 'final' : 'not final yet'}`],
+  ]);
+}
+
+function actionLines({ id, blockHeight, action }: Match, formats: TimelineFormats): string[] {
+  const { kind, member, fromStep, posting } = action!;
+
+  return fieldLines([
+    ['action', id],
+    ['kind', kind],
+    ['member', formats.name(member)],
+    ['from step', fromStep],
+    ['amount', posting === undefined ? null : formats.money(posting.amountNanoEur)],
+    ['block', blockHeight],
+  ]);
+}
+
+function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats, args: NodeOptions): string[] {
+  const fields = fieldLines([
+    ['member', formats.name(member.id)],
+    ['status', `${member.status}${member.miner ? ', miner' : ''}`],
+    ['balance', formats.money(member.balanceNanoEur)],
+    ['reserved', formats.money(member.reservedNanoEur)],
+    ['credit limit', formats.money(member.creditLimitNanoEur)],
+    ['solar', `${member.pvWp} Wp`],
+    ['battery', formats.energy(member.batteryWh)],
+    ['meter', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
+  ]);
+
+  return [...fields, '', `Its bill: wattmesh prosumer statement --member ${member.id}${repeatNodeOptions(args)}`];
+}
+
+async function printMatch(client: RpcClient, match: Match, args: NodeOptions): Promise<void> {
+  const { kind, id } = match;
+  const formats = await loadFormats(client);
+  const print = (value: unknown, lines: string[]): void =>
+    printResult(args.json, { ...match, [kind]: value }, () => lines);
+
+  switch (kind) {
+    case 'block': {
+      const block = await client.call('chain_getBlock', { hash: id, transactions: 'full' });
+      return print(block, await describeBlock(client, block));
+    }
+    case 'transaction': {
+      const timeline = await client.call('tx_getTimeline', { id });
+      return print(timeline, timelineLines(timeline, formats, args));
+    }
+    case 'member': {
+      const member = await client.call('prosumer_get', { id });
+      return print(member, memberLines(member, formats, args));
+    }
+    case 'trade':
+      return print(match.trade, tradeLines(match.trade!, formats));
+    case 'action':
+      return print(match.action, actionLines(match, formats));
+  }
+}
+
+function rejectSystemAccount(query: string, args: NodeOptions): void {
+  const account = /^\d+$/.test(query) ? null : accountFromName(query.toLowerCase());
+  if (account === null || !isSystemAccount(account)) return;
+
+  throw new WattmeshError({
+    code: 'ID_NOT_FOUND',
+    message: `${query} is an account of the community, not a member`,
+    remedy: `see its balance: wattmesh community kpis --json${repeatNodeOptions(args)}`,
+  });
+}
+
+export function showCommand(y: Argv): Argv {
+  return y.command(
+    'show <query>',
+    'Find and show a block, transaction, trade or member',
+    (options) =>
+      withNodeOptions(options)
+        .positional('query', {
+          type: 'string',
+          demandOption: true,
+          describe: "A height, a member's name, or any ID or its first digits",
+        })
+        .example('$0 chain show 12', 'Show block 12')
+        .example('$0 chain show n03', 'Show a member and its balance')
+        .example('$0 chain show 7b02ce41', 'Show whatever has an ID that begins like this'),
+    async (args) => {
+      const { query } = args;
+      rejectSystemAccount(query, args);
+
+      const { client, options } = await connectToHolder(args, query);
+      await printMatch(client, requireOne(await client.call('chain_search', { query }), query), options);
+    },
+  );
+}

@@ -1,0 +1,121 @@
+/** Resolves a height, name, id or shortened id that the user typed. */
+import { ID_DIGITS, MIN_PREFIX_DIGITS, parseIdPrefix } from '../daemon/rpc/block-names.ts';
+import type { RpcClient } from '../daemon/rpc/client.ts';
+import type { Result } from '../daemon/rpc/schema/methods.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { connectToNode, ifSupported } from './connect.ts';
+import type { NodeOptions } from './options.ts';
+import { printNote } from './output.ts';
+
+type Found = Result<'chain_search'>;
+export type Match = Found['items'][number];
+type Kind = Match['kind'];
+
+const NOT_FOUND = {
+  block: 'BLOCK_NOT_FOUND',
+  transaction: 'TX_NOT_FOUND',
+  trade: 'TRADE_NOT_FOUND',
+  action: 'ACTION_NOT_FOUND',
+  member: 'PROSUMER_NOT_FOUND',
+} as const;
+
+function adviseOnMiss(query: string, { limits, asOf }: Found): string {
+  if (/^\d{1,9}$/.test(query)) return [`The newest block has height ${asOf.height}.`, ...limits].join('\n');
+  if (parseIdPrefix(query) === null) {
+    return `give a height, at least ${MIN_PREFIX_DIGITS} hex digits of an id, or a name from: wattmesh member list`;
+  }
+
+  const causes = 'Check the id. A reorganisation may have removed it, and roots and keys are not searched.';
+  return [...limits, causes].join('\n');
+}
+
+/** The only match. Throws ID_AMBIGUOUS with the candidates, or the kind's error for not found. */
+export function requireOne(found: Found, query: string, kind?: Kind): Match {
+  const { items, more } = found;
+  if (items.length === 1 && !more) return items[0]!;
+
+  if (items.length === 0 && !more) {
+    throw new WattmeshError({
+      code: kind === undefined ? 'ID_NOT_FOUND' : NOT_FOUND[kind],
+      message: `no ${kind ?? 'block, transaction, trade or member'} matches "${query}"`,
+      remedy: adviseOnMiss(query, found),
+    });
+  }
+
+  const candidates = items.map(
+    (item) => `  ${item.id}  ${item.kind}${item.kind === 'block' ? ` ${item.blockHeight}` : ''}`,
+  );
+  throw new WattmeshError({
+    code: 'ID_AMBIGUOUS',
+    message: `several ids begin with "${query}"`,
+    remedy: ['type more digits:', ...candidates, ...(more ? ['  and others'] : [])].join('\n'),
+  });
+}
+
+async function hasMatch(client: RpcClient, query: string): Promise<boolean> {
+  const found = await ifSupported(client.call('chain_search', { query }));
+  return found !== null && found.items.length > 0;
+}
+
+/**
+ * Connects to a node that knows an id, and returns the options that select it. Unless the user chose a node, this may
+ * be any node of the testnet, because `testnet status` prints the blocks of both sides of a split.
+ */
+export async function connectToHolder(
+  options: NodeOptions,
+  query: string,
+): Promise<{ client: RpcClient; options: NodeOptions }> {
+  const { listOtherNodes } = await import('./target.ts');
+  const target = await connectToNode(options);
+  const usual = { client: target.client, options };
+  const others = parseIdPrefix(query) === null ? [] : listOtherNodes(options, target);
+  if (others.length === 0 || (await hasMatch(target.client, query))) return usual;
+
+  // A node that is down has nothing to add.
+  const answers = await Promise.allSettled(others.map(({ client }) => hasMatch(client, query)));
+  const holder = others[answers.findIndex((answer) => answer.status === 'fulfilled' && answer.value)];
+  if (holder === undefined) return usual;
+
+  printNote(`note: not every node has this; the answer is from ${holder.name}`);
+  const chosen = { ...options, node: holder.name };
+  return { client: (await connectToNode(chosen)).client, options: chosen };
+}
+
+/** The whole id that `text` begins. A node of a release without the lookup gets the text as it is. */
+export async function resolveId(client: RpcClient, kind: Kind, text: string): Promise<string> {
+  const prefix = parseIdPrefix(text);
+  if (prefix === null) {
+    throw new WattmeshError({
+      code: 'RPC_INVALID_PARAMS',
+      message: `invalid ${kind} id "${text}"`,
+      remedy: `give the id, or at least its first ${MIN_PREFIX_DIGITS} hex digits`,
+    });
+  }
+  if (prefix.length === ID_DIGITS) return prefix;
+
+  const found = await ifSupported(client.call('chain_search', { query: text, kind }));
+  return found === null ? text : requireOne(found, text, kind).id;
+}
+
+/** Calls `use` with the whole id. If the id is of another kind, the error names the command that shows it. */
+export async function withId<T>(
+  client: RpcClient,
+  { kind, text, nodeFlags }: { kind: Kind; text: string; nodeFlags: string },
+  use: (id: string) => Promise<T>,
+): Promise<T> {
+  try {
+    return await use(await resolveId(client, kind, text));
+  } catch (error) {
+    const isMiss = error instanceof WattmeshError && [NOT_FOUND[kind], 'HISTORY_NOT_KEPT'].includes(error.code);
+    if (!isMiss) throw error;
+
+    const items = (await ifSupported(client.call('chain_search', { query: text })))?.items ?? [];
+    if (items.length !== 1 || items[0]!.kind === kind) throw error;
+
+    throw new WattmeshError({
+      code: NOT_FOUND[kind],
+      message: `no ${kind} has this id, but one ${items[0]!.kind} does`,
+      remedy: `show it: wattmesh chain show ${text}${nodeFlags}`,
+    });
+  }
+}

@@ -1,0 +1,177 @@
+/** Handler of `chain_search`. Every scan has a fixed bound, so its time does not grow with the chain. */
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import type { Chain } from '../../chain/core/chain.ts';
+import { isSystemAccount } from '../../chain/protocol/accounts.ts';
+import { transactionIdHex } from '../../chain/protocol/codec.ts';
+import { RegulatorAction } from '../../chain/protocol/receipts.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { tipState } from '../access/node-access.ts';
+import { ID_DIGITS, parseHeight, parseIdPrefix } from '../rpc/block-names.ts';
+import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { readBlock, receiptsOf } from './blocks.ts';
+import { blockAt, blocksFrom } from './history/branch.ts';
+import { asOf, findAccount, isFinal, nameOf, type Queries, resolveHeight } from './queries.ts';
+import { firstKept, requireKept } from './retention.ts';
+import { timelineHandlers } from './timeline/timeline.ts';
+
+type Found = Omit<Result<'chain_search'>, 'asOf'>;
+type Match = Found['items'][number];
+type Kind = Match['kind'];
+
+const MAX_MATCHES = 10;
+/** Each index entry costs the read of a block. */
+const MAX_INDEX_ENTRIES = 32;
+const MAX_SCANNED_HEADERS = 4096;
+/** Hashes are printed with at least this many digits, so a number this long may be one as well as a height. */
+const PRINTED_DIGITS = 10;
+
+const matchBlock = ({ idHex, height }: HeaderNode): Match => ({ kind: 'block', id: idHex, blockHeight: height });
+
+function findByHeight(chain: Chain, query: string): Match[] {
+  const named = parseHeight(query);
+  if (named === null) return [];
+
+  const height = resolveHeight(chain, named);
+  if (height > 0 && height < chain.firstHeader()) {
+    if (query.length >= PRINTED_DIGITS) return [];
+    requireKept(chain, height);
+  }
+
+  const node = chain.mainChainAt(height);
+  return node === null ? [] : [matchBlock(node)];
+}
+
+function findMember({ access }: Queries, name: string): Match[] {
+  const account = findAccount(access, name);
+  if (account === null || isSystemAccount(account) || account >= tipState(access).memberCount()) return [];
+  return [{ kind: 'member', id: nameOf(account), blockHeight: null }];
+}
+
+/** The archive finds a header by the end of its hash, so a prefix finds only those that are still in memory. */
+function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
+  if (prefix.length === ID_DIGITS) {
+    const node = chain.node(prefix);
+    return { items: node === undefined ? [] : [matchBlock(node)], limits: [] };
+  }
+
+  const from = Math.max(
+    chain.archivedHeight() + 1,
+    chain.firstHeader(),
+    chain.tip().height - MAX_SCANNED_HEADERS + 1,
+  );
+  const nodes = [chain.genesis, ...chain.sideBlocks(), ...blocksFrom(chain, from)].reverse();
+  const limit = `A shortened hash finds only blocks from height ${from}; give an older block's height or whole hash.`;
+
+  return {
+    items: nodes.filter(({ idHex }) => idHex.startsWith(prefix)).map(matchBlock),
+    limits: from > 1 ? [limit] : [],
+  };
+}
+
+/** Everything in a block that has an id. An action has two: its transaction's body and its receipt. */
+async function listContents({ access, walk }: Queries, node: HeaderNode): Promise<Match[]> {
+  const { transactions } = await readBlock(access, node);
+  const { receipts, tradeId } = await walk.receipts(node);
+  const { trades, actions } = receiptsOf(receipts, tradeId);
+  const blockHeight = node.height;
+  const place = { blockHeight, blockHash: node.idHex, final: isFinal(access, node) };
+
+  return [
+    ...transactions.map((one): Match => ({ kind: 'transaction', id: transactionIdHex(one), blockHeight })),
+    ...trades.map((trade): Match => ({ kind: 'trade', id: trade.id, blockHeight, trade: { ...trade, ...place } })),
+    ...actions.flatMap((action, i) =>
+      [action.bodyRoot, toHex(RegulatorAction.hashTreeRoot(receipts.actions[i]!))]
+        .filter((id) => /[^0]/.test(id))
+        .map((id): Match => ({ kind: 'action', id, blockHeight, action })),
+    ),
+  ];
+}
+
+async function findInBlocks(queries: Queries, prefix: string): Promise<Found> {
+  const { chain } = queries.access.core;
+  const tip = chain.tip();
+  const heights = await queries.access.store.index.findIdPrefix(prefix, MAX_INDEX_ENTRIES + 1);
+  const first = firstKept(chain);
+
+  const items: Match[] = [];
+  for (const height of new Set(heights.slice(0, MAX_INDEX_ENTRIES))) {
+    if (height < first || height > tip.height) continue;
+    const contents = await listContents(queries, blockAt(chain, tip, height));
+    items.push(...contents.filter(({ id }) => id.startsWith(prefix)));
+  }
+
+  const limits: string[] = [];
+  if (first > 0) limits.push(`This node stores blocks from height ${first}; ask an archive node for older ones.`);
+  if (queries.access.store.isLight) limits.push("A light node has only its own member's records; ask a full node.");
+
+  return { items, more: heights.length > MAX_INDEX_ENTRIES, limits };
+}
+
+/** Searches the mempool, and the outbox, which also remembers own transactions that expired or were pruned. */
+function findOutsideBlocks({ access: { core } }: Queries, prefix: string): Match[] {
+  const own = (core.outbox?.list() ?? []).map(({ transaction, status, block }) => ({
+    transaction,
+    blockHeight: status === 'final' ? block!.height : null,
+  }));
+  const pending = core.mempool.list().map(({ transaction }) => ({ transaction, blockHeight: null }));
+
+  return [...own, ...pending]
+    .map(({ transaction, blockHeight }): Match => ({ kind: 'transaction', id: transactionIdHex(transaction), blockHeight }))
+    .filter(({ id }) => id.startsWith(prefix));
+}
+
+/** A whole id also finds a transaction that was dropped, or that only another node of the testnet has. */
+async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
+  try {
+    const { block } = await timelineHandlers(queries).tx_getTimeline({ id, local: false }, { access: 'read' });
+    return [{ kind: 'transaction', id, blockHeight: block?.height ?? null }];
+  } catch (error) {
+    if (error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code)) return [];
+    throw error;
+  }
+}
+
+async function search(queries: Queries, { query, kind }: Params<'chain_search'>): Promise<Found> {
+  const { chain } = queries.access.core;
+  const isWanted = (one: Kind): boolean => kind === undefined || kind === one;
+
+  // A bare number is a height, unless a member is asked for.
+  const mayBeMember = kind === 'member' || (kind === undefined && !/^\d+$/.test(query));
+  const named = [
+    ...(isWanted('block') ? findByHeight(chain, query) : []),
+    ...(mayBeMember ? findMember(queries, query) : []),
+  ];
+  const prefix = parseIdPrefix(query);
+  if (prefix === null || kind === 'member' || (named.length > 0 && query.length < PRINTED_DIGITS)) {
+    return { items: named, more: false, limits: [] };
+  }
+
+  const nothing: Found = { items: [], more: false, limits: [] };
+  const blocks = isWanted('block') ? findBlocksByHash(chain, prefix) : nothing;
+  // The mempool comes first: a transaction may move from there into a block while the index is read.
+  const outside = isWanted('transaction') ? findOutsideBlocks(queries, prefix) : [];
+  const stored = kind === 'block' ? nothing : await findInBlocks(queries, prefix);
+
+  const matches = [...named, ...blocks.items, ...stored.items, ...outside];
+  if (matches.length === 0 && prefix.length === ID_DIGITS && isWanted('transaction')) {
+    matches.push(...(await findByTimeline(queries, prefix)));
+  }
+
+  const distinct = new Map<string, Match>();
+  for (const match of matches) if (isWanted(match.kind) && !distinct.has(match.id)) distinct.set(match.id, match);
+
+  return {
+    items: [...distinct.values()].slice(0, MAX_MATCHES),
+    more: (stored.more && prefix.length < ID_DIGITS) || distinct.size > MAX_MATCHES,
+    limits: [...blocks.limits, ...stored.limits],
+  };
+}
+
+export function searchHandlers(queries: Queries): Pick<RpcHandlers, 'chain_search'> {
+  return {
+    async chain_search({ query, kind }) {
+      return { ...(await search(queries, { query: query.trim(), kind })), asOf: asOf(queries.access) };
+    },
+  };
+}
