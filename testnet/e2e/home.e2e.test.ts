@@ -110,7 +110,7 @@ describe.skipIf(executable === null)('"My home" on the home network', () => {
     await logIn(password);
     await page.getByText('Saved in November').waitFor();
     for (const shown of [
-      'Saved in November €0.70 Cost without the community €6.30 Cost with the community €5.60',
+      'Saved in November €0.70 Cost at grid prices €6.30 Cost with the community €5.60',
       'What I owe Still open from invoices €0.50 Cost since the last invoice €5.60',
       'From neighbours 7.0 kWh From the grid 14.0 kWh',
       'Monday 11:00–14:00 About €0.20 per kWh',

@@ -2,7 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import { createSolarLog } from '../../roles/member/solar-log.ts';
+import { readingWarnings } from '../../roles/metering/reading-warnings.ts';
 import type { HomeFigures } from '../../rpc/home/document.ts';
 import { writeFinalSavings } from '../../store/chain/final-savings.ts';
 import * as outcomes from '../history/outcomes.ts';
@@ -187,4 +189,37 @@ it("lists the household's own tasks, and no prices on a node that lags", async (
   const nowMs = () => plain.access.core.clockMs() + 86_400_000;
   expect(await documentOf(plain, 0, { nowMs })()).toMatchObject({ tasks: ['behind'], prices: [] });
   expect(await documentOf(plain, null)()).toMatchObject({ figures: 'applicant' });
+});
+
+it.each([
+  ['reports', Number.MAX_SAFE_INTEGER, 'readings-late'],
+  ['is silent', 0, 'meter'],
+])('names the cause of a substituted reading when the meter %s', async (_, latestMs, task) => {
+  const chain = plannedChain([{ flowsWh: [0, 1000] }, { flowsWh: [0, 200], silent: [1] }]);
+  const state = tipState(chain.access);
+  const warnings = readingWarnings({
+    genesis: genesisOf(chain.access),
+    state,
+    account: 1,
+    meterKey: state.member(1).meterKey,
+    submitted: null,
+    meter: { id: 'main', latestMs, problem: undefined },
+  });
+
+  expect((await documentOf(chain, 1, { warnings })()).tasks).toEqual([task]);
+});
+
+it("ends with a finished run, and gives the member's saving from its summary", async () => {
+  const members = [
+    { member: 'p-0001', savingNanoEur: ct(12) },
+    { member: 'p-0000', savingNanoEur: ct(-7) },
+  ];
+  const ending = { run: { steps: 6, saving: { members } } };
+  const untilMs = Date.parse('2027-11-01T02:00+01:00');
+
+  expect(await figuresOf(plain, 0, { ending })).toMatchObject({
+    run: { fromMs: Date.parse('2027-10-31T20:00+01:00'), untilMs, savingNanoEur: ct(-7) },
+    months: [{ untilMs }, { month: '2027-10' }],
+    energy: { fromNeighboursWh: 2000, fromGridWh: 4000 },
+  });
 });

@@ -1,7 +1,8 @@
 /** Builds the document of the page "My home" for the node's own member. */
 
 import { isProven } from '../../../chain/core/light/proven-state.ts';
-import { openSteps, readingWindow } from '../../../chain/market/windows.ts';
+import { calendarMs, openSteps, readingWindow } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { CHANGE } from '../../../chain/protocol/membership.ts';
 import type { Agent } from '../../../home/agent/interface.ts';
@@ -12,7 +13,8 @@ import { declaredLocale } from '../../access/locale.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { hasFellowMiners } from '../../access/sync-report.ts';
 import { calendarNow } from '../../roles/metering/metering.ts';
-import type { HomeDocument, HomeFigures, HomePrice, HomeTask } from '../../rpc/home/document.ts';
+import { isReadingLate } from '../../roles/metering/reading-warnings.ts';
+import type { HomeDocument, HomeFigures, HomePrice, HomeRun, HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { ownCreditWarnings } from '../../warnings/credit.ts';
 import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
@@ -46,6 +48,10 @@ const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   PROTOCOL_UNSUPPORTED: 'update',
 };
 
+function chooseTask(warning: Warning): HomeTask | undefined {
+  return isReadingLate(warning) ? 'readings-late' : TASK_OF[warning.code];
+}
+
 function isCutOff(access: NodeAccess): boolean {
   return hasFellowMiners(access) && access.network.peers().length === 0;
 }
@@ -53,7 +59,7 @@ function isCutOff(access: NodeAccess): boolean {
 function listTasks(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
-  const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
+  const tasks = new Set(warnings.flatMap((warning) => chooseTask(warning) ?? []));
   if (isCutOff(access)) tasks.add('offline');
 
   const dueMs = readingWindow(genesis, state.market().nextToSettle).untilMs;
@@ -110,6 +116,19 @@ function isSimulated({ config, dataDir }: NodeAccess, fromStep: number): boolean
   return readSimulatedPeriods(dataDir).some(({ untilStep }) => untilStep === null || untilStep > fromStep);
 }
 
+function describeRun(access: NodeAccess, member: number): HomeRun | undefined {
+  const run = access.ending?.run;
+  const own = run?.saving?.members.find((row) => row.member === accountName(member));
+  if (!run || !own) return undefined;
+
+  const genesis = genesisOf(access);
+  return {
+    fromMs: calendarMs(genesis, 0),
+    untilMs: calendarMs(genesis, run.steps),
+    savingNanoEur: own.savingNanoEur,
+  };
+}
+
 type Read = Pick<HomeDocument, 'isSimulated'> & { figures: HomeFigures };
 
 /** Requests at one tip share one read of the history. Reads run sequentially, so each continues from the last. */
@@ -136,7 +155,8 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
     const { months, latest, account } = await readMonths(subject);
     const isRead = latest !== undefined && months[0]!.saving.basis !== 'no-readings';
     const energy = isRead ? await readEnergy(subject, latest) : null;
-    return { figures: { months, energy, account }, isSimulated: isSimulated(access, latest?.fromStep ?? 0) };
+    const figures = { run: describeRun(access, member), months, energy, account };
+    return { figures, isSimulated: isSimulated(access, latest?.fromStep ?? 0) };
   };
 
   let last: { tip: string; read: Promise<Read> } | null = null;

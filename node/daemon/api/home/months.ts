@@ -25,7 +25,7 @@ import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { firstHeightOfStep } from '../history/branch.ts';
 import { amountOf, combine, outcomeOf, type Sums } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
-import type { Queries } from '../queries.ts';
+import { limitToRun, type Queries } from '../queries.ts';
 
 /** The current month and the twelve before it. */
 const MAX_MONTHS = 13;
@@ -56,7 +56,7 @@ interface Ledger {
 function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
   const genesis = genesisOf(queries.access);
   const spans: MonthSpan[] = [];
-  let untilStep = view.state.market().nextToSettle;
+  let untilStep = limitToRun(queries.access, view.state.market().nextToSettle - 1) + 1;
 
   while (untilStep > view.base.firstStep && spans.length < MAX_MONTHS) {
     const month = localDateAt(calendarMs(genesis, untilStep - 1), timeZone).slice(0, 7);

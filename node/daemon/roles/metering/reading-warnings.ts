@@ -31,6 +31,15 @@ export interface ReadingFacts {
 
 type Cause = Pick<Warning, 'message' | 'remedy'>;
 
+const NOT_INCLUDED: Cause = {
+  message: 'no reading reached a block within the reading window',
+  remedy: 'keep the node running and connected, and have the meter report at least once per step',
+};
+
+/** Whether readings were substituted although the meter reports, as after a split of the network. */
+export const isReadingLate = ({ code, message }: Warning): boolean =>
+  code === 'READING_SUBSTITUTED' && message.endsWith(NOT_INCLUDED.message);
+
 const registersText = (registers: Omit<SubmittedReading, 'step'>): string =>
   `${registers.importRegisterWh} Wh import and ${registers.exportRegisterWh} Wh export`;
 
@@ -87,10 +96,7 @@ function explainAbsence({ genesis, meter, meterKey }: ReadingFacts, step: number
     };
   }
 
-  return {
-    message: 'no reading reached a block within the reading window',
-    remedy: 'keep the node running and connected, and have the meter report at least once per step',
-  };
+  return NOT_INCLUDED;
 }
 
 function expulsionWarning({ state, account }: ReadingFacts): Warning {

@@ -46,6 +46,7 @@ export type HomeTask =
   | 'unconfirmed'
   | 'behind'
   | 'meter'
+  | 'readings-late'
   | 'devices'
   | 'battery-silent'
   | 'battery-ignores'
@@ -64,7 +65,16 @@ export interface HomePrice {
   readonly perKwh: number;
 }
 
+/** A finished run's saving, against the same home without a community. */
+export interface HomeRun {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly savingNanoEur: NanoEur;
+}
+
 export interface HomeFigures {
+  /** Only under `testnet open`, if the run's summary has the member's saving. */
+  readonly run?: HomeRun | undefined;
   /** Newest first; months in which the member was not settled are left out. */
   readonly months: readonly HomeMonth[];
   /** Energy of the first entry of `months`; null if there is none or it has no reading. */

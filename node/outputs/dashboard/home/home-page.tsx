@@ -6,7 +6,7 @@ import { post, useHome } from './client.ts';
 import { EnergyCard, HoursCard } from './energy-cards.tsx';
 import { type HomeLocale, homeLocaleOf, LANGUAGES, type Language, languageOf } from './locale.ts';
 import { LoginForm } from './login-form.tsx';
-import { InvoicesCard, OweCard, SavingCard } from './money-cards.tsx';
+import { InvoicesCard, OweCard, RunSavingCard, SavingCard } from './money-cards.tsx';
 
 const LANGUAGE_KEY = 'wattmesh-language';
 
@@ -37,7 +37,7 @@ function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
     );
   }
 
-  const { months, energy, account } = figures;
+  const { run, months, energy, account } = figures;
   const [latest] = months;
   const isOpen = account.openNanoEur !== null && voice.cents(account.openNanoEur) > 0;
   const texts = [...taskTexts, ...(isOpen ? [words.payInvoice] : [])];
@@ -47,18 +47,16 @@ function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
       {home.isSimulated && <p className="note">{words.simulated}</p>}
       <div className="cards">
         {texts.length > 0 && tasks}
-        {latest === undefined ? (
-          <p className="card">{words.nothingYet}</p>
-        ) : (
-          <SavingCard voice={voice} month={latest} />
-        )}
+        {run && <RunSavingCard voice={voice} run={run} />}
+        {!run && latest && <SavingCard voice={voice} month={latest} />}
+        {!run && !latest && <p className="card">{words.nothingYet}</p>}
         {(energy !== null || account.openNanoEur !== null || account.notInvoicedNanoEur !== '0') && (
           <OweCard voice={voice} account={account} />
         )}
         {latest && energy && <EnergyCard voice={voice} month={latest} energy={energy} />}
         <HoursCard voice={voice} prices={home.prices} />
-        <InvoicesCard voice={voice} months={months} />
-        {texts.length === 0 && tasks}
+        {!run && <InvoicesCard voice={voice} months={months} />}
+        {!run && texts.length === 0 && tasks}
       </div>
     </>
   );

@@ -1,7 +1,29 @@
 /** The saving, the amount owed and the invoices. */
-import type { HomeAccount, HomeMonth } from '../../../daemon/rpc/home/document.ts';
+import type { HomeAccount, HomeMonth, HomeRun } from '../../../daemon/rpc/home/document.ts';
+import { Notes } from '../app/notes.tsx';
 import { Card, MoneyRow } from './card.tsx';
 import type { HomeLocale } from './locale.ts';
+
+function Saving({ voice, cents }: { voice: HomeLocale; cents: number }) {
+  return <p className={cents < 0 ? 'headline bad' : 'headline good'}>{voice.money(cents)}</p>;
+}
+
+export function RunSavingCard({ voice, run }: { voice: HomeLocale; run: HomeRun }) {
+  const { words } = voice;
+  const cents = voice.cents(run.savingNanoEur);
+
+  return (
+    <Card title={cents < 0 ? words.run.lost : words.run.saved}>
+      <Saving voice={voice} cents={cents} />
+      <p>{words.run.baseline}</p>
+      <p className="note">{words.period(voice.instant(run.fromMs), voice.instant(run.untilMs))}</p>
+      <Notes title={words.notes}>
+        <p>{words.run.basis}</p>
+        {cents < 0 && <p>{words.lossCauses}</p>}
+      </Notes>
+    </Card>
+  );
+}
 
 export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMonth }) {
   const { words } = voice;
@@ -19,16 +41,21 @@ export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMon
   const costCents = voice.cents(String(BigInt(saving.standAloneNanoEur) - BigInt(saving.savingNanoEur)));
   return (
     <Card title={cents < 0 ? words.lost(name) : words.saved(name)}>
-      <p className={cents < 0 ? 'headline' : 'headline good'}>{voice.money(cents)}</p>
+      <Saving voice={voice} cents={cents} />
       <dl>
         <MoneyRow voice={voice} labels={words.alone} cents={costCents + cents} />
         <MoneyRow voice={voice} labels={words.together} cents={costCents} />
       </dl>
       <p className="note">
-        {words.period(voice.instant(month.fromMs), voice.instant(month.untilMs))} {words[saving.basis]}{' '}
-        {saving.basis === 'provisional' && month.hasEstimates && words.estimates}
+        {words.period(voice.instant(month.fromMs), voice.instant(month.untilMs))} {words[saving.basis]}
       </p>
-      {saving.basis === 'provisional' && cents < 0 && <p className="note">{words.lossCauses}</p>}
+      {saving.basis === 'provisional' && (
+        <Notes title={words.notes}>
+          <p>{words.comparison}</p>
+          {month.hasEstimates && <p>{words.estimates}</p>}
+          {cents < 0 && <p>{words.lossCauses}</p>}
+        </Notes>
+      )}
     </Card>
   );
 }
@@ -51,9 +78,12 @@ export function OweCard({ voice, account }: { voice: HomeLocale; account: HomeAc
           cents={voice.cents(notInvoicedNanoEur)}
         />
       </dl>
-      <p className="note">
-        {words.runningNote} {words.paymentsLag}
-      </p>
+      <p className="note">{words.notABill}</p>
+      <Notes title={words.notes}>
+        <p>
+          {words.runningNote} {words.paymentsLag}
+        </p>
+      </Notes>
     </Card>
   );
 }

@@ -25,6 +25,8 @@ export const DE: Words = {
       'Diese Zahlen sind veraltet. Prüfen Sie, ob Ihr Wattmesh-Rechner online ist. Wenn ja, informieren Sie Ihre Gemeinschaft.',
     meter:
       'Ihre Zählerwerte kommen nicht an. Prüfen Sie Strom und WLAN des Lesegeräts. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
+    'readings-late':
+      'Ihr Zähler funktioniert, aber einige Werte haben die Gemeinschaft zu spät erreicht. Bis der nächste ankommt, werden sie geschätzt. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online.',
     devices:
       'Die Meldungen Ihrer Batterie oder Solaranlage sind nicht lesbar oder passen nicht zum Zähler. Wenden Sie sich an die Person, die sie eingerichtet hat.',
     'battery-silent':
@@ -52,11 +54,20 @@ export const DE: Words = {
   saved: (month) => `Gespart im ${month}`,
   lost: (month) => `Mehr bezahlt im ${month}`,
   period: (from, until) => `Vom ${from} bis ${until}.`,
-  alone: { cost: 'Kosten ohne die Gemeinschaft', income: 'Einnahmen ohne die Gemeinschaft' },
+  alone: { cost: 'Kosten zu Netzpreisen', income: 'Einnahmen zu Netzpreisen' },
   together: { cost: 'Kosten mit der Gemeinschaft', income: 'Einnahmen mit der Gemeinschaft' },
-  provisional:
-    'Noch nicht endgültig. Verglichen wird, was durch Ihren Zähler floss, mit denselben Mengen zum Standardtarif. Beiträge und vereinbarte Preise auf Ihrer Rechnung können das ändern.',
+  provisional: 'Noch nicht endgültig.',
+  comparison:
+    'Verglichen wird, was durch Ihren Zähler floss, mit denselben Mengen zum Standardtarif. Beiträge und vereinbarte Preise auf Ihrer Rechnung können das ändern.',
   final: 'Endgültig, laut Monatsabrechnung.',
+  notes: 'So wird gerechnet',
+  run: {
+    saved: 'Gespart in diesem Testlauf',
+    lost: 'Verlust in diesem Testlauf',
+    baseline: 'Gegenüber demselben Haushalt ohne Gemeinschaft.',
+    basis:
+      'Der Haushalt ohne Gemeinschaft ist simuliert. Energie, die in Batterie, Auto oder Warmwasserspeicher bleibt, zählt mit.',
+  },
   lossCauses:
     'Über wenige Tage kann das vorkommen: Umlagen fallen vor Prämien und Erstattungen an, und im Voraus vereinbarter Strom kann von Ihren Zählerwerten abweichen.',
   estimates: 'Einige Zählerwerte fehlten und sind geschätzt.',
@@ -72,15 +83,18 @@ export const DE: Words = {
   sinceInvoice: { cost: 'Kosten seit der letzten Rechnung', income: 'Einnahmen seit der letzten Rechnung' },
   running: { cost: 'Bisherige Kosten, abzüglich Zahlungen', income: 'Bisheriges Guthaben' },
   paymentsLag: 'Eine Zahlung erscheint hier vielleicht erst mit der nächsten Rechnung.',
+  notABill: 'Der laufende Betrag ist keine Rechnung. Zahlen Sie nur, was auf Ihrer Rechnung steht.',
   runningNote:
-    'Der laufende Betrag ist keine Rechnung. Er umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Anders als die Ersparnis enthält er auch die letzten Stunden und im Voraus gekauften oder verkauften Strom. Zahlen Sie nur, was auf Ihrer Rechnung steht.',
+    'Der laufende Betrag umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Anders als die Ersparnis enthält er auch die letzten Stunden und im Voraus gekauften oder verkauften Strom.',
 
   energy: (month) => `Mein Strom im ${month}`,
   sun: 'Von meiner Solaranlage',
   neighbours: 'Von Nachbarn',
   grid: 'Aus dem Netz',
   toNeighbours: 'An Nachbarn abgegeben',
-  toGrid: 'Ins Netz eingespeist',
+  toGrid: 'Ins Netz eingespeist steht.',
+  runningNote:
+    'Der laufende Betrag umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Anders als die Ersparnis enthält er auch die letzten Stunden und im Voraus gekauften oder verkauften Strom.',
   sunNote: 'Solarstrom zählt hier, wenn Sie ihn zu Hause verbraucht oder gespeichert haben.',
   sunUnmeasured:
     'Selbst verbrauchter Solarstrom wird nicht angezeigt: Ihr Zähler sieht ihn nicht, und Ihre Solaranlage hat ihn für diesen Zeitraum nicht gemeldet.',

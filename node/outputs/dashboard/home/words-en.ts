@@ -10,6 +10,8 @@ const tasks: Record<HomeTask, string> = {
     'These figures are out of date. Check that your Wattmesh computer is online. If it is, tell your community.',
   meter:
     'Your meter readings are not getting through. Check the power and Wi-Fi of your meter reader. If this stays, tell your community.',
+  'readings-late':
+    'Your meter works, but some readings reached the community too late. They are estimated until the next one arrives. Keep your Wattmesh computer on and online.',
   devices:
     'The reports of your battery or solar system are unreadable or do not match your meter. Tell the person who set them up.',
   'battery-silent':
@@ -49,11 +51,20 @@ export const EN = {
   saved: (month: string) => `Saved in ${month}`,
   lost: (month: string) => `Paid extra in ${month}`,
   period: (from: string, until: string) => `From ${from} until ${until}.`,
-  alone: { cost: 'Cost without the community', income: 'Income without the community' },
+  alone: { cost: 'Cost at grid prices', income: 'Income at grid prices' },
   together: { cost: 'Cost with the community', income: 'Income with the community' },
-  provisional:
-    'Not final yet. It compares what went through your meter with the same amounts at the standard tariff. Fees and agreed prices on your invoice can change it.',
+  provisional: 'Not final yet.',
+  comparison:
+    'The saving compares what went through your meter with the same amounts at the standard tariff. Fees and agreed prices on your invoice can change it.',
   final: "Final, from the month's settlement.",
+  notes: 'How this is worked out',
+  run: {
+    saved: 'Saved in this run',
+    lost: 'Lost in this run',
+    baseline: 'Against the same home without a community.',
+    basis:
+      'The home without a community is simulated. Energy left in a battery, car or water heater counts too.',
+  },
   lossCauses:
     'Over a few days this can happen: levies are charged before rewards and refunds arrive, and electricity agreed ahead may not match what your meter shows.',
   estimates: 'Some meter readings were missing and are estimated.',
@@ -69,15 +80,18 @@ export const EN = {
   sinceInvoice: { cost: 'Cost since the last invoice', income: 'Income since the last invoice' },
   running: { cost: 'Cost so far, less payments', income: 'In your favour so far' },
   paymentsLag: 'A payment may show here only with your next invoice.',
+  notABill: 'The running amount is not a bill. Pay only what your invoice asks for.',
   runningNote:
-    'The running amount is not a bill. It covers all your electricity, also any that your own supplier bills. Unlike the saving, it also includes the latest hours and electricity bought or sold ahead. Pay only what your invoice asks for.',
+    'The running amount covers all your electricity, also any that your own supplier bills. Unlike the saving, it also includes the latest hours and electricity bought or sold ahead.',
 
   energy: (month: string) => `My electricity in ${month}`,
   sun: 'From my solar panels',
   neighbours: 'From neighbours',
   grid: 'From the grid',
   toNeighbours: 'Given to neighbours',
-  toGrid: 'Fed into the grid',
+  toGrid: 'Fed into the grid for.',
+  runningNote:
+    'The running amount covers all your electricity, also any that your own supplier bills. Unlike the saving, it also includes the latest hours and electricity bought or sold ahead.',
   sunNote: 'Solar power counts here if you used or stored it at home.',
   sunUnmeasured:
     'Solar power that you used at home is not shown: your meter does not see it, and your solar system has not reported it for this period.',

@@ -24,6 +24,8 @@ export const IT: Words = {
       'Questi dati non sono aggiornati. Controlli che il computer Wattmesh sia connesso. Se lo è, avvisi la comunità.',
     meter:
       'Le letture del contatore non arrivano. Controlli alimentazione e Wi-Fi del lettore. Se il problema resta, avvisi la comunità.',
+    'readings-late':
+      'Il contatore funziona, ma alcune letture sono arrivate alla comunità troppo tardi. Sono stimate fino all’arrivo della prossima. Tenga il computer Wattmesh acceso e connesso.',
     devices:
       'I dati della batteria o dell’impianto solare non sono leggibili o non corrispondono al contatore. Avvisi chi li ha installati.',
     'battery-silent':
@@ -48,11 +50,20 @@ export const IT: Words = {
   saved: (month) => `Risparmio di ${month}`,
   lost: (month) => `Spesa in più di ${month}`,
   period: (from, until) => `Periodo: ${from} – ${until}.`,
-  alone: { cost: 'Costo senza la comunità', income: 'Ricavo senza la comunità' },
+  alone: { cost: 'Costo ai prezzi di rete', income: 'Ricavo ai prezzi di rete' },
   together: { cost: 'Costo con la comunità', income: 'Ricavo con la comunità' },
-  provisional:
-    'Non ancora definitivo. Confronta ciò che è passato dal contatore con le stesse quantità alla tariffa standard. Quote e prezzi concordati in fattura possono cambiarlo.',
+  provisional: 'Non ancora definitivo.',
+  comparison:
+    'Confronta ciò che è passato dal contatore con le stesse quantità alla tariffa standard. Quote e prezzi concordati in fattura possono cambiarlo.',
   final: 'Definitivo, secondo il conguaglio del mese.',
+  notes: 'Come si calcola',
+  run: {
+    saved: 'Risparmio in questa simulazione',
+    lost: 'Perdita in questa simulazione',
+    baseline: 'Rispetto alla stessa casa senza comunità.',
+    basis:
+      'La casa senza comunità è simulata. Conta anche l’energia rimasta in batteria, auto o scaldabagno.',
+  },
   lossCauses:
     'Su pochi giorni può succedere: i contributi sono addebitati prima di premi e rimborsi, e l’energia concordata in anticipo può differire da quella misurata dal contatore.',
   estimates: 'Alcune letture del contatore mancavano e sono stimate.',
@@ -68,15 +79,18 @@ export const IT: Words = {
   sinceInvoice: { cost: 'Costo dall’ultima fattura', income: 'Ricavo dall’ultima fattura' },
   running: { cost: 'Costo finora, meno i pagamenti', income: 'A suo credito finora' },
   paymentsLag: 'Un pagamento potrebbe comparire qui solo con la prossima fattura.',
+  notABill: 'L’importo in corso non è una fattura. Paghi solo quanto indicato in fattura.',
   runningNote:
-    'L’importo in corso non è una fattura. Comprende tutta la sua energia, anche quella fatturata da un suo fornitore. A differenza del risparmio, include anche le ultime ore e l’energia comprata o venduta in anticipo. Paghi solo quanto indicato in fattura.',
+    'L’importo in corso comprende tutta la sua energia, anche quella fatturata da un suo fornitore. A differenza del risparmio, include anche le ultime ore e l’energia comprata o venduta in anticipo.',
 
   energy: (month) => `La mia energia di ${month}`,
   sun: 'Dai miei pannelli solari',
   neighbours: 'Dai vicini',
   grid: 'Dalla rete',
   toNeighbours: 'Ceduta ai vicini',
-  toGrid: 'Immessa in rete',
+  toGrid: 'Immessa in rete fattura.',
+  runningNote:
+    'Comprende tutta la sua energia, anche quella fatturata da un suo fornitore. A differenza del risparmio, include anche le ultime ore e l’energia comprata o venduta in anticipo.',
   sunNote: 'L’energia solare conta qui se l’ha usata o accumulata in casa.',
   sunUnmeasured:
     'L’energia solare usata in casa non è mostrata: il contatore non la vede e l’impianto non l’ha comunicata per questo periodo.',
