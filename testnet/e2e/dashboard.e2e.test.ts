@@ -9,6 +9,7 @@ import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { PAGE_NAMES, type PageName } from '../../node/daemon/rpc/page-names.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { COLOURS } from '../../node/outputs/charts/palette.ts';
 import type { HealOutcome } from '../chaos/heal-outcome.ts';
 import {
   findBrowser,
@@ -42,7 +43,7 @@ const OUTCOME = [
 const SHOWS: Record<PageName, readonly string[]> = {
   live: [
     ...OUTCOME,
-    '.day-line',
+    '.legend :text("Own sun and battery")',
     'dt:text("Local share")',
     '.ring .newest',
     '.sankey .flow',
@@ -60,7 +61,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'h2:text("Forecast accuracy")',
   ],
   market: [
-    '.plot path[stroke^="var(--tone"]',
+    `.plot path:is([stroke="${COLOURS.load}"], [stroke="${COLOURS.solar}"])`,
     'meter',
     'strong:text("active")',
     'h2:text("Contracts")',
@@ -273,6 +274,10 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       await page.emulateMedia({ colorScheme: 'dark' });
       await page.setViewportSize(PHONE);
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(PHONE.width);
+      expect(await page.locator('nav.pages').evaluate((menu) => menu.scrollWidth)).toBeLessThanOrEqual(
+        PHONE.width,
+      );
+      expect(await cutTables(page)).toEqual([]);
       expect(await seriousFindings(page)).toEqual([]);
       await page.setViewportSize(DESK);
       expect(seen).toEqual({ errors: [], foreign: [] });
@@ -387,6 +392,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       await page.getByRole('button', { name: 'Partition' }).click();
       await page.locator('.faults').getByRole('link', { name: 'See the network' }).click();
       await page.getByRole('heading', { name: 'Network', exact: true }).waitFor();
+      await page.getByText('Final on n01').waitFor();
       await count('.peers .group').toBe(2);
       // The first side's branch also holds the common blocks, which are grey.
       for (const tone of [1, 2])

@@ -3,6 +3,7 @@
 import { apportion } from '../market/sharing/keys.ts';
 import { sharedEnergyWh } from '../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
+import type { IncentiveRates } from '../protocol/incentives.ts';
 import type { SettlementLine, Trade } from '../protocol/receipts.ts';
 import { computeStandAlone, indexTrades, inferMetering, sumMemberPayments } from './member-step.ts';
 
@@ -23,6 +24,12 @@ export interface StepOutcome {
   readonly blockHash: string;
   readonly sharedWh: number;
   readonly nettedWh: number;
+  /** Absent from one member's part of the step, which is what a light node stores. */
+  readonly community?: {
+    readonly p2pWh: number;
+    /** The levies and the reward of members with an exact reading. */
+    readonly rates: IncentiveRates;
+  };
   readonly members: readonly MemberOutcome[];
 }
 

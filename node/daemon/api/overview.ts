@@ -15,10 +15,12 @@ import { combine, outcomeOf, type Sums } from './history/sums.ts';
 import { openView, type View } from './history/view.ts';
 import { accountOf, limitToRun, type Queries } from './queries.ts';
 
+type HomeReader = ReturnType<typeof readHomes>;
+
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
 
 /** Load, PV and battery are given only if known for every member, since a partial sum would mislead. */
-function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<typeof readHomes> | null) {
+function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: HomeReader | null) {
   const gridWh = sum(members.map((own) => own.netImportWh - Math.sign(own.netImportWh) * own.sharedWh));
   const homes = members.flatMap(({ member }) => homeOf?.(accountName(member), step) ?? []);
   if (homes.length < members.length) return { ...UNKNOWN, sharedWh, gridWh };
@@ -29,6 +31,23 @@ function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<t
     loadWh: sum(homes.map((home) => home.loadWh)),
     pvWh: sum(homes.map((home) => home.pvWh)),
     batteryWh: sum(homes.map((home) => -home.chargedWh)),
+  };
+}
+
+/** The figures of a step that only the whole community has. */
+function describeCommunityStep({ step, community, members }: StepOutcome, homeOf: HomeReader | null) {
+  if (community === undefined) return {};
+
+  const { p2pWh, rates } = community;
+  const ownUsesWh = members.flatMap(({ member, netImportWh }) => {
+    const home = homeOf?.(accountName(member), step);
+    return home ? Math.max(0, home.loadWh - Math.max(0, netImportWh)) : [];
+  });
+  const { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, sharedRewardMicroEurPerKwh } = rates;
+
+  return {
+    tiers: { ownWh: ownUsesWh.length < members.length ? null : sum(ownUsesWh), p2pWh },
+    rates: { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, sharedRewardMicroEurPerKwh },
   };
 }
 
@@ -86,6 +105,7 @@ export async function getOverview(
       step,
       calendarMs: calendarMs(genesis, step),
       ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
+      ...(settled && describeCommunityStep(settled, homeOf)),
     };
   });
 

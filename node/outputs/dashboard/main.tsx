@@ -8,6 +8,7 @@ import { queryClient } from './rpc/queries.ts';
 import './styles/base.css';
 import './styles/parts.css';
 import './styles/network.css';
+import './styles/phone-tables.css';
 
 takeTokenFromUrl();
 // Pasting the link into an open dashboard changes only the fragment.

@@ -1,12 +1,20 @@
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
+import { writePaletteCss } from '../charts/palette.ts';
 
 /** The node behind `npm run dashboard`. */
 const target = process.env.WATTMESH_RPC || 'http://127.0.0.1:8645';
 
+/** Puts the shared colours at the head of the style sheet that every page loads. */
+const palette: Plugin = {
+  name: 'palette',
+  enforce: 'pre',
+  transform: (css, id) => (id.endsWith('/styles/base.css') ? `${writePaletteCss()}\n${css}` : null),
+};
+
 export default defineConfig({
-  plugins: [react()],
+  plugins: [react(), palette],
   base: '/',
   publicDir: false,
   resolve: {

@@ -208,6 +208,14 @@ it('splits a day into shared and grid energy, and leaves unknown values empty', 
   expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
 });
 
+it("gives the community's contracts by step, without its trades with the grid", async () => {
+  const { call } = plannedChain([{ flowsWh: [-4000, 1500], bodies: [sale(0)] }]);
+  const read = async (member) => (await call('community_getOverview', { member })).day[0];
+
+  expect(await read()).toMatchObject({ sharedWh: 1500, tiers: { ownWh: null, p2pWh: 1000 } });
+  expect(await read('p-0001')).not.toHaveProperty('tiers');
+});
+
 it('gives the energy of the steps that are asked for', async () => {
   const { call } = plannedChain([-1000, -2000, -3000, -4000].map((wh) => ({ flowsWh: [wh, 0] })));
   const { day } = await call('community_getOverview', { toStep: 2, steps: 2 });
@@ -301,4 +309,8 @@ it('a statement of protocol 7 shows each levy and reward with its energy and rat
   });
   // Alone 90; now 60 + 17 + 6 of charges + 40 of levy - 1 of reward.
   expect(buyer.outcome).toMatchObject({ savingNanoEur: ct(-32) });
+
+  const { day } = await chain.call('community_getOverview', { toStep: 2, steps: 2 });
+  expect(Object.values(day[0].rates)).toEqual([0, 0, 0]);
+  expect(day[1].rates).toEqual(rates);
 });

@@ -5,6 +5,9 @@ import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
 import { deliveryStartMs, readingWindow, stepAt } from '../../../chain/market/windows.ts';
+import { NO_RATES } from '../../../chain/protocol/incentives.ts';
+import { TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
@@ -67,9 +70,12 @@ export async function outcomesIn(
       }
     }
 
-    const sharedWh = sharedEnergyWh(lines.filter((_, i) => !members[i]!.isEstimated));
+    const exact = lines.filter((_, i) => !members[i]!.isEstimated);
+    const sharedWh = sharedEnergyWh(exact);
     const nettedWh = lines.reduce((sum, { sharing }) => sum + (sharing?.nettedBoughtWh ?? 0), 0);
-    return { step, blockHash: node.idHex, sharedWh, nettedWh, members };
+    const p2pWh = sumBy(trades, ({ kind, energyWh }) => (TRADE_KINDS[kind] === 'P2P' ? energyWh : 0));
+    const rates = exact.find(({ incentives }) => incentives)?.incentives ?? NO_RATES;
+    return { step, blockHash: node.idHex, sharedWh, nettedWh, community: { p2pWh, rates }, members };
   };
 
   const steps: StepOutcome[] = [];
@@ -86,7 +92,7 @@ export async function outcomesIn(
 
 /** The steps in which a member was settled, reduced to its part. */
 export function ofMember(steps: readonly StepOutcome[], member: number): StepOutcome[] {
-  return steps.flatMap((step) => {
+  return steps.flatMap(({ community: _, ...step }) => {
     const own = step.members.find((entry) => entry.member === member);
     return own ? [{ ...step, sharedWh: own.sharedWh, nettedWh: own.nettedWh, members: [own] }] : [];
   });

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { FIGURES, NODE_FIGURE_KEYS, type NodeFigures } from '../../../chain/accounting/figures.ts';
 import { accountName, accountParam, asOf, bps, MAX_LIMIT, ms, nanoEur, uint, uint32 } from './common.ts';
+import { incentiveRates } from './incentives.ts';
 import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
@@ -69,6 +70,18 @@ function dayStep() {
       .describe('null, like PV and battery, except for simulated homes of a local testnet'),
     pvWh: z.int().nullable(),
     batteryWh: z.int().nullable().describe('discharged; negative: charged'),
+    tiers: z
+      .strictObject({
+        ownWh: uint()
+          .nullable()
+          .describe('load that the homes covered without importing; null with `loadWh`'),
+        p2pWh: uint().describe('contracted between members, whether or not it was delivered'),
+      })
+      .optional()
+      .describe('only for settled steps of the whole community, like `rates`'),
+    rates: incentiveRates()
+      .optional()
+      .describe('the levies and the reward on exact readings, after their caps'),
   });
 }
 

@@ -6,6 +6,7 @@ import { findHome } from '../../../chain/protocol/home-names.ts';
 import { cents, communityFormats, euros, kilowattHours } from '../format.ts';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
+import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
 import { nameOf, useHomes } from './names.ts';
 import { ledgerHref } from './urls.ts';
@@ -120,39 +121,18 @@ export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children
   return <p className="quiet">{messages.app.loading}</p>;
 }
 
-interface TextColumn<T> {
-  readonly title: string;
-  readonly cell: (row: T) => ReactNode;
-  readonly numeric?: boolean;
-  /** Lets the text wrap over several lines. */
-  readonly wrap?: boolean;
-}
-
 /** Formatters for quantity columns. Each column uses one unit, named in its header. */
 const UNITS = { kWh: kilowattHours, 'ct/kWh': cents, '€': euros } as const;
 
-interface QuantityColumn<T> {
-  readonly title: string;
-  readonly unit: keyof typeof UNITS;
-  /** Wh, microEUR/kWh or nanoEUR; null if unknown, undefined if not applicable to this row. */
-  readonly value: (row: T) => number | string | null | undefined;
+function nameUnit(unit: keyof typeof UNITS): string {
+  const { priceUnit, moneyUnit } = communityFormats();
+  return { kWh: 'kWh', 'ct/kWh': priceUnit, '€': moneyUnit }[unit];
 }
 
-export type Column<T> = TextColumn<T> | QuantityColumn<T>;
-
 function Head<T>({ column }: { column: Column<T> }) {
-  if ('unit' in column) {
-    const { priceUnit, moneyUnit } = communityFormats();
-    const labels = { kWh: 'kWh', 'ct/kWh': priceUnit, '€': moneyUnit };
-    return (
-      <th scope="col" className="num">
-        {column.title} <small>{labels[column.unit]}</small>
-      </th>
-    );
-  }
   return (
-    <th scope="col" className={column.numeric === true ? 'num' : undefined}>
-      {column.title}
+    <th scope="col" className={classifyColumn(column)}>
+      {column.title} {'unit' in column && <small>{nameUnit(column.unit)}</small>}
     </th>
   );
 }
@@ -161,16 +141,24 @@ function Cell<T>({ column, row }: { column: Column<T>; row: T }) {
   if ('unit' in column) {
     const value = column.value(row);
     const shown = value === null ? '–' : value === undefined ? '' : UNITS[column.unit](Number(value));
-    return <td className="num">{shown}</td>;
+    return (
+      <td className="num" data-label={`${column.title} (${nameUnit(column.unit)})`}>
+        {shown}
+      </td>
+    );
   }
-  const { numeric, wrap, cell } = column;
-  return <td className={numeric === true ? 'num' : wrap === true ? 'wrap' : undefined}>{cell(row)}</td>;
+
+  return (
+    <td className={classifyColumn(column)} data-label={column.title}>
+      {column.cell(row)}
+    </td>
+  );
 }
 
 /** Rows shown until the user asks for all, which keeps large tables fast. */
 const FIRST_ROWS = 100;
 
-/** A table, or a placeholder message if there are no rows. */
+/** A table without its empty columns, or a placeholder message if there are no rows. */
 export function Table<T>(given: {
   caption: string;
   columns: readonly Column<T>[];
@@ -178,13 +166,15 @@ export function Table<T>(given: {
   keyOf: (row: T, place: number) => string | number;
   empty?: string;
 }) {
-  const { caption, columns, rows, keyOf } = given;
+  const { caption, rows, keyOf } = given;
   const [all, setAll] = useState(false);
   if (rows.length === 0) return <p className="quiet">{given.empty ?? messages.app.noData}</p>;
+
+  const columns = dropEmptyColumns(given.columns, rows);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
     <section className="scroll" aria-label={caption} tabIndex={0}>
-      <table>
+      <table className={fitsPhone(columns) ? undefined : 'stacked'}>
         <caption className="visually-hidden">{caption}</caption>
         <thead>
           <tr>

@@ -4,8 +4,11 @@ import { capitalise } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useTestnet } from '../rpc/testnet.ts';
+import { Notes } from './notes.tsx';
 
 const POLL_MS = 5000;
+/** These notices only say what kind of data is shown, so they fold away. */
+const LABELS: Readonly<Record<string, string>> = messages.app.dataLabels;
 
 const sentence = (text: string): string => `${capitalise(text)}.`;
 
@@ -28,8 +31,8 @@ export function NodeWarnings() {
   // The banner already names a testnet's split.
   const warnings = data?.warnings?.filter(({ code }) => !(isTestnet && code === 'NETWORK_SPLIT'));
   const notices = data?.notices ?? [];
-  const simulated = notices.filter(({ code }) => code.endsWith('_SIMULATED'));
-  const others = notices.filter((notice) => !simulated.includes(notice));
+  const folded = notices.filter(({ code }) => code in LABELS);
+  const others = notices.filter((notice) => !folded.includes(notice));
 
   return (
     <>
@@ -44,15 +47,14 @@ export function NodeWarnings() {
           {sentence(message)} {sentence(remedy)}
         </p>
       ))}
-      {simulated.length > 0 && (
-        <details className="quiet simulated">
-          <summary>{messages.network.simulated(simulated.map(({ code }) => code))}</summary>
-          {simulated.map(({ code, message, remedy }) => (
+      {folded.length > 0 && (
+        <Notes title={capitalise([...new Set(folded.map(({ code }) => LABELS[code]))].join(', '))}>
+          {folded.map(({ code, message, remedy }) => (
             <p key={code}>
               {sentence(message)} {sentence(remedy)}
             </p>
           ))}
-        </details>
+        </Notes>
       )}
     </>
   );

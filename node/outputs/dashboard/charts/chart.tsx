@@ -1,6 +1,7 @@
 /** Chart wrapper: a caption, the graphic, and its data as a table. */
 import { type ReactNode, useState } from 'react';
-import { type Column, Table } from '../app/parts.tsx';
+import type { Column } from '../app/columns.ts';
+import { Table } from '../app/parts.tsx';
 import { messages } from '../messages.ts';
 
 export function Chart<T>(given: {
@@ -15,7 +16,7 @@ export function Chart<T>(given: {
     <figure className="chart">
       {children}
       <figcaption>{caption}</figcaption>
-      <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <details className="notes" onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>{messages.app.table}</summary>
         {open && <Table caption={caption} columns={columns} rows={rows} keyOf={(_row, place) => place} />}
       </details>

@@ -1,48 +1,33 @@
 /** Energy by step. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { calendar, energy, timeOfDay } from '../format.ts';
 import { messages } from '../messages.ts';
 import { Chart } from './chart.tsx';
+import { DAY_VIEWS, type Day, type DaySeries, stackStep } from './day-series.ts';
 import { useSize } from './size.ts';
 
-type Day = Result<'community_getOverview'>['day'];
-
 const text = messages.outcome;
-/** `bar` is the bar's offset within its step; other series are lines. */
-const SERIES = [
-  { key: 'sharedWh', tone: 'tone-1', bar: 0.1 },
-  { key: 'gridWh', tone: 'tone-5', bar: 0.5 },
-  { key: 'loadWh', tone: 'tone-3', bar: null },
-  { key: 'pvWh', tone: 'tone-6', bar: null },
-  { key: 'batteryWh', tone: 'tone-4', bar: null },
-] as const;
-type Series = (typeof SERIES)[number];
 
 export const isSeveralDays = (day: Day): boolean => day.at(-1)!.calendarMs - day[0]!.calendarMs >= DAY_MS;
 
-export function DayChart({ day }: { day: Day }) {
-  const known = SERIES.filter(({ key }) => day.some((row) => row[key] !== null));
+export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS }) {
+  const known = DAY_VIEWS[view].filter(({ value }) => day.some((row) => value(row) !== null));
   if (known.length === 0) return <p className="quiet">{text.notYet}</p>;
   return (
     <Chart
-      caption={`${text.dayCaption} ${known.length === SERIES.length ? text.homesSimulated : text.homesUnknown}`}
+      caption={view === 'sources' ? text.sourcesCaption : text.homesCaption}
       rows={day.filter(({ gridWh }) => gridWh !== null)}
       columns={[
         { title: messages.member.begin, cell: (row) => calendar(row.calendarMs) },
-        ...known.map(({ key }) => ({
-          title: text.series[key],
-          unit: 'kWh' as const,
-          value: (row: Day[number]) => row[key],
-        })),
+        ...known.map(({ name, value }) => ({ title: name, unit: 'kWh' as const, value })),
       ]}
     >
       <Picture day={day} series={known} />
       <p className="legend">
-        {known.map(({ key, tone }) => (
-          <span key={key}>
-            <i className={`swatch ${tone}`} aria-hidden="true" />
-            {text.series[key]}
+        {known.map(({ name, colour }) => (
+          <span key={name}>
+            <i className="swatch" style={{ color: colour }} aria-hidden="true" />
+            {name}
           </span>
         ))}
       </p>
@@ -60,30 +45,38 @@ function ticksOf(valuesWh: readonly number[]): number[] {
   return Array.from({ length: Math.ceil(high / gap) - first + 1 }, (_, i) => (first + i) * gap);
 }
 
-function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
+function describeStep(series: readonly DaySeries[], row: Day[number]): string {
+  const lines = series.flatMap(({ name, value }) => {
+    const wh = value(row);
+    return wh === null ? [] : `${name}: ${energy(wh)}`;
+  });
+  return [calendar(row.calendarMs), ...lines].join('\n');
+}
+
+function Picture({ day, series }: { day: Day; series: readonly DaySeries[] }) {
   const { ref, size } = useSize<HTMLDivElement>();
   const { width, em } = size;
   const [left, top, bottom] = [3 * em, 1.8 * em, 14 * em];
-  const ticks = ticksOf(day.flatMap((row) => series.map(({ key }) => row[key] ?? 0)));
+  const stacks = day.map((row) => stackStep(series, row));
+  const ticks = ticksOf(stacks.flat().map((span) => span?.toWh ?? 0));
   const slot = Math.max(0, width - left) / day.length;
   const x = (index: number) => left + index * slot;
   const y = (wh: number) => bottom - ((wh - ticks[0]!) / (ticks.at(-1)! - ticks[0]!)) * (bottom - top);
   const isDated = isSeveralDays(day);
   const labelEvery = Math.ceil(((isDated ? 2 : 1) * day.length) / (width > 36 * em ? 8 : 4));
-  const pathOf = ({ key, bar }: Series) =>
-    day
-      .map(({ [key]: wh }, i) => {
-        if (wh === null) return '';
-        if (bar !== null) return `M${x(i + bar)},${y(0)}V${y(wh)}h${0.4 * slot}V${y(0)}z`;
+
+  const tracePath = ({ shape }: DaySeries, index: number) =>
+    stacks
+      .map((stack, i) => {
+        const span = stack[index];
+        if (!span) return '';
+        if (shape === 'bar')
+          return `M${x(i + 0.08)},${y(span.fromWh)}V${y(span.toWh)}h${0.84 * slot}V${y(span.fromWh)}z`;
         // `h0` draws an isolated value as a dot.
-        return `${(day[i - 1]?.[key] ?? null) === null ? 'M' : 'L'}${x(i + 0.5)},${y(wh)}h0`;
+        return `${stacks[i - 1]?.[index] ? 'L' : 'M'}${x(i + 0.5)},${y(span.toWh)}h0`;
       })
       .join('');
-  const tooltip = (row: Day[number]) =>
-    [
-      calendar(row.calendarMs),
-      ...series.flatMap(({ key }) => (row[key] === null ? [] : `${text.series[key]}: ${energy(row[key])}`)),
-    ].join('\n');
+
   return (
     <div ref={ref}>
       <svg className="day" width={width} height={bottom + 1.6 * em} role="img" aria-label={text.day}>
@@ -98,11 +91,12 @@ function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
             </text>
           </g>
         ))}
-        {series.map((one) => (
+        {series.map((one, index) => (
           <path
-            key={one.key}
-            className={`${one.tone} ${one.bar === null ? 'day-line' : 'day-bars'}`}
-            d={pathOf(one)}
+            key={one.name}
+            className={one.shape === 'line' ? 'day-line' : 'day-bars'}
+            color={one.colour}
+            d={tracePath(one, index)}
           />
         ))}
         {day.map((row, i) => (
@@ -113,7 +107,7 @@ function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
               </text>
             )}
             <rect y={top} width={slot} height={bottom - top}>
-              <title>{tooltip(row)}</title>
+              <title>{describeStep(series, row)}</title>
             </rect>
           </g>
         ))}

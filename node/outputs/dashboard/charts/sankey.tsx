@@ -6,8 +6,7 @@ export interface Flow {
   readonly from: string;
   readonly to: string;
   readonly value: number;
-  /** CSS colour class. */
-  readonly tone: string;
+  readonly colour: string;
   readonly title: string;
   readonly href: string;
 }
@@ -94,9 +93,10 @@ function Picture(given: {
     <svg className="sankey" width={width} height={height}>
       <title>{given.label}</title>
       {ribbons(flows, unit, left.places, right.places).map(({ flow, height: thick, y0, y1 }) => (
-        <Link key={`${flow.from}|${flow.to}|${flow.tone}`} href={flow.href} aria-label={flow.title}>
+        <Link key={`${flow.from}|${flow.to}|${flow.colour}`} href={flow.href} aria-label={flow.title}>
           <path
-            className={`flow ${flow.tone}`}
+            className="flow"
+            stroke={flow.colour}
             d={`M${x0},${y0 + shift.from} C${middle},${y0 + shift.from} ${middle},${y1 + shift.to} ${x1},${y1 + shift.to}`}
             strokeWidth={Math.max(1, thick)}
           >

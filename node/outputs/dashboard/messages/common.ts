@@ -45,6 +45,11 @@ export const app = {
   jump: (digit: number) => `Shortcut: g ${digit}`,
   warning: 'Warning:',
   simulated: 'Simulated home: these figures include energy that no meter measured.',
+  dataLabels: {
+    TESTNET_ENDED: 'finished run',
+    HOME_SIMULATED: 'simulated meter readings',
+    PRICES_SIMULATED: 'simulated prices',
+  },
   safeMode: 'This node is in safe mode:',
 } as const;
 
@@ -105,7 +110,10 @@ export const accounts = {
 
 export const outcome = {
   runHint: 'against the same homes without a community',
-  savingHint: (actual: string, alone: string) => `${actual}; stand-alone: ${alone}`,
+  ownRunHint: 'against the same home without a community',
+  meteredHint: 'against the same energy at grid prices',
+  estimate: 'an estimate',
+  notes: 'About these figures',
   paid: (amount: string) => `${amount} paid`,
   earned: (amount: string) => `${amount} earned`,
   unknown: 'this node lacks an earlier tariff; use an archive node',
@@ -117,18 +125,27 @@ export const outcome = {
   lossCauses: (fund: string) =>
     `Levies and penalties count at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member also loses on energy that it traded ahead and then did not use or deliver.`,
   of: (part: string, whole: string) => `${part} of ${whole}`,
-  basis:
-    "Totals of all settled steps. The metered saving compares with the same metered flows at the aggregator's prices.",
+  basis: (actual: string, atGridPrices: string) =>
+    `The totals cover all settled steps: ${actual}, against ${atGridPrices} at grid prices.`,
   runBasis:
-    'The saving, as in the summary, compares with simulated homes that have no community, and counts the energy in their stores.',
+    "The totals cover the whole run. The saving is that of the run's summary. It compares with simulated homes, and counts the energy left in their batteries, cars and water heaters.",
   estimated: (readings: string) =>
-    `The metered saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
+    `The totals are estimates: they include ${many(readings, 'substituted or catch-up reading')}. A catch-up reading counts in the step of its arrival.`,
   day: 'Energy over the day',
   days: 'Energy over several days',
-  dayCaption:
-    'Energy per settled step; a catch-up reading counts in the step of its arrival. Negative values are grid export or battery charging.',
-  homesSimulated: 'Load, PV and battery come from the simulated homes.',
-  homesUnknown: 'Load, PV and battery are not recorded on the chain.',
+  views: { sources: 'By source', homes: 'Load, PV and battery' },
+  sourcesCaption: 'Each bar shows where the energy of one step came from. Surplus is below zero.',
+  homesCaption: 'Energy per settled step. Below zero: grid export, or a battery that charges.',
   notYet: 'No settled steps to show yet.',
-  series: { sharedWh: 'Shared', gridWh: 'Grid', loadWh: 'Load', pvWh: 'PV', batteryWh: 'Battery' },
+  series: {
+    own: 'Own sun and battery',
+    p2p: 'P2P trades',
+    market: 'Local market',
+    imported: 'Grid import',
+    exported: 'Grid export',
+    shared: 'Shared',
+    load: 'Load',
+    pv: 'PV',
+    battery: 'Battery',
+  },
 } as const;

@@ -4,6 +4,7 @@ export const lab = {
   title: 'Fault injection lab',
   intro:
     'Inject faults into the processes of this testnet. Each button runs a CLI command and shows its output.',
+  ended: 'This run has ended. To inject faults, start a testnet with',
   faults: 'Faults',
   verbs: {
     kill: 'Kill',

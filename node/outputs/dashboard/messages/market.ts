@@ -37,6 +37,7 @@ export const market = {
   demand: 'Demand',
   supply: 'Supply',
   clearing: 'Clearing point',
+  feeOnTop: 'Buyers pay any network fee on top.',
   notCleared: 'This step is still accepting orders.',
   noMatch: 'No orders matched at gate closure.',
   inexact: 'These orders do not reproduce the auction: a member was suspended at gate closure.',

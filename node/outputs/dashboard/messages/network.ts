@@ -10,7 +10,8 @@ export const network = {
   groupTitle: (nodes: number, miners: number) =>
     `${many(String(nodes), 'node')}, ${many(String(miners), 'miner')}`,
   tree: 'Block tree',
-  treeCaption: (final: string) => `Each block names its miner. Filled blocks, up to ${final}, are final.`,
+  treeCaption: (final: string) =>
+    `Each block names its miner. Filled blocks, up to ${final}, are final on at least one node.`,
   forksAt: (height: string) => `The side branch on the left forks at block ${height}.`,
   finalMark: 'final',
   genesis: 'genesis',
@@ -20,8 +21,6 @@ export const network = {
   branch: 'Branch',
   branchOf: (isDropped: boolean, nodes: string) => `${isDropped ? 'dropped by' : 'leads to'} ${nodes}`,
   see: 'See the network',
-  simulated: (codes: readonly string[]) =>
-    `Simulated ${codes.map((code) => (code === 'HOME_SIMULATED' ? 'meter readings' : 'prices')).join(' and ')}`,
   health: 'Health of this node',
   miners: 'Miners',
   minersHint: 'Over time, the block share of each miner converges to its hash rate share.',
@@ -55,6 +54,7 @@ export const network = {
   noPeers: 'No peers connected.',
   height: 'Height',
   final: 'Final',
+  onNode: (figure: string, node: string) => `${figure} on ${node}`,
   finalHint: (quorum: string, depth: string) =>
     `confirmed by ${quorum} miners, at least ${depth} blocks deep`,
   spacing: 'Mean block interval',

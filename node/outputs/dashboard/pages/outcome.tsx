@@ -1,15 +1,16 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import type { FigureKey } from '../../../chain/accounting/figures.ts';
 import type { SharingOutcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { nameFigure } from '../app/figures.ts';
+import { Notes } from '../app/notes.tsx';
 import { Await, Figure, Figures, Panel } from '../app/parts.tsx';
-import { useRange } from '../app/range.tsx';
 import { DayChart, isSeveralDays } from '../charts/day-chart.tsx';
 import { count, energy, money } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useEnding } from '../rpc/ended.ts';
 import { useRpc } from '../rpc/queries.ts';
+import { useDay } from './use-day.ts';
 
 const text = messages.outcome;
 
@@ -41,13 +42,18 @@ export function OutcomeFigures({ children, ...subject }: Subject & { children?: 
           <p className="quiet below">{text.savingLater}</p>
         ) : (
           <Figures source={asOf}>
-            {runSaving !== undefined && (
-              <Saving figure="savingsWithStoresNanoEur" nanoEur={runSaving} hint={text.runHint} />
+            {runSaving === undefined ? (
+              <MeteredSaving outcome={outcome} />
+            ) : (
+              <Saving
+                figure="savingsWithStoresNanoEur"
+                nanoEur={runSaving}
+                hint={subject.member === undefined ? text.runHint : text.ownRunHint}
+              />
             )}
-            <MeteredSaving outcome={outcome} />
             <Figure label={nameFigure('sharedWh')} value={energy(outcome.sharedWh)} hint={text.sharedHint} />
             {children}
-            <WorseOff />
+            <WorseOff isOfRun={runSaving !== undefined} />
           </Figures>
         )
       }
@@ -56,20 +62,27 @@ export function OutcomeFigures({ children, ...subject }: Subject & { children?: 
 }
 
 /** What the figures cover, and why members may be worse off. */
-export function OutcomeNotes(subject: Subject) {
+export function OutcomeNotes({ children, ...subject }: Subject & { children?: ReactNode }) {
   const outcome = useOverview(subject).data?.outcome;
   const community = useOverview({}).data;
   const hasRunSaving = useRunSaving(subject) !== undefined;
   if (!outcome?.members) return null;
 
+  const { costNanoEur, standAloneNanoEur, estimatedReadings } = outcome;
   return (
-    <p className="quiet below">
-      {text.basis} {hasRunSaving && text.runBasis}{' '}
-      {outcome.estimatedReadings > 0 && text.estimated(count(outcome.estimatedReadings))}{' '}
-      {community?.outcome.membersWorseOff && community.fundNanoEur !== null
-        ? text.lossCauses(money(community.fundNanoEur))
-        : null}
-    </p>
+    <div className="below">
+      <Notes title={text.notes}>
+        {hasRunSaving && <p>{text.runBasis}</p>}
+        {!hasRunSaving && standAloneNanoEur !== null && (
+          <p>{text.basis(costText(costNanoEur), costText(standAloneNanoEur))}</p>
+        )}
+        {estimatedReadings > 0 && <p>{text.estimated(count(estimatedReadings))}</p>}
+        {community?.outcome.membersWorseOff && community.fundNanoEur !== null ? (
+          <p>{text.lossCauses(money(community.fundNanoEur))}</p>
+        ) : null}
+        {children}
+      </Notes>
+    </div>
   );
 }
 
@@ -82,11 +95,12 @@ const formatLoss = (nanoEur: string): string =>
   Number(nanoEur) < LEAST_SHOWN_NANO_EUR ? `< ${money(String(LEAST_SHOWN_NANO_EUR))}` : money(nanoEur);
 
 /** Of the whole community, by the saving that leads the page. */
-function WorseOff() {
+function WorseOff({ isOfRun }: { isOfRun: boolean }) {
   const community = useOverview({}).data;
-  const run = useEnding()?.run?.saving;
+  const ending = useEnding();
   if (community === undefined) return null;
 
+  const run = isOfRun ? ending?.run?.saving : null;
   const members = (run ?? community.outcome).membersWorseOff;
   const lossNanoEur = run ? String(-BigInt(run.leastSavingNanoEur)) : community.largestLossNanoEur;
   if (members === null || lossNanoEur === null) return null;
@@ -113,31 +127,37 @@ function Saving({ figure, nanoEur, hint }: { figure: FigureKey; nanoEur: string;
   );
 }
 
-function MeteredSaving({
-  outcome: { savingNanoEur, standAloneNanoEur, costNanoEur },
-}: {
-  outcome: SharingOutcome;
-}) {
-  if (savingNanoEur === null || standAloneNanoEur === null) {
+function MeteredSaving({ outcome: { savingNanoEur, estimatedReadings } }: { outcome: SharingOutcome }) {
+  if (savingNanoEur === null) {
     return <Figure label={nameFigure('meteredSavingNanoEur')} value="–" hint={text.unknown} />;
   }
 
-  const hint = text.savingHint(costText(costNanoEur), costText(standAloneNanoEur));
+  const hint = estimatedReadings > 0 ? `${text.meteredHint}; ${text.estimate}` : text.meteredHint;
   return <Saving figure="meteredSavingNanoEur" nanoEur={savingNanoEur} hint={hint} />;
 }
 
+const VIEWS = ['sources', 'homes'] as const;
+
+/** The community's energy by source, or on request that inside its homes. A member has only the latter view. */
 export function DayPanel(subject: Subject) {
-  const range = useRange();
-  const steps = range && { toStep: range.toStep, steps: range.length };
-  const overview = useRpc(
-    'community_getOverview',
-    { ...subject, ...steps },
-    { fresh: 'step', enabled: !!range },
-  );
+  const overview = useDay(subject);
+  const isCommunity = subject.member === undefined;
+  const [view, setView] = useState<(typeof VIEWS)[number]>(isCommunity ? 'sources' : 'homes');
+  const hasChoice =
+    isCommunity && (view === 'homes' || overview.data?.day.some(({ loadWh }) => loadWh !== null));
 
   return (
     <Panel title={overview.data && isSeveralDays(overview.data.day) ? text.days : text.day} wide>
-      <Await query={overview}>{({ day }) => <DayChart day={day} />}</Await>
+      {hasChoice && (
+        <p className="views">
+          {VIEWS.map((name) => (
+            <button key={name} type="button" aria-pressed={name === view} onClick={() => setView(name)}>
+              {text.views[name]}
+            </button>
+          ))}
+        </p>
+      )}
+      <Await query={overview}>{({ day }) => <DayChart day={day} view={view} />}</Await>
     </Panel>
   );
 }

@@ -82,12 +82,12 @@ function Month({ period }: { period: Period }) {
         const chosen = billed.bills.find(({ member }) => member === id);
         return (
           <>
-            <p className="quiet">
+            <Totals {...read} />
+            <p className="quiet below">
               {spanText(billed, finalSteps(billed))} ({billed.timeZone}).{' '}
               {billed.isComplete ? text.complete : text.incomplete}{' '}
               {billed.isComplete && <code>wattmesh billing close --month {billed.month}</code>}
             </p>
-            <Totals {...read} />
             <div className="grid">
               {chosen && <BillPanel key={chosen.number} bill={chosen} currency={billed.currency} />}
               <Statements {...read} />
@@ -136,11 +136,11 @@ function Statements({ billed: { bills, currency, month }, paidSinceCents }: Read
             cell: ({ number, member }) => <Link href={`/billing?month=${month}&id=${member}`}>{number}</Link>,
           },
           { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
-          { title: messages.member.imported, unit: 'kWh', value: ({ importWh }) => importWh },
-          { title: messages.member.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
           amount(text.due, (bill) => -bill.closingCents),
           amount(text.paidSince, (bill) => paidSinceCents[bill.member]!),
           amount(text.outstanding, (bill) => -bill.closingCents - paidSinceCents[bill.member]!),
+          { title: messages.member.imported, unit: 'kWh', value: ({ importWh }) => importWh },
+          { title: messages.member.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
           { title: text.remark, cell: ({ membershipEnded }) => membershipEnded && text.finalBill },
         ]}
       />

@@ -8,6 +8,7 @@ import { NodeWarnings } from '../../app/warnings.tsx';
 import { duration } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { NetworkPictures } from '../network/pictures.tsx';
 import { NodeTable } from '../network/testnet-nodes.tsx';
@@ -24,6 +25,25 @@ interface Done {
 
 export default function LabPage() {
   const lab = useTestnet();
+  const hasEnded = useEnding() !== undefined;
+  const tamper = (
+    <Panel title={text.tamper} wide>
+      <Tamper />
+    </Panel>
+  );
+
+  if (hasEnded) {
+    return (
+      <>
+        <h1>{text.title}</h1>
+        <p className="below">
+          {text.ended} <code>wattmesh testnet up</code>
+        </p>
+        {tamper}
+      </>
+    );
+  }
+
   return (
     <>
       <h1>{text.title}</h1>
@@ -38,9 +58,7 @@ export default function LabPage() {
             <Panel title={messages.network.nodes} wide>
               <NodeTable nodes={nodes} />
             </Panel>
-            <Panel title={text.tamper} wide>
-              <Tamper />
-            </Panel>
+            {tamper}
           </div>
         )}
       </Await>

@@ -21,6 +21,7 @@ const PAGE = 25;
 
 export default function LedgerPage() {
   const query = usePageQuery();
+  const hasEnded = useEnding() !== undefined;
   const wanted = query.get('find');
   useEffect(() => {
     if (wanted === null) return;
@@ -58,9 +59,11 @@ export default function LedgerPage() {
         <Panel title={text.tree} wide>
           <ForkTree />
         </Panel>
-        <Panel title={text.mempool} wide>
-          <Mempool />
-        </Panel>
+        {!hasEnded && (
+          <Panel title={text.mempool} wide>
+            <Mempool />
+          </Panel>
+        )}
         <Panel title={text.blocks} wide>
           <Blocks from={query.get('from')} />
         </Panel>

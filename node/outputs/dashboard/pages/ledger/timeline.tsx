@@ -78,7 +78,7 @@ export function Mempool() {
                   { title: text.received, cell: ({ receivedMs }) => receivedMs && clock(receivedMs) },
                   { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
                   { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
-                  { title: text.content, cell: (row) => describeTransaction(row, formats) },
+                  { title: text.content, wrap: true, cell: (row) => describeTransaction(row, formats) },
                 ]}
               />
             )}

@@ -3,6 +3,7 @@ import { useMemo } from 'react';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { sumBy } from '../../../../platform/util/sums.ts';
+import { COLOURS } from '../../../charts/palette.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
@@ -17,12 +18,12 @@ import { flowsOfTrades, nettingOf, type StepFlow } from './step-flows.ts';
 const text = messages.live;
 /** Maximum accounts on each side of the diagram. */
 const MOST = 14;
-const TONES = {
-  P2P: 'tone-1',
-  AUCTION: 'tone-3',
-  NETTING: 'tone-4',
-  GRID_SELL: 'tone-6',
-  GRID_BUY: 'tone-5',
+const KIND_COLOURS = {
+  P2P: COLOURS.p2p,
+  AUCTION: COLOURS.auction,
+  NETTING: COLOURS.netting,
+  GRID_SELL: COLOURS.gridExport,
+  GRID_BUY: COLOURS.gridImport,
 } as const;
 
 type Step = Result<'market_getStep'>;
@@ -114,7 +115,7 @@ function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
           from: from(flow),
           to: to(flow),
           value: flow.energyWh,
-          tone: TONES[flow.kind],
+          colour: KIND_COLOURS[flow.kind],
           title: `${from(flow)} → ${to(flow)}: ${energy(flow.energyWh)}, ${messages.kinds[flow.kind]}`,
           href: hrefOf(flow),
         }))}
@@ -122,7 +123,7 @@ function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
       <p className="legend">
         {kinds.map((kind) => (
           <span key={kind}>
-            <i className={`swatch ${TONES[kind]}`} aria-hidden="true" />
+            <i className="swatch" style={{ color: KIND_COLOURS[kind] }} aria-hidden="true" />
             {messages.kinds[kind]}
           </span>
         ))}

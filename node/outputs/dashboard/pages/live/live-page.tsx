@@ -41,7 +41,6 @@ export function LivePage() {
           <NodesAtWork />
         </Panel>
       </div>
-      <OutcomeNotes />
       <Await query={kpis}>{(data) => <KeyFigures kpis={data} />}</Await>
       <Await query={info}>
         {({ step: delivering, marketClockMs, ended }) => {
@@ -102,7 +101,7 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
           bad={!isSound}
         />
       </Figures>
-      {settled !== undefined && <p className="below">{sharedSum(settled)}</p>}
+      <OutcomeNotes>{settled !== undefined && <p>{sharedSum(settled)}</p>}</OutcomeNotes>
       {settled !== undefined && <AllFigures figures={settled.figures} />}
     </>
   );

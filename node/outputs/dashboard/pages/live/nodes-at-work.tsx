@@ -89,7 +89,7 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
         entries={[
           ...(sides.length > 1 ? sides : roles),
           ...stopped.map((fault) => ['dropped', fault] as const),
-          ['tone-3', text.tradesOf(count(step.step))],
+          ['trades', text.tradesOf(count(step.step))],
         ]}
       />
       <p className="legend">

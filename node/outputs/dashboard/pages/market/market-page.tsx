@@ -17,7 +17,9 @@ const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
 export default function MarketPage() {
   const query = usePageQuery();
   const book = useRpc('market_getOrderBook', {});
-  const run = useEnding()?.run;
+  const ending = useEnding();
+  const hasEnded = ending !== undefined;
+  const run = ending?.run;
   return (
     <>
       <h1>{text.title}</h1>
@@ -42,18 +44,22 @@ export default function MarketPage() {
                 <Panel title={text.rules} wide>
                   <Rules step={step} />
                 </Panel>
-                <Panel title={text.contracts}>
+                <Panel title={text.contracts} wide={hasEnded}>
                   <Contracts step={step} />
                 </Panel>
-                <Panel title={text.talks}>
-                  <Talks step={step} />
-                </Panel>
+                {!hasEnded && (
+                  <Panel title={text.talks}>
+                    <Talks step={step} />
+                  </Panel>
+                )}
                 <Panel title={text.tradesOfStep} wide>
                   <Trades step={step} />
                 </Panel>
-                <Panel title={text.order} wide>
-                  <OrderForm />
-                </Panel>
+                {!hasEnded && (
+                  <Panel title={text.order} wide>
+                    <OrderForm />
+                  </Panel>
+                )}
               </div>
             </>
           );

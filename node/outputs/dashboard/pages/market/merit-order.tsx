@@ -1,5 +1,6 @@
 /** Supply and demand by price, and the point where the auction cleared. */
 
+import { COLOURS } from '../../../charts/palette.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ENERGY_AXIS, PRICE_AXIS } from '../../charts/axis.ts';
@@ -22,12 +23,20 @@ export function MeritOrder({ step }: { step: number }) {
         const inForce = cleared ? rules.data?.rules.find((rule) => rule.inForce) : undefined;
         const clearing = inForce?.meanPriceMicroEurPerKwh ?? null;
         const series: Series[] = [
-          { name: text.demand, colour: 'var(--tone-3)', points: stairs(orders, 'buy') },
-          { name: text.supply, colour: 'var(--tone-2)', points: stairs(orders, 'sell') },
+          { name: text.demand, colour: COLOURS.load, points: stairs(orders, 'buy') },
+          { name: text.supply, colour: COLOURS.solar, points: stairs(orders, 'sell') },
         ];
         if (inForce !== undefined && clearing !== null) {
-          const points = [{ x: inForce.tradedWh, y: clearing }];
-          series.push({ name: text.clearing, colour: 'var(--tone-1)', shape: 'dots', points });
+          const point = { x: inForce.tradedWh, y: clearing };
+          series.push(
+            { name: text.clearing, colour: COLOURS.auction, shape: 'dots', points: [point] },
+            {
+              name: text.meanPrice,
+              colour: COLOURS.auction,
+              dashed: true,
+              points: [{ ...point, x: 0 }, point],
+            },
+          );
         }
         return (
           <>
@@ -37,7 +46,7 @@ export function MeritOrder({ step }: { step: number }) {
                   ? cleared
                     ? text.noMatch
                     : text.notCleared
-                  : `${text.clearing}: ${energy(inForce?.tradedWh ?? 0)}, ${price(clearing)}`
+                  : `${text.clearing}: ${energy(inForce?.tradedWh ?? 0)}, ${price(clearing)}. ${text.feeOnTop}`
               }
               rows={orders}
               columns={[

@@ -46,12 +46,12 @@ export function OrderBook({ step }: { step: number }) {
             keyOf={(_row, place) => place}
             empty={text.noOrders}
             columns={[
-              { title: text.bidDepth, cell: ({ bid }) => depth(bid?.sumWh) },
+              { title: text.bidDepth, bar: true, cell: ({ bid }) => depth(bid?.sumWh) },
               { title: text.bidEnergy, unit: 'kWh', value: ({ bid }) => bid?.energyWh },
               { title: text.bid, unit: 'ct/kWh', value: ({ bid }) => bid?.priceMicroEurPerKwh },
               { title: text.ask, unit: 'ct/kWh', value: ({ ask }) => ask?.priceMicroEurPerKwh },
               { title: text.askEnergy, unit: 'kWh', value: ({ ask }) => ask?.energyWh },
-              { title: text.askDepth, cell: ({ ask }) => depth(ask?.sumWh) },
+              { title: text.askDepth, bar: true, cell: ({ ask }) => depth(ask?.sumWh) },
             ]}
           />
         );

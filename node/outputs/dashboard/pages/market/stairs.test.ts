@@ -21,8 +21,16 @@ describe('stairs', () => {
       { x: 60, y: 9 },
       { x: 100, y: 9 },
     ]);
-    expect(stairs(book, 'buy').map(({ y }) => y)).toEqual([8, 8, 5, 5]);
-    expect(stairs(book, 'buy').at(-1)).toEqual({ x: 150, y: 5 });
+    expect(stairs(book, 'buy').map(({ y }) => y)).toEqual([8, 8, 5, 5, 2]);
+    expect(stairs(book, 'buy').at(-1)).toEqual({ x: 150, y: 2 });
+  });
+
+  it('cross where the supply is used up below every bid', () => {
+    const scarce = [order('sell', 60, 2), order('buy', 100, 8)];
+    expect(stairs(scarce, 'sell').slice(1)).toEqual([
+      { x: 60, y: 2 },
+      { x: 60, y: 8 },
+    ]);
   });
 
   it('are empty without orders', () => {

@@ -11,7 +11,10 @@ export function rankOrders(orders: readonly Order[], side: Order['side']): Order
     .sort((a, b) => sign * (a.limitMicroEurPerKwh - b.limitMicroEurPerKwh));
 }
 
-/** A point for each corner of the curve. */
+/**
+ * A point for each corner of the curve. No price brings more energy than the last order, so the curve ends with a
+ * vertical line across the book's prices. The curves cross there when one side is used up.
+ */
 export function stairs(orders: readonly Order[], side: Order['side']): { x: number; y: number }[] {
   const points: { x: number; y: number }[] = [];
   let sumWh = 0;
@@ -20,5 +23,9 @@ export function stairs(orders: readonly Order[], side: Order['side']): { x: numb
     sumWh += energyWh;
     points.push({ x: sumWh, y: limitMicroEurPerKwh });
   }
-  return points;
+  if (points.length === 0) return points;
+
+  const limits = orders.map((order) => order.limitMicroEurPerKwh);
+  const end = side === 'buy' ? Math.min(...limits) : Math.max(...limits);
+  return end === points.at(-1)!.y ? points : [...points, { x: sumWh, y: end }];
 }

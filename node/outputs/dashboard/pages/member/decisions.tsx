@@ -1,6 +1,7 @@
 /** The plans and negotiations of this node's agent, with its reasons. */
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { COLOURS } from '../../../charts/palette.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { type Range, useRange } from '../../app/range.tsx';
@@ -53,9 +54,9 @@ function Curves({ decided, range }: { decided: readonly StepDecision[]; range: R
       <Lines
         label={text.planned}
         series={[
-          curve(text.load, 'var(--tone-2)', ({ loadWh }) => loadWh),
-          curve(text.sun, 'var(--tone-6)', ({ pvWh }) => pvWh),
-          curve(text.stored, 'var(--tone-1)', ({ storedAfterWh }) => storedAfterWh),
+          curve(text.load, COLOURS.load, ({ loadWh }) => loadWh),
+          curve(text.sun, COLOURS.solar, ({ pvWh }) => pvWh),
+          curve(text.stored, COLOURS.battery, ({ storedAfterWh }) => storedAfterWh),
         ]}
         x={rangeAxis(range, true)}
         y={ENERGY_AXIS}

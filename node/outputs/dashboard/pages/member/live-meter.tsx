@@ -1,5 +1,6 @@
 /** Live readings of the member's meter, as its node receives them. */
 import { memo, useDeferredValue, useMemo } from 'react';
+import { COLOURS } from '../../../charts/palette.ts';
 import { Await, Figure } from '../../app/parts.tsx';
 import { POWER_AXIS, TIME_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
@@ -77,12 +78,12 @@ const PowerCurve = memo(({ readings }: { readings: readonly Reading[] }) => {
         series={[
           {
             name: text.powerNow,
-            colour: 'var(--tone-3)',
+            colour: COLOURS.gridImport,
             points: readings.map(({ atMs, powerW }) => ({ x: atMs, y: powerW })),
           },
           {
             name: text.sun,
-            colour: 'var(--tone-6)',
+            colour: COLOURS.solar,
             points: readings.map(({ atMs, pvW }) => ({ x: atMs, y: pvW })),
           },
         ]}

@@ -41,6 +41,7 @@ export default function MemberPage() {
   const query = usePageQuery();
   const node = useRpc('node_info', {}, { fresh: 'block' });
   const members = useMembers();
+  const hasEnded = useEnding() !== undefined;
   const own = node.data?.member ?? null;
   const asked = query.get('id');
   const named = findHome(useHomes(), asked ?? '')?.member;
@@ -57,7 +58,7 @@ export default function MemberPage() {
         />
       </p>
       {id !== null && <OneMember id={id} isOwn={id === own} />}
-      {node.data !== undefined && own === null && (
+      {node.data !== undefined && own === null && !hasEnded && (
         <Panel title={text.register} wide>
           <Registration />
         </Panel>
@@ -75,7 +76,6 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
       {(data) => (
         <>
           <OutcomeFigures member={id} />
-          <OutcomeNotes member={id} />
           <Figures source={ledgerHref('account', id)}>
             <Figure
               label={text.balance}
@@ -89,6 +89,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
             <Standing member={data} />
           </Figures>
+          <OutcomeNotes member={id} />
           <div className="grid">
             <DayPanel member={id} />
             <Panel title={text.household} wide>
@@ -115,9 +116,11 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             <Panel title={text.statement} wide>
               <Statement id={id} />
             </Panel>
-            <Panel title={text.decisions} wide>
-              {isOwn ? <Private /> : <p className="quiet">{text.decisionsElsewhere(displayName(id))}</p>}
-            </Panel>
+            {!hasEnded && (
+              <Panel title={text.decisions} wide>
+                {isOwn ? <Private /> : <p className="quiet">{text.decisionsElsewhere(displayName(id))}</p>}
+              </Panel>
+            )}
           </div>
         </>
       )}

@@ -2,6 +2,7 @@
 
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { COLOURS } from '../../../charts/palette.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
@@ -60,8 +61,8 @@ function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) 
       <Lines
         label={text.settled}
         series={[
-          curve(text.imported, 'var(--tone-3)', ({ importWh }) => importWh),
-          curve(text.exported, 'var(--tone-6)', ({ exportWh }) => exportWh),
+          curve(text.imported, COLOURS.gridImport, ({ importWh }) => importWh),
+          curve(text.exported, COLOURS.gridExport, ({ exportWh }) => exportWh),
         ]}
         x={rangeAxis(range)}
         y={ENERGY_AXIS}

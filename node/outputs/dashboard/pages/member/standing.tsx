@@ -27,18 +27,24 @@ export function Standing({ member }: { member: Result<'prosumer_get'> }) {
     ...(statement === undefined ? [] : [text.bonusPaid(money(String(bonusesNanoEur(statement.lines))))]),
   ];
   const hasBonus = member.bonusBps !== FACTOR_ONE_BPS;
+  const hasPenalty = member.penaltyBps !== FACTOR_ONE_BPS;
+
   return (
     <>
-      <Figure
-        label={text.bonusFactor}
-        value={hasBonus ? factor(member.bonusBps) : text.noFactor}
-        hint={[text.rewardedSteps(count(member.p2pSteps)), ...(hasBonus ? paid : [])].join('; ')}
-      />
-      <Figure
-        label={text.penaltyFactor}
-        value={member.penaltyBps === FACTOR_ONE_BPS ? text.noFactor : factor(member.penaltyBps)}
-        hint={text.penalisedSteps(count(member.gridSteps))}
-      />
+      {(hasBonus || member.p2pSteps > 0) && (
+        <Figure
+          label={text.bonusFactor}
+          value={hasBonus ? factor(member.bonusBps) : text.noFactor}
+          hint={[text.rewardedSteps(count(member.p2pSteps)), ...(hasBonus ? paid : [])].join('; ')}
+        />
+      )}
+      {(hasPenalty || member.gridSteps > 0) && (
+        <Figure
+          label={text.penaltyFactor}
+          value={hasPenalty ? factor(member.penaltyBps) : text.noFactor}
+          hint={text.penalisedSteps(count(member.gridSteps))}
+        />
+      )}
     </>
   );
 }

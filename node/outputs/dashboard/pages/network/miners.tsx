@@ -35,7 +35,6 @@ export function Miners() {
         const part = (value: number, whole: number) => (whole === 0 ? '–' : share((10_000 * value) / whole));
         return (
           <>
-            <p className="quiet">{text.minersHint}</p>
             <Table
               caption={text.miners}
               rows={rows}
@@ -46,6 +45,7 @@ export function Miners() {
                 { title: text.shareOfBlocks, numeric: true, cell: ({ blocks }) => part(blocks, allBlocks) },
                 {
                   title: text.shareBar,
+                  bar: true,
                   cell: ({ blocks }) => (
                     <meter
                       min={0}
@@ -73,6 +73,7 @@ export function Miners() {
                 },
               ]}
             />
+            {allHashes > 0 && <p className="quiet">{text.minersHint}</p>}
           </>
         );
       }}

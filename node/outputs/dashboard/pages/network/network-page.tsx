@@ -94,13 +94,18 @@ function Losses({ info }: { info: Result<'chain_getInfo'> }) {
 
 function ChainFigures() {
   const info = useRpc('chain_getInfo', {});
+  const self = useTestnet().data?.self ?? text.thisNode;
   return (
     <Await query={info}>
       {(data) => (
         <Figures source={data.asOf}>
-          <Figure label={text.height} value={count(data.height)} href={`/ledger?block=${data.hash}`} />
           <Figure
-            label={text.final}
+            label={text.onNode(text.height, self)}
+            value={count(data.height)}
+            href={`/ledger?block=${data.hash}`}
+          />
+          <Figure
+            label={text.onNode(text.final, self)}
             value={count(data.finalHeight)}
             hint={text.finalHint(count(data.finality.quorum), count(data.finality.depth))}
             href={`/ledger?block=${data.finalHash}`}
@@ -127,6 +132,7 @@ function Peers() {
             { title: text.peer, cell: ({ peerId }) => <code title={peerId}>{peerId.slice(-10)}</code> },
             {
               title: text.address,
+              wrap: true,
               cell: ({ address }) => <code title={address}>{address.replace(/\/p2p\/[^/]*/g, '')}</code>,
             },
             { title: text.direction, cell: ({ direction }) => text.directions[direction] },

@@ -1,6 +1,7 @@
 /** Measured errors per horizon, beside two naive predictions on the same steps. */
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { COLOURS } from '../../../charts/palette.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { countAxis, PRICE_AXIS } from '../../charts/axis.ts';
@@ -43,9 +44,9 @@ export function Accuracy({ member }: { member: Whose }) {
             <Lines
               label={text.accuracy}
               series={[
-                curve(text.model, 'var(--tone-3)', ({ model }) => model.maeMicroEurPerKwh),
-                curve(text.naiveLast, 'var(--tone-5)', ({ last }) => last.maeMicroEurPerKwh),
-                curve(text.naiveDay, 'var(--tone-2)', ({ sameTime }) => sameTime.maeMicroEurPerKwh),
+                curve(text.model, COLOURS.forecast, ({ model }) => model.maeMicroEurPerKwh),
+                curve(text.naiveLast, COLOURS.reference, ({ last }) => last.maeMicroEurPerKwh),
+                curve(text.naiveDay, 'var(--ink)', ({ sameTime }) => sameTime.maeMicroEurPerKwh),
               ]}
               x={countAxis(text.horizon)}
               y={PRICE_AXIS}

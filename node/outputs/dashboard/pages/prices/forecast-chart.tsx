@@ -1,5 +1,6 @@
 /** Past prices and their predictions, and the forecast with its measured error. */
 import { useQueries } from '@tanstack/react-query';
+import { COLOURS } from '../../../charts/palette.ts';
 import type { Band, Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import type { Range } from '../../app/range.tsx';
@@ -86,20 +87,20 @@ function Picture(given: {
   const curve = (of: readonly Row[], value: (row: Row) => number | null): Series['points'] =>
     of.map((row) => ({ x: row.calendarMs, y: value(row) }));
   const series: Series[] = [
-    { name: text.paid, colour: 'var(--tone-1)', points: curve(past, ({ paid }) => paid) },
+    { name: text.paid, colour: COLOURS.shared, points: curve(past, ({ paid }) => paid) },
     {
       name: text.wasPredicted,
-      colour: 'var(--tone-5)',
+      colour: COLOURS.forecast,
       dashed: true,
       points: curve(past, ({ predicted }) => predicted),
     },
     {
       name: text.predicted,
-      colour: 'var(--tone-3)',
+      colour: COLOURS.forecast,
       points: curve(next.length > 0 ? [...past.slice(-1), ...next] : [], ({ predicted }) => predicted),
     },
   ];
-  const bands: Band[] = [{ name: text.errorBand, colour: 'var(--tone-3)', points: next.map(bandOf) }];
+  const bands: Band[] = [{ name: text.errorBand, colour: COLOURS.forecast, points: next.map(bandOf) }];
   const issued = past.find(({ step }) => step === issuedStep);
   return (
     <Chart

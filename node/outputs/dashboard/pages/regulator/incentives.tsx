@@ -1,63 +1,89 @@
-/** The announced rates of coming steps, with consecutive equal steps in one row. */
-import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+/** The levies and rewards of settled steps, and those announced for the coming ones. */
+import { Notes } from '../../app/notes.tsx';
 import { Await, Table } from '../../app/parts.tsx';
+import type { Range } from '../../app/range.tsx';
 import { calendar } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { useDay } from '../use-day.ts';
+import { joinPeriods, RATES, type RatePeriod } from './rate-periods.ts';
 
 const text = messages.regulator;
 
-type Listed = Result<'regulator_listIncentives'>;
-type Run = Listed['items'][number]['expected'] & { fromMs: number; untilMs: number };
-
-const RATES = [
-  ['importLevyMicroEurPerKwh', text.importLevy],
-  ['exportLevyMicroEurPerKwh', text.exportLevy],
-  ['sharedRewardMicroEurPerKwh', text.sharedReward],
-] as const;
-
-function runsOf({ items, announceable }: Listed): Run[] {
-  const runs: Run[] = [];
-  for (const { startMs, expected } of items) {
-    const untilMs = startMs + announceable!.stepMs;
-    const last = runs.at(-1);
-    if (last?.untilMs === startMs && RATES.every(([field]) => last[field] === expected[field]))
-      last.untilMs = untilMs;
-    else runs.push({ ...expected, fromMs: startMs, untilMs });
-  }
-  return runs;
-}
-
-export function Incentives() {
+export function AnnouncedIncentives() {
   const listed = useRpc('regulator_listIncentives', {});
   return (
     <Await query={listed}>
-      {(data) => (
-        <>
-          <Table
-            caption={text.incentives}
-            rows={runsOf(data)}
-            keyOf={({ fromMs }) => fromMs}
-            empty={text.noIncentives}
-            columns={[
-              {
-                title: text.period,
-                cell: ({ fromMs, untilMs }) => (
-                  <span className="period">
-                    <span>{calendar(fromMs)}</span> <span>{text.until(calendar(untilMs))}</span>
-                  </span>
-                ),
-              },
-              ...RATES.map(([field, title]) => ({
-                title,
-                unit: 'ct/kWh' as const,
-                value: (run: Run) => run[field],
-              })),
-            ]}
-          />
-          <p className="quiet below">{text.incentivesHint}</p>
-        </>
+      {({ items, announceable }) => (
+        <RateTable
+          caption={text.incentives}
+          empty={text.noIncentives}
+          steps={items.map(({ startMs, expected }) => ({
+            ...expected,
+            fromMs: startMs,
+            untilMs: startMs + announceable!.stepMs,
+          }))}
+        />
       )}
     </Await>
+  );
+}
+
+export function SettledIncentives({ range: { startOf } }: { range: Range }) {
+  const overview = useDay({});
+  return (
+    <Await query={overview}>
+      {({ day }) => (
+        <RateTable
+          caption={text.settledIncentives}
+          empty={text.noSettledIncentives}
+          steps={day.flatMap(({ step, rates }) =>
+            rates ? { ...rates, fromMs: startOf(step), untilMs: startOf(step + 1) } : [],
+          )}
+        />
+      )}
+    </Await>
+  );
+}
+
+function RateTable({
+  caption,
+  empty,
+  steps,
+}: {
+  caption: string;
+  empty: string;
+  steps: readonly RatePeriod[];
+}) {
+  const periods = joinPeriods(steps);
+  if (periods.length === 0) return <p className="quiet">{empty}</p>;
+
+  const used = RATES.filter(([field]) => periods.some((period) => period[field] > 0));
+  return (
+    <>
+      <Table
+        caption={caption}
+        rows={periods}
+        keyOf={({ fromMs }) => fromMs}
+        columns={[
+          {
+            title: text.period,
+            cell: ({ fromMs, untilMs }) => (
+              <span className="period">
+                <span>{calendar(fromMs)}</span> <span>{text.until(calendar(untilMs))}</span>
+              </span>
+            ),
+          },
+          ...used.map(([field, title]) => ({
+            title,
+            unit: 'ct/kWh' as const,
+            value: (period: RatePeriod) => period[field],
+          })),
+        ]}
+      />
+      <Notes title={text.aboutRates}>
+        <p>{text.incentivesHint}</p>
+      </Notes>
+    </>
   );
 }

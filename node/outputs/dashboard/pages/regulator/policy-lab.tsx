@@ -8,6 +8,7 @@ import { TokenField } from '../../app/token-field.tsx';
 import { count, inWords, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { refresh } from '../../rpc/queries.ts';
 
 const text = messages.regulator;
@@ -25,6 +26,27 @@ const REPLAYED_STEPS = 96;
 type Objective = (typeof OBJECTIVES)[number];
 type Simulated = Result<'regulator_simulatePolicy'>;
 
+async function replay(objective: Objective): Promise<Simulated> {
+  const { step, ended } = await call('chain_getInfo', {});
+  const steps = { fromStep: Math.max(0, step - REPLAYED_STEPS), ...(ended?.run && { toStep: step }) };
+  return call('regulator_simulatePolicy', { change: { objective }, ...steps });
+}
+
+function ObjectiveChoice({ value, onChange }: { value: Objective; onChange: (next: Objective) => void }) {
+  return (
+    <label>
+      {text.objective}
+      <select value={value} onChange={(event) => onChange(event.target.value as Objective)}>
+        {OBJECTIVES.map((name) => (
+          <option key={name} value={name}>
+            {text.objectives[name]}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 export function PolicyLab() {
   const [objective, setObjective] = useState<Objective>('none');
   const [state, setState] = useState<{ busy: boolean; found: Simulated | null; failure: RpcFailure | null }>({
@@ -32,15 +54,13 @@ export function PolicyLab() {
     found: null,
     failure: null,
   });
+  const hasEnded = useEnding() !== undefined;
   const [proposed, setProposed] = useState<string | null>(null);
   const simulate = async () => {
     setState({ busy: true, found: null, failure: null });
     setProposed(null);
     try {
-      const { step, ended } = await call('chain_getInfo', {});
-      const steps = { fromStep: Math.max(0, step - REPLAYED_STEPS), ...(ended?.run && { toStep: step }) };
-      const found = await call('regulator_simulatePolicy', { change: { objective }, ...steps });
-      setState({ busy: false, found, failure: null });
+      setState({ busy: false, found: await replay(objective), failure: null });
     } catch (error) {
       setState({ busy: false, found: null, failure: error as RpcFailure });
     }
@@ -58,30 +78,25 @@ export function PolicyLab() {
     <>
       <p className="quiet">{text.simulateHint}</p>
       <div className="form">
-        <label>
-          {text.objective}
-          <select
-            value={objective}
-            onChange={(event) => {
-              setObjective(event.target.value as Objective);
-              // Only a policy that was simulated can be signed.
-              setState({ busy: false, found: null, failure: null });
-            }}
-          >
-            {OBJECTIVES.map((name) => (
-              <option key={name} value={name}>
-                {text.objectives[name]}
-              </option>
-            ))}
-          </select>
-        </label>
+        <ObjectiveChoice
+          value={objective}
+          onChange={(next) => {
+            setObjective(next);
+            // Only a policy that was simulated can be signed.
+            setState({ busy: false, found: null, failure: null });
+          }}
+        />
         <button type="button" className="primary" disabled={state.busy} onClick={() => void simulate()}>
           {state.busy ? text.replaying : text.simulateNow}
         </button>
-        <TokenField />
-        <button type="button" disabled={state.found === null} onClick={() => void propose()}>
-          {text.propose}
-        </button>
+        {!hasEnded && (
+          <>
+            <TokenField />
+            <button type="button" disabled={state.found === null} onClick={() => void propose()}>
+              {text.propose}
+            </button>
+          </>
+        )}
       </div>
       {proposed !== null && (
         <p role="status" className="notice good">

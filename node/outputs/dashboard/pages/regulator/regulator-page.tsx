@@ -1,26 +1,37 @@
 /** The current policy, the fund, counters, sanctions, the regulator's decrees and policy simulation. */
 
+import { formatFigure, nameFigure } from '../../app/figures.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, Table } from '../../app/parts.tsx';
+import { RangeHeading, useRange } from '../../app/range.tsx';
 import { ledgerHref, POLICY_HREF } from '../../app/urls.ts';
 import { count, factor, inWords, money, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Decrees } from './decrees.tsx';
-import { Incentives } from './incentives.tsx';
+import { AnnouncedIncentives, SettledIncentives } from './incentives.tsx';
 import { PolicyLab } from './policy-lab.tsx';
 
 const text = messages.regulator;
 
 export default function RegulatorPage() {
+  const range = useRange();
+  const hasEnded = useEnding() !== undefined;
+
   return (
     <>
-      <h1>{text.title}</h1>
+      <RangeHeading title={text.title} />
       <Policy />
       <div className="grid">
-        <Panel title={text.incentives} wide>
-          <Incentives />
+        <Panel title={text.settledIncentives} wide={hasEnded}>
+          {range && <SettledIncentives range={range} />}
         </Panel>
+        {!hasEnded && (
+          <Panel title={text.incentives}>
+            <AnnouncedIncentives />
+          </Panel>
+        )}
         <Panel title={text.rules} wide>
           <Rules />
         </Panel>
@@ -30,15 +41,41 @@ export default function RegulatorPage() {
         <Panel title={text.members} wide>
           <Members />
         </Panel>
-        <Panel title={text.acts} wide>
-          <Decrees />
-        </Panel>
+        {!hasEnded && (
+          <Panel title={text.acts} wide>
+            <Decrees />
+          </Panel>
+        )}
         <Panel title={text.log} wide>
           <Log />
         </Panel>
       </div>
     </>
   );
+}
+
+const FUND_PAYMENTS = [
+  'leviesNanoEur',
+  'penaltiesNanoEur',
+  'rewardsNanoEur',
+  'bonusesNanoEur',
+  'refundsNanoEur',
+] as const;
+
+/** What the fund took and paid, under the schemes that were used. */
+function FundPayments() {
+  const { figures, asOf } = useRpc('community_getKpis', {}, { fresh: 'step' }).data ?? {};
+  if (!figures || !asOf) return null;
+
+  return FUND_PAYMENTS.filter((key) => figures[key] !== '0').map((key) => (
+    <Figure
+      key={key}
+      label={nameFigure(key)}
+      value={formatFigure(key, figures[key])}
+      hint={text.inAllSteps}
+      href={ledgerHref('block', asOf.hash)}
+    />
+  ));
 }
 
 function Policy() {
@@ -50,17 +87,20 @@ function Policy() {
           <Figures source={POLICY_HREF}>
             <Figure label={text.objective} value={text.objectives[data.objective]} hint={data.objective} />
             <Figure label={text.fund} value={money(data.fundNanoEur)} href={ledgerHref('account', 'fund')} />
-            {data.tariff.bands.length === 0 ? (
+            <FundPayments />
+            {data.tariff.bands.length === 0 && (
               <Figure label={text.aggregatorFee} value={share(data.aggregatorFeeBps)} hint={text.feesHint} />
-            ) : (
-              <Figure label={text.aggregatorFee} value={text.noFee} hint={text.tariffHint} />
             )}
-            <Figure label={text.networkFee} value={share(data.networkFeeBps)} hint={text.networkFeeHint} />
-            <Figure
-              label={text.shared}
-              value={price(data.tariff.sharedMicroEurPerKwh)}
-              hint={text.sharedHint}
-            />
+            {data.networkFeeBps > 0 && (
+              <Figure label={text.networkFee} value={share(data.networkFeeBps)} hint={text.networkFeeHint} />
+            )}
+            {data.tariff.sharedMicroEurPerKwh > 0 && (
+              <Figure
+                label={text.shared}
+                value={price(data.tariff.sharedMicroEurPerKwh)}
+                hint={text.sharedHint}
+              />
+            )}
           </Figures>
           {data.pending.map(({ fromStep, policy: next }) => (
             <p key={fromStep} className="notice">

@@ -1,0 +1,9 @@
+import { useRange } from '../app/range.tsx';
+import { useRpc } from '../rpc/queries.ts';
+
+/** The overview with the steps of the shared range, for one member or else the whole community. */
+export function useDay(subject: { member?: string }) {
+  const range = useRange();
+  const steps = range && { toStep: range.toStep, steps: range.length };
+  return useRpc('community_getOverview', { ...subject, ...steps }, { fresh: 'step', enabled: !!range });
+}
