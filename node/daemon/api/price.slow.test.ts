@@ -125,6 +125,15 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect(horizons[0]!.predictions).toBeGreaterThan(5);
     });
 
+    it('marks the factors that have no earlier day to compare with', async () => {
+      const { factors } = await fixture.call('price_explain', { issuedStep: 1 });
+
+      expect(factors.filter(({ lacksHistory }) => lacksHistory)).toMatchObject([
+        { factor: 'temperature', factorBps: 10_000 },
+        { factor: 'demand', factorBps: 10_000 },
+      ]);
+    });
+
     it('an explanation ends at the predicted price, of the community and of a household', async () => {
       for (const member of [undefined, 'p-0001']) {
         const whose = member === undefined ? {} : { member };

@@ -294,9 +294,18 @@ async function explain(
   const { inputs, node } = issue;
   const { params } = genesisOf(queries.access);
 
+  // These factors compare a step with the same time on earlier days.
+  const comparedSteps: Partial<Record<FactorName, number>> = {
+    demand: inputs.issuedStep,
+    temperature: inputs.newestStep,
+  };
+  const perDay = stepsPerDay(genesisOf(queries.access));
+  const lacksHistory = (factor: FactorName) => (comparedSteps[factor] ?? perDay) < perDay;
+
   const factors: Explained[] = explainCommunity(inputs, params.prediction, i).map((one) => ({
     ...one,
     reason: REASONS[one.factor],
+    ...(lacksHistory(one.factor) && { lacksHistory: true }),
   }));
 
   let running = issue.community.pricesMicroEurPerKwh[i]!;

@@ -27,9 +27,10 @@ const whoseText = (member: string | null): string => member ?? 'the community';
 /** Each row's multiplier leads from the price above it to its own. `factorBps` does not: some factors are added. */
 function explainPrice(explained: Result<'price_explain'>, currency: string): string[] {
   const { baseMicroEurPerKwh: base, factors, blockHeight, inputsRoot } = explained;
-  const rows = factors.map(({ factor, priceMicroEurPerKwh: after, reason }, i) => {
+  const rows = factors.map(({ factor, priceMicroEurPerKwh: after, reason, lacksHistory }, i) => {
     const before = factors[i - 1]?.priceMicroEurPerKwh ?? base;
-    return [factor, before === 0 ? '-' : (after / before).toFixed(4), priceText(after), reason];
+    const multiplier = before === 0 ? '-' : (after / before).toFixed(4);
+    return [factor, lacksHistory ? 'no history yet' : multiplier, priceText(after), reason];
   });
 
   const titles = ['FACTOR', '>MULTIPLIER', `>${currency}/kWh`, 'REASON'];

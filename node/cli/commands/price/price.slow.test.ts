@@ -17,6 +17,7 @@ it('explains the price that it shows, factor by factor', async () => {
   const factors = [
     { factor: 'peak', priceMicroEurPerKwh: 150_000, reason: 'evening' },
     { factor: 'heating', priceMicroEurPerKwh: 120_000, reason: 'mild' },
+    { factor: 'demand', priceMicroEurPerKwh: 120_000, reason: 'usual', lacksHistory: true },
   ];
   const answers = {
     price_getCurrent: {
@@ -36,7 +37,11 @@ it('explains the price that it shows, factor by factor', async () => {
     'step 3, from 1970-01-01 01:45:00+01:00',
   ]);
   expect(out).toMatch(/89\.2 %.*after step 1 .*step 2: 0\.0900 CHF.* 0\.1000 /s);
-  expect(lines.slice(-3, -1)).toEqual(['peak 1.5000 0.1500 evening', 'heating 0.8000 0.1200 mild']);
+  expect(lines.slice(-4, -1)).toEqual([
+    'peak 1.5000 0.1500 evening',
+    'heating 0.8000 0.1200 mild',
+    'demand no history yet 0.1200 usual',
+  ]);
   expect(JSON.parse((await ask('price now --explain --json', answers)).out).explained.factors).toEqual(
     factors,
   );

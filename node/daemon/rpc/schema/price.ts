@@ -233,6 +233,12 @@ export const priceMethods = {
             ),
             priceMicroEurPerKwh: int32().describe('after this factor; the last is the price'),
             reason: text(),
+            lacksHistory: z
+              .boolean()
+              .optional()
+              .describe(
+                'true on the first day for a factor that needs an earlier one, and so changes nothing',
+              ),
           }),
         ),
         inputsRoot: hash(),
