@@ -60,19 +60,19 @@ const plain = pc.createColors(false);
 describe('the live view', () => {
   it('shows every node and the community', () => {
     const text = renderFrame(FRAME, plain).join('\n');
-    expect(text).toContain('step 3 of 0-23, delivery');
+    expect(text).toContain('step 3 of 0-23');
     expect(text).toContain('auction at 0.141-0.152 EUR/kWh');
-    expect(text).toMatch(/trades 17: market 12.3 kWh, contracts 1.1 kWh.* 4.0 kWh bought, 0.5 kWh sold/);
-    expect(text).toMatch(/n01 +m .*42 .*000aaaaaaa… +30 +8 +5 +22\.5 kH\/s/);
+    expect(text).toMatch(/1.1 kWh negotiated and 12.3 kWh by auction\n.* 4.0 kWh bought and 0.5 kWh sold/);
+    expect(text).toMatch(/n01 +42 +000aaaaaaa +30 +8 +5 +22\.5 kH\/s +miner$/m);
     expect(text).toMatch(/n02 +DOWN/);
-    expect(text).toMatch(/n12 +r .* - +-$/m);
-    expect(text).toMatch(/height 42 +final 30 +forks 2/);
+    expect(text).toMatch(/n12 .* - +- +regulator$/m);
+    expect(text).toContain('42 blocks, 30 of them final\n');
     expect(text).toContain('42 %  3:10 left');
   });
 
   it('reports when finality is impossible, and when no node responds', () => {
     const view = { ...FRAME.view, community: { ...FRAME.view.community!, finality: false } };
-    expect(renderFrame({ ...FRAME, view }, plain).join('\n')).toContain('30 (no quorum)');
+    expect(renderFrame({ ...FRAME, view }, plain).join('\n')).toContain('30 of them final; too few miners');
     const silent = { ...FRAME, view: { nodes: [{ name: 'n01', up: null }], community: null } };
     expect(renderFrame(silent, plain).join('\n')).toContain('no node is reachable');
     expect(plainLine(silent)).toContain('no node is reachable');
@@ -85,14 +85,22 @@ describe('the live view', () => {
   });
 
   it('has a plain one-line form without control sequences', () => {
-    const line = plainLine(FRAME);
-    expect(line).toMatch(/^ 42 %.*trades 17.* 13.4 kWh +height 42 +final 30 +forks 2.*3:10 left/);
-    expect(line).toContain('nodes 2/3');
-    expect(line).not.toContain('\n');
-    expect(line).not.toContain(ESC);
+    const healthy = { ...FRAME, view: { ...FRAME.view, nodes: [{ name: 'n01', up: UP }] } };
+
+    expect(plainLine(healthy)).toBe(' 42 %  step 3 of 0-23  13.4 kWh traded  30 final blocks  3:10 left');
+    expect(plainLine(FRAME)).toContain('nodes 2/3');
   });
 
-  it('prints one plain line per step, and a price only if the auction has one', () => {
+  it.each([-1, 23, 24])('fits 80 columns in step %i of a large testnet', (step) => {
+    const community = { ...FRAME.view.community, step, finality: false, p2pWh: 9e6, gridBuyWh: 9e6 };
+    const nodes = Array.from({ length: 110 }, (_, i) => ({ name: `n${i}`, up: i ? UP : null, isSlow: !i }));
+    const roles = new Map([['n1', ['miner', 'oracle', 'regulator']]]);
+    const frame = { ...FRAME, roles, view: { nodes, community } };
+
+    expect([...renderFrame(frame, plain), plainLine(frame)].filter(({ length }) => length >= 80)).toEqual([]);
+  });
+
+  it('prints one plain line per step', () => {
     const lineOf = createStepLines();
     const lines = [-2, -1, 0, 0, 1, 0, 1, 24, 25].flatMap((step, trades) => {
       const community = { ...FRAME.view.community, step, trades, prices: null };
@@ -102,9 +110,9 @@ describe('the live view', () => {
       'before step 0 of 24',
       'step 0 of 0-23',
       'step 1 of 0-23',
-      'all 24 steps delivered, waiting for finality',
+      'waiting until the last step is final',
     ]);
-    expect(lines.join()).not.toMatch(/price|auction/);
+    expect(lines.at(-1)).not.toContain('traded');
   });
 
   it('goes on printing lines while the last step becomes final', () => {
@@ -124,7 +132,7 @@ describe('the live view', () => {
     const roles = new Map(lights.map(({ name }) => [name, ['light']]));
     const frame = { ...FRAME, roles, view: { ...FRAME.view, nodes: [...FRAME.view.nodes, ...lights] } };
 
-    expect(plainLine(frame)).toContain('nodes 4/5 (1 slow to answer)  3:10 left');
+    expect(plainLine(frame)).toContain('nodes 4/5 (1 slow)  3:10 left');
     expect(renderFrame(frame, plain).join('\n')).toMatch(/n12 .*\nn14 +SLOW\nand 1 light nodes/);
   });
 
@@ -133,7 +141,7 @@ describe('the live view', () => {
     [[123_100, 122_300], 'auction at 0.122-0.123 EUR/kWh'],
   ])('prints the prices %j as "%s"', (microEurPerKwh, text) => {
     const community = { ...FRAME.view.community, prices: { step: 3, microEurPerKwh } };
-    expect(plainLine({ ...FRAME, view: { ...FRAME.view, community } })).toContain(text);
+    expect(renderFrame({ ...FRAME, view: { ...FRAME.view, community } }, plain)[1]).toContain(text);
   });
 
   it('keeps the progress within its bar', () => {

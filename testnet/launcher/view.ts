@@ -32,22 +32,20 @@ function hashRateText(hashesPerSecond: number | null): string {
 }
 
 function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): string {
-  const marks = ['miner', 'oracle', 'regulator']
-    .filter((role) => roles.includes(role))
-    .map((role) => role[0]);
-  const name = `${node.name.padEnd(5)} ${marks.join('').padEnd(4)}`;
+  const name = node.name.padEnd(5);
   if (node.up === null) return `${name} ${node.isSlow ? colors.yellow('SLOW') : colors.red('DOWN')}`;
 
   const { height, hash, finalHeight, peers, blocksMined, hashesPerSecond } = node.up;
   const cells = [
     String(height).padStart(7),
-    `${hash.slice(0, 10)}…`.padStart(13),
+    hash.slice(0, 10).padStart(12),
     String(finalHeight).padStart(7),
     String(peers).padStart(6),
     (hashesPerSecond === null ? '-' : String(blocksMined)).padStart(6),
     hashRateText(hashesPerSecond).padStart(11),
   ];
-  return `${name}${cells.join('')}`;
+  const duties = ['miner', 'oracle', 'regulator'].filter((role) => roles.includes(role));
+  return `${name}${cells.join('')}  ${duties.join(' ')}`.trimEnd();
 }
 
 /** Empty if the step's auction matched nothing, which is usual when contracts already cover the orders. */
@@ -61,16 +59,13 @@ function pricesText(community: CommunityView): string {
   return `auction at ${range} ${currencyOf(community)}/kWh`;
 }
 
-/** Reorganisations that any node saw. */
-function forksOf(view: TestnetView): number {
-  return Math.max(0, ...view.nodes.map((node) => node.up?.reorgs ?? 0));
-}
+const formatKwh = (wh: number): string => `${kwhText(wh, { decimals: 1 })} kWh`;
 
 function stepText(community: CommunityView, steps: number): string {
   if (community.step < 0) return `before step 0 of ${steps}`;
   return community.step < steps
     ? `step ${community.step} of 0-${steps - 1}`
-    : `all ${steps} steps delivered, waiting for finality`;
+    : 'waiting until the last step is final';
 }
 
 /** Why a view has no market summary. */
@@ -82,13 +77,18 @@ function communityLines(frame: ViewFrame, colors: Colors): string[] {
   const { community } = frame.view;
   if (community === null) return [colors.red(noSummaryText(frame.view.nodes.some(({ up }) => up !== null)))];
 
-  const final = community.finality ? String(community.finalHeight) : `${community.finalHeight} (no quorum)`;
-  const market = `market ${kwhText(community.auctionWh, { decimals: 1 })} kWh, contracts ${kwhText(community.p2pWh, { decimals: 1 })} kWh`;
-  const grid = `aggregator ${kwhText(community.gridBuyWh, { decimals: 1 })} kWh bought, ${kwhText(community.gridSellWh, { decimals: 1 })} kWh sold`;
+  const { step, height, finalHeight, finality, p2pWh, auctionWh, gridBuyWh, gridSellWh } = community;
+  const heading = colors.bold(stepText(community, frame.steps));
+  const chain = `Chain   ${height} blocks, ${finalHeight} of them final${finality ? '' : '; too few miners are active'}`;
+
+  // The homes trade on after the last step, so these totals would exceed the summary's.
+  if (step >= frame.steps) return [heading, chain];
+
   return [
-    `${colors.bold(stepText(community, frame.steps))}, ${community.phase}   ${pricesText(community)}`.trimEnd(),
-    `trades ${community.trades}: ${market}, ${grid}`,
-    `height ${community.height}   final ${final}   forks ${forksOf(frame.view)}`,
+    `${heading}   ${pricesText(community)}`.trimEnd(),
+    `Trades  ${formatKwh(p2pWh)} negotiated and ${formatKwh(auctionWh)} by auction`,
+    `Grid    ${formatKwh(gridBuyWh)} bought and ${formatKwh(gridSellWh)} sold`,
+    chain,
   ];
 }
 
@@ -111,7 +111,7 @@ export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
     colors.bold(frame.title),
     ...communityLines(frame, colors),
     '',
-    colors.dim('node  role  height          tip  final  peers mined   hash rate'),
+    colors.dim('node  blocks      newest  final peers mined  hash rate  roles'),
     ...shown.map((node) => nodeLine(node, frame.roles.get(node.name) ?? [], colors)),
     ...(hidden > 0 ? [colors.dim(`and ${hidden} light nodes`)] : []),
     '',
@@ -124,24 +124,18 @@ export function plainLine(frame: ViewFrame): string {
   const { community, nodes } = frame.view;
   const slow = nodes.filter((node) => node.isSlow).length;
   const up = nodes.filter((node) => node.up !== null).length + slow;
-  const count = `nodes ${up}/${nodes.length}${slow > 0 ? ` (${slow} slow to answer)` : ''}`;
+  const count = `nodes ${up}/${nodes.length}${slow > 0 ? ` (${slow} slow)` : ''}`;
   if (community === null) return `${noSummaryText(up > 0)}  ${count}`;
 
-  const kwh = (wh: number) => `${kwhText(wh, { decimals: 1 })} kWh`;
+  const isTrading = community.step >= 0 && community.step < frame.steps;
+  const isHealthy = nodes.every((node) => node.up !== null);
   return [
     `${Math.floor(100 * Math.min(1, Math.max(0, frame.progress)))} %`.padStart(5),
     stepText(community, frame.steps),
-    `trades ${community.trades}`,
-    `between members ${kwh(community.p2pWh + community.auctionWh)}`,
-    `height ${community.height}`,
-    `final ${community.finalHeight}`,
-    `forks ${forksOf(frame.view)}`,
-    count,
+    ...(isTrading ? [`${formatKwh(community.p2pWh + community.auctionWh)} traded`] : []),
+    isHealthy ? `${community.finalHeight} final blocks` : count,
     `${durationText(frame.remainingMs)} left`,
-    pricesText(community),
-  ]
-    .join('  ')
-    .trimEnd();
+  ].join('  ');
 }
 
 /** Returns a function that gives a plain line for each new step, or tenth of the run without one; otherwise null. */
