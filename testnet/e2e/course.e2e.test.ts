@@ -1,7 +1,7 @@
 /** The course assignment from the command line: the closing summary, the report and the Prosumers project's set-up. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { afterAll, expect, it } from 'vitest';
 import { wattmesh } from '../testing/daemon.ts';
@@ -28,7 +28,7 @@ async function simulate(...argv: string[]) {
 it('shows a regulator at work, in the summary and in a report of that day', async () => {
   const { dir, out, read, rows } = await simulate('--market-only', '--policy', 'maximise-renewables');
   expect(Number(/grid import .* kWh +(-[\d.]+) %/.exec(out)?.[1])).toBeLessThan(-20);
-  expect(out).toContain(`Report: ${join(dir, 'report.html')}`);
+  expect(out).toMatch(new RegExp(`^Report +.*${basename(dir)}/report.html$`, 'm'));
 
   const charts = ['energy-by-tier', 'policy-effect', 'map', 'price-forecast', 'batteries', 'blocks-by-miner'];
   expect(readdirSync(join(dir, 'figures'))).toEqual(
@@ -81,6 +81,21 @@ it('gives the homes of a config file about 19 kWh a day, and compares its regula
   expect(compared.out).toContain('objective: traded between members');
   expect(compared.read('report.html')).not.toContain('(estimate)');
 });
+
+it.each([[[]], [['--market-only']]])(
+  "keeps limits within the project's ranges of the price bid on %j",
+  async (mode) => {
+    const settings = { hours: 7, start_hour: 6, community: { num_prosumers: 12 } };
+    const { rows } = await simulate('--config', writeInput('bids.json', JSON.stringify(settings)), ...mode);
+
+    const orders = rows('prosumer_stats.csv').filter((row) => row.trading_price !== '0');
+    const listOutside = (column) =>
+      orders.filter((row) => !(Math.abs(row.trading_price / row[column] - 0.9) <= 0.2001));
+
+    expect(listOutside('market_price').length).toBeGreaterThan(0);
+    expect(listOutside('bid_reference_price')).toEqual([]);
+  },
+);
 
 it('bans promptly on nodes, and lists who was punished', async () => {
   const policy = writeInput(

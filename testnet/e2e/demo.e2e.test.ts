@@ -82,7 +82,7 @@ it(
     expect(summary.nodes.filter((node) => node.isLight)).toHaveLength(2);
     expect([...checks.keys()]).toContain('no transaction was lost');
     expectNoBlockBeforeReady(summary.nodes.map(({ name }) => name));
-    expect(err).toMatch(/^Readings: 72 in 6 steps, /m);
+    expect(err).toMatch(/^12 homes traded for 6 hours, [\s\S]*^Chain +All 12 nodes agree on /m);
     expect(err).not.toContain('cause unknown');
     expect(summary.steps).toBe(STEPS);
     const steps = Array.from({ length: STEPS }, (_, step) => step);

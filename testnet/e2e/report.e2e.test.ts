@@ -57,7 +57,7 @@ it.skipIf(executable === null)('shows report charts offline; script adds tooltip
   await page.setViewportSize({ width: 360, height: 740 });
   await expect.poll(async () => (await day.locator('svg').boundingBox())!.width).toBeLessThan(360);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
-  expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(21, 24, 27)');
+  expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(24, 33, 29)');
   expect(await seriousFindings(page)).toEqual([]);
   expect(seen).toEqual({ errors: [], foreign: [] });
 });

@@ -25,7 +25,7 @@ it('runs and verifies a testnet, and says how', async () => {
   const { code, out, err } = await wattmesh('testnet', 'run', '--single-process', ...size, '--dir', dir);
 
   expect(code, out + err).toBe(0);
-  expect(out).toMatch(/Clock: .* with all nodes in one process/);
+  expect(out).toMatch(/^All nodes share one process[\s\S]*^Chain +All 3 nodes agree/m);
   expect(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')).singleProcess).toBe(true);
   expect(new Set(pidsOf(dir)).size).toBe(1);
   expect(pidsOf(dir).filter(birthOf)).toEqual([]);

@@ -13,6 +13,7 @@ import {
 } from '../../node/lab/studies/chain-results.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
+import { askBidReferences } from '../../node/outputs/reports/chain/bid-references.ts';
 import { listPowers, type MinerPower } from '../../node/outputs/reports/chain/blockchain-csv.ts';
 import { type Check, formatCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
@@ -28,7 +29,6 @@ import {
   summaryLines,
   type Usage,
 } from '../../node/outputs/reports/chain/summary.ts';
-import { closingLines } from '../../node/outputs/reports/closing.ts';
 import { describeController } from '../../node/outputs/reports/controller.ts';
 import { feederLines } from '../../node/outputs/reports/feeder.ts';
 import { postponedCharging } from '../../node/outputs/reports/outcome.ts';
@@ -81,6 +81,7 @@ interface Books extends MarketEvidence {
   powers: MinerPower[];
   audit: ProofAudit | null;
   calendar: StepCalendar;
+  bidReferences: FinishedChain['bidReferences'];
   callAt: CallAt;
 }
 
@@ -99,7 +100,8 @@ async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): 
   );
 
   const books = { ...prepareEvidence(evidence), flowsOf: combineFlows(evidence), powers, callAt };
-  if (!data.complete) return { ...books, audit: null, calendar: { startMs: 0, stepMs: 0 } };
+  if (!data.complete)
+    return { ...books, audit: null, calendar: { startMs: 0, stepMs: 0 }, bidReferences: new Map() };
 
   const call = callAt(data.url);
 
@@ -120,6 +122,7 @@ async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): 
     }),
     audit: await auditProofs(call, data, () => performance.now()),
     calendar: await askCalendar(call),
+    bidReferences: await askBidReferences(call, data, books.genesis),
   };
 }
 
@@ -216,7 +219,7 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
 }
 
 function describeChain({ testnet, preset, steps, feeder }: FinishedRun, books: Books): FinishedChain {
-  const { genesis, data, flowsOf, calendar, powers } = books;
+  const { genesis, data, flowsOf, calendar, powers, bidReferences } = books;
   const models = modelsOf(books);
   const plan = testnet.manifest.community;
   const community = plan ? { plan, models, warnings: [] } : null;
@@ -227,6 +230,7 @@ function describeChain({ testnet, preset, steps, feeder }: FinishedRun, books: B
     flowsOf,
     calendar,
     powers,
+    bidReferences,
     models,
     community,
     feeder,
@@ -284,14 +288,16 @@ function writeBooks(
   for (const name of OPTIONAL_FILES) if (!(name in files)) rmSync(join(dir, name), { force: true });
 
   const absent = books.stopped.filter((name) => name !== METERS);
+  const { complete, settlements } = books.data;
+  const hasEstimates = settlements.some(({ substituted }) => substituted);
   const notes = [
-    ...(books.data.complete ? [describeReadings(books)] : []),
+    ...(complete && (hasEstimates || output.isVerbose) ? [describeReadings(books)] : []),
     ...(absent.length > 0
       ? [`Stopped, so not verified, and with savings from metered energy alone: ${listSome(absent)}`]
       : []),
-    `Clock: ${summary.clockRate?.toFixed(1)} times real time${summary.singleProcess ? ', with all nodes in one process' : ''}`,
   ];
-  const lines = output.isVerbose ? detailLines(summary, notes, paths) : closingLines(summary, notes);
+
+  const lines = output.isVerbose ? detailLines(summary, notes, paths) : notes;
   for (const line of lines) output.line(line);
 }
 
@@ -304,6 +310,7 @@ function detailLines(summary: Summary, notes: readonly string[], paths: readonly
     ...feederLines(summary.feeder),
     ...(summary.blocksStale > 0 ? [staleNote] : []),
     ...notes,
+    `Clock: ${summary.clockRate?.toFixed(1)} times real time${summary.singleProcess ? ', with all nodes in one process' : ''}`,
     ...usageLines(summary.usage),
     'Checks',
     ...summary.checks.map(formatCheck),

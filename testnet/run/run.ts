@@ -6,6 +6,7 @@ import { presetOf } from '../../node/inputs/community/configured.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { countText } from '../../node/platform/util/text.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { adminCall, type DownResult } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
@@ -53,19 +54,20 @@ function describeRun(testnet: Testnet, preset: Preset, steps: number, options: R
   const minutes = estimateWallMs(testnet.manifest, steps, options) / 60_000;
   const least = Math.max(1, Math.round(minutes));
   const clock = singleProcess
-    ? 'all nodes share one process, and the clock jumps over idle time'
-    : `the clock runs at up to ${speed} times real time`;
+    ? 'All nodes share one process, and the clock jumps over idle time'
+    : `The clock runs at up to ${speed} times real time`;
   const duration =
     speed === undefined
       ? `about ${least} min, in real time`
-      : `${least} to ${Math.max(least + 1, Math.ceil(SLOWER_MACHINE * minutes))} min on an idle computer; ${clock}`;
+      : `${least} to ${Math.max(least + 1, Math.ceil(SLOWER_MACHINE * minutes))} min on an idle computer`;
 
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
 
   return [
-    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them ${miners === 1 ? 'a miner' : 'miners'}, ${steps} steps from ${formatStartDate(preset)}; seed ${testnet.manifest.seed}`,
+    `Testnet ${preset.name}: ${nodes.length} nodes (${countText(miners, 'miner')}), ${steps} steps from ${formatStartDate(preset)}; seed ${testnet.manifest.seed}`,
     `Expected wall time: ${duration}`,
+    ...(speed === undefined ? [] : [`${clock}.`]),
     `Folder: ${testnet.dir}`,
   ];
 }

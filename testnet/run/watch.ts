@@ -20,7 +20,7 @@ import { listRunning } from '../network/parts.ts';
 import { askPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
-  /** Print every figure, check and file instead of the closing summary. */
+  /** Print every figure, check and file. */
   isVerbose?: boolean;
   line(text: string): void;
   /** Reports node startup progress. */
@@ -62,7 +62,7 @@ function buildFrame(watch: Watch, view: TestnetView): ViewFrame {
   const doneMs = Math.min(totalMs, Math.max(0, clockMs - testnet.manifest.timeMs));
 
   return {
-    title: `wattmesh testnet ${preset.name}  (${testnet.dir})`,
+    title: `Testnet ${preset.name}`,
     view,
     steps,
     progress: doneMs / totalMs,

@@ -12,7 +12,6 @@ import * as objectives from '../../lab/studies/objectives/compare.ts';
 import * as page from '../../lab/studies/report/page.ts';
 import * as reportInput from '../../lab/studies/report/read.ts';
 import * as simulation from '../../library/full-simulation.ts';
-import * as closing from '../../outputs/reports/closing.ts';
 import { defaultSteps } from '../community-option.ts';
 import { keepEngineFlags } from '../testing/engine-flags.ts';
 import { enterSandbox, readJson, runTyped } from '../testing/sandbox.ts';
@@ -29,13 +28,13 @@ it.each([
   [false, 7],
 ])('simulate run, whose check gives %s, writes its files and exits with %i', async (ok, code) => {
   const summary = {
+    preset: 'demo',
     nodes: [],
     outcome: null,
     simulation: { durationMs: 0 },
     checks: [{ name: 'money', ok }],
   };
   vi.spyOn(simulation, 'simulateFully').mockResolvedValue({ summary, files: { 'a.csv': '', 'b.csv': '' } });
-  vi.spyOn(closing, 'closingLines').mockReturnValue([]);
 
   const result = await runTyped('simulate run --preset demo --out out --json');
 

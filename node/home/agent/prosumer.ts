@@ -185,7 +185,12 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
   return effects;
 }
 
-/** Decides each step once a quarter of its order window has passed; the newest reading has arrived by then. */
+/** When a member decides on a step: after a quarter of its order window, as the newest reading has arrived by then. */
+export function findDecisionMs({ fromMs, untilMs }: { fromMs: number; untilMs: number }): number {
+  return fromMs + (untilMs - fromMs) / 4;
+}
+
+/** Decides each step that is due. */
 function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
   const { options, bargaining, decisions } = prosumer;
   const { genesis } = options;
@@ -199,7 +204,7 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     step++
   ) {
     const { fromMs, untilMs } = sendWindow(genesis, step);
-    const decideAtMs = fromMs + (untilMs - fromMs) / 4;
+    const decideAtMs = findDecisionMs({ fromMs, untilMs });
     if (nowMs < decideAtMs && view.clockMs < decideAtMs) break;
 
     // Wait up to half of the window for the step's oracle reports. While oracles are reporting, that is measured on the

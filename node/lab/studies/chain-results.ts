@@ -19,6 +19,7 @@ export interface FinishedChain extends Omit<ResultOptions, 'name' | 'batteries'>
   readonly data: ChainData;
   readonly flowsOf: FlowsOf;
   readonly calendar: StepCalendar;
+  readonly bidReferences: ReadonlyMap<number, number>;
   readonly powers: MinerPower[];
   readonly signal?: AbortSignal | undefined;
 }
@@ -45,14 +46,19 @@ export type ChainResults = Awaited<ReturnType<typeof measureChain>>;
 
 /** The files besides `summary.json`, by name. `results` is null if no node returned its whole chain. */
 export function formatChainFiles(chain: FinishedChain, results: ChainResults | null): Record<string, string> {
-  const { preset, genesis, data, flowsOf, calendar, powers } = chain;
+  const { preset, genesis, data, flowsOf, calendar, powers, bidReferences } = chain;
   const names = memberNames(chain.community?.plan);
 
   // Without the homes' own data, most columns of savings.csv would be guesses.
   const hasSavings = results?.summary.outcome?.basis === 'own-home';
 
   return {
-    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, { flowsOf, names, genesis }),
+    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
+      flowsOf,
+      names,
+      genesis,
+      bidReferences,
+    }),
     ...(hasSavings && savingsFiles(results.savings)),
     ...results?.feederFiles,
     ...(results && { 'kpis.csv': kpisCsv(results, results.summary.figures) }),

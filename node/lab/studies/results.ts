@@ -2,6 +2,7 @@
 
 import type { RunFigures } from '../../chain/accounting/figures.ts';
 import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
+import { calendarMs } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { CommunityStep } from '../../home/analytics/kpi/community-step.ts';
 import { sumExpelled } from '../../home/analytics/kpi/expelled.ts';
@@ -12,10 +13,15 @@ import { createMeteredTally } from '../../home/analytics/kpi/metered.ts';
 import { addPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
-import { countStores } from '../../outputs/reports/closing.ts';
-import { outcomeOf, type RunOutcome, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
+import {
+  outcomeOf,
+  type RunOutcome,
+  type RunOverview,
+  withUnusedEnergy,
+} from '../../outputs/reports/outcome.ts';
 import { policyWarnings } from '../../outputs/reports/policy.ts';
 import { type Regulation, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import { countStores } from '../../outputs/reports/run-sentences.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { createFeederEvaluation } from './feeder/evaluate.ts';
 import { createSavingsReporter, type SavingsOptions } from './savings/reporter.ts';
@@ -50,6 +56,16 @@ const listEnergies = (kpis: KpiTable) => ({
 function listPayments(payments: Payments) {
   const entries = Object.entries(payments).map(([key, amount]) => [key, String(amount)]);
   return Object.fromEntries(entries) as Record<keyof Payments, string>;
+}
+
+function buildOverview({ genesis, steps }: ResultOptions, kpis: KpiTable, isLoadKnown: boolean): RunOverview {
+  const read = (key: 'loadWh' | 'pvWh') => (isLoadKnown && kpis[key] !== null ? Number(kpis[key]) : null);
+  return {
+    fromMs: calendarMs(genesis, 0),
+    untilMs: calendarMs(genesis, steps),
+    loadWh: read('loadWh'),
+    pvWh: read('pvWh'),
+  };
 }
 
 export async function createResultTally(options: ResultOptions) {
@@ -101,9 +117,17 @@ export async function createResultTally(options: ResultOptions) {
 
       const grid = outcome ? feeder?.finish() : undefined;
       const summary = {
+        overview: buildOverview(options, kpis, savings.total.isLoadKnown),
         figures,
         outcome,
-        regulator: regulatorReportOf({ ...regulation, genesis, steps, payments, unpaidRewardsNanoEur, netPaid }),
+        regulator: regulatorReportOf({
+          ...regulation,
+          genesis,
+          steps,
+          payments,
+          unpaidRewardsNanoEur,
+          netPaid,
+        }),
         gridUse: gridUse.result(),
         ...(grid && { feeder: grid.feeder }),
       };

@@ -15,7 +15,7 @@ import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../outputs/reports/feeder.ts';
-import type { RunOutcome } from '../../outputs/reports/outcome.ts';
+import type { RunOutcome, RunOverview } from '../../outputs/reports/outcome.ts';
 import type { PolicyReport } from '../../outputs/reports/policy.ts';
 import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
 import { withController } from './controller.ts';
@@ -54,6 +54,8 @@ export interface MarketOnlySummary {
   kind: 'market-only';
   /** Missing in summaries of earlier releases. */
   figures?: RunFigures;
+  /** Missing in summaries of earlier releases. */
+  overview?: RunOverview;
   outcome: RunOutcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
@@ -151,6 +153,7 @@ async function measureStudy(
         predicted.add(receipts);
         recordSanctions(sanctions, receipts);
       },
+      onView: files?.observe,
       skipsMemberPredictions: true,
       onStep(settled) {
         const step = results.add(settled);

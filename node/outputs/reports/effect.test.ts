@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import {
-  describeFailure,
+  describeCeiling,
+  describeVerdict,
   type EffectSource,
   explainEffect,
   findOwnChange,
@@ -40,7 +41,7 @@ it('shows grid import, local share, cost, losers and the ceiling', () => {
     ['5.00', '6.50', '+1.50'],
     ['1', '4', '+3'],
   ]);
-  expect(explainEffect(STUDY)).toEqual([expect.stringMatching(/^Ceiling: .* 20\.0 kWh/)]);
+  expect(describeCeiling(STUDY)).toEqual([expect.stringMatching(/^Ceiling: .* 20\.0 kWh/)]);
 });
 
 it.each([
@@ -55,7 +56,7 @@ it.each([
     const run = { ...STUDY, metered: flows(importKwh, sharedKwh) };
 
     expect(tabulateEffect(run) !== null).toBe(isStated);
-    expect(explainEffect(run)[0]!.startsWith('No effect is stated')).toBe(!isStated);
+    expect(explainEffect(run).join().startsWith('No effect is stated')).toBe(!isStated);
   },
 );
 
@@ -78,27 +79,26 @@ it('states neither the losers nor the expulsions of an estimate as facts of the 
 });
 
 it('omits a ceiling of zero', () => {
-  expect(explainEffect({ ...STUDY, effect: { ...STUDY.effect, leastGridImportWh: 20 } })).toEqual([]);
+  expect(describeCeiling({ ...STUDY, effect: { ...STUDY.effect, leastGridImportWh: 20 } })).toEqual([]);
 });
 
 it('gives no percentage of an import near zero', () => {
   expect(tabulateEffect(between(flows(0.1, 50), flows(2.7, 50)))!.rows[0]![3]).toBe('+2.6 kWh');
 });
 
-it('explains a small effect of the default policy, and an expulsion', () => {
+it('explains an expulsion', () => {
   expect(explainEffect(between(flows(100, 50), flows(99, 50, { members: 9 })))).toEqual([
     expect.stringContaining('expelled members (1)'),
-    expect.stringContaining('--no-protect-members'),
   ]);
 });
 
 it.each([
-  [0, 'no surplus to move'],
-  [9999, 'little surplus to move'],
-  [10_000, '--no-protect-members'],
+  [0, /no surplus to move/],
+  [9999, /little surplus to move/],
+  [10_000, /^$/],
 ])('explains a small effect at an export of %i Wh', (gridExportWh, text) => {
   const run = between(flows(100, 50, { gridExportWh }), flows(99, 50));
-  expect(explainEffect(run)).toEqual([expect.stringContaining(text)]);
+  expect(explainEffect(run).join()).toMatch(text);
 });
 
 it.each([
@@ -109,6 +109,6 @@ it.each([
 
   expect(findOwnChange(STUDY)?.change).toBe('-60.0 %');
   expect(findOwnChange(failed)).toBeNull();
-  expect(describeFailure(failed)).toEqual([sentence]);
+  expect(describeVerdict(failed)).toEqual([sentence]);
   expect(tabulateEffect(failed) !== null).toBe(hasTable);
 });

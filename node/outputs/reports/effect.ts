@@ -1,10 +1,11 @@
 /** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
 import { FIGURES as NAMED } from '../../chain/accounting/figures.ts';
 import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
+import { type EffectVerdict, judgeEffect } from '../../home/analytics/kpi/placebo.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import { shareText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
-import { kwhText } from './format.ts';
+import { formatMoney, kwhText } from './format.ts';
 
 /** Two runs of the same homes, weather, prices and seed. */
 export interface PolicyEffect {
@@ -34,7 +35,7 @@ export interface EffectSource {
 
 /** The estimate's shared energy may differ from the run's by this share. */
 const MAX_SHARED_GAP = 0.1;
-/** A smaller relative change of grid import counts as no effect. */
+/** A smaller relative change of grid import cannot show which side of an estimate a run is on. */
 const SMALL_EFFECT = 0.05;
 /** An export below this share of the import leaves a policy little to store or shift. */
 const LITTLE_SURPLUS = 0.1;
@@ -87,8 +88,8 @@ const hasAlwaysFailed = ({ failure }: EffectSource): boolean =>
   !!failure && failure.steps === failure.ofSteps;
 
 /** Empty unless a policy file failed. */
-export function describeFailure(source: EffectSource | undefined): string[] {
-  if (source?.failure === undefined) return [];
+function describeFailure(source: EffectSource): string[] {
+  if (source.failure === undefined) return [];
 
   const { steps, ofSteps } = source.failure;
   const result = hasAlwaysFailed(source) ? 'so no effect is stated' : 'which ran without its decisions';
@@ -140,7 +141,7 @@ const FIGURES: Readonly<Record<Measure, Figure>> = {
   cost: {
     ...withDecimals(2),
     name: 'cost, stores counted',
-    read: (flows) => Math.round(flows.costNanoEur / 1e7) / 100,
+    read: (flows) => Number(formatMoney(BigInt(flows.costNanoEur), 2)),
   },
 };
 const WORSE_OFF: Figure = {
@@ -156,13 +157,62 @@ function compareFigure(figure: Figure, { withoutPolicy, withPolicy }: PolicyEffe
   return [figure.format(before), figure.format(after), figure.formatChange(before, after, withoutPolicy)];
 }
 
+interface OwnChange {
+  measure: Measure;
+  /** With its sign and unit. */
+  change: string;
+  verdict: EffectVerdict;
+}
+
 /** The change of the policy's own measure, by default of grid import; null without a confirmed effect, or after a failure. */
-export function findOwnChange(source: EffectSource): { measure: Measure; change: string } | null {
+export function findOwnChange(source: EffectSource): OwnChange | null {
   const { measure = 'grid-import', currency } = source;
   const effect = confirmEffect(source);
-  const change = effect && compareFigure(FIGURES[measure], effect)?.at(-1);
-  if (!change || source.failure) return null;
-  return { measure, change: measure === 'cost' ? `${change} ${currency}` : change };
+  if (effect === null || source.failure) return null;
+
+  const change = compareFigure(FIGURES[measure], effect)?.at(-1);
+  const verdict = judgeEffect(source, effect);
+  if (change === undefined || verdict === null) return null;
+
+  return {
+    measure,
+    change: measure === 'cost' ? `${change} ${currency}` : change,
+    verdict: Number.parseFloat(change) === 0 ? 'unclear' : verdict,
+  };
+}
+
+const PLAIN_NAMES: Readonly<Record<Measure, string>> = {
+  'grid-import': 'grid import',
+  'local-share': 'the local share',
+  'traded-energy': 'trade between homes',
+  'peak-import': 'the peak import',
+  'self-consumption': 'self-consumption',
+  cost: "the homes' cost",
+};
+
+/** One sentence on whether the policy met its objective; none without a policy. */
+export function describeVerdict(source: EffectSource): string[] {
+  if (source.failure) return describeFailure(source);
+  if (findContradiction(source) !== null) return ['No clear effect: the estimate does not match this run.'];
+
+  const own = findOwnChange(source);
+  if (own === null) return source.policy === 'none' ? [] : ['Its effect was not measured.'];
+
+  const { measure, change, verdict } = own;
+  if (verdict === 'unclear') {
+    return [
+      `${isEstimate(source) ? 'An estimate shows' : 'It had'} no clear effect on ${PLAIN_NAMES[measure]}.`,
+    ];
+  }
+
+  const size = `${isEstimate(source) ? 'an estimated ' : ''}${change.slice(1)}`;
+  const deed = `${change.startsWith('-') ? 'cut' : 'raised'} ${PLAIN_NAMES[measure]} by ${size}`;
+  return [verdict === 'adverse' ? `Wrong direction: it ${deed}.` : `It ${deed}.`];
+}
+
+/** Whether the effect was measured, but this one run does not show that the policy works. */
+export function needsMoreSeeds(source: EffectSource): boolean {
+  return source.effect !== null && !source.failure && findOwnChange(source)?.verdict !== 'intended';
 }
 
 /** The policy's own measure comes first. Null without a confirmed effect. */
@@ -224,40 +274,27 @@ export function includeExpelled<Flows>(
 
 /** The sentences that follow the table, or replace it. */
 export function explainEffect(source: EffectSource): string[] {
-  const { effect, policy, metered } = source;
+  const { effect, policy } = source;
   if (hasAlwaysFailed(source)) return [];
   if (effect === null)
     return policy === 'none'
       ? []
       : ['To measure the effect, use wattmesh simulate run with --baseline full and without --market-only.'];
 
-  const { leastGridImportWh, withPolicy, withoutPolicy } = effect;
   const contradiction = findContradiction(source);
-  const sentences =
-    contradiction === null
-      ? []
-      : [`No effect is stated: ${contradiction}. Measure it with simulate run --baseline full.`];
+  return contradiction === null
+    ? [...explainExpulsions(source, effect), ...explainSurplus(effect.withoutPolicy)]
+    : [`No effect is stated: ${contradiction}. Measure it with simulate run --baseline full.`];
+}
 
-  const surplus = explainSurplus(withoutPolicy);
-  if (contradiction === null) sentences.push(...explainExpulsions(source, effect), ...surplus);
+/** States the least grid import that any policy could reach, where it is known. */
+export function describeCeiling(source: EffectSource): string[] {
+  const { effect, metered } = source;
+  if (effect?.leastGridImportWh === undefined || hasAlwaysFailed(source)) return [];
 
   // A ceiling of zero usually rests on energy stored before the run, and says nothing about a policy.
-  const hasCeiling = leastGridImportWh !== undefined && kwh(leastGridImportWh) !== kwh(0);
-  if (hasCeiling && leastGridImportWh <= (metered ?? withPolicy).gridImportWh) {
-    sentences.push(
-      `Ceiling: with perfect foresight, the community's stores allow a grid import of ${kwh(leastGridImportWh)}.`,
-    );
-  }
+  const { leastGridImportWh: leastWh, withPolicy } = effect;
+  if (kwh(leastWh) === kwh(0) || leastWh > (metered ?? withPolicy).gridImportWh) return [];
 
-  if (
-    policy === 'maximise-p2p' &&
-    source.protectMembers !== false &&
-    surplus.length === 0 &&
-    (isSmall(effect) || contradiction !== null)
-  ) {
-    sentences.push(
-      'maximise-p2p keeps levies low to limit losses; for a larger effect: --no-protect-members',
-    );
-  }
-  return sentences;
+  return [`Ceiling: with perfect foresight, the community's stores allow a grid import of ${kwh(leastWh)}.`];
 }

@@ -93,13 +93,18 @@ function describeExtremes(report: FeederReport): string {
   return `${parts.join('; ')}. Step means and balanced phases understate the extremes.`;
 }
 
+/** Whether the feeder kept its limits. */
+export function summariseFeeder(report: FeederReport): string[] {
+  const hasSolution = report.stepsWithoutSolution < report.steps;
+  return [...describeUnsolved(report), ...(hasSolution ? [describeViolation(report)] : [])];
+}
+
 export function feederSentences(report: FeederReport): string[] {
   const { stepsWithoutSolution, steps, stepsWithEstimates } = report;
-  if (stepsWithoutSolution === steps) return describeUnsolved(report);
+  if (stepsWithoutSolution === steps) return summariseFeeder(report);
 
   return [
-    ...describeUnsolved(report),
-    describeViolation(report),
+    ...summariseFeeder(report),
     describeExtremes(report),
     ...(stepsWithEstimates > 0
       ? [

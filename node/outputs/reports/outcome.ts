@@ -4,6 +4,7 @@ import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
 import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import { type HomeModels, isWorseOff, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
+import { countText } from '../../platform/util/text.ts';
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -42,6 +43,16 @@ export interface RunOutcome {
     memberSavingsNanoEur?: Record<string, string>;
   };
   locale: Locale;
+}
+
+/** A run's period, and the energy behind its meters. */
+export interface RunOverview {
+  /** UTC, in the simulated calendar. */
+  fromMs: number;
+  untilMs: number;
+  /** Null unless it is known for every home, like the next field. */
+  loadWh: number | null;
+  pvWh: number | null;
 }
 
 /** A member's saving, and the value of the energy that its stores gained beyond stand-alone. */
@@ -130,6 +141,15 @@ function basisSentence({ basis, ownDevicesGainNanoEur }: RunOutcome): string {
 
 const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
 
+function explainUncertainLosses({ withUnusedEnergy, locale }: RunOutcome): string[] {
+  if (withUnusedEnergy?.uncertainLosses === undefined) return [];
+
+  const { members, uncertaintyNanoEur } = withUnusedEnergy.uncertainLosses;
+  return [
+    `Not counted as worse off: ${countText(members, 'member')} whose loss is within the uncertain value of that energy (up to ${moneyText(uncertaintyNanoEur)} ${locale.currency}).`,
+  ];
+}
+
 export function outcomeSentences(outcome: RunOutcome | null): string[] {
   if (outcome === null) return ['No settled step is available.'];
   const { savingsNanoEur: savings, fundChangeNanoEur: fund, withUnusedEnergy: counted } = outcome;
@@ -139,11 +159,15 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
   const saved = (nanoEur: string): string => `${isNegative(nanoEur) ? 'lost' : 'saved'} ${amount(nanoEur)}`;
   const loss = (nanoEur: string): string =>
     amount(nanoEur) === amount('0') ? `under 0.0001 ${outcome.locale.currency}` : amount(nanoEur);
+  const describeExtreme = (losers: number, least: string): string => {
+    if (losers > 0) return ` (largest loss ${loss(least)})`;
+    return isNegative(least) ? '' : ` (smallest saving ${amount(least)})`;
+  };
   const worseOff = ({
     membersWorseOff,
     leastSavingNanoEur: least,
   }: Pick<RunOutcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
-    `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? `largest loss ${loss(least)}` : `smallest saving ${amount(least)}`})`;
+    `${membersWorseOff} of ${outcome.members} members${describeExtreme(membersWorseOff, least)}`;
   const stored = outcome.storedDifferenceWh;
   const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
   const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;
@@ -153,6 +177,7 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
       ? [
           `Members ${saved(counted.savingsNanoEur)}, counting the energy in batteries, cars and water heaters at both ends, at the mean pool price.`,
           `Worse off than stand-alone: ${worseOff(counted)}.`,
+          ...explainUncertainLosses(outcome),
           `The bills alone leave that energy out: ${bills}.`,
         ]
       : [`Members ${saved(savings)}: ${bills}.`, `Worse off than stand-alone: ${worseOff(outcome)}.`]),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeGridUse } from './peaks.ts';
+import { describeGridUse, tabulatePeaks } from './peaks.ts';
 
 const gridUse = (importWh, unplannedWh, more = {}) => ({
   stepHours: 0.25,
@@ -58,6 +58,25 @@ it.each([
 ])('names a controller that changed %i proposals (%#)', (changed, policy, cause) => {
   const source = { gridUse: gridUse(6000, 5000), regulator: policy, controller: { changed } };
   expect(describeGridUse(source)[0]).toContain(`. ${cause} it worse, from 20.0 to 24.0 kW.`);
+});
+
+it('tabulates the peaks, with estimates in rows of their own', () => {
+  const tabulate = (policy) => tabulatePeaks({ gridUse: gridUse(4000, 5000), regulator: policy });
+  const measured = [
+    ['this run', '16.0 kW', '2.0 kW'],
+    ['without planning', '20.0 kW', '4.0 kW'],
+  ];
+
+  expect(tabulate(regulator(4000, 3000))).toMatchObject({
+    table: { rows: [...measured, ['without the policy', '12.0 kW', '2.0 kW']] },
+    rises: ['The policy made the peak import worse, from 12.0 to 16.0 kW.'],
+  });
+  expect(tabulate(regulator(4500, 3000, { metered: flows(0) })).table.rows).toEqual([
+    ...measured,
+    ['with the policy (estimate)', '18.0 kW', '2.0 kW'],
+    ['without the policy (estimate)', '12.0 kW', '2.0 kW'],
+  ]);
+  expect(tabulatePeaks({})).toBeNull();
 });
 
 it('names the members whose devices went short, the largest amount first', () => {

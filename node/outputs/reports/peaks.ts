@@ -1,6 +1,7 @@
 /** A run's highest import and export, compared with no planning and with no policy, and its devices' shortfalls. */
 
 import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
+import type { Table } from '../charts/spec.ts';
 import { confirmEffect, type EffectSource, isEstimate } from './effect.ts';
 import { kwhText } from './format.ts';
 import type { PeakCause, PeakComparison } from './peak-types.ts';
@@ -76,7 +77,38 @@ export function comparePeaks(source: PeakSource): PeakComparison[] {
 
 const kwText = (kw: number): string => `${kw.toFixed(1)} kW`;
 
-function describePeak({ direction, kw, unplannedKw, policy, rises }: PeakComparison): string {
+function describeRises({ policy, rises }: PeakComparison, peak: string): string[] {
+  return rises.map(({ cause, fromKw, toKw }) => {
+    const estimated = cause === 'policy' && policy?.isEstimate ? ' in the estimate' : '';
+    return `${CAUSES[cause]} made ${peak} worse${estimated}, from ${fromKw.toFixed(1)} to ${kwText(toKw)}.`;
+  });
+}
+
+/** One row for each case whose peaks are known, and a sentence for each rise. Null for the results of earlier releases. */
+export function tabulatePeaks(source: PeakSource): { table: Table; rises: string[] } | null {
+  const peaks = comparePeaks(source);
+  if (peaks.length === 0) return null;
+
+  const estimated = peaks[0]!.policy?.isEstimate ? ' (estimate)' : '';
+  const repeatsRun = peaks.every(({ kw, policy }) => !estimated && policy?.withKw === kw);
+  const cases = {
+    'this run': peaks.map(({ kw }) => kw),
+    'without planning': peaks.map(({ unplannedKw }) => unplannedKw),
+    [`with the policy${estimated}`]: repeatsRun ? [] : peaks.map(({ policy }) => policy?.withKw ?? null),
+    [`without the policy${estimated}`]: peaks.map(({ policy }) => policy?.withoutKw ?? null),
+  };
+
+  const rows = Object.entries(cases)
+    .filter(([, values]) => values.some((kw) => kw !== null))
+    .map(([name, values]) => [name, ...values.map((kw) => (kw === null ? '-' : kwText(kw)))]);
+  return {
+    table: { columns: ['case', 'peak import', 'peak export'], rows },
+    rises: peaks.flatMap((peak) => describeRises(peak, `the peak ${peak.direction}`)),
+  };
+}
+
+function describePeak(peak: PeakComparison): string {
+  const { direction, kw, unplannedKw, policy } = peak;
   const parts = [kwText(kw)];
   if (unplannedKw !== null) parts.push(`without planning: ${kwText(unplannedKw)}`);
 
@@ -89,11 +121,7 @@ function describePeak({ direction, kw, unplannedKw, policy, rises }: PeakCompari
     );
   }
 
-  const verdicts = rises.map(({ cause, fromKw, toKw }) => {
-    const estimated = cause === 'policy' && policy?.isEstimate ? ' in the estimate' : '';
-    return ` ${CAUSES[cause]} made it worse${estimated}, from ${fromKw.toFixed(1)} to ${kwText(toKw)}.`;
-  });
-  return `Peak ${direction}: ${parts.join('; ')}.${verdicts.join('')}`;
+  return [`Peak ${direction}: ${parts.join('; ')}.`, ...describeRises(peak, 'it')].join(' ');
 }
 
 /** The largest first. */

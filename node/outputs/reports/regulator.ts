@@ -10,7 +10,8 @@ import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import {
-  describeFailure,
+  describeCeiling,
+  describeVerdict,
   type EffectSource,
   explainEffect,
   type PolicyEffect,
@@ -19,6 +20,7 @@ import {
 import { smallAmountText } from './format.ts';
 import type { PolicyReport } from './policy.ts';
 import { describeSanctions, mergeSanctions } from './sanctions.ts';
+import { terminalWidth } from './terminal/paragraph.ts';
 import { tableLines } from './terminal/table.ts';
 
 /** Levies and penalties go into the fund; the others come out of it. */
@@ -159,37 +161,51 @@ function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport)
   ];
 }
 
-/** What follows the table of the effect. Empty if there was no policy and the fund moved no money. */
-export function regulatorSentences(report: RegulatorReport | undefined): string[] {
-  if (report === undefined) return [];
+function describeUnpaidRewards({ payments, rewardsDueNanoEur, currency }: RegulatorReport): string[] {
+  if (rewardsDueNanoEur === undefined) return [];
 
-  const { policy, currency, payments, sanctions } = report;
-  const imposed = sanctions ? describeSanctions(sanctions.items, sanctions.steps) : [];
-  if (policy === 'none' && !report.failure && Object.values(payments).every((amount) => amount === '0'))
-    return imposed;
+  const [paid, due] = [payments.rewardsNanoEur, rewardsDueNanoEur].map(smallAmountText);
+  return paid === due ? [] : [`It paid ${paid} of ${due} ${currency} due in rewards.`];
+}
 
-  const amount = (key: FundPayment) => smallAmountText(payments[key]);
-  const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
+/** The policy's verdict, its unpaid rewards and its sanctions. */
+export function summariseRegulator(report: RegulatorReport): string[] {
+  const { sanctions } = report;
   return [
-    ...describeFailure(report),
-    ...explainEffect(report),
-    paid,
-    ...explainPayers(report),
-    ...imposed,
-    ...explainSuspensions(report),
+    ...describeVerdict(report),
+    ...describeUnpaidRewards(report),
+    ...(sanctions ? describeSanctions(sanctions.items, sanctions.steps) : []),
   ];
 }
 
-export function regulatorLines(report: RegulatorReport | undefined): string[] {
-  const sentences = regulatorSentences(report);
-  if (report === undefined || sentences.length === 0) return [];
+/** What a reader needs to understand the table and the sanctions. */
+export function explainRegulator(report: RegulatorReport): string[] {
+  return [...explainEffect(report), ...explainSuspensions(report)];
+}
+
+/** The ceiling and the fund's payments. Empty if there was no policy and the fund moved no money. */
+export function detailRegulator(report: RegulatorReport): string[] {
+  const { policy, currency, payments } = report;
+  if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return [];
+
+  const amount = (key: FundPayment) => smallAmountText(payments[key]);
+  const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
+  return [...describeCeiling(report), paid, ...explainPayers(report)];
+}
+
+const INDENT = '  ';
+
+/** The regulator's section, with the table of its effect; empty if there is nothing to say. */
+export function regulatorLines(report: RegulatorReport | undefined, { isBrief = false } = {}): string[] {
+  if (report === undefined) return [];
 
   const table = tabulateEffect(report);
-  const rows = table
-    ? tableLines(
-        table.columns.map((title, i) => (i === 0 ? title : `>${title}`)),
-        table.rows,
-      )
-    : [];
-  return [`Regulator: ${report.policy}`, ...[...rows, ...sentences].map((line) => `  ${line}`)];
+  const alignRight = (title: string, i: number) => (i === 0 ? title : `>${title}`);
+  const lines = [
+    ...summariseRegulator(report),
+    ...(table ? tableLines(table.columns.map(alignRight), table.rows, terminalWidth() - INDENT.length) : []),
+    ...explainRegulator(report),
+    ...(isBrief ? [] : detailRegulator(report)),
+  ];
+  return lines.length === 0 ? [] : [`Regulator: ${report.policy}`, ...lines.map((line) => INDENT + line)];
 }

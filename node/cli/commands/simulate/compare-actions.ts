@@ -19,9 +19,9 @@ import { planThreads } from '../../../lab/studies/compare/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
-import { periodText } from '../../../outputs/reports/closing.ts';
 import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
+import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -132,6 +132,7 @@ export async function compare(args: CompareArguments): Promise<void> {
     `Comparison ${document.preset}: ${document.members} members, ${periodText(document)}`,
     ...tableOf(document),
     'Savings and members worse off count the energy in stores at both ends of the run.',
+    `For a policy's effect, see "Difference from ${document.reference}" in compare.md, which pairs the seeds.`,
     ...paths.slice(0, 4),
     `${figures.length} figures in ${folder}/figures`,
   ]) {

@@ -4,10 +4,10 @@ import { setFlagsFromString } from 'node:v8';
 import { jsonText } from '../../../lab/studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../lab/studies/market/prediction-accuracy.ts';
 import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
-import { describeGainsOverNetted, savingsLines } from '../../../lab/studies/savings/text.ts';
+import { savingsLines } from '../../../lab/studies/savings/text.ts';
 import type { MarketOnlySummary } from '../../../lab/studies/summary.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
-import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
+import type { MarketTopics } from '../../../outputs/reports/closing.ts';
 import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { figureLines } from '../../../outputs/reports/figures.ts';
@@ -16,6 +16,7 @@ import { outcomeLines } from '../../../outputs/reports/outcome.ts';
 import { describeGridUse } from '../../../outputs/reports/peaks.ts';
 import { policyLines } from '../../../outputs/reports/policy.ts';
 import { regulatorLines } from '../../../outputs/reports/regulator.ts';
+import { describeTrades, periodText } from '../../../outputs/reports/run-sentences.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { defaultSteps } from '../../community-option.ts';
@@ -23,6 +24,7 @@ import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { printEnding } from '../../run-ending.ts';
 import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
 import { limitHeapGrowth, reduceInlining } from './engine-flags.ts';
@@ -66,6 +68,7 @@ function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
 
 function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   return [
+    `Market-only study ${summary.preset}: ${summary.members} members, ${periodText(summary)}; seed ${summary.seed}`,
     ...outcomeLines(summary.outcome),
     ...describeGridUse(summary).map((line) => `  ${line}`),
     ...regulatorLines(summary.regulator),
@@ -78,20 +81,17 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   ];
 }
 
-function closingLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
-  const { preset, members, seed, kpis, blocks, replayedBlocks } = summary;
-  const refused = Object.entries(summary.refused).map(([code, count]) => `${count} ${code}`);
+function describeMarket({ preset, trades, refused, replayedBlocks }: MarketOnlySummary): MarketTopics {
+  const refusals = Object.entries(refused).map(([code, count]) => `${count} ${code}`);
 
-  return [
-    `Market-only study ${preset}: ${members} members, ${periodText(summary)}; seed ${seed}`,
-    ...resultLines(summary, {
-      p2p: Number(kpis.boughtContractWh),
-      auction: Number(kpis.boughtAuctionWh),
-    }),
-    ...(isPreset ? [] : describeGainsOverNetted(summary.savings)),
-    `Chain: ${blocks} blocks without mining; transactions refused: ${refused.join(', ') || 'none'}`,
-    ...(replayedBlocks > 0 ? [`Checks: ${replayedBlocks} blocks re-executed with the same state roots`] : []),
-  ];
+  return {
+    Trades: [describeTrades(preset, { AUCTION: trades })],
+    Chain: [
+      'This study ran only the market, without negotiation or mining.',
+      ...(refusals.length > 0 ? [`Refused transactions: ${refusals.join(', ')}.`] : []),
+    ],
+    Checks: replayedBlocks > 0 ? [`${replayedBlocks} blocks were executed again, with the same result.`] : [],
+  };
 }
 
 /** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
@@ -113,13 +113,12 @@ export async function runMarketOnly(args: SimulateArguments): Promise<void> {
   paths.push(...(await writeEffectChart(args.out, summary)));
 
   const print = args.json ? printNote : printLine;
-  const lines = args.verbose
-    ? [...detailLines(summary, isPreset), ...paths]
-    : closingLines(summary, isPreset);
-  for (const line of [...lines, ...describeIdleController(args, summary)]) print(line);
+  if (args.verbose) for (const line of [...detailLines(summary, isPreset), ...paths]) print(line);
 
   const { writeReport } = await import('../report/actions.ts');
-  print(`Report: ${writeReport({ folder: args.out, language: args.language })}`);
+  const report = writeReport({ folder: args.out, language: args.language });
+  printEnding(summary, { ...args, options: args, market: describeMarket(summary), report });
+  for (const line of describeIdleController(args, summary)) print(line);
 
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);

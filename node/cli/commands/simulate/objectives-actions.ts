@@ -2,7 +2,7 @@
 
 import { readConfig } from '../../../inputs/community/configured.ts';
 import { compareObjectives, type ObjectivesDocument } from '../../../lab/studies/objectives/compare.ts';
-import { periodText } from '../../../outputs/reports/closing.ts';
+import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';

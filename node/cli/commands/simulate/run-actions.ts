@@ -9,15 +9,17 @@ import { simulateFully } from '../../../library/full-simulation.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
 import { formatCheck } from '../../../outputs/reports/chain/check.ts';
 import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
-import { closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
+import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { printEnding } from '../../run-ending.ts';
 import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
 import { reduceInlining } from './engine-flags.ts';
@@ -42,22 +44,15 @@ export async function run(args: SimulateArguments): Promise<void> {
   const print = args.json ? printNote : printLine;
   const paths = [...writeOutFiles(folder, files), ...(await writeEffectChart(folder, summary))];
 
-  print(
-    `Simulation ${summary.preset}: ${summary.nodes.length} nodes, ${periodText(summary)}; seed ${summary.seed}`,
-  );
-  const lines = args.verbose
-    ? [
-        ...detailLines(summary),
-        ...savingsLines(summary.savings, { listMembers: community !== null }),
-        ...paths,
-      ]
-    : closingLines(summary);
-  for (const line of [...lines, ...describeIdleController(args, summary)]) print(line);
-
-  if (summary.outcome !== null) {
-    const { writeReport } = await import('../report/actions.ts');
-    print(`Report: ${writeReport({ folder, language: args.language })}`);
+  if (args.verbose) {
+    const savings = savingsLines(summary.savings, { listMembers: community !== null });
+    for (const line of [...detailLines(summary), ...savings, ...paths]) print(line);
   }
+
+  const { writeReport } = await import('../report/actions.ts');
+  const report = summary.outcome && writeReport({ folder, language: args.language });
+  printEnding(summary, { ...args, options: args, market: describeNodeRun(summary), report });
+  for (const line of describeIdleController(args, summary)) print(line);
 
   const cpu = process.cpuUsage();
   const seconds = (ms: number) => (ms / 1000).toFixed(1);
@@ -72,6 +67,7 @@ export async function run(args: SimulateArguments): Promise<void> {
 function detailLines(summary: SimulationSummary): string[] {
   const { traceHash, hashes, hashesPerSecond } = summary.simulation;
   return [
+    `Simulation ${summary.preset}: ${summary.nodes.length} nodes, ${periodText(summary)}; seed ${summary.seed}`,
     ...summaryLines(summary),
     ...describeStrategy(summary.strategy),
     ...describeController(summary.controller),

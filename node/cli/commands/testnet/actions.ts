@@ -1,5 +1,5 @@
 import { MAX_JUMP_RATE } from '../../../../testnet/launcher/jump-control.ts';
-import { requireNode } from '../../../../testnet/launcher/locate.ts';
+import { currentTestnet, requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
@@ -93,12 +93,14 @@ export async function run(args: RunArguments): Promise<void> {
     return runTestnet({ ...options, keep: args.keep, start, ...study }, output);
   });
 
-  if (!args.keep) output.line(`To look at it again: npx wattmesh testnet open --dir ${shellWord(dir)}`);
+  const folder = currentTestnet() === dir ? '' : ` --dir ${shellWord(dir)}`;
 
   const { concludeRun } = await import('./report-actions.ts');
   concludeRun(summary, {
+    ...args,
     dir,
-    json: args.json,
+    options: args,
+    explore: args.keep ? undefined : `npx wattmesh testnet open${folder}`,
     remedy: 'read the logs: wattmesh testnet logs --level warn',
   });
 }

@@ -26,7 +26,7 @@ afterEach(() => vi.restoreAllMocks());
 const type = (line) => run('testnet', ...line.split(' ').map((word) => word.replace('DIR', dir)));
 
 function finishWith(checks) {
-  const summary = { outcome: null, checks };
+  const summary = { preset: 'demo', nodes: [], outcome: null, checks };
   vi.spyOn(local, 'runTestnet').mockResolvedValue({ summary, dir });
   vi.spyOn(remote, 'reportTestnet').mockResolvedValue(summary);
   return summary;

@@ -11,6 +11,7 @@ import { makeOutFolder } from '../../../lab/studies/market/files.ts';
 import { startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
 import { checkPolicy, loadCommunityOption } from '../../../library/run-files.ts';
 import type { Summary } from '../../../outputs/reports/chain/summary.ts';
+import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -19,6 +20,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount } from '../../options.ts';
 import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { type ChosenOptions, printEnding } from '../../run-ending.ts';
 import { writeReport } from '../report/actions.ts';
 
 interface ReportArguments {
@@ -111,12 +113,20 @@ async function measureEffect(
   return (await startCompanionStudy(choice, signal)).measureEffect();
 }
 
-/** Writes the page and prints what is left to say. Throws CHECK_FAILED with the remedy if a check failed. */
-export function concludeRun(
-  summary: Summary,
-  { dir, json, remedy }: { dir: string; json: boolean; remedy: string },
-): void {
-  if (summary.outcome !== null) (json ? printNote : printLine)(`Report: ${writeReport({ folder: dir })}`);
+interface Conclusion extends Pick<ReportArguments, 'json' | 'verbose'> {
+  dir: string;
+  options: ChosenOptions | null;
+  explore?: string | undefined;
+  remedy: string;
+}
+
+/** Writes the page and prints the summary. Throws CHECK_FAILED with the remedy if a check failed. */
+export function concludeRun(summary: Summary, conclusion: Conclusion): void {
+  const { dir, json, remedy } = conclusion;
+  const page = summary.outcome && writeReport({ folder: dir });
+
+  (json ? printNote : printLine)('');
+  printEnding(summary, { ...conclusion, market: describeNodeRun(summary), report: page });
   printPolicyWarnings(summary.customPolicy);
   if (json) printJson(summary);
 
@@ -152,5 +162,5 @@ export async function report(args: ReportArguments): Promise<void> {
       measureEffect: (manifest, reported) => measureEffect(manifest, { ...target, steps: reported }, signal),
     }),
   );
-  concludeRun(summary, { dir, json: args.json, remedy: "read the nodes' logs" });
+  concludeRun(summary, { ...args, dir, options: null, remedy: "read the nodes' logs" });
 }

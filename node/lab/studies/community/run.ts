@@ -15,6 +15,7 @@ import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import { formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
+import { askBidReferences } from '../../../outputs/reports/chain/bid-references.ts';
 import { listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
 import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
@@ -272,6 +273,7 @@ async function simulateNodes(
     calendar,
     steps,
     powers: miners.powers,
+    bidReferences: await askBidReferences(run.nodes[0]!.call, data, document.genesis),
     community: given.community ?? null,
     feeder: given.community?.feeder,
     optimum: given.optimum,

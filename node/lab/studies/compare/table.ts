@@ -1,6 +1,5 @@
 /** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
 
-import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import { FIGURES, type FigureKey } from '../../../chain/accounting/figures.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
@@ -8,8 +7,9 @@ import type { SizingName } from '../../../home/agent/sizing.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type Summary, summarise, summarisePairs } from '../../../home/analytics/kpi/statistics.ts';
+import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
-import { periodText } from '../../../outputs/reports/closing.ts';
+import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { DispatcherName } from '../market/community.ts';
@@ -62,7 +62,8 @@ const EFFECT_MEASURES = [
   ),
   defineMeasure(
     'membersWorseOffWithStores',
-    ({ bills, storeGains = [] }) => bills.filter((bill, i) => isWorseOff(bill.savingsNanoEur, storeGains[i])).length,
+    ({ bills, storeGains = [] }) =>
+      bills.filter((bill, i) => isWorseOff(bill.savingsNanoEur, storeGains[i])).length,
   ),
 ];
 

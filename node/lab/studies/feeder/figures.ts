@@ -1,4 +1,5 @@
 /** The report's drawings of a feeder: its worst step, and loading and voltage over time. */
+import { COLOURS } from '../../../outputs/charts/palette.ts';
 import type { Series, TreeChart, XyChart } from '../../../outputs/charts/spec.ts';
 import { voltageText } from '../../../outputs/reports/feeder.ts';
 import { colourAt, type Figure, figure } from '../../../outputs/reports/html/figures.ts';
@@ -6,19 +7,13 @@ import { shareText } from '../../../platform/util/text.ts';
 import type { DrawnBus, DrawnPeriod, FeederDrawing } from './drawing-data.ts';
 import { rateVoltage, VOLTAGE_BAND_PU } from './limits.ts';
 
-const [BLUE, ORANGE, GREEN, VERMILION, GREY] = [0, 1, 2, 3, 7].map(colourAt) as [
-  string,
-  string,
-  string,
-  string,
-  string,
-];
+const [BLUE, ORANGE, GREEN] = [colourAt(0), colourAt(1), colourAt(2)];
 
 /** By the used share of a limit. */
 const GROUPS = [
   { name: 'up to 70 % of its limit', colour: BLUE, most: 0.7 },
   { name: '70 to 100 %', colour: ORANGE, most: 1 },
-  { name: 'beyond its limit', colour: '#b2182b', most: Number.POSITIVE_INFINITY },
+  { name: 'beyond its limit', colour: COLOURS.loss, most: Number.POSITIVE_INFINITY },
 ];
 /** A larger feeder labels only the member whose voltage is furthest from nominal. */
 const MAX_LABELLED_BUSES = 12;
@@ -88,7 +83,7 @@ function drawOverTime(
   const ends = [0, metered.length - 1];
   const limits = y.limits.map((limit) => ({
     name: y.limits.length === 1 ? 'limit' : `${limit < 1 ? 'lower' : 'upper'} limit`,
-    colour: GREY,
+    colour: COLOURS.reference,
     points: ends.map((i) => ({ x: locate(i), y: limit })),
   }));
 
@@ -111,7 +106,7 @@ export function drawFeeder(drawing: FeederDrawing): Figure[] {
   const dashes = drawing.unplanned.length > 0 ? ' Dashed lines show the same homes without planning.' : '';
   const loading = drawOverTime(drawing, { name: '% of rated current', scale: 100, limits: [100] }, [
     ['most loaded line', 'highestLineLoading', BLUE],
-    ['transformer', 'transformerLoading', VERMILION],
+    ['transformer', 'transformerLoading', ORANGE],
   ]);
   const band = [1 - VOLTAGE_BAND_PU, 1 + VOLTAGE_BAND_PU];
   const voltage = drawOverTime(drawing, { name: 'per unit', scale: 1, limits: band }, [

@@ -1,8 +1,10 @@
 /** The CSV and figure files of a market-only study, written as its steps settle. */
 
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, openSteps } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
+import type { MarketView } from '../../../home/agent/interface.ts';
+import { referenceOf } from '../../../home/agent/pricing.ts';
 import type { MemberBill } from '../../../home/analytics/kpi/bills.ts';
 import type { CommunityStep } from '../../../home/analytics/kpi/community-step.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
@@ -130,9 +132,11 @@ export function createResultFiles(
     stepMs: genesis.params.stepNominalMs,
     ...localeOf(genesis.policy),
   };
+  const bidReferences = new Map<number, number>();
   const rowsOf = createProsumerRows((member) => genesis.members[member], calendar, preset.community.pool, {
     names,
     genesis,
+    bidReferences,
   });
 
   write('prosumer_stats.csv', PROSUMER_HEADER);
@@ -140,11 +144,17 @@ export function createResultFiles(
   write('figures.json', '{"steps":[');
 
   return {
+    /** Takes the view with which the homes order for the next step. */
+    observe(view: MarketView): void {
+      const step = openSteps(genesis, view.clockMs).first;
+      bidReferences.set(step, referenceOf(view, step));
+    },
     add(settled: SettledStep, step: CommunityStep): void {
       const figure = figures.add(settled, step);
       breakdown.add(settled);
 
       write('prosumer_stats.csv', rowsOf(settled, sanctions));
+      bidReferences.delete(settled.step);
       write('steps.csv', csvText(STEP_COLUMNS, [stepRow(figure)], { header: false }));
       write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(figure)}`);
     },

@@ -1,5 +1,6 @@
 /** The before-and-after chart of a policy. */
 import type { CommunityFlows } from '../../../home/analytics/kpi/regulation.ts';
+import { COLOURS } from '../../../outputs/charts/palette.ts';
 import { confirmEffect, isEstimate } from '../../../outputs/reports/effect.ts';
 import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
@@ -25,8 +26,8 @@ export function effectFigures(report: RegulatorReport | undefined, firstHour = 0
       x: { name: 'local time', categories: hours.map((hour) => `${hour}:00`) },
       y: { name: 'kWh per step' },
       series: [
-        { name: 'no policy', colour: '#555555', dashed: true, points: pointsOf(withoutPolicy) },
-        { name: report.policy, colour: '#d55e00', points: pointsOf(withPolicy) },
+        { name: 'no policy', colour: COLOURS.reference, dashed: true, points: pointsOf(withoutPolicy) },
+        { name: report.policy, colour: COLOURS.shared, points: pointsOf(withPolicy) },
       ],
       zero: true,
     }),

@@ -5,6 +5,7 @@ import { chartTable } from '../../../outputs/charts/text.ts';
 import type { Figure } from '../../../outputs/reports/html/figures.ts';
 import { row, table } from '../../../outputs/reports/statement/markup.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
+import { paragraphs } from './first-page/html.ts';
 
 export function tableHtml({ columns, rows }: Table): string {
   const body = rows.map((cells) => row('td', cells.map(escapeMarkup)));
@@ -18,6 +19,12 @@ export function figureHtml({ title, caption, chart, svg }: Figure): string {
 <details><summary>Show as a table</summary>${values}</details>`;
   return `<figure>\n${chart.kind === 'table' ? values : plot}
 <figcaption>${chart.kind === 'table' ? `${escapeMarkup(title)}. ` : ''}${escapeMarkup(caption)}</figcaption>\n</figure>`;
+}
+
+/** Caveats of the result above them, folded away. */
+export function notesHtml(title: string, notes: readonly string[]): string {
+  if (notes.length === 0) return '';
+  return `<details class="notes"><summary>${escapeMarkup(title)}</summary>\n${paragraphs(notes)}\n</details>`;
 }
 
 /** A section that opens on a click, and is printed only when open. `html` is trusted markup. */

@@ -1,17 +1,12 @@
-/** The top of a run's report: its period and up to five figures, none of them scaled. */
+/** The top of a run's report: its period and its measured result, led by the saving. */
 
 import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
-import { countStores, type RunResult } from '../../../outputs/reports/closing.ts';
-import {
-  computeLocalShare,
-  findOwnChange,
-  includeExpelled,
-  isEstimate,
-} from '../../../outputs/reports/effect.ts';
+import { computeLocalShare, includeExpelled } from '../../../outputs/reports/effect.ts';
 import { kwhText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import { countStores, type RunResult } from '../../../outputs/reports/run-sentences.ts';
 import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
 /** German and Italian are model-translated. */
@@ -22,27 +17,20 @@ const LABELS = {
     de: 'des Bezugs kamen von Nachbarn',
     it: 'dei prelievi proviene dai vicini',
   },
-  effect: { en: 'through the policy', de: 'durch die Regulierung', it: 'per effetto della regolazione' },
-  'grid-import': { en: 'grid import', de: 'Netzbezug', it: 'di prelievo' },
-  'local-share': { en: 'local share', de: 'lokaler Anteil', it: 'di quota locale' },
-  'traded-energy': {
-    en: 'energy traded between members',
-    de: 'Handel zwischen Mitgliedern',
-    it: 'di scambi tra membri',
-  },
-  'peak-import': { en: 'peak import', de: 'Spitzenbezug', it: 'di picco di prelievo' },
-  'self-consumption': { en: 'self-consumption', de: 'Eigenverbrauch', it: 'di autoconsumo' },
-  cost: { en: 'cost', de: 'Kosten', it: 'di costo' },
   failure: {
     en: 'steps in which the policy failed',
     de: 'Schritte, in denen die Regulierung versagte',
     it: 'passi in cui la regolazione è fallita',
   },
-  estimate: { en: 'estimate', de: 'Schätzung', it: 'stima' },
-  saving: {
-    en: `${FIGURES.savingsWithStoresNanoEur.name} against stand-alone`,
-    de: 'Ersparnis durch die Gemeinschaft',
-    it: 'risparmio grazie alla comunità',
+  'own-home': {
+    en: `${FIGURES.savingsWithStoresNanoEur.name} against the same homes without a community`,
+    de: 'Ersparnis gegenüber denselben Haushalten ohne Gemeinschaft',
+    it: 'risparmio rispetto alle stesse case senza comunità',
+  },
+  metered: {
+    en: `${FIGURES.meteredSavingNanoEur.name} against the same energy at grid prices`,
+    de: 'Ersparnis gegenüber derselben Energie zu Netzpreisen',
+    it: 'risparmio rispetto alla stessa energia ai prezzi di rete',
   },
   worseOff: {
     en: FIGURES.membersWorseOffWithStores.name,
@@ -76,22 +64,18 @@ export function keyFiguresHtml(result: RunResult, data: FigureData, language: La
   if (!outcome || data.steps.length === 0) return '';
 
   const say = (key: keyof typeof LABELS) => LABELS[key][language];
-  const card = (value: string, label: string) =>
-    `<p><b>${escapeMarkup(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeMarkup(label)}</p>`;
-  const { savingsNanoEur, membersWorseOff, members, locale } = countStores(outcome);
+  const card = (value: string, label: string, isBad = false) =>
+    `<p><b${isBad ? ' class="loss"' : ''}>${escapeMarkup(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeMarkup(label)}</p>`;
+  const { savingsNanoEur, membersWorseOff, members, locale, basis } = countStores(outcome);
   const { gridImportWh, meteredLocalShare } = readGridFigures(result, data);
-  const own = regulator && findOwnChange(regulator);
-  const estimate = regulator && isEstimate(regulator) ? ` (${say('estimate')})` : '';
-
   const failure = regulator?.failure;
 
   const cards = [
-    failure ? card(`${failure.steps} / ${failure.ofSteps}`, say('failure')) : '',
-    own ? card(own.change, `${say(own.measure)} ${say('effect')}${estimate}`) : '',
-    card(`${kwhText(gridImportWh!, { decimals: 1 })} kWh`, say('gridImport')),
-    card(shareText(meteredLocalShare), say('localShare')),
-    card(`${smallAmountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
+    card(`${smallAmountText(savingsNanoEur)} ${locale.currency}`, say(basis), savingsNanoEur.startsWith('-')),
     card(`${membersWorseOff} / ${members}`, say('worseOff')),
+    card(shareText(meteredLocalShare), say('localShare')),
+    card(`${kwhText(gridImportWh!, { decimals: 1 })} kWh`, say('gridImport')),
+    failure ? card(`${failure.steps} / ${failure.ofSteps}`, say('failure'), true) : '',
   ];
   return `<section lang="${language}"><p>${escapeMarkup(formatPeriod(data, language))}</p>
 <div class="cards">${cards.join('\n')}</div></section>`;

@@ -8,9 +8,8 @@ import type { Language } from '../../../inputs/community/file/billing-schema.ts'
 import { numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
-import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
 import { describeController, tabulateController } from '../../../outputs/reports/controller.ts';
-import { tabulateEffect } from '../../../outputs/reports/effect.ts';
+import { needsMoreSeeds, tabulateEffect } from '../../../outputs/reports/effect.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
 import { currencyOf, type FigureData } from '../../../outputs/reports/html/data.ts';
@@ -23,8 +22,14 @@ import {
   drawTiers,
 } from '../../../outputs/reports/html/run-figures.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
-import { describeGridUse } from '../../../outputs/reports/peaks.ts';
-import { type RegulatorReport, regulatorSentences } from '../../../outputs/reports/regulator.ts';
+import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
+import {
+  detailRegulator,
+  explainRegulator,
+  type RegulatorReport,
+  summariseRegulator,
+} from '../../../outputs/reports/regulator.ts';
+import { describeEnergy, explainSeedLosses, periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
@@ -44,9 +49,9 @@ import { effectFigures } from '../objectives/figure.ts';
 import { energyTables } from '../savings/balance.ts';
 import { sharedEnergyFigures } from '../savings/figures.ts';
 import { firstPageOf } from '../savings/first-page.ts';
-import { describeGainsOverNetted, savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
+import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { figureHtml, foldHtml, tableHtml } from './elements.ts';
+import { figureHtml, foldHtml, notesHtml, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import { keyFiguresHtml } from './key-figures.ts';
 import { createNamer, type NameOf, withNames } from './names.ts';
@@ -232,41 +237,68 @@ function savingsHtml(savings: SavingsReport): string {
 ${paragraphs(savingsSentences(savings))}`;
 }
 
+const MORE_SEEDS =
+  'One run is one sample, and even a policy that pays nothing moves these figures a little. To compare several seeds, use "wattmesh simulate objectives", or "wattmesh simulate compare" for a policy file.';
+
 function regulatorHtml(
   regulator: RegulatorReport | undefined,
   { steps, locale = DEFAULT_LOCALE }: FigureData,
   show: Show,
 ): string {
-  const sentences = regulatorSentences(regulator);
-  if (regulator === undefined || sentences.length === 0) return '';
+  if (regulator === undefined) return '';
+
+  const result = summariseRegulator(regulator);
+  const notes = [
+    ...(needsMoreSeeds(regulator) ? [MORE_SEEDS] : []),
+    ...explainRegulator(regulator),
+    ...detailRegulator(regulator),
+  ];
+  if (result.length + notes.length === 0) return '';
 
   const table = tabulateEffect(regulator);
   const firstHour = steps[0] && localTimeAt(steps[0].startMs, locale.timeZone).hour;
   return `<section class="whole"><h2>Regulator: ${escapeMarkup(regulator.policy)}</h2>
+${paragraphs(result)}
 ${table ? tableHtml(table) : ''}
-${paragraphs(sentences)}</section>
+${notesHtml('Payments and notes', notes)}</section>
 ${show(effectFigures(regulator, firstHour))}`;
 }
 
-/** What a reader must know before the charts. */
-function leadSentences(input: RunInput): string[] {
+function peaksHtml({ summary }: RunInput): string {
+  const peaks = tabulatePeaks(summary);
+  if (peaks === null) return '';
+
+  const note =
+    'A peak is the highest mean power of one step, for all homes together. Without planning, each battery follows its own home, and cars charge on arrival.';
+  return `<section class="whole"><h2>Peaks</h2>
+${tableHtml(peaks.table)}
+${paragraphs(peaks.rises)}
+${notesHtml('What is compared', [note])}</section>`;
+}
+
+/** What follows the key figures: whatever went wrong, the energy and the plug-ins, and then the folded caveats. */
+function leadHtml(input: RunInput): string {
   const { summary } = input;
   const failed = input.kind === 'run' ? input.summary.checks.filter(({ ok }) => !ok) : [];
-  const counted = summary.outcome?.withUnusedEnergy
-    ? ' Savings count the energy in stores at both ends.'
-    : '';
-
-  return [
-    `All figures are for the run's ${periodText(summary)}.${counted}`,
-    ...describeController(summary.controller),
-    ...explainSeedLosses(summary),
-    ...describeGridUse(summary),
-    ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
+  const problems = [
     ...failed.map(
       ({ name, status, detail }) =>
         `${status === 'inconclusive' ? 'Inconclusive' : 'Failed'} check: ${name}: ${detail}`,
     ),
+    ...describeShortfalls(listShortfalls(summary)),
+    ...explainSeedLosses(summary),
   ];
+
+  const results = [
+    describeEnergy(summary).join(' ').replace('They', 'The homes'),
+    ...describeController(summary.controller),
+    ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
+  ];
+  const notes = [`All figures are for the run's ${periodText(summary)}.`, ...headline(input)];
+
+  return `${problems.length === 0 ? '' : `<div class="caution">${paragraphs(problems)}</div>`}
+${paragraphs(results.filter(Boolean))}
+${notesHtml('How the saving is counted', notes)}`;
 }
 
 /** Gives the charts the savings of the first row of figures. */
@@ -326,11 +358,12 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
 
   const sections = [
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
-    paragraphs([...leadSentences(input), ...(savings && isStudy ? describeGainsOverNetted(savings) : [])]),
+    leadHtml(input),
     controllerHtml(input),
     show(drawTiers(data)),
     regulatorHtml(regulator && { ...regulator, ...payers }, data, show),
     sanctionsHtml(regulator, nameOf),
+    peaksHtml(input),
     feederHtml(input, show),
     '<h2>Market and chain</h2>',
     show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
@@ -354,8 +387,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
 function outcomeHtml(input: RunInput, data: FigureData): string {
   const { savings } = input.summary;
   const energy = savings ? energyHtml(savings) : '';
-  return `<section class="outcome">${paragraphs(headline(input))}</section>
-${paragraphs([...runSentences(input), ...energySentences(data, energy === '')])}
+  return `${paragraphs([...runSentences(input), ...energySentences(data, energy === '')])}
 ${energy}`;
 }
 

@@ -1,4 +1,5 @@
 /** Charts of the savings report. */
+import { COLOURS } from '../../../outputs/charts/palette.ts';
 import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
 import type { SavingsReport } from './types.ts';
 
@@ -12,7 +13,7 @@ export function sharedEnergyFigures({ sharedEnergy, timeZone }: SavingsReport): 
       kind: 'xy',
       x: { name: 'month', categories: months },
       y: { name: 'kWh' },
-      series: [{ name: 'shared', shape: 'bar', colour: '#0072b2', points }],
+      series: [{ name: 'shared', shape: 'bar', colour: COLOURS.shared, points }],
       zero: true,
     }),
     figure(

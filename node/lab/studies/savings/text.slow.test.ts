@@ -18,7 +18,7 @@ it('names the members whose result depends on the final charge of their battery'
   const total = { incentiveNanoEur: null, isLoadKnown: true };
   expect(savingsSentences({ members, total, currency: 'EUR', optimum: null })).toEqual([
     'Would lose by joining: A (0.30 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
-    'Show a loss only because their stores gained energy: B (0.05 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
+    'Show a loss that the energy gained by their stores can make up for: B (0.05 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
     'Avoid a loss only because their stores lost energy: C (0.05 EUR, but 1.0 kWh less in its stores, worth 0.10 EUR).',
   ]);
 });
@@ -41,6 +41,7 @@ it('names who gains and loses against plain sharing, incentives included', () =>
 });
 
 it('does not print a small loss as zero', () => {
-  const row = { ...member('A', -0.1, 0), incentiveNanoEur: null, receivedWh: 0, suppliedWh: 0 };
+  const costs = { standAloneCostNanoEur: '0', costNanoEur: '1000000' };
+  const row = { ...member('A', -0.1, 0), ...costs, incentiveNanoEur: null, receivedWh: 0, suppliedWh: 0 };
   expect(savingsTable({ members: [row], total: row }).rows[0]).toContain('loss < 0.01');
 });

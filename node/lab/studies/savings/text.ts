@@ -1,5 +1,6 @@
 /** The savings report as a table, sentences and CSV files. */
 import { FIGURES } from '../../../chain/accounting/figures.ts';
+import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { eurText } from '../../../outputs/reports/chain/csv.ts';
 import { formatMoney, kwhText } from '../../../outputs/reports/format.ts';
@@ -77,14 +78,12 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
     return named.length === 0 ? [] : [`${lead}: ${named.slice(0, most).map(describe).join(', ')}${more}.`];
   };
 
-  // Results of earlier releases have no stored difference.
-  const remains = (row: SavingsRow) =>
-    Number(row.savingNanoEur) + Number(row.storedDifferenceNanoEur ?? 0) < 0;
+  const remains = (row: SavingsRow) => isWorseOff(row.savingNanoEur, row);
 
   return [
     ...sentence('Would lose by joining', losers.filter(remains)),
     ...sentence(
-      'Show a loss only because their stores gained energy',
+      'Show a loss that the energy gained by their stores can make up for',
       losers.filter((row) => !remains(row)),
     ),
     ...sentence(

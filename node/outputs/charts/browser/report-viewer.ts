@@ -4,7 +4,7 @@ import type { ChartSpec } from '../spec.ts';
 import { mountChart } from './mount.ts';
 
 /** The page's colours, which follow the reader's light or dark mode. */
-const THEME = { text: 'var(--ink)', line: 'var(--line)', surface: 'var(--ground)', fontSize: 12 };
+const THEME = { text: 'var(--ink)', line: 'var(--line)', surface: 'var(--surface)', fontSize: 12 };
 
 const heading = document.querySelector('h1')!;
 

@@ -96,6 +96,7 @@ export const PROSUMER_COLUMNS = [
   'latitude',
   'longitude',
   'status',
+  'bid_reference_price',
 ] as const;
 
 /** The calendar of the steps. */
@@ -143,8 +144,10 @@ interface RowSource {
   readonly trades: readonly Trade[];
   readonly paid: ReturnType<typeof sumMemberPayments>;
   readonly balanceNanoEur: bigint;
-  /** Limit of the member's first order in the step. */
-  readonly limitMicroEurPerKwh: number | undefined;
+  /** Limit of the member's first order in the step, in microEUR/kWh like the next two prices. */
+  readonly limit: number | undefined;
+  readonly wholesale: number | undefined;
+  readonly bidReference: number | undefined;
   readonly prosumer: RowMember | undefined;
   readonly kinds: typeof KINDS | typeof SEED_KINDS;
   readonly neighbourhood: string | undefined;
@@ -173,9 +176,8 @@ function findHome({ step, line }: RowSource) {
 
 /** The keys must be in the order of the columns. Undefined is an empty cell. */
 function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number], CsvCell | undefined> {
-  const { step, line, trades, paid, prosumer, limitMicroEurPerKwh: limit } = source;
+  const { step, line, trades, paid, prosumer, limit, wholesale, bidReference } = source;
   const { sharing } = line;
-  const wholesale = step.clearing?.wholesaleMicroEurPerKwh;
   const home = findHome(source);
   const energy = sumEnergyByTier(line, trades);
   const alone = standAloneOf(source);
@@ -243,6 +245,7 @@ function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number
     latitude: prosumer && prosumer.latitudeMicroDeg / 1e6,
     longitude: prosumer && prosumer.longitudeMicroDeg / 1e6,
     status: source.status,
+    bid_reference_price: bidReference && eurPerKwh(bidReference),
   };
 }
 
@@ -253,9 +256,10 @@ export function createProsumerRows(
   memberOf: (member: number) => RowMember | undefined,
   calendar: StepCalendar,
   pool: readonly Neighbourhood[],
-  { names = [], genesis, chainName = '', firstKnownStep = 0 }: ProsumerCsvOptions = {},
+  { names = [], genesis, chainName = '', firstKnownStep = 0, bidReferences }: ProsumerCsvOptions = {},
 ): (step: ChainStep & { booked?: ChainData['postings'] }, sanctions?: readonly Sanction[]) => string {
-  const kinds = usesSeedLabels(genesis?.name ?? chainName) ? SEED_KINDS : KINDS;
+  const hasSeedRules = usesSeedLabels(genesis?.name ?? chainName);
+  const kinds = hasSeedRules ? SEED_KINDS : KINDS;
   const balances = new Map<number, bigint>();
   return (step, sanctions = []) => {
     for (const { member, amountNanoEur } of step.booked ?? []) {
@@ -266,6 +270,7 @@ export function createProsumerRows(
     const [hour, startUtc] = [hourOf(startMs, calendar), new Date(startMs).toISOString()];
     const tradesOf = indexTrades(step.trades);
     const firstOrders = new Map([...step.orders].reverse().map((order) => [order.account, order]));
+    const wholesale = step.clearing?.wholesaleMicroEurPerKwh;
     const statuses = findStatuses(sanctions, step.step);
     const rows = step.lines.map((line) => {
       const trades = tradesOf(line.member);
@@ -281,7 +286,9 @@ export function createProsumerRows(
         trades,
         paid,
         balanceNanoEur,
-        limitMicroEurPerKwh: firstOrders.get(line.member)?.limitMicroEurPerKwh,
+        limit: firstOrders.get(line.member)?.limitMicroEurPerKwh,
+        wholesale,
+        bidReference: hasSeedRules ? bidReferences?.get(step.step) : wholesale,
         prosumer,
         neighbourhood: prosumer && pool[prosumer.neighbourhood]?.name,
         name: names[line.member],
@@ -301,6 +308,8 @@ interface ProsumerCsvOptions {
   chainName?: string;
   /** Before this step, a suspension from a block that was not read may still apply, so the status stays empty. */
   firstKnownStep?: number;
+  /** By step, the price that homes bid on. Under the Prosumers project's rules, the step clears at a later forecast. */
+  bidReferences?: ReadonlyMap<number, number> | undefined;
 }
 
 /** One row per settled step and member, in the order of steps, then members; neighbourhoods are named by the pool. */

@@ -15,11 +15,12 @@ import type { FeederReport } from '../feeder.ts';
 import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
-import { outcomeLines, type RunOutcome } from '../outcome.ts';
+import { outcomeLines, type RunOutcome, type RunOverview } from '../outcome.ts';
 import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { type RegulatorReport, regulatorLines } from '../regulator.ts';
 import type { StrategyReport } from '../strategy.ts';
+import { terminalWidth } from '../terminal/paragraph.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
@@ -55,6 +56,8 @@ export interface Summary {
   ok: boolean;
   /** By their keys in the table of figures. Absent without a complete chain, and in summaries of earlier releases. */
   figures?: RunFigures;
+  /** Absent in the same cases. */
+  overview?: RunOverview;
   outcome: RunOutcome | null;
   regulator?: RegulatorReport;
   /** Absent without a complete chain. */
@@ -155,7 +158,9 @@ function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
 
 export interface SummaryInput {
   /** The fields that follow from the settled steps; absent without a complete chain. */
-  results?: Pick<Summary, 'figures' | 'outcome' | 'regulator' | 'gridUse' | 'feeder'> | undefined;
+  results?:
+    | Pick<Summary, 'overview' | 'figures' | 'outcome' | 'regulator' | 'gridUse' | 'feeder'>
+    | undefined;
   customPolicy?: PolicyReport | undefined;
   preset: string;
   seed: string;
@@ -235,7 +240,7 @@ function stepLines(steps: readonly StepSummary[], currency: string): string[] {
     '>netted kWh',
     '>shared kWh',
   ];
-  return tableLines(columns, rows).map((line) => `  ${line}`);
+  return tableLines(columns, rows, terminalWidth() - 2).map((line) => `  ${line}`);
 }
 
 /** Accounts for every mined block: mining continues until the last step is final. */

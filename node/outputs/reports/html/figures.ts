@@ -3,6 +3,7 @@
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
+import { COLOURS } from '../../charts/palette.ts';
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
 import type { FigureData, FigureMember, FigureStep } from './data.ts';
@@ -20,7 +21,7 @@ export interface Figure {
 const KWH = 1000;
 const EUR = 1e9;
 const MICRO = 1e6;
-/** Extends the colour-blind-safe palette of Okabe and Ito (2008). */
+/** For miners, neighbourhoods and other series without a meaning. It extends the colour-blind-safe palette of Okabe and Ito (2008). */
 const PALETTE = Object.entries({
   blue: '#0072b2',
   orange: '#e69f00',
@@ -29,12 +30,34 @@ const PALETTE = Object.entries({
   pink: '#cc79a7',
   'light blue': '#56b4e9',
   olive: '#b8a800',
-  grey: '#555555',
+  grey: '#808080',
   brown: '#8b5a2b',
   violet: '#7b61a8',
 });
 
 export const colourAt = (i: number): string => PALETTE[i % PALETTE.length]![1];
+
+/** The series whose colour has a meaning, by name. */
+const SERIES_COLOURS: Readonly<Record<string, string>> = {
+  load: COLOURS.load,
+  PV: COLOURS.solar,
+  'PV (kW)': COLOURS.solar,
+  battery: COLOURS.battery,
+  'batteries (kWh)': COLOURS.battery,
+  shared: COLOURS.shared,
+  local: COLOURS.shared,
+  'between members': COLOURS.shared,
+  'bought from members': COLOURS.shared,
+  pool: COLOURS.netting,
+  'netted after metering': COLOURS.netting,
+  'bought by netting': COLOURS.netting,
+  grid: COLOURS.gridImport,
+  'grid import': COLOURS.gridImport,
+  'bought from the grid': COLOURS.gridImport,
+  'grid export': COLOURS.gridExport,
+  'sold to the grid': COLOURS.gridExport,
+  reference: COLOURS.forecast,
+};
 
 export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
   return { name, title, caption, chart, svg: renderSvg(name, title, chart) };
@@ -49,7 +72,12 @@ function categoryChart(
 ): XyChart {
   const series = Object.entries(values)
     .filter(([, ys]) => ys.some((y) => y !== null))
-    .map(([name, ys], i) => ({ name, shape, colour: colourAt(i), points: ys.map((y, x) => ({ x, y })) }));
+    .map(([name, ys], i) => ({
+      name,
+      shape,
+      colour: SERIES_COLOURS[name] ?? colourAt(i),
+      points: ys.map((y, x) => ({ x, y })),
+    }));
   return { kind: 'xy', x, y: { name: unit }, series, zero: true };
 }
 
@@ -89,9 +117,15 @@ function savingsFigure(data: FigureData): Figure[] {
     .sort((a, b) => a.eur - b.eur);
   if (savings.length === 0) return [];
   const x = { name: 'member', categories: savings.map(({ id }) => id) };
-  const chart = categoryChart('bar', x, currencyOf(data), { saving: savings.map(({ eur }) => eur) });
+  const points = savings.map(({ eur }, i) => ({
+    x: i,
+    y: eur,
+    colour: eur < 0 ? COLOURS.loss : COLOURS.shared,
+  }));
+  const series: Series[] = [{ name: 'saving', shape: 'bar', colour: COLOURS.shared, points }];
+  const chart: XyChart = { kind: 'xy', x, y: { name: currencyOf(data) }, series, zero: true };
   const caption = data.countsStores
-    ? 'Stand-alone cost minus actual cost, counting the energy in stores at both ends. Members below zero are worse off.'
+    ? 'Stand-alone cost minus actual cost, counting the energy in stores at both ends. A bar below zero is a loss.'
     : 'Stand-alone cost minus actual cost. Members below zero paid more in this run; energy in their stores is not counted.';
   return [figure('00-savings', 'Saving per member', caption, chart)];
 }
@@ -158,7 +192,7 @@ function balanceFigure(data: FigureData): Figure {
 function householdFigures(data: FigureData): Figure[] {
   if (data.steps.every(({ loadMeanWh }) => loadMeanWh === null)) return [];
   const { x, means } = timeline(data);
-  const line = (mean: (number | null)[]) => categoryChart('line', x, 'kWh', { mean });
+  const line = (name: string, mean: (number | null)[]) => categoryChart('line', x, 'kWh', { [name]: mean });
   const stored = means((step) => step.storedWh?.mean ?? null, KWH);
   const deviation = means((step) => step.storedWh?.deviation ?? null, KWH);
   const points = stored.flatMap((mean, i) =>
@@ -172,10 +206,13 @@ function householdFigures(data: FigureData): Figure[] {
       '04-battery-charge',
       'Battery charge',
       `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members, cut off at zero.`,
-      { ...line(stored), bands: [{ name: '±1 standard deviation', colour: colourAt(0), points }] },
+      {
+        ...line('battery', stored),
+        bands: [{ name: '±1 standard deviation', colour: COLOURS.battery, points }],
+      },
     ),
-    figure('05-pv', 'PV generation', caption, line(pv)),
-    figure('06-load', 'Load', caption, line(load)),
+    figure('05-pv', 'PV generation', caption, line('PV', pv)),
+    figure('06-load', 'Load', caption, line('load', load)),
   ];
 }
 
@@ -285,7 +322,7 @@ function miningFigures(data: FigureData): Figure[] {
         kind: 'xy',
         x: { name: 'hash power share' },
         y: { name: 'block share' },
-        series: [...dots, { name: 'expected', colour: '#999999', dashed: true, points: diagonal }],
+        series: [...dots, { name: 'expected', colour: COLOURS.reference, dashed: true, points: diagonal }],
       },
     ),
     figure(

@@ -2,6 +2,7 @@
 
 import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
+import { COLOURS } from '../../charts/palette.ts';
 import type { Series } from '../../charts/spec.ts';
 import { currencyOf, type FigureData, type FigureForecast, type FigureStep } from './data.ts';
 import { colourAt, type Figure, figure, timeline } from './figures.ts';
@@ -9,8 +10,6 @@ import { colourAt, type Figure, figure, timeline } from './figures.ts';
 const KWH = 1000;
 const MICRO = 1e6;
 const KM_PER_DEGREE = 111.2;
-const [BLUE, ORANGE, GREEN, VERMILION] = [colourAt(0), colourAt(1), colourAt(2), colourAt(3)];
-const GREY = '#777777';
 
 function plot(
   name: string,
@@ -43,18 +42,18 @@ export function drawTiers(data: FigureData): Figure[] {
       means((step) => splitDemand(step)[part], KWH),
       { shape: 'stack', colour },
     );
-  const p2p = bars('2 P2P', 'p2p', BLUE);
+  const p2p = bars('P2P trades', 'p2p', COLOURS.p2p);
   const series = [
-    ...bars('1 self-balancing', 'own', ORANGE),
+    ...bars('own sun and battery', 'own', COLOURS.solar),
     ...p2p,
-    ...bars('3 local market', 'market', GREEN),
-    ...bars('grid import', 'imported', VERMILION),
-    ...bars('grid export', 'exported', '#bbbbbb'),
+    ...bars('local market', 'market', COLOURS.auction),
+    ...bars('grid import', 'imported', COLOURS.gridImport),
+    ...bars('grid export', 'exported', COLOURS.gridExport),
   ];
 
   const second =
     data.areBlocksRaced && p2p.length === 0 ? 'P2P trades (none in a market-only study)' : 'P2P trades';
-  const caption = `Read each bar upwards: homes use their own sun and battery, then ${second}, then the local market, whose aggregator imports the rest; bars below zero are the surplus that it exports.`;
+  const caption = `Read each bar upwards: homes use their own sun and battery (self-balancing), then ${second}, then the local market, whose aggregator imports the rest; bars below zero are the surplus that it exports.`;
   return [
     figure('energy-by-tier', 'Energy by hour and tier', caption, {
       kind: 'xy',
@@ -113,17 +112,17 @@ export function drawPrices(data: FigureData): Figure[] {
   const predicted = (key: keyof FigureForecast) =>
     means(({ step }) => forecasts.get(step)?.[key] ?? null, MICRO);
   const series = [
-    ...plot('forecast', predicted('forecastMicroEurPerKwh'), { colour: '#000000', dashed: true }),
-    ...plot('paid by members', predicted('paidMicroEurPerKwh'), { colour: GREEN }),
+    ...plot('forecast', predicted('forecastMicroEurPerKwh'), { colour: COLOURS.forecast, dashed: true }),
+    ...plot('paid by members', predicted('paidMicroEurPerKwh'), { colour: COLOURS.shared }),
     ...plot(
       'grid import',
       means((step) => step.gridBuyMicroEurPerKwh, MICRO),
-      { colour: VERMILION },
+      { colour: COLOURS.gridImport },
     ),
     ...plot(
       'grid export',
       means((step) => step.gridSellMicroEurPerKwh, MICRO),
-      { colour: GREY },
+      { colour: COLOURS.gridExport },
     ),
   ];
 
@@ -150,11 +149,11 @@ export function drawBatteries(data: FigureData): Figure[] {
   const { x, means } = timeline(data);
   const stored = means(({ storedWh }) => storedWh?.total ?? null, KWH);
   const series = [
-    ...plot('stored', stored, { shape: 'stack', colour: BLUE }),
+    ...plot('stored', stored, { shape: 'stack', colour: COLOURS.battery }),
     ...plot(
       'capacity',
       stored.map(() => capacityWh / KWH),
-      { colour: GREY, dashed: true },
+      { colour: COLOURS.reference, dashed: true },
     ),
   ];
 
@@ -177,8 +176,8 @@ export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: FigureDat
   const power = sum(Object.values(powers));
   const expected = miners.map((miner) => (powers[miner] ? (total * powers[miner]) / power : null));
   const series = [
-    ...plot('found', found, { shape: 'bar', colour: BLUE }),
-    ...plot('expected from hash power', expected, { shape: 'dots', colour: ORANGE }),
+    ...plot('found', found, { shape: 'bar', colour: colourAt(0) }),
+    ...plot('expected from hash power', expected, { shape: 'dots', colour: COLOURS.reference }),
   ];
 
   const which = areBlocksRaced

@@ -2,34 +2,33 @@
 
 import { createHash } from 'node:crypto';
 import type { Language } from '../../../../inputs/community/file/billing-schema.ts';
+import { writePaletteCss } from '../../../../outputs/charts/palette.ts';
 import { row, table } from '../../../../outputs/reports/statement/markup.ts';
 import { escapeMarkup } from '../../../../platform/util/text.ts';
 import type { FirstPage } from '../../savings/first-page-types.ts';
 import { firstPageView } from './view.ts';
 import type { TableView } from './writer.ts';
 
-const STYLE = `:root{--ink:#222;--quiet:#555;--line:#ccc;--ground:#fff;--loss:#a33a00}
-@media screen and (prefers-color-scheme:dark){:root{color-scheme:dark;--ink:#e6e8ea;--quiet:#aab0b6;--line:#444b52;--ground:#15181b;--loss:#ffa470}
-.plot [stroke="#000000"],.plot [stroke="#555555"]{stroke:var(--ink)}.plot [fill="#000000"],.plot [fill="#555555"]{fill:var(--ink)}}
-body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:var(--ink);background:var(--ground);overflow-wrap:break-word}
+const STYLE = `${writePaletteCss()}
+body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:var(--ink);background:var(--surface);overflow-wrap:break-word}
 figure{margin:2rem 0;break-inside:avoid}figcaption{color:var(--quiet);font-size:.9rem}svg{max-width:100%;height:auto}
 table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid var(--line);padding:.2rem .5rem;text-align:right}tr{break-inside:avoid}
 td:first-child,th:first-child,.prose tr>:last-child{text-align:left}.prose td:last-child{overflow-wrap:anywhere}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}h1,h2{break-after:avoid}
-.outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
+.notes{margin:.6rem 0;color:var(--quiet);font-size:.9rem}.notes p{margin:.4rem 0}
 .sums{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(22rem,100%),1fr));gap:1rem;break-inside:avoid}.sums table{width:100%}
 .cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:var(--ink)}
-.cards p{margin:0;padding:.6rem .8rem;border:1px solid var(--line);border-radius:6px;font-size:.85rem;color:var(--quiet)}
+.cards p{margin:0;padding:.6rem .8rem;border:1px solid var(--line);border-radius:6px;background:var(--ground);font-size:.85rem;color:var(--quiet)}
 .fold{border-top:1px solid var(--line);padding:.6rem 0}.fold>summary{font-weight:bold}summary{cursor:pointer}.whole{break-inside:avoid}.whole p{margin:.4rem 0}
 .first h1{font-size:1.6rem;line-height:1.25;margin-bottom:.25rem}.first h2{font-size:1.15rem;margin:1.25rem 0 .4rem}
 .first p,.first ul{margin:.4rem 0}.first ul{padding-left:1.2rem;font-size:.9rem}.first .note{color:var(--quiet);font-size:.85rem}.first .headline{font-size:1.25rem;font-weight:bold}
-.result,.caution{border-left:4px solid #0072b2;padding:.1rem 0 .1rem 1rem;margin:1rem 0}.caution{border-color:#d55e00}
+.result,.caution{border-left:4px solid var(--accent);padding:.1rem 0 .1rem 1rem;margin:1rem 0}.caution{border-color:var(--bad)}
 .first table{width:100%;font-variant-numeric:tabular-nums}.first td,.first th{border-width:0 0 1px;text-align:left;vertical-align:top}
-.first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss{color:var(--loss)}
+.first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss,.cards .loss{color:var(--bad)}
 .first+.appendix{margin-top:3rem;break-before:page}@page{size:A4;margin:15mm}
 @media screen{.plot+svg{display:none}}
 @media screen and (max-width:32rem){body{margin:1rem auto}h1{font-size:1.4rem}figure{margin:1.5rem 0}td,th{padding:.2rem .3rem}
 .prose thead{display:none}.prose tr{display:grid;grid-template-columns:1fr auto;border-top:1px solid var(--line)}.prose td{border:0}.prose td:last-child{grid-column:1/-1;color:var(--quiet)}}
-@media print{html{font-size:12px}body{font-size:1rem;margin:0;padding:0;max-width:none}.plot,details:not([open]){display:none}.wide{overflow:visible}.first+.appendix{margin-top:0}}`;
+@media print{:root{color-scheme:light;font-size:12px}body{font-size:1rem;margin:0;padding:0;max-width:none}.plot,details:not([open]){display:none}.wide{overflow:visible}.first+.appendix{margin-top:0}}`;
 
 export const paragraphs = (texts: readonly string[]): string =>
   texts.map((text) => `<p>${escapeMarkup(text)}</p>`).join('\n');

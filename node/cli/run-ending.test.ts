@@ -1,0 +1,156 @@
+import { expect, it, vi } from 'vitest';
+import { checkThat } from '../outputs/reports/chain/check.ts';
+import { describeNodeRun } from '../outputs/reports/closing.ts';
+import { printEnding, suggestComparison } from './run-ending.ts';
+
+const FLOWS = { sharedWh: 26_600, gridImportWh: 48_000, tradedWh: 20_000, costNanoEur: 0, members: 12 };
+const NODE = { hash: 'aa', stateRoot: 'bb' };
+
+const regulate = (tradedWh, more = {}) => ({
+  policy: 'maximise-p2p',
+  measure: 'traded-energy',
+  currency: 'EUR',
+  payments: { rewardsNanoEur: '100000000' },
+  rewardsDueNanoEur: '100000040',
+  effect: { withoutPolicy: FLOWS, withPolicy: { ...FLOWS, tradedWh } },
+  metered: FLOWS,
+  ...more,
+});
+
+const RUN = {
+  preset: 'demo',
+  seed: '91007',
+  steps: 24,
+  members: 12,
+  warmUpDays: 1,
+  overview: {
+    fromMs: Date.UTC(2025, 7, 15, 7),
+    untilMs: Date.UTC(2025, 7, 16, 7),
+    loadWh: 127_300,
+    pvWh: 89_300,
+  },
+  figures: FLOWS,
+  outcome: {
+    basis: 'own-home',
+    members: 12,
+    costNanoEur: '10265000000',
+    savingsNanoEur: '-1005000000',
+    membersWorseOff: 0,
+    leastSavingNanoEur: '0',
+    withUnusedEnergy: { savingsNanoEur: '2800000000', membersWorseOff: 2, leastSavingNanoEur: '-70000000' },
+    locale: { currency: 'EUR', timeZone: 'Europe/Rome' },
+  },
+  regulator: regulate(20_100),
+  tiers: { P2P: { trades: 34, energyWh: 11_600 }, AUCTION: { trades: 39, energyWh: 12_400 } },
+  nodes: Array(12).fill(NODE),
+  blocks: 196,
+  blocksPerMiner: { a: 100, b: 96 },
+  checks: Array(28).fill(checkThat('money', true, 'adds up')),
+};
+
+function print(changes, options = {}) {
+  const run = { ...RUN, ...changes };
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  try {
+    const next = { report: '/run/report.html', explore: 'npx wattmesh testnet open' };
+    printEnding(run, { options, market: describeNodeRun(run), ...next });
+    return write.mock.calls.join('');
+  } finally {
+    write.mockRestore();
+  }
+}
+
+it('sums up a demo in 14 lines of 80 columns, even with unpaid rewards and no clear effect', () => {
+  const text = print({ regulator: regulate(20_100, { rewardsDueNanoEur: '250000000' }) });
+
+  expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
+  expect(text).toBe(`12 homes traded for 24 hours, from 15 August 2025, 09:00 (seed 91007).
+Energy     They used 127.3 kWh, and their panels made 89.3.
+           They got 26.6 kWh from each other, and 48.0 from the grid.
+Trades     34 negotiated (11.6 kWh) and 39 by auction (12.4 kWh).
+Money      Together they are 2.80 EUR better off than without a community.
+           They paid 10.27 EUR. 2 homes lost, at most 0.07 EUR.
+Regulator  An estimate shows no clear effect on trade between homes.
+           It paid 0.10 of 0.25 EUR due in rewards.
+Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.
+Checks     All 28 passed.
+Report     /run/report.html
+Explore    npx wattmesh testnet open
+Try seeds  npx wattmesh simulate objectives --preset demo --warm-up-days 1
+`);
+});
+
+it.each([
+  ['It raised trade between homes by an estimated 50.0 %.', regulate(30_000), false],
+  ['It raised trade between homes by 50.0 %.', regulate(30_000, { metered: undefined }), false],
+  ['Wrong direction: it cut trade between homes by an estimated 50.0 %.', regulate(10_000), true],
+  [
+    'No clear effect: the estimate does not match this run.',
+    regulate(30_000, { metered: { sharedWh: 1 } }),
+    true,
+  ],
+  ['Its effect was not measured.', regulate(0, { effect: null }), false],
+])('says "%s"', (sentence, regulator, advisesSeeds) => {
+  const text = print({ regulator });
+
+  expect(text).toContain(`Regulator  ${sentence}\nChain`);
+  expect(text.includes('Try seeds')).toBe(advisesSeeds);
+});
+
+it.each([
+  ['demo', {}, false],
+  ['demo', { policy: 'maximise-p2p' }, true],
+  ['turin-100', {}, true],
+  ['polito-2025', {}, true],
+])("for %s with %j, showing the regulator's table is %s", (preset, options, isShown) => {
+  const outcome = { ...RUN.outcome, withUnusedEnergy: undefined };
+  expect(print({ preset, outcome }, options).includes('objective: traded')).toBe(isShown);
+});
+
+const OVERLOAD = { step: 3, kind: 'overload', element: 'line 1', value: 1.2 };
+const FAULT = { member: 'Mill', step: 2, message: 'boom' };
+
+it.each([
+  [
+    '1.01 EUR worse off than at grid prices',
+    { outcome: { ...RUN.outcome, basis: 'metered', withUnusedEnergy: undefined } },
+  ],
+  ['No home clearly lost.', { outcome: { ...RUN.outcome, withUnusedEnergy: { leastSavingNanoEur: '-5' } } }],
+  ['Energy     They got', { overview: { ...RUN.overview, loadWh: null } }],
+  ['The nodes disagree', { nodes: [NODE, { ...NODE, stateRoot: 'cc' }] }],
+  ['Only 1 of 2 nodes confirmed', { nodes: [NODE, { hash: null, stateRoot: null }] }],
+  ['FAILED money: 1 missing', { checks: [checkThat('money', false, '1 missing')] }],
+  ['The policy failed in 3 of 24 steps', { regulator: regulate(0, { failure: { steps: 3, ofSteps: 24 } }) }],
+  ['for Mill in step 2 (boom)', { controller: { fallbacks: 1, firstFault: FAULT, effect: null } }],
+  [
+    'line 1 is overloaded',
+    { feeder: { steps: 24, stepsWithoutSolution: 0, firstViolation: OVERLOAD, unplanned: null } },
+  ],
+  ['short at p-0001 (7.0 kWh)', { gridUse: { shortfallsWh: { 'p-0001': 7000 } } }],
+])('does not hide "%s"', (text, changes) => {
+  expect(print(changes)).toContain(text);
+});
+
+it.each([
+  [
+    { members: 100, preset: 'turin-100' },
+    { date: '2025-01-15', protectMembers: false, seed: '7', out: 'x' },
+    'objectives --date 2025-01-15 --no-protect-members --preset turin-100 --warm-up-days 1 --seeds 10',
+  ],
+  [
+    { warmUpDays: 0, steps: 48 },
+    { config: 'a b.json' },
+    "objectives --config 'a b.json' --steps 48 --warm-up-days 0",
+  ],
+  [
+    { customPolicy: {} },
+    { policy: './mine.mjs' },
+    "compare --preset demo --steps 24 --rules kda --policies 'none,./mine.mjs' --seeds 10 --out compared",
+  ],
+])('repeats the options of the run in its comparison (%#)', (changes, options, command) => {
+  expect(suggestComparison({ ...RUN, ...changes }, options)).toBe(`npx wattmesh simulate ${command}`);
+});
+
+it.each([null, { prices: 'pun.csv' }])('names no comparison that would ignore the options %j', (options) => {
+  expect(suggestComparison(RUN, options)).toBe('Repeat the run with other values of --seed.');
+});
