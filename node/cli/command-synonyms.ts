@@ -53,6 +53,7 @@ export const READING: Readonly<Record<string, string>> = {
   'prosumer statement': 'statement, bill, member bill, invoice value, saving',
   'community kpis': 'kpi, metric, market stats',
   'regulator policy': 'policy, tariff',
+  'member status': 'membership',
   'mine info': 'mine status, miner status, miner info, hash rate',
   'config show': 'config',
   'key list': 'key, address',

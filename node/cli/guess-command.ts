@@ -1,5 +1,6 @@
 /** Finds the commands that some words mean. A command must account for every word, or it is not offered. */
 import { shellWord } from '../platform/util/shell-word.ts';
+import { sum } from '../platform/util/sums.ts';
 import { ACTING, ADVICE, READ_WORDS, READING, SCOPE_WORDS, SYNONYMS, VALUE_OPTIONS } from './command-synonyms.ts';
 import { type Command, listDescendants } from './command-tree.ts';
 
@@ -31,11 +32,18 @@ function toTerms(word: string): string[] {
 
 const parsePhrase = (phrase: string): string[] => phrase.split(/[ -]/).flatMap(toTerms);
 
-/** A general word, such as "info", says less about the command than a subject, such as "mempool". */
+const SCOPE_TERMS = parsePhrase(SCOPE_WORDS);
+const READ_TERMS = parsePhrase(READ_WORDS);
+
+/** A subject, such as "mempool", says more about the command than "info", and "show" says least. */
+function weighTerm(term: string): number {
+  if (term === 'show') return 1;
+  return term === VALUE || SCOPE_TERMS.includes(term) || READ_TERMS.includes(term) ? 2 : 5;
+}
+
 function weighPhrase(phrase: string, bonus: number): Meaning['phrases'][number] {
-  const general = parsePhrase(`${SCOPE_WORDS} ${READ_WORDS} ${VALUE}`);
   const terms = parsePhrase(phrase);
-  return { terms, weight: terms.reduce((weight, term) => weight + (general.includes(term) ? 2 : 5), bonus) };
+  return { terms, weight: sum(terms.map(weighTerm)) + bonus };
 }
 
 function describeMeaning(answer: string, command: Command | undefined): Meaning {
@@ -45,10 +53,10 @@ function describeMeaning(answer: string, command: Command | undefined): Meaning 
   if (command !== undefined) phrases.push(weighPhrase(command.name, 0));
 
   const tolerated = new Set([
-    VALUE,
+    ...(listed.length > 0 || command?.positionals.length ? [VALUE] : []),
     ...phrases.flatMap(({ terms }) => terms),
-    ...(listed.length > 0 ? parsePhrase(SCOPE_WORDS) : []),
-    ...(answer in READING ? parsePhrase(READ_WORDS) : []),
+    ...(listed.length > 0 ? SCOPE_TERMS : []),
+    ...(answer in READING ? READ_TERMS : []),
   ]);
   return { answer, command, phrases, tolerated };
 }

@@ -2,7 +2,7 @@
 import { editDistance } from '../platform/util/edit-distance.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { loadDeclarations } from './command-groups.ts';
-import { OPTION_SYNONYMS } from './command-synonyms.ts';
+import { ACTING, OPTION_SYNONYMS, READING } from './command-synonyms.ts';
 import { type Command, findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { commandWords } from './command-words.ts';
 import { guessCommand } from './guess-command.ts';
@@ -41,21 +41,33 @@ function descend(command: Command, [word, ...rest]: readonly string[]): Command 
   return similar.length === 1 ? descend(similar[0]!, rest) : command;
 }
 
-const loadRoot = async (): Promise<Command> => findCommand(await loadDeclarations(), []);
+/** Deeper commands of this name. One that has no synonyms may be followed by any word, as in "chaos storm". */
+function findWithoutGroup(group: Command, word: string, rest: readonly string[]): Command[] {
+  const named = group.subcommands.flatMap(listDescendants).filter(({ name }) => name === word);
+  if (rest.length === 0) return named;
+  if (named.length > 1) return [];
+
+  return named.filter(({ path, positionals, subcommands }) => {
+    const hasSynonyms = path.join(' ') in READING || path.join(' ') in ACTING;
+    return subcommands.length > 0 || (!hasSynonyms && rest.length <= positionals.length);
+  });
+}
+
+let wholeTree: Command | undefined;
+
+async function loadRoot(): Promise<Command> {
+  wholeTree ??= findCommand(await loadDeclarations(), []);
+  return wholeTree;
+}
 
 async function suggestRemedy(group: Command, word: string, rest: readonly string[]): Promise<string> {
   const root = await loadRoot();
   const guessed = guessCommand(root, [...group.path, word, ...rest]);
   if (guessed !== null) return guessed;
 
-  // A misspelling, or a subcommand without its group whose argument is an ordinary word, as in "chaos storm".
   const similar = findSimilar(group.subcommands, word);
-  const takesRest = ({ positionals, subcommands }: Command): boolean =>
-    rest.length === 0 || positionals.length + subcommands.length > 0;
-  const deeper = group.subcommands.flatMap(listDescendants).filter(({ name }) => name === word);
-  const candidates = [...similar, ...(deeper.length === 1 || rest.length === 0 ? deeper : [])];
-
-  const meant = candidates.filter(takesRest).flatMap((command) => descend(command, rest) ?? []);
+  const candidates = [...similar, ...findWithoutGroup(group, word, rest)];
+  const meant = candidates.flatMap((command) => descend(command, rest) ?? []);
   if (meant.length > 0) return `Did you mean: ${meant.map(formatCommand).join(', or: ')}`;
 
   const corrected = similar.length === 1 ? guessCommand(root, [...similar[0]!.path, ...rest]) : null;

@@ -116,6 +116,23 @@ describe('up', () => {
   });
 });
 
+it('names the testnet command that helps with a busy port or a stopped node', async () => {
+  const { nodes } = await type(`testnet up ${SMALL} --dir DIR --json`);
+
+  const busy = await attempt(`testnet up ${SMALL} --dir DIR2 --port-base ${new URL(nodes[0].rpc).port}`);
+  expect(busy.err).toContain(`in use by n01 of your testnet in ${dir} (PORT_BUSY)`);
+  expect(busy.err).toContain(`wattmesh testnet down --dir ${dir}\n`);
+
+  await type('testnet kill n02');
+  expect(await attempt('chain info --node n02')).toMatchObject({
+    code: 3,
+    err: expect.stringMatching(/n02 is down .*\nstart it: wattmesh testnet start n02\n$/),
+  });
+
+  await type('testnet down');
+  expect((await attempt('chain info --node n02')).err).toContain(`wattmesh testnet up --dir ${dir}\n`);
+});
+
 it("status shows each node's own figures, and the market of the highest full node", async () => {
   const { nodes } = await type(
     'testnet up --miners 4 --prosumers 1 --warm-up-days 0 --seed 5 --dir DIR --json',

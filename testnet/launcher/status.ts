@@ -109,10 +109,10 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
 }
 
 const TITLES = ['NODE', 'ROLES', 'STATE', 'HEIGHT', 'TIP', 'FINAL', 'PEERS', '?MINED', '?HASH RATE', '?PID'];
-/** A narrower terminal shows each node's port instead of its URL. */
+/** A narrower terminal shows each node's port instead of its URL, and less of its tip. */
 const MIN_WIDTH_FOR_URLS = 110;
 
-function formatRow({ name, roles, state, paused, pid, view }: NodeStatus): string[] {
+function formatRow({ name, roles, state, paused, pid, view }: NodeStatus, isNarrow: boolean): string[] {
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
 
@@ -121,7 +121,7 @@ function formatRow({ name, roles, state, paused, pid, view }: NodeStatus): strin
     roles.join(','),
     state === 'up' ? 'up' : paused ? 'PAUSED' : state.toUpperCase(),
     number(view?.height),
-    view === null ? '-' : view.hash.slice(0, 12),
+    view === null ? '-' : view.hash.slice(0, isNarrow ? 10 : 12),
     number(view?.finalHeight),
     number(view?.peers),
     roles.includes('miner') ? number(view?.blocksMined) : '-',
@@ -135,7 +135,7 @@ function nodeLines(nodes: readonly NodeStatus[], colors: Colors): string[] {
   const formatAddress = (url: string): string => (isNarrow ? new URL(url).port : url);
 
   const rows = nodes.map((node) => {
-    const cells = [...formatRow(node), node.rpc === null ? '-' : formatAddress(node.rpc)];
+    const cells = [...formatRow(node, isNarrow), node.rpc === null ? '-' : formatAddress(node.rpc)];
     return node.state === 'up' ? cells : cells.map((cell) => colors.red(cell));
   });
   const table = tableLines([...TITLES, isNarrow ? 'PORT' : 'RPC'], rows);

@@ -54,7 +54,7 @@ it.each([80, 400])('shows every id and name that is printed in %i columns', asyn
   useTerminal(columns);
   let printed = '';
   for (const typed of READ_COMMANDS) printed += await read(typed);
-  const ids = new Set(printed.replace(/^(target|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4})\b/g));
+  const ids = new Set(printed.replace(/^(target|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g));
 
   const kinds = new Set();
   for (const id of ids) {
@@ -65,7 +65,7 @@ it.each([80, 400])('shows every id and name that is printed in %i columns', asyn
   }
 
   expect(ids.size).toBeGreaterThan(60);
-  expect([...kinds].sort()).toEqual(['block', 'member', 'trade', 'transaction']);
+  expect([...kinds].sort()).toEqual(['account', 'block', 'member', 'trade', 'transaction']);
 });
 
 it.each([...READ_COMMANDS, 'audit list'])('fits %s into 80 columns', async (typed) => {

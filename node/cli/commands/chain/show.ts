@@ -1,11 +1,9 @@
 /** `wattmesh chain show`. */
 import type { Argv } from 'yargs';
-import { accountFromName, isSystemAccount } from '../../../chain/protocol/accounts.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
 import { type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -87,15 +85,24 @@ async function printMatch(client: RpcClient, match: Match, args: NodeOptions): P
   }
 }
 
-function rejectSystemAccount(query: string, args: NodeOptions): void {
-  const account = /^\d+$/.test(query) ? null : accountFromName(query.toLowerCase());
-  if (account === null || !isSystemAccount(account)) return;
+/** The community's own accounts, which are parties to trades but no members. */
+const SYSTEM_BALANCES = new Map<string, keyof Result<'community_getKpis'>['balances']>([
+  ['aggregator', 'aggregatorNanoEur'],
+  ['network-operator', 'networkOperatorNanoEur'],
+  ['fund', 'fundNanoEur'],
+  ['treasury', 'treasuryNanoEur'],
+]);
 
-  throw new WattmeshError({
-    code: 'ID_NOT_FOUND',
-    message: `${query} is an account of the community, not a member`,
-    remedy: `see its balance: wattmesh community kpis --json${repeatNodeOptions(args)}`,
-  });
+async function printSystemAccount(client: RpcClient, id: string, { json }: NodeOptions): Promise<void> {
+  const [{ balances }, formats] = await Promise.all([client.call('community_getKpis', {}), loadFormats(client)]);
+  const balanceNanoEur = balances[SYSTEM_BALANCES.get(id)!];
+
+  printResult(json, { kind: 'account', id, blockHeight: null, account: { id, balanceNanoEur } }, () =>
+    fieldLines([
+      ['account', id],
+      ['balance', formats.money(balanceNanoEur)],
+    ]),
+  );
 }
 
 export function showCommand(y: Argv): Argv {
@@ -114,9 +121,9 @@ export function showCommand(y: Argv): Argv {
         .example('$0 chain show 7b02ce41', 'Show whatever has an ID that begins like this'),
     async (args) => {
       const { query } = args;
-      rejectSystemAccount(query, args);
-
       const { client, options } = await connectToHolder(args, query);
+      if (SYSTEM_BALANCES.has(query)) return printSystemAccount(client, query, args);
+
       await printMatch(client, requireOne(await client.call('chain_search', { query }), query), options);
     },
   );
