@@ -91,7 +91,15 @@ it.each([
   expect(commands).toEqual(meant === null ? [] : [meant]);
 });
 
-it.each(['testnet cp', 'block delete 5', 'net frobnicate', 'send n03 5', 'constructor'])('offers nothing for "%s"', async (typed) => {
+it.each([
+  'testnet cp',
+  'key delete',
+  'tx send',
+  'block delete 5',
+  'net frobnicate',
+  'send n03 5',
+  'constructor',
+])('offers nothing for "%s"', async (typed) => {
   expect(await listSuggestions(typed)).toEqual([]);
 });
 
@@ -107,7 +115,9 @@ it.each([
 
 it('has synonyms only for commands that exist', async () => {
   const declarations = await loadDeclarations();
-  const lines = Object.keys({ ...READING, ...ACTING, ...VALUE_OPTIONS }).map((line) => line.replace(/ (buy|sell)$/, ''));
+  const lines = Object.keys({ ...READING, ...ACTING, ...VALUE_OPTIONS }).map((line) =>
+    line.replace(/ (buy|sell)$/, ''),
+  );
 
   expect(lines.map((line) => findCommand(declarations, line.split(' ')).path.join(' '))).toEqual(lines);
 });

@@ -1,7 +1,15 @@
 /** Finds the commands that some words mean. A command must account for every word, or it is not offered. */
 import { shellWord } from '../platform/util/shell-word.ts';
 import { sum } from '../platform/util/sums.ts';
-import { ACTING, ADVICE, READ_WORDS, READING, SCOPE_WORDS, SYNONYMS, VALUE_OPTIONS } from './command-synonyms.ts';
+import {
+  ACTING,
+  ADVICE,
+  READ_WORDS,
+  READING,
+  SCOPE_WORDS,
+  SYNONYMS,
+  VALUE_OPTIONS,
+} from './command-synonyms.ts';
 import { type Command, listDescendants } from './command-tree.ts';
 
 const VALUE = 'value';
@@ -9,9 +17,13 @@ const VALUE = 'value';
 const MAX_SUGGESTIONS = 4;
 /** The plural of these asks for a list, unlike that of "logs". */
 const LISTED = ['block', 'header', 'tx', 'order', 'node', 'miner', 'bid', 'offer', 'ask', 'testnet'];
+/** Without its group, such a name stands for no command in particular. */
+const COMMON_VERBS = ['list', 'show', 'info', 'status', 'new', 'create', 'rm', 'remove', 'delete', 'now'];
 
 const CANONICAL = new Map(
-  Object.entries(SYNONYMS).flatMap(([word, others]) => others.split(' ').map((other) => [other, word] as const)),
+  Object.entries(SYNONYMS).flatMap(([word, others]) =>
+    others.split(' ').map((other) => [other, word] as const),
+  ),
 );
 
 interface Meaning {
@@ -50,7 +62,8 @@ function describeMeaning(answer: string, command: Command | undefined): Meaning 
   const listed = (READING[answer] ?? ACTING[answer] ?? ADVICE[answer])?.split(', ') ?? [];
   const phrases = listed.map((phrase) => weighPhrase(phrase, 1));
   if (!(answer in ADVICE)) phrases.push(weighPhrase(answer, 1));
-  if (command !== undefined) phrases.push(weighPhrase(command.name, 0));
+  if (command !== undefined && !COMMON_VERBS.includes(command.name))
+    phrases.push(weighPhrase(command.name, 0));
 
   const tolerated = new Set([
     ...(listed.length > 0 || command?.positionals.length ? [VALUE] : []),
@@ -118,7 +131,10 @@ export function guessCommand(root: Command, words: readonly string[]): string | 
   const meanings = listMeanings(root);
   const known = new Set(meanings.flatMap(({ tolerated }) => [...tolerated]));
   const readWord = (word: string): string[] =>
-    word.toLowerCase().split(/[-_:]/).flatMap((part) => splitCompound(part, known) ?? part);
+    word
+      .toLowerCase()
+      .split(/[-_:]/)
+      .flatMap((part) => splitCompound(part, known) ?? part);
 
   const typed = words.flatMap((word, i) => (isValue(word, i) ? VALUE : readWord(word)));
   if (typed.every((term) => term === VALUE)) return null;

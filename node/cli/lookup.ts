@@ -106,7 +106,8 @@ export async function withId<T>(
   try {
     return await use(await resolveId(client, kind, text));
   } catch (error) {
-    const isMiss = error instanceof WattmeshError && [NOT_FOUND[kind], 'HISTORY_NOT_KEPT'].includes(error.code);
+    const isMiss =
+      error instanceof WattmeshError && [NOT_FOUND[kind], 'HISTORY_NOT_KEPT'].includes(error.code);
     if (!isMiss) throw error;
 
     const items = (await ifSupported(client.call('chain_search', { query: text })))?.items ?? [];

@@ -150,7 +150,8 @@ export async function runCommandLine(argv: readonly string[]): Promise<void> {
   // yargs would answer "backup --help" with the general help, which does not mention "data backup".
   if (!COMMANDS.has(first)) {
     const root = findCommand(await loadDeclarations(), []);
-    if (listDescendants(root).some(({ name }) => name === first)) await rejectUnknownCommand(root, listWords(argv));
+    if (listDescendants(root).some(({ name }) => name === first))
+      await rejectUnknownCommand(root, listWords(argv));
   }
 
   try {

@@ -184,5 +184,8 @@ export function listOtherNodes(options: NodeOptions, target: Target): { name: st
 
   return nodes
     .filter(({ url }) => url !== target.url)
-    .map(({ url, dataDir }) => ({ name: basename(dataDir!), client: clientOf({ url, timeoutMs: PROBE_MS }) }));
+    .map(({ url, dataDir }) => ({
+      name: basename(dataDir!),
+      client: clientOf({ url, timeoutMs: PROBE_MS }),
+    }));
 }

@@ -52,14 +52,18 @@ function explainSilentNode({ dir, node: { name }, pid, isTestnetUp }: KnownNode)
 
   const current = currentTestnet();
   const named = current !== null && resolveLinks(current) === dir ? name : name + where;
-  if (pid === undefined) return { message: `${name} is down`, remedy: `start it: wattmesh testnet start ${named}` };
+  if (pid === undefined)
+    return { message: `${name} is down`, remedy: `start it: wattmesh testnet start ${named}` };
 
   return readProcessState(pid) === 'paused'
     ? { message: `${name} is paused`, remedy: `resume it: wattmesh testnet resume ${named}` }
     : { message: `${name} is running`, remedy: `read its log: wattmesh testnet logs ${named}` };
 }
 
-function explain({ code, message, remedy, details }: WattmeshError, nodes: readonly KnownNode[]): Wording | null {
+function explain(
+  { code, message, remedy, details }: WattmeshError,
+  nodes: readonly KnownNode[],
+): Wording | null {
   const { port, url, dataDir } = details;
   if (typeof port === 'number') return explainBusyPort(port, nodes, code === 'PORT_BUSY');
 
@@ -73,14 +77,20 @@ function explain({ code, message, remedy, details }: WattmeshError, nodes: reado
   // A request that was sent may have taken effect, which the error's own remedy deals with.
   const wasSent = code !== 'NODE_NONE' && details.code !== 'ECONNREFUSED';
   const cause = explainSilentNode(silent);
-  return { message: `${message}; ${cause.message}`, remedy: wasSent ? `${cause.remedy}\n${remedy}` : cause.remedy };
+  return {
+    message: `${message}; ${cause.message}`,
+    remedy: wasSent ? `${cause.remedy}\n${remedy}` : cause.remedy,
+  };
 }
 
 /** The error with the testnet command that helps; null if it concerns no testnet. `dir` is the value of `--dir`. */
 export function restateForTestnet(error: WattmeshError, dir: string | undefined): WattmeshError | null {
   // Testnets may share ports, so the one that the command addressed comes first.
   const addressed = dir ?? currentTestnet();
-  const folders = new Set([...(addressed === null ? [] : [resolveLinks(addressed)]), ...listTestnetFolders()]);
+  const folders = new Set([
+    ...(addressed === null ? [] : [resolveLinks(addressed)]),
+    ...listTestnetFolders(),
+  ]);
 
   const wording = explain(error, [...folders].flatMap(listNodes));
   return wording && new WattmeshError({ code: error.code, details: error.details, ...wording });

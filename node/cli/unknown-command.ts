@@ -91,13 +91,18 @@ export async function rejectOtherMeaning(command: Command, words: readonly strin
 
   const guessed = guessCommand(await loadRoot(), words);
   const isSame = `${guessed} `.includes(`${formatCommand(command)} `);
-  if (guessed !== null && (hasTooMany || !isSame)) throw usageError(`unknown command "${words.join(' ')}"`, guessed);
+  if (guessed !== null && (hasTooMany || !isSame))
+    throw usageError(`unknown command "${words.join(' ')}"`, guessed);
 }
 
 /** The option in a command's help that `flag` is a synonym or misspelling of. */
 export function findMeantOption(flag: string, help: string): string | undefined {
   const options: string[] = help.match(/(?<=^ {2,6}(?:-\w, )?--)[a-z][a-z-]*/gm) ?? [];
-  const synonyms = Object.keys(OPTION_SYNONYMS).filter((name) => OPTION_SYNONYMS[name]!.split(' ').includes(flag));
+  const synonyms = Object.keys(OPTION_SYNONYMS).filter((name) =>
+    OPTION_SYNONYMS[name]!.split(' ').includes(flag),
+  );
 
-  return synonyms.find((name) => options.includes(name)) ?? options.find((name) => countTypos(flag, name) <= 1);
+  return (
+    synonyms.find((name) => options.includes(name)) ?? options.find((name) => countTypos(flag, name) <= 1)
+  );
 }

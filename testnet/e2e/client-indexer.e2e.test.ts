@@ -18,7 +18,9 @@ print(json.dumps(sqlite3.connect(sys.argv[1]).execute("SELECT * FROM trades ORDE
 const readRows = (path) => JSON.parse(execFileSync('python3', ['-c', READ_ROWS, path], { stdio: 'pipe' }));
 
 function startIndexer({ url }, path) {
-  const child = spawn('python3', [INDEXER, new URL(url).host, path], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn('python3', [INDEXER, new URL(url).host, path], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   onTestFinished(() => void child.kill());
   return child;
 }
@@ -31,49 +33,60 @@ async function listTrades({ call }) {
 }
 
 it('is the program that the tutorial shows', () => {
-  expect(readFileSync(join(DOCS, 'tutorials/inspect-the-chain.md'), 'utf8')).toContain(readFileSync(INDEXER, 'utf8'));
+  expect(readFileSync(join(DOCS, 'tutorials/inspect-the-chain.md'), 'utf8')).toContain(
+    readFileSync(INDEXER, 'utf8'),
+  );
 });
 
-it.skipIf(!hasPython)("ends with exactly the chain's trades, also if it was down during the reorganisation (needs python3)", async () => {
-  const members = ['A', 'B', 'C'].map((name) => ({ name }));
-  const community = { name: 'Three', timeZone: 'UTC', tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 }, members };
-  const net = await startTestnet({ miners: 3, agents: false, singleProcess: true, community });
-  onTestFinished(() => net.close());
+it.skipIf(!hasPython)(
+  "ends with exactly the chain's trades, also if it was down during the reorganisation (needs python3)",
+  async () => {
+    const members = ['A', 'B', 'C'].map((name) => ({ name }));
+    const community = {
+      name: 'Three',
+      timeZone: 'UTC',
+      tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
+      members,
+    };
+    const net = await startTestnet({ miners: 3, agents: false, singleProcess: true, community });
+    onTestFinished(() => net.close());
 
-  await net.setMeter('A', { exportWh: 400 });
-  await net.setMeter('C', { importWh: 1000 });
-  await net.advance({ steps: 2 });
+    await net.setMeter('A', { exportWh: 400 });
+    await net.setMeter('C', { importWh: 1000 });
+    await net.advance({ steps: 2 });
 
-  const [winner, loser] = [net.node('A'), net.node('C')];
-  const { dir } = scratchFile();
-  const [steady, restarted] = [join(dir, 'steady.db'), join(dir, 'restarted.db')];
-  startIndexer(loser, steady);
-  const interrupted = startIndexer(loser, restarted);
+    const [winner, loser] = [net.node('A'), net.node('C')];
+    const { dir } = scratchFile();
+    const [steady, restarted] = [join(dir, 'steady.db'), join(dir, 'restarted.db')];
+    startIndexer(loser, steady);
+    const interrupted = startIndexer(loser, restarted);
 
-  await net.partition([['A', 'B'], ['C']]);
-  const before = await listTrades(loser);
-  const hasOwnTrades = async () => {
-    const common = new Set([...before, ...(await listTrades(winner))].map(([id]) => id));
-    return (await listTrades(loser)).some(([id]) => !common.has(id));
-  };
-  while (!(await hasOwnTrades())) await net.advance({ steps: 2 });
+    await net.partition([['A', 'B'], ['C']]);
+    const before = await listTrades(loser);
+    const hasOwnTrades = async () => {
+      const common = new Set([...before, ...(await listTrades(winner))].map(([id]) => id));
+      return (await listTrades(loser)).some(([id]) => !common.has(id));
+    };
+    while (!(await hasOwnTrades())) await net.advance({ steps: 2 });
 
-  // Without its miner, this side is sure to lose.
-  await loser.call('mining_stop');
-  const readWork = async ({ call }) => BigInt(`0x${(await call('chain_getInfo')).work}`);
-  do await net.advance({ seconds: 10 });
-  while ((await readWork(winner)) <= (await readWork(loser)));
+    // Without its miner, this side is sure to lose.
+    await loser.call('mining_stop');
+    const readWork = async ({ call }) => BigInt(`0x${(await call('chain_getInfo')).work}`);
+    do await net.advance({ seconds: 10 });
+    while ((await readWork(winner)) <= (await readWork(loser)));
 
-  const doomed = await listTrades(loser);
-  for (const path of [steady, restarted]) await expect.poll(() => readRows(path), PATIENCE).toEqual(doomed);
-  interrupted.kill('SIGKILL');
-  await once(interrupted, 'exit');
+    const doomed = await listTrades(loser);
+    for (const path of [steady, restarted]) await expect.poll(() => readRows(path), PATIENCE).toEqual(doomed);
+    interrupted.kill('SIGKILL');
+    await once(interrupted, 'exit');
 
-  await net.heal();
-  await net.advance({ steps: 1 });
-  startIndexer(loser, restarted);
+    await net.heal();
+    await net.advance({ steps: 1 });
+    startIndexer(loser, restarted);
 
-  const kept = await listTrades(winner);
-  expect(kept).not.toEqual(expect.arrayContaining(doomed));
-  for (const path of [steady, restarted]) await expect.poll(() => readRows(path), PATIENCE).toEqual(kept);
-}, 600_000);
+    const kept = await listTrades(winner);
+    expect(kept).not.toEqual(expect.arrayContaining(doomed));
+    for (const path of [steady, restarted]) await expect.poll(() => readRows(path), PATIENCE).toEqual(kept);
+  },
+  600_000,
+);

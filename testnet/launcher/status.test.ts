@@ -7,7 +7,14 @@ it("fits a node's row into 80 columns", () => {
   Object.assign(process.stdout, { isTTY: true, columns: 80 });
   onTestFinished(() => void Object.assign(process.stdout, before));
 
-  const view = { height: 55, hash: '0000225cc05d77', finalHeight: 6, peers: 5, blocksMined: 9, hashesPerSecond: 1 };
+  const view = {
+    height: 55,
+    hash: '0000225cc05d77',
+    finalHeight: 6,
+    peers: 5,
+    blocksMined: 9,
+    hashesPerSecond: 1,
+  };
   const roles = ['prosumer', 'oracle', 'regulator'];
   const nodes = [{ name: 'n01', roles, state: 'up', pid: 2651, rpc: 'http://127.0.0.1:24053', view }];
   const status = { dir: '/net', preset: 'demo', seed: '1', nodes, meters: null, faults: [], community: null };

@@ -26,7 +26,11 @@ const MAX_SCANNED_HEADERS = 4096;
 /** Hashes are printed with at least this many digits, so a number this long may be one as well as a height. */
 const PRINTED_DIGITS = 10;
 
-const matchBlock = ({ idHex, height }: HeaderNode): Match => ({ kind: 'block', id: idHex, blockHeight: height });
+const matchBlock = ({ idHex, height }: HeaderNode): Match => ({
+  kind: 'block',
+  id: idHex,
+  blockHeight: height,
+});
 
 function findByHeight(chain: Chain, query: string): Match[] {
   const named = parseHeight(query);
@@ -79,7 +83,9 @@ async function listContents({ access, walk }: Queries, node: HeaderNode): Promis
 
   return [
     ...transactions.map((one): Match => ({ kind: 'transaction', id: transactionIdHex(one), blockHeight })),
-    ...trades.map((trade): Match => ({ kind: 'trade', id: trade.id, blockHeight, trade: { ...trade, ...place } })),
+    ...trades.map(
+      (trade): Match => ({ kind: 'trade', id: trade.id, blockHeight, trade: { ...trade, ...place } }),
+    ),
     ...actions.flatMap((action, i) =>
       [action.bodyRoot, toHex(RegulatorAction.hashTreeRoot(receipts.actions[i]!))]
         .filter((id) => /[^0]/.test(id))
@@ -102,8 +108,10 @@ async function findInBlocks(queries: Queries, prefix: string): Promise<Found> {
   }
 
   const limits: string[] = [];
-  if (first > 0) limits.push(`This node stores blocks from height ${first}; ask an archive node for older ones.`);
-  if (queries.access.store.isLight) limits.push("A light node has only its own member's records; ask a full node.");
+  if (first > 0)
+    limits.push(`This node stores blocks from height ${first}; ask an archive node for older ones.`);
+  if (queries.access.store.isLight)
+    limits.push("A light node has only its own member's records; ask a full node.");
 
   return { items, more: heights.length > MAX_INDEX_ENTRIES, limits };
 }
@@ -117,17 +125,27 @@ function findOutsideBlocks({ access: { core } }: Queries, prefix: string): Match
   const pending = core.mempool.list().map(({ transaction }) => ({ transaction, blockHeight: null }));
 
   return [...own, ...pending]
-    .map(({ transaction, blockHeight }): Match => ({ kind: 'transaction', id: transactionIdHex(transaction), blockHeight }))
+    .map(
+      ({ transaction, blockHeight }): Match => ({
+        kind: 'transaction',
+        id: transactionIdHex(transaction),
+        blockHeight,
+      }),
+    )
     .filter(({ id }) => id.startsWith(prefix));
 }
 
 /** A whole id also finds a transaction that was dropped, or that only another node of the testnet has. */
 async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
   try {
-    const { block } = await timelineHandlers(queries).tx_getTimeline({ id, local: false }, { access: 'read' });
+    const { block } = await timelineHandlers(queries).tx_getTimeline(
+      { id, local: false },
+      { access: 'read' },
+    );
     return [{ kind: 'transaction', id, blockHeight: block?.height ?? null }];
   } catch (error) {
-    if (error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code)) return [];
+    if (error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code))
+      return [];
     throw error;
   }
 }
@@ -159,7 +177,8 @@ async function search(queries: Queries, { query, kind }: Params<'chain_search'>)
   }
 
   const distinct = new Map<string, Match>();
-  for (const match of matches) if (isWanted(match.kind) && !distinct.has(match.id)) distinct.set(match.id, match);
+  for (const match of matches)
+    if (isWanted(match.kind) && !distinct.has(match.id)) distinct.set(match.id, match);
 
   return {
     items: [...distinct.values()].slice(0, MAX_MATCHES),

@@ -94,7 +94,9 @@ it.each([
   const dispatcher = createDispatcher({ handlers, limits: DEFAULT_LIMITS, log() {}, checkResults: false });
 
   const body = JSON.stringify(callBody(method, params, 1));
-  const { result, error } = JSON.parse(await dispatcher.handle(body, { access: 'read', subscriptions: null }));
+  const { result, error } = JSON.parse(
+    await dispatcher.handle(body, { access: 'read', subscriptions: null }),
+  );
 
   expect(result ?? error.data.reason).toEqual(expected);
 });

@@ -240,9 +240,13 @@ function checkParams(definition: AnyMethod, given: unknown): unknown {
 /** Treats null as absent in an optional parameter that gives it no meaning. */
 function omitNulls({ shape }: z.ZodObject, given: object): object {
   const meansAbsent = (key: string): boolean =>
-    Object.hasOwn(shape, key) && shape[key].safeParse(undefined).success && !shape[key].safeParse(null).success;
+    Object.hasOwn(shape, key) &&
+    shape[key].safeParse(undefined).success &&
+    !shape[key].safeParse(null).success;
 
-  return Object.fromEntries(Object.entries(given).filter(([key, value]) => value !== null || !meansAbsent(key)));
+  return Object.fromEntries(
+    Object.entries(given).filter(([key, value]) => value !== null || !meansAbsent(key)),
+  );
 }
 
 /** Names positional parameters in the order of the schema's keys; null omits one. */

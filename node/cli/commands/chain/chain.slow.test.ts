@@ -43,7 +43,15 @@ it('prints a block with all its transactions and trades', async () => {
   const [trade] = readExample('chain_getBlock').receipts.trades;
   const receipts = { trades: ['t1', 't2'].map((id) => ({ ...trade, id })) };
   const transactions = [{ ...readExample('tx_get'), id: 'x1' }];
-  const block = { ...HEADER, transactions, parent: 'cc', targetHex: 'dd', confirmations: 13, final: true, receipts };
+  const block = {
+    ...HEADER,
+    transactions,
+    parent: 'cc',
+    targetHex: 'dd',
+    confirmations: 13,
+    final: true,
+    receipts,
+  };
 
   expect((await ask('chain block', { chain_getBlock: block })).lines).toEqual([
     'height 42',
@@ -121,7 +129,10 @@ it.each([
   const blockHash = createHash('sha256').update(Buffer.from('aabb', 'hex')).digest('hex');
   const answers = { chain_getProof: { leaf: 'aa', branch: ['bb'], gindex, blockHash } };
 
-  const [text, json] = [await ask('chain proof aaaa', answers), await ask('chain proof aaaa --json', answers)];
+  const [text, json] = [
+    await ask('chain proof aaaa', answers),
+    await ask('chain proof aaaa --json', answers),
+  ];
 
   expect([text.code, json.code, JSON.parse(json.out).verified]).toEqual([code, code, verified]);
   expect(text.lines.at(-1)).toMatch(verified ? 'verified yes' : 'verified NO');

@@ -72,7 +72,10 @@ function proofCommand(y: Argv): Argv {
     async (args) => {
       const { proofRoot } = await import('../proof/verify.ts');
       const { client } = await connectToNode(args);
-      const subject = args.trade === undefined ? { transactionId: await resolveId(client, 'transaction', args.tx!) } : { tradeId: await resolveId(client, 'trade', args.trade) };
+      const subject =
+        args.trade === undefined
+          ? { transactionId: await resolveId(client, 'transaction', args.tx!) }
+          : { tradeId: await resolveId(client, 'trade', args.trade) };
       const proof = await client.call('chain_getProof', subject);
       const verified = proofRoot(proof) === proof.blockHash;
       printResult(args.json, { ...proof, verified }, () =>

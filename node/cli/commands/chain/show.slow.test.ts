@@ -54,7 +54,9 @@ it.each([80, 400])('shows every id and name that is printed in %i columns', asyn
   useTerminal(columns);
   let printed = '';
   for (const typed of READ_COMMANDS) printed += await read(typed);
-  const ids = new Set(printed.replace(/^(target|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g));
+  const ids = new Set(
+    printed.replace(/^(target|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g),
+  );
 
   const kinds = new Set();
   for (const id of ids) {
@@ -97,7 +99,13 @@ it('leads from "chain tx" with the id of a trade to that trade', async () => {
 
   expect(code).toBe(4);
   expect(lines).toEqual(
-    expect.arrayContaining(['seller p-0000', 'buyer p-0001', 'energy 1.500 kWh', 'price 0.1700 EUR/kWh', 'block 21, final']),
+    expect.arrayContaining([
+      'seller p-0000',
+      'buyer p-0001',
+      'energy 1.500 kWh',
+      'price 0.1700 EUR/kWh',
+      'block 21, final',
+    ]),
   );
 });
 
@@ -107,7 +115,10 @@ it.each([
   ['abc', 'at least 4 hex digits'],
   ['f'.repeat(64), 'Check the id'],
 ])('finds nothing for %s', async (query, remedy) => {
-  expect(await runTyped(`chain show ${query}`)).toMatchObject({ code: 4, err: expect.stringContaining(remedy) });
+  expect(await runTyped(`chain show ${query}`)).toMatchObject({
+    code: 4,
+    err: expect.stringContaining(remedy),
+  });
 });
 
 describe('on other chains', () => {
@@ -141,7 +152,11 @@ describe('on other chains', () => {
     expect((await show(getBlock(30).idHex.slice(0, 12), aged)).err).toContain('only blocks from height 31');
     expect(Math.min(...mainChainAt.mock.calls.flat())).toBe(31);
 
-    for (const query of [getBlock(31).idHex.slice(0, 12), getBlock(30).idHex, identify(BODIES.contract).slice(0, 8)]) {
+    for (const query of [
+      getBlock(31).idHex.slice(0, 12),
+      getBlock(30).idHex,
+      identify(BODIES.contract).slice(0, 8),
+    ]) {
       expect((await show(query, aged)).code).toBe(0);
     }
   });

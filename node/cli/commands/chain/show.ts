@@ -56,7 +56,11 @@ function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats, a
     ['meter', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
   ]);
 
-  return [...fields, '', `Its bill: wattmesh prosumer statement --member ${member.id}${repeatNodeOptions(args)}`];
+  return [
+    ...fields,
+    '',
+    `Its bill: wattmesh prosumer statement --member ${member.id}${repeatNodeOptions(args)}`,
+  ];
 }
 
 async function printMatch(client: RpcClient, match: Match, args: NodeOptions): Promise<void> {
@@ -94,7 +98,10 @@ const SYSTEM_BALANCES = new Map<string, keyof Result<'community_getKpis'>['balan
 ]);
 
 async function printSystemAccount(client: RpcClient, id: string, { json }: NodeOptions): Promise<void> {
-  const [{ balances }, formats] = await Promise.all([client.call('community_getKpis', {}), loadFormats(client)]);
+  const [{ balances }, formats] = await Promise.all([
+    client.call('community_getKpis', {}),
+    loadFormats(client),
+  ]);
   const balanceNanoEur = balances[SYSTEM_BALANCES.get(id)!];
 
   printResult(json, { kind: 'account', id, blockHeight: null, account: { id, balanceNanoEur } }, () =>

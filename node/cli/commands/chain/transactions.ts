@@ -71,7 +71,11 @@ export function txCommand(y: Argv): Argv {
     'Follow a transaction, and an order to its line on the bill',
     (options) =>
       withNodeOptions(options)
-        .positional('id', { type: 'string', demandOption: true, describe: 'Transaction ID, or its first digits' })
+        .positional('id', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Transaction ID, or its first digits',
+        })
         .example('$0 chain tx 7b02ce41…', 'Follow an order ("market order" prints the ID)'),
     async (args) => {
       const { client } = await connectToNode(args);

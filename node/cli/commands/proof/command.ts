@@ -46,8 +46,10 @@ type Subject = ParamsInput<'chain_getProof'>;
 async function completeId(client: RpcClient, asked: Subject): Promise<Subject> {
   const { tradeId, transactionId, action } = asked;
   if (tradeId !== undefined) return { tradeId: await resolveId(client, 'trade', tradeId) };
-  if (transactionId !== undefined) return { transactionId: await resolveId(client, 'transaction', transactionId) };
-  if (action?.id !== undefined) return { action: { ...action, id: await resolveId(client, 'action', action.id) } };
+  if (transactionId !== undefined)
+    return { transactionId: await resolveId(client, 'transaction', transactionId) };
+  if (action?.id !== undefined)
+    return { action: { ...action, id: await resolveId(client, 'action', action.id) } };
   return asked;
 }
 

@@ -36,7 +36,8 @@ export const TERMS = {
 /** The lowest and highest term of the ids that begin with some hex digits. */
 export function boundIdTerms(prefix: string): [first: Uint8Array, last: Uint8Array] {
   const digits = 2 * (TERM_BYTES - 1);
-  const fill = (filler: string): Uint8Array => TERMS.id(fromHex(prefix.padEnd(digits, filler).slice(0, digits))!);
+  const fill = (filler: string): Uint8Array =>
+    TERMS.id(fromHex(prefix.padEnd(digits, filler).slice(0, digits))!);
   return [fill('0'), fill('f')];
 }
 
