@@ -92,9 +92,7 @@ export const DE: Words = {
   neighbours: 'Von Nachbarn',
   grid: 'Aus dem Netz',
   toNeighbours: 'An Nachbarn abgegeben',
-  toGrid: 'Ins Netz eingespeist steht.',
-  runningNote:
-    'Der laufende Betrag umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Anders als die Ersparnis enthält er auch die letzten Stunden und im Voraus gekauften oder verkauften Strom.',
+  toGrid: 'Ins Netz eingespeist',
   sunNote: 'Solarstrom zählt hier, wenn Sie ihn zu Hause verbraucht oder gespeichert haben.',
   sunUnmeasured:
     'Selbst verbrauchter Solarstrom wird nicht angezeigt: Ihr Zähler sieht ihn nicht, und Ihre Solaranlage hat ihn für diesen Zeitraum nicht gemeldet.',

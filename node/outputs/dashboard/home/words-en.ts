@@ -89,9 +89,7 @@ export const EN = {
   neighbours: 'From neighbours',
   grid: 'From the grid',
   toNeighbours: 'Given to neighbours',
-  toGrid: 'Fed into the grid for.',
-  runningNote:
-    'The running amount covers all your electricity, also any that your own supplier bills. Unlike the saving, it also includes the latest hours and electricity bought or sold ahead.',
+  toGrid: 'Fed into the grid',
   sunNote: 'Solar power counts here if you used or stored it at home.',
   sunUnmeasured:
     'Solar power that you used at home is not shown: your meter does not see it, and your solar system has not reported it for this period.',

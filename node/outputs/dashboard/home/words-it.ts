@@ -88,9 +88,7 @@ export const IT: Words = {
   neighbours: 'Dai vicini',
   grid: 'Dalla rete',
   toNeighbours: 'Ceduta ai vicini',
-  toGrid: 'Immessa in rete fattura.',
-  runningNote:
-    'Comprende tutta la sua energia, anche quella fatturata da un suo fornitore. A differenza del risparmio, include anche le ultime ore e l’energia comprata o venduta in anticipo.',
+  toGrid: 'Immessa in rete',
   sunNote: 'L’energia solare conta qui se l’ha usata o accumulata in casa.',
   sunUnmeasured:
     'L’energia solare usata in casa non è mostrata: il contatore non la vede e l’impianto non l’ha comunicata per questo periodo.',
