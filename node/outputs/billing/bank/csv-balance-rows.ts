@@ -1,4 +1,5 @@
 /** Recognises the rows of a bank's table that state a balance or a total. */
+import { parseNumber } from '../../../inputs/tables/numbers.ts';
 import { type Row, wordsOf } from '../../../inputs/tables/table.ts';
 import { isDate } from './csv-headerless.ts';
 import { isCurrency } from './csv-headings.ts';
@@ -28,6 +29,12 @@ export function isBalanceRow(row: Row): boolean {
     !INVOICE_NUMBER.test(texts[0]!) &&
     Object.values(LABELS).some((label) => findLabel({ ...row, cells: texts }, label) >= 0)
   );
+}
+
+/** Null unless the text is one clear amount. Unlike an entry, a balance may be left unread. */
+export function readBalance(text: string): number | null {
+  const readings = new Set([parseNumber(text, 'point'), parseNumber(text, 'comma')].filter(Number.isFinite));
+  return readings.size === 1 ? Math.round([...readings][0]! * 100) : null;
 }
 
 /** Whether a row's only text labels it as a total or a balance. */

@@ -1,8 +1,7 @@
 /** Checks a bank's table against its own balances. This needs no word for "debit". */
-import { parseNumber } from '../../../inputs/tables/numbers.ts';
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
 import { centsText, sumCents } from '../cents.ts';
-import { findLabel, LABELS } from './csv-balance-rows.ts';
+import { findLabel, LABELS, readBalance } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
 import type { BankTable } from './csv-table.ts';
 
@@ -15,12 +14,6 @@ export interface ReadRow {
 }
 
 const SUSPICION = 'Unless the download is filtered, rows may be missing or changed';
-
-/** Null unless the text is one clear amount. Unlike an entry, a balance may be left unread. */
-export function readBalance(text: string): number | null {
-  const readings = new Set([parseNumber(text, 'point'), parseNumber(text, 'comma')].filter(Number.isFinite));
-  return readings.size === 1 ? Math.round([...readings][0]! * 100) : null;
-}
 
 /** The one balance with this label, above the header or among the rows; null if there is none, or several. */
 function findBalance(table: BankTable, rows: readonly Row[], label: RegExp, signOf: (row: Row) => number) {

@@ -4,7 +4,8 @@ import { type Row, textAt } from '../../../inputs/tables/table.ts';
 import { type DateOrder, parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
-import { findEndBalances, readBalance } from './csv-balances.ts';
+import { readBalance } from './csv-balance-rows.ts';
+import { findEndBalances } from './csv-balances.ts';
 import { readMark } from './csv-directions.ts';
 import type { BankTable } from './csv-table.ts';
 

@@ -6,8 +6,8 @@ import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../input
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { sumCents } from '../cents.ts';
 import { centsIn } from '../lists.ts';
-import { isBalanceRow, isTotalRow } from './csv-balance-rows.ts';
-import { checkRunningBalance, checkTotal, type ReadRow, readBalance } from './csv-balances.ts';
+import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
+import { checkRunningBalance, checkTotal, type ReadRow } from './csv-balances.ts';
 import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';

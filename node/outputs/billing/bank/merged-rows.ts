@@ -4,8 +4,7 @@ import { isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Row, textAt } from '../../../inputs/tables/table.ts';
 import type { RewrittenRow } from '../../../inputs/tables/time-format.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
-import { isTotalRow, mentionsTotal } from './csv-balance-rows.ts';
-import { readBalance } from './csv-balances.ts';
+import { isTotalRow, mentionsTotal, readBalance } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
 import { type Columns, findHeader, isCurrency } from './csv-headings.ts';
 
