@@ -1,5 +1,6 @@
 /** Judges whether rows of one name are one member. Neighbours share surnames and addresses. */
 import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { invalid, quoteHeading, type ReadRow, type Table } from './member-table.ts';
 
 /** Rows that are known to belong together. */
@@ -28,13 +29,35 @@ const haveOtherCompanies = ({ values: a }: ReadRow, { values: b }: ReadRow): boo
 const hasIdentifier = ({ values }: ReadRow, key: string): boolean =>
   key in values && (!['iban', 'vatId'].includes(key) || /\d/.test(String(values[key])));
 
-function isProven(a: ReadRow, b: ReadRow): boolean {
-  // One person can be the contact of several companies.
-  const keys = haveOtherCompanies(a, b) ? ['number'] : PERSONAL_KEYS;
-  return keys.some((key) => hasIdentifier(a, key) && hasIdentifier(b, key));
+const formatIdentifier = ({ values }: ReadRow, key: string): string =>
+  `${key} ${String(values[key]).replace(/\s/g, '').toLowerCase()}`;
+
+/** The identifiers that stand under several names, such as a property manager's e-mail address. They prove nothing. */
+export function findSharedIdentifiers(rows: readonly ReadRow[]): Set<string> {
+  const firstNames = new Map<string, string>();
+  const shared = new Set<string>();
+
+  for (const row of rows) {
+    const name = row.values.name?.normalize();
+    if (name === undefined) continue;
+
+    for (const key of PERSONAL_KEYS.filter((own) => own !== 'number' && hasIdentifier(row, own))) {
+      const identifier = formatIdentifier(row, key);
+      if (getOrInsert(firstNames, identifier, () => name) !== name) shared.add(identifier);
+    }
+  }
+  return shared;
 }
 
-function groupHouseholds(rows: readonly ReadRow[]): ReadRow[][] {
+function isProven(a: ReadRow, b: ReadRow, shared: ReadonlySet<string>): boolean {
+  // One person can be the contact of several companies.
+  const keys = haveOtherCompanies(a, b) ? ['number'] : PERSONAL_KEYS;
+  return keys.some(
+    (key) => hasIdentifier(a, key) && hasIdentifier(b, key) && !shared.has(formatIdentifier(a, key)),
+  );
+}
+
+function groupHouseholds(rows: readonly ReadRow[], shared: ReadonlySet<string>): ReadRow[][] {
   const open = new Set(rows);
   const households: ReadRow[][] = [];
 
@@ -43,7 +66,7 @@ function groupHouseholds(rows: readonly ReadRow[]): ReadRow[][] {
     open.delete(first);
 
     for (const known of household)
-      for (const row of [...open].filter((other) => isProven(known, other))) {
+      for (const row of [...open].filter((other) => isProven(known, other, shared))) {
         household.push(row);
         open.delete(row);
       }
@@ -63,8 +86,13 @@ function describeRisk(households: readonly ReadRow[][]): string | undefined {
 }
 
 /** Undefined if the rows are certainly one member. */
-export function findJoinDoubt(table: Table, rows: readonly ReadRow[], name: string): JoinDoubt | undefined {
-  const households = groupHouseholds(rows);
+export function findJoinDoubt(
+  table: Table,
+  rows: readonly ReadRow[],
+  name: string,
+  shared: ReadonlySet<string>,
+): JoinDoubt | undefined {
+  const households = groupHouseholds(rows, shared);
   if (households.length === 1) return undefined;
 
   const risk = describeRisk(households);

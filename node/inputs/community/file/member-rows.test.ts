@@ -36,6 +36,16 @@ describe('rows of one name', () => {
     expect(result.warnings.join().includes('rows 2 and 3 are billed as one member')).toBe(isWarned);
   });
 
+  it.each([
+    ['E-mail', 'office@example.org', 'Office@example.org', true],
+    ['E-mail', 'a@example.org', 'b@example.org', false],
+    ['UID', 'ATU12345678', 'ATU 12345678', true],
+    ['E-mail;Member no.', 'office@example.org;1', 'office@example.org;2', false],
+  ])('with %s as %j, and %j under another name: refusal %s', (headings, own, other, isRefused) => {
+    const sheet = `Name;Meter;${headings};IBAN\nA;1;${own};${IBAN}\nA;2;${own}\nB;3;${other}`;
+    expect(read(sheet).isRefused).toBe(isRefused);
+  });
+
   it('can be confirmed through a third row', () => {
     const sheet = `Name;Meter;IBAN;E-mail\nA;1;${IBAN}\nA;2;;a@example.org\nA;3;${IBAN};a@example.org`;
     expect(read(sheet)).toMatchObject({ warnings: [], isRefused: false });

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { meterKey } from './billing-schema.ts';
-import { findJoinDoubt, type JoinDoubt } from './member-identity.ts';
+import { findJoinDoubt, findSharedIdentifiers, type JoinDoubt } from './member-identity.ts';
 import { addQuantities } from './member-quantities.ts';
 import { invalid, nameColumn, quoteHeading, type ReadRow, type Table, type Values } from './member-table.ts';
 
@@ -172,7 +172,7 @@ function joinDetails(table: Table, rows: readonly ReadRow[], name: string): Valu
 const listPlants = ({ values: { meter = [], 'pv.kwp': kwp } }: ReadRow): [string, number][] =>
   typeof kwp === 'number' ? meter.map((id) => [meterKey(id), kwp]) : [];
 
-function joinGroup(table: Table, rows: readonly ReadRow[]): JoinedRows {
+function joinGroup(table: Table, rows: readonly ReadRow[], shared: ReadonlySet<string>): JoinedRows {
   const name = rows.find(({ values }) => values.name)?.values.name ?? '';
   requireOneMember(table, rows, name);
 
@@ -185,7 +185,7 @@ function joinGroup(table: Table, rows: readonly ReadRow[]): JoinedRows {
   }
 
   const notes = {
-    doubt: findJoinDoubt(table, rows, name),
+    doubt: findJoinDoubt(table, rows, name, shared),
     quantities,
     kwpByMeter: new Map(rows.flatMap(listPlants)),
   };
@@ -208,7 +208,10 @@ export function joinRows(
   rows: readonly ReadRow[],
   warn: (warning: string) => void,
 ): JoinedRows[] {
-  return groupRows(completeNames(rows)).flatMap((all): JoinedRows | JoinedRows[] => {
+  const named = completeNames(rows);
+  const shared = findSharedIdentifiers(named);
+
+  return groupRows(named).flatMap((all): JoinedRows | JoinedRows[] => {
     const group = selectRows(all);
     for (const { line } of all.filter((row) => !group.includes(row)))
       warn(
@@ -220,7 +223,7 @@ export function joinRows(
     if (group.length <= 1 || (!isNumbered && !isRowPerMeter(group)))
       return group.map(({ line, values }) => ({ lines: [line], values, notes: {} }));
 
-    const joined = joinGroup(table, group);
+    const joined = joinGroup(table, group, shared);
     for (const warning of listWarnings(group, joined.values)) warn(`${table.path}: ${warning}`);
     return joined;
   });
