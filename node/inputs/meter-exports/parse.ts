@@ -2,7 +2,7 @@
 
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { findProvenOrder } from '../tables/date-order.ts';
+import { createOrderProver } from '../tables/date-order.ts';
 import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
 import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
@@ -112,15 +112,14 @@ function readColumns(
 ): Column[] {
   const { table, layout, times, rows } = content;
   const source = { ...content, width: rows.valueColumns.length, knownIds: options.knownIds };
-  const dateOrder =
-    options.dateOrder ?? (rows.groups.length > 1 ? findProvenOrder(table.rows, times.date) : undefined);
+  const proveOrder = rows.groups.length > 1 ? createOrderProver(table.rows, times.date) : undefined;
 
   const columns = rows.groups.flatMap((group) => {
     const part = { ...table, rows: group.rows };
     const timeline = readTimeline(
       part,
       times,
-      { ...options, dateOrder },
+      { ...options, dateOrder: options.dateOrder ?? proveOrder?.(group.rows) },
       { ...layout, timeZone: timeZone ?? layout.timeZone },
     );
     return rows.valueColumns.flatMap((column) => {

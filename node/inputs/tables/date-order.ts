@@ -21,10 +21,39 @@ function listValidOrders(cells: readonly (Cell | undefined)[]): DateOrder[] {
   return DATE_ORDERS.filter((order) => dates.every((date) => Number.isFinite(date[order])));
 }
 
-/** The order that a whole column proves, for a reader that takes only some of its rows at a time. */
-export function findProvenOrder(rows: readonly Row[], column: number): DateOrder | undefined {
-  const [order, rival] = listValidOrders(rows.map(({ cells }) => cells[column]));
-  return rival === undefined ? order : undefined;
+/** The separator and the year's width, such as `/4`. Undefined for a date that reads alike in every order. */
+function nameFormat(text: string): string | undefined {
+  const match = /(?<!\d)\d\d?([-/._]) ?\d\d?\1 ?(\d{4}|\d\d?)(?!\d)/.exec(text);
+  return match === null ? undefined : `${match[1]}${Math.max(2, match[2]!.length)}`;
+}
+
+function groupByFormat(rows: readonly Row[], column: number): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const text of new Set(rows.map((row) => textAt(row, column)))) {
+    const format = nameFormat(text);
+    if (format !== undefined) getOrInsert(groups, format, () => []).push(text);
+  }
+  return groups;
+}
+
+/**
+ * For a reader that takes only some of a column's rows at a time, returns a function that gives the order which the
+ * whole column proves for them. A date is evidence only for dates of its own format.
+ */
+export function createOrderProver(
+  rows: readonly Row[],
+  column: number,
+): (part: readonly Row[]) => DateOrder | undefined {
+  const proven = new Map<string, DateOrder | undefined>();
+  for (const [format, texts] of groupByFormat(rows, column)) {
+    const [order, rival] = listValidOrders(texts);
+    if (rival === undefined) proven.set(format, order);
+  }
+
+  return (part) => {
+    const orders = [...groupByFormat(part, column).keys()].map((format) => proven.get(format));
+    return new Set(orders).size === 1 ? orders[0] : undefined;
+  };
 }
 
 function listStatedOrders(heading: string): DateOrder[] {
@@ -84,6 +113,21 @@ function conventionalOrder(
   return /\b(?:data|datum|fecha|giorno|jour|dato)\b/i.test(name) ? 'dmy' : usual;
 }
 
+/** Dots usually put the day first. Throws TableError if only dates without dots suggest otherwise. */
+function checkDottedDates({ rows, column, name, dates }: DateColumn): void {
+  const dotted = [...dates.keys()].filter((i) => isDotted(textAt(rows[i]!, column)));
+  if (/mm\Wdd/i.test(name) || dotted.some((i) => Number.isNaN(dates[i]!.dmy))) return;
+
+  const row = rows[dotted.find((i) => dates[i]!.dmy !== dates[i]!.mdy) ?? -1];
+  if (row === undefined) return;
+
+  throw new TableError(
+    row.line,
+    `"${textAt(row, column)}" seems to put the day first, but other dates put the month first`,
+    'write all dates in the same format',
+  );
+}
+
 /**
  * In turn: the user's choice, the only order in which all dates exist, the convention of the heading or the format
  * (`usual`), the only order that gives consecutive days. Throws TableError if none of these decides.
@@ -99,11 +143,15 @@ export function detectDateOrder(
   if (valid.length === 0) {
     const row = rows[Math.max(...firstInvalid)]!;
     const problem = `"${textAt(row, column)}" is not a calendar date${given ? ` in the order ${given}` : ''}`;
-    const proven = findProvenOrder(rows, column);
-    if (proven !== undefined && dates.every((date) => Number.isFinite(date[proven])))
+    const [proven, rival] = DATE_ORDERS.filter((order) =>
+      dates.every((date) => Number.isFinite(date[order])),
+    );
+    if (proven !== undefined && rival === undefined)
       throw new TableError(row.line, problem, `correct the date, or choose ${proven}`, 'dateOrder');
     throw new TableError(row.line, problem, 'correct the date, and write all dates in the same order');
   }
+  if (given === undefined && valid[0] === 'mdy') checkDottedDates({ rows, column, name, dates });
+
   const ambiguous = rows[dates.findIndex((date) => valid.some((order) => date[order] !== date[valid[0]!]))];
   if (ambiguous === undefined) return valid[0]!;
   const sample = textAt(ambiguous, column);

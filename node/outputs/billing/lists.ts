@@ -1,7 +1,7 @@
 /** The operator's own tables: the register of names and lists of payments. */
 import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { hasMinorUnit } from '../../chain/protocol/locale.ts';
-import { detectDateOrder, findProvenOrder } from '../../inputs/tables/date-order.ts';
+import { createOrderProver, detectDateOrder } from '../../inputs/tables/date-order.ts';
 import { isSummaryRow } from '../../inputs/tables/layout.ts';
 import { fillMerged, isCovered, nameRange } from '../../inputs/tables/merged-cells.ts';
 import { parseNumber } from '../../inputs/tables/numbers.ts';
@@ -264,11 +264,13 @@ function readDates(all: readonly Row[], column: number, dateOrder?: DateOrder): 
 export function parseHandPayments(grid: Grid, currency: string, dateOrder?: DateOrder) {
   const rows = readPaymentRows(grid, currency, (_, text) => text);
   const column = columnsOf(grid).headings.indexOf('date');
-  const dates = readDates(
-    rows.map(({ row }) => row),
-    column,
-    dateOrder ?? findProvenOrder(grid.rows, column),
-  );
+  const paid = rows.map(({ row }) => row);
+  const dates = readDates(paid, column, dateOrder ?? createOrderProver(grid.rows, column)(paid));
 
-  return rows.map(({ row, account, ...payment }) => ({ ...payment, member: account, date: dates.get(row) }));
+  return rows.map(({ row, account, ...payment }) => ({
+    ...payment,
+    member: account,
+    date: dates.get(row),
+    ...(isCovered(row, column) && { isDateMerged: true }),
+  }));
 }

@@ -1,5 +1,5 @@
 /** Prices from a table with one row per period. */
-import { findProvenOrder } from '../../tables/date-order.ts';
+import { createOrderProver } from '../../tables/date-order.ts';
 import { dayRowsToTimes } from '../../tables/day-rows.ts';
 import { findColumn, findTable, type Table, valuesOf } from '../../tables/layout.ts';
 import { currencyBeside, readNumbers } from '../../tables/numbers.ts';
@@ -116,7 +116,7 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
 
   const isPart = table.rows.length < whole.rows.length;
   const dateOrder =
-    options.priceDateOrder ?? (isPart ? findProvenOrder(whole.rows, columns.date) : undefined);
+    options.priceDateOrder ?? (isPart ? createOrderProver(whole.rows, columns.date)(table.rows) : undefined);
   const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format);
   const padding = new Set(entries.filter(({ index, value }) => value === 0 && !axis.exists(index)));
   const prices = entries

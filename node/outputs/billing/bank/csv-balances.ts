@@ -148,6 +148,31 @@ function listOrders(entries: readonly ReadRow[]): (readonly ReadRow[])[] {
   ];
 }
 
+/** The steps of each currency, in the order of rows that fits best. */
+function listBestSteps(table: BankTable, entries: readonly ReadRow[]): Step[] {
+  if (table.columns.balance < 0) return [];
+
+  const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
+  return [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
+    const own = entries.filter((entry) => entry.currency === currency);
+    return listOrders(own)
+      .map((rows) => listSteps(table, rows))
+      .sort((a, b) => countFits(b) - countFits(a))[0]!;
+  });
+}
+
+/** How many of the table's balances contradict the entries. `others` are the rows that are no entries. */
+export function countBreaks(
+  table: BankTable,
+  entries: readonly ReadRow[],
+  others: readonly Row[],
+  signOf: (row: Row) => number,
+): number {
+  const ends = findEndBalances(table, others, signOf);
+  const missesTotal = ends !== null && ends.opening.cents + sumCents(entries) !== ends.closing.cents;
+  return Number(missesTotal) + listBestSteps(table, entries).filter(({ fits }) => !fits).length;
+}
+
 /**
  * Whether a running balance confirms the amounts. Throws TableError if it shows a wrong direction or unit. Any other
  * break may come from a filter, and gives a warning.
@@ -157,16 +182,7 @@ export function checkRunningBalance(
   entries: readonly ReadRow[],
   warnings: string[],
 ): boolean {
-  if (table.columns.balance < 0) return false;
-
-  const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
-  const steps = [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
-    const own = entries.filter((entry) => entry.currency === currency);
-    return listOrders(own)
-      .map((rows) => listSteps(table, rows))
-      .sort((a, b) => countFits(b) - countFits(a))[0]!;
-  });
-
+  const steps = listBestSteps(table, entries);
   const broken = steps.filter(({ fits }) => !fits);
   const reversed = broken.find(({ before, after, cents }) => after - before === -cents);
   const first = reversed ?? broken[0];

@@ -1,13 +1,14 @@
 /** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
-import { detectDateOrder, findProvenOrder } from '../../../inputs/tables/date-order.ts';
+import { createOrderProver, detectDateOrder } from '../../../inputs/tables/date-order.ts';
 import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { sumCents } from '../cents.ts';
 import { centsIn } from '../lists.ts';
+import { dropCollectiveParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
-import { checkRunningBalance, checkTotal, type ReadRow } from './csv-balances.ts';
+import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';
 import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
@@ -122,7 +123,7 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
   const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
   const order = detectDateOrder(
     { rows, column: columns.date, name: textAt(header, columns.date), dates },
-    options.dateOrder ?? findProvenOrder(table.below, columns.date),
+    options.dateOrder ?? createOrderProver(table.below, columns.date)(rows),
   );
   const tableCurrency = currencyInHeading(
     textAt(header, columns.amount < 0 ? columns.credit : columns.amount),
@@ -251,8 +252,13 @@ export function parseCsvStatement(
 
   const direction = findDirectionColumn(found, [...rows], options);
   const table = { ...found, columns: { ...found.columns, direction } };
-  const { entries, dateOrder } = readRows(table, [...rows], usualCurrency, options);
+  const { entries: all, dateOrder } = readRows(table, [...rows], usualCurrency, options);
   const others = booked.filter((row) => !rows.has(row));
+  const { entries, warnings: ofParts } = dropCollectiveParts(table, all, (some) =>
+    options.checkBalance === false
+      ? 0
+      : countBreaks(table, some, others, (row) => signOf(row, table.columns, options)),
+  );
   const { warnings, notes, isSigned } = checkReading(table, entries, others, options);
 
   const reading = describeReading(table, entries, notes);
@@ -260,7 +266,7 @@ export function parseCsvStatement(
     ...(dateOrder && { dateOrder }),
     ...(isSigned && direction < 0 && { creditSign: 'positive' }),
   };
-  const warning = [table.warning ?? [], ofStatus, warnings].flat().join('; ');
+  const warning = [table.warning ?? [], ofStatus, ofParts, warnings].flat().join('; ');
   return {
     layout: table.layout,
     accounts: findOwnAccounts(table),

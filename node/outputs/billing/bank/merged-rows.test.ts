@@ -87,6 +87,25 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
     expect(warning).toEqual(isWarned ? expect.stringContaining('taken for totals') : undefined);
   });
 
+  it.each([
+    [`${DAY},All,20|^,Flat,10|^,Shop,10`, [20], 'lines 3 to 4'],
+    [`${DAY},Fee,1|^,All,-20|^,Flat,-5|^,Shop,-15|^,Loft,7`, [1, -20, 7], 'lines 4 to 5'],
+    [`${DAY},Total,20|^,Flat,20`, [20], 'line 3'],
+    [`${DAY},Loft,20|^,Flat,10|${DAY},Shop,10`, [20, 10, 10]],
+    [`${DAY},Loft,20|${DAY},Flat,10|${DAY},Shop,10`, [20, 10, 10]],
+    [`${DAY},Loft,20,21|^,Flat,10,31|^,Shop,10,41`, [20, 10, 10]],
+    [`,Opening balance,1|${DAY},Loft,20|^,Flat,10|^,Shop,10|,Closing balance,41`, [20, 10, 10]],
+    [`,Opening balance,1|${DAY},All,20|^,Flat,10|^,Shop,10|,Closing balance,21`, [20]],
+    [`${DAY},Fee,1,1|${DAY},All,20,21|^,Flat,10|^,Shop,10|${DAY},Loft,2,23`, [1, 20, 2]],
+    [`${DAY},Fee,1,1|${DAY},Loft,20|^,Flat,10|^,Shop,10,41`, [1, 20, 10, 10]],
+    [`,Opening balance,1|${DAY},a,3|^,b,1|^,c,2|^,e,9|^,f,4|^,g,5|,Closing balance,25`, [3, 1, 2, 9, 4, 5]],
+  ])('counts a total above its parts once in %s', (rows, amounts, lines = undefined) => {
+    const { transactions, warning } = read(`Date,Text,Amount,Balance|${rows}`).statement;
+
+    expect(transactions.map(({ cents }) => cents / 100)).toEqual(amounts);
+    expect(warning).toEqual(lines && expect.stringContaining(lines));
+  });
+
   it("leaves out a list's total beside a merged date", () => {
     const { list } = read(`Member,Amount,Reference,Date|Flat,36,a,${DAY}|Shop,5,b,^|,41,,^`);
     expect(list).toMatchObject([{ cents: 3600 }, { cents: 500 }]);
@@ -117,6 +136,23 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
 it('takes the date order from a row that is not booked', () => {
   const path = write('Datum,Amount,Status\n04/01/2026,36,booked\n04/15/2026,5,pending');
   expect(readPaymentFile(path, 'EUR').statement.transactions).toMatchObject([{ date: DAY }]);
+});
+
+it.each([
+  'Date,Text,Amount\n01.04.2026,Flat,36\n04/15/2026,Balance,36',
+  'Datum,Text,Amount\n01-04-2026,Flat,36\n04/15/2026,Balance,36',
+  'Date,Text,Amount\n04/01/2026,Flat,36\n04/15/2026,Balance,36\n16.04.2026,Balance,36',
+  'Date,Member,Amount,Reference\n01.04.2026,Flat,36,a\n04/15/2026,Shop,0,b',
+])('takes no date order from another format in %j', (table) => {
+  const { list, statement } = readPaymentFile(write(table), 'EUR');
+  expect(list ?? statement.transactions).toMatchObject([{ date: DAY }]);
+});
+
+it('reads dotted dates month first only if one of them shows it', () => {
+  const read = (other) => readPaymentFile(write(`Date,Amount\n04.01.2026,36\n${other},5`), 'EUR');
+
+  expect(() => read('04/15/2026')).toThrow('"04.01.2026" seems to put the day first');
+  expect(read('04.15.2026').statement.transactions[0].date).toBe(DAY);
 });
 
 it.each([
