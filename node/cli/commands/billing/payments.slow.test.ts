@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unzipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
+import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
+import { writeMergedSheet } from '../../../inputs/tables/testing/workbook.ts';
 import { run } from '../../testing/served-chain.ts';
 import { FIXTURES, setDay, startLane, testLane } from './testing/test-lane.ts';
 
@@ -80,6 +82,44 @@ it('books each file of a zip, and writes nothing in a dry run', async () => {
     { account: 'Shop', cents: 6000 },
   ]);
   expect((await pay('daily.zip')).payments).toEqual(dry.payments);
+});
+
+describe('a list with a merged date', () => {
+  const write = tempFiles();
+  const writeList = (day, reference, below) =>
+    `--file ${write(
+      writeMergedSheet('xlsx', [
+        ['Member', 'Amount', 'Reference', 'Date'],
+        ['Flat', 1, `cash ${day}`, day],
+        ['Loft', 5, reference, below],
+      ]),
+    )}`;
+
+  it.each(['cash', '2026-00004'])('repeats %s, which was booked without that date', async (reference) => {
+    const { pay } = await startLane('paid');
+    // Release 0.5.0 read the covered cell as empty.
+    await pay(writeList('2026-12-10', reference, ''));
+
+    expect(await pay(writeList('2026-12-10', reference, '^'))).toMatchObject({
+      payments: [],
+      alreadyBooked: [{ cents: 100 }, { cents: 500 }],
+    });
+  });
+
+  it('books a further instalment', async () => {
+    const { pay } = await startLane('paid');
+    await pay(writeList('2026-12-10', '2026-00004', '^'));
+
+    expect((await pay(writeList('2026-12-11', '2026-00004', '^'))).payments).toHaveLength(2);
+  });
+
+  it('names the booked day as the remedy once it is unmerged', async () => {
+    const { pay } = await startLane('paid');
+    await pay(`${writeList('2026-12-10', 'cash', '')} --date 2026-12-12`);
+
+    expect((await pay(writeList('2026-12-10', 'cash', '2026-12-10'))).err).toContain('date it 2026-12-12');
+    expect((await pay(writeList('2026-12-10', 'cash', '2026-12-12'))).payments).toEqual([]);
+  });
 });
 
 it('shows an entry that was booked by hand as such, and refuses to book it again', async () => {

@@ -12,7 +12,7 @@ import {
   listOutdatedOrderWarnings,
   listReversalWarnings,
 } from '../../../outputs/billing/invoices/notices.ts';
-import { bookByHand } from '../../../outputs/billing/payments/by-hand.ts';
+import { bookByHand, bookList } from '../../../outputs/billing/payments/by-hand.ts';
 import {
   assignToBooking,
   assignToMember,
@@ -77,7 +77,7 @@ async function bookFile(draft: Draft, path: string, args: PaymentOptions): Promi
     return entries;
   }
 
-  for (const payment of content.list) bookByHand(draft, { ...payment, date: payment.date ?? args.date });
+  bookList(draft, content.list, args.date);
   return [];
 }
 

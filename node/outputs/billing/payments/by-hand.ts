@@ -23,7 +23,11 @@ interface HandPayment {
   readonly reference: string;
   /** Default: today. */
   readonly date?: string | undefined;
+  /** Whether a list shows the date in a cell that is merged with the row above. */
+  readonly isDateMerged?: boolean;
 }
+
+const OWN_REFERENCE = 'give each payment, and each instalment, its own reference';
 
 const createDuplicateError = (
   ledger: Ledger,
@@ -37,8 +41,20 @@ const createDuplicateError = (
     remedy,
   });
 
+function wasBookedAfter({ payments }: Ledger, booking: Booking, other: Booking): boolean {
+  const ids = [...payments.keys()];
+  return ids.indexOf(booking.id) > ids.indexOf(other.id);
+}
+
+const suggestBookedDay = ({ date }: Booking): string => `if this is that payment, date it ${date}`;
+
 /** The booking that this one repeats. Throws POSTING_DUPLICATE where that is uncertain. */
-function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Booking | undefined {
+function findRepeated(
+  { ledger, warnings }: Draft,
+  booking: Booking,
+  isDated: boolean,
+  above?: Booking,
+): Booking | undefined {
   const { date, cents, number, reference } = booking;
   const account = ensureAccount(ledger, booking.account);
   const hasReference = (other: Booking) =>
@@ -49,6 +65,22 @@ function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Bo
   const hadZeros = (other: Booking) => other.reference === dropLeadingZeros(reference!);
   const same = equal.find((other) => other.date === date && (hasReference(other) || hadZeros(other)));
   if (same) return same;
+
+  // Releases up to 0.5.0 read a merged date only in its first row, and booked the rows below it on the default day.
+  const misdated =
+    above &&
+    equal.find(
+      (other) =>
+        other.source === 'hand' &&
+        (hasReference(other) || hadZeros(other)) &&
+        wasBookedAfter(ledger, other, above),
+    );
+  if (misdated) {
+    warnings.push(
+      `"${reference}" of ${date} is taken for the payment that is booked on ${misdated.date}. If it is another one, give it its own reference`,
+    );
+    return misdated;
+  }
 
   // A payment that a statement has booked for this day and amount would count twice.
   const shown = equal.find(
@@ -70,7 +102,7 @@ function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Bo
         ledger,
         'this reference was used',
         used,
-        'give each payment, and each instalment, its own reference',
+        `${equal.some(({ id }) => id === used.id) ? `${suggestBookedDay(used)}; otherwise ` : ''}${OWN_REFERENCE}`,
       );
     return undefined;
   }
@@ -86,7 +118,7 @@ function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Bo
     ledger,
     `${number} has a payment`,
     earlier,
-    `if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`,
+    `${suggestBookedDay(earlier)}; if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`,
   );
 }
 
@@ -145,8 +177,11 @@ function warnOfRepeat({ ledger, warnings }: Draft, booking: Booking): void {
   );
 }
 
-/** A repeated payment changes nothing. Throws USAGE, POSTING_DUPLICATE. */
-export function bookByHand(draft: Draft, payment: HandPayment): void {
+/**
+ * A repeated payment changes nothing, and returns its earlier booking. In a list, `above` is that result for the row
+ * above. Throws USAGE, POSTING_DUPLICATE.
+ */
+export function bookByHand(draft: Draft, payment: HandPayment, above?: Booking): Booking | undefined {
   const { kind, member, date = draft.today } = payment;
   if (kind === 'deposit')
     throw usageError('a deposit goes to the fund of a chain', 'book it without --community');
@@ -171,13 +206,26 @@ export function bookByHand(draft: Draft, payment: HandPayment): void {
     order: inferEvent(draft, reference, cents, date),
     reference,
   };
-  const repeated = findRepeated(draft, booking, payment.date !== undefined);
+  const repeated = findRepeated(
+    draft,
+    booking,
+    payment.date !== undefined,
+    payment.isDateMerged ? above : undefined,
+  );
   if (repeated) {
     draft.alreadyBooked.push(repeated);
-    return;
+    return repeated;
   }
 
   addRecord(draft, { type: 'booking', ...booking });
   connectToListed(draft, draft.ledger.payments.get(booking.id)!);
   warnOfRepeat(draft, booking);
+  return undefined;
+}
+
+/** `defaultDate` applies to rows without a date. Throws as `bookByHand` does. */
+export function bookList(draft: Draft, payments: readonly HandPayment[], defaultDate?: string): void {
+  let above: Booking | undefined;
+  for (const payment of payments)
+    above = bookByHand(draft, { ...payment, date: payment.date ?? defaultDate }, above);
 }
