@@ -47,6 +47,16 @@ function listCollectives(table: BankTable, entries: readonly ReadRow[]): Collect
   return found;
 }
 
+/** The entries to compare with the balances. A part that states its group's only balance stays, without an amount. */
+function foldParts(table: BankTable, entries: readonly ReadRow[], some: readonly Collective[]): ReadRow[] {
+  const folded = new Map<ReadRow, ReadRow[]>();
+  for (const { total, parts } of some) {
+    const [first, second] = [total, ...parts].filter(({ row }) => textAt(row, table.columns.balance) !== '');
+    for (const part of parts) folded.set(part, part === first && !second ? [{ ...part, cents: 0 }] : []);
+  }
+  return entries.flatMap((entry) => folded.get(entry) ?? entry);
+}
+
 function describeDoubt({ total, parts }: Collective): string {
   const [first, last] = [parts[0]!.row.line, parts.at(-1)!.row.line];
   const subject = first === last ? `line ${first} is` : `lines ${first} to ${last} are`;
@@ -65,18 +75,15 @@ export function dropCollectiveParts(
   const candidates = listCollectives(table, entries);
   if (candidates.length === 0) return { entries, warnings: [] };
 
-  const dropParts = (collectives: readonly Collective[]) => {
-    const dropped = new Set(collectives.flatMap(({ parts }) => parts));
-    return entries.filter((entry) => !dropped.has(entry));
-  };
-
-  const breaks = countBreaks(dropParts(candidates));
-  const breaksIfSeparate = candidates.map((_, i) => countBreaks(dropParts(candidates.toSpliced(i, 1))));
-  const kept = dropParts(candidates.filter((_, i) => breaksIfSeparate[i]! >= breaks));
+  const countWith = (some: readonly Collective[]) => countBreaks(foldParts(table, entries, some));
+  const breaks = countWith(candidates);
+  const breaksIfSeparate = candidates.map((_, i) => countWith(candidates.toSpliced(i, 1)));
+  const collectives = candidates.filter((_, i) => breaksIfSeparate[i]! >= breaks);
 
   // A closing balance shows several coincidences only together.
-  if (countBreaks(entries) < countBreaks(kept)) return { entries, warnings: [] };
+  if (countBreaks(entries) < countWith(collectives)) return { entries, warnings: [] };
 
+  const dropped = new Set(collectives.flatMap(({ parts }) => parts));
   const doubtful = candidates.filter((_, i) => breaksIfSeparate[i] === breaks);
-  return { entries: kept, warnings: doubtful.map(describeDoubt) };
+  return { entries: entries.filter((entry) => !dropped.has(entry)), warnings: doubtful.map(describeDoubt) };
 }

@@ -170,7 +170,10 @@ export function countBreaks(
 ): number {
   const ends = findEndBalances(table, others, signOf);
   const missesTotal = ends !== null && ends.opening.cents + sumCents(entries) !== ends.closing.cents;
-  return Number(missesTotal) + listBestSteps(table, entries).filter(({ fits }) => !fits).length;
+
+  // `fits` allows for reordered rows, and so would accept rival readings alike.
+  const broken = listBestSteps(table, entries).filter(({ before, after, cents }) => after - before !== cents);
+  return Number(missesTotal) + broken.length;
 }
 
 /**
