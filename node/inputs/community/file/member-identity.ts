@@ -43,7 +43,7 @@ export function findSharedIdentifiers(rows: readonly ReadRow[]): Set<string> {
 
     for (const key of PERSONAL_KEYS.filter((own) => own !== 'number' && hasIdentifier(row, own))) {
       const identifier = formatIdentifier(row, key);
-      if (getOrInsert(firstNames, identifier, () => name) !== name) shared.add(identifier);
+      if (getOrInsert(firstNames, identifier, (): string => name) !== name) shared.add(identifier);
     }
   }
   return shared;
