@@ -1,8 +1,7 @@
 /** Checks a bank's table against its own balances. This needs no word for "debit". */
-import { parseNumber } from '../../../inputs/tables/numbers.ts';
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
 import { centsText, sumCents } from '../cents.ts';
-import { findLabel, LABELS } from './csv-balance-rows.ts';
+import { findLabel, LABELS, readBalance } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
 import type { BankTable } from './csv-table.ts';
 
@@ -15,12 +14,6 @@ export interface ReadRow {
 }
 
 const SUSPICION = 'Unless the download is filtered, rows may be missing or changed';
-
-/** Null unless the text is one clear amount. Unlike an entry, a balance may be left unread. */
-export function readBalance(text: string): number | null {
-  const readings = new Set([parseNumber(text, 'point'), parseNumber(text, 'comma')].filter(Number.isFinite));
-  return readings.size === 1 ? Math.round([...readings][0]! * 100) : null;
-}
 
 /** The one balance with this label, above the header or among the rows; null if there is none, or several. */
 function findBalance(table: BankTable, rows: readonly Row[], label: RegExp, signOf: (row: Row) => number) {
@@ -155,6 +148,34 @@ function listOrders(entries: readonly ReadRow[]): (readonly ReadRow[])[] {
   ];
 }
 
+/** The steps of each currency, in the order of rows that fits best. */
+function listBestSteps(table: BankTable, entries: readonly ReadRow[]): Step[] {
+  if (table.columns.balance < 0) return [];
+
+  const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
+  return [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
+    const own = entries.filter((entry) => entry.currency === currency);
+    return listOrders(own)
+      .map((rows) => listSteps(table, rows))
+      .sort((a, b) => countFits(b) - countFits(a))[0]!;
+  });
+}
+
+/** How many of the table's balances contradict the entries. `others` are the rows that are no entries. */
+export function countBreaks(
+  table: BankTable,
+  entries: readonly ReadRow[],
+  others: readonly Row[],
+  signOf: (row: Row) => number,
+): number {
+  const ends = findEndBalances(table, others, signOf);
+  const missesTotal = ends !== null && ends.opening.cents + sumCents(entries) !== ends.closing.cents;
+
+  // `fits` allows for reordered rows, and so would accept rival readings alike.
+  const broken = listBestSteps(table, entries).filter(({ before, after, cents }) => after - before !== cents);
+  return Number(missesTotal) + broken.length;
+}
+
 /**
  * Whether a running balance confirms the amounts. Throws TableError if it shows a wrong direction or unit. Any other
  * break may come from a filter, and gives a warning.
@@ -164,16 +185,7 @@ export function checkRunningBalance(
   entries: readonly ReadRow[],
   warnings: string[],
 ): boolean {
-  if (table.columns.balance < 0) return false;
-
-  const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
-  const steps = [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
-    const own = entries.filter((entry) => entry.currency === currency);
-    return listOrders(own)
-      .map((rows) => listSteps(table, rows))
-      .sort((a, b) => countFits(b) - countFits(a))[0]!;
-  });
-
+  const steps = listBestSteps(table, entries);
   const broken = steps.filter(({ fits }) => !fits);
   const reversed = broken.find(({ before, after, cents }) => after - before === -cents);
   const first = reversed ?? broken[0];
