@@ -72,6 +72,12 @@ it(
       /^readings compared: [1-9]/,
     );
     expect(summary.nodes).toHaveLength(12);
+    if (process.platform === 'linux') {
+      // The bounds are wide: they catch a wrong unit.
+      const { memoryMb, processes } = summary.usage!.roles[0]!;
+      expect(memoryMb / processes).toBeGreaterThan(20);
+      expect(memoryMb / processes).toBeLessThan(5000);
+    }
     expect(summary.nodes.every((node) => node.verified)).toBe(true);
     expect(new Set(summary.nodes.map((node) => `${node.height} ${node.hash} ${node.stateRoot}`)).size).toBe(
       1,

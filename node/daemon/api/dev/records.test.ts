@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ranOnly } from '../../../../testnet/run/policy.ts';
+import { askPolicyReport, ranOnly } from '../../../../testnet/run/policy.ts';
 import { configOf, keysOf } from '../../../../testnet/setup/folders.ts';
 import { createManifest } from '../../../inputs/community/manifest.ts';
 import { writeTestnetFile } from '../../../inputs/community/testnet-file.ts';
@@ -100,6 +100,16 @@ it('tells whether one version of the policy file decided the reported steps', as
   expect(await check('abc', 2)).toBe(true);
   expect(await check('abc', 3)).toBe(false);
   expect(await check('abd', 2)).toBe(false);
+});
+
+it('reports a policy file under the name and measure that it declared', async () => {
+  const addresses = manifest.nodes.map(({ name }) => ({ name, url: '' }));
+  const run = { testnet: { manifest: { ...manifest, policyFile: 'policy.mjs' } }, addresses, steps: 2 };
+  const call = async () => ({ policy: 'mine', measure: 'peakImport', results: [] });
+
+  const report = await askPolicyReport(run, () => call as never);
+
+  expect(report).toMatchObject({ name: 'mine', measure: 'peakImport', currency: 'EUR' });
 });
 
 it('skips and counts damaged lines, and reads each line once', async () => {
