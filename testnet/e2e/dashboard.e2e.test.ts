@@ -173,7 +173,8 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await page.keyboard.press('/');
     await page.keyboard.type('1');
     await page.keyboard.press('Enter');
-    await page.waitForURL('**/ledger?block=1');
+    const { hash } = await callOf({ url: origin })('chain_getBlock', { height: 1 });
+    await page.waitForURL(`**/ledger?block=${hash}`);
     await page.getByRole('searchbox').fill('no such thing');
     await page.keyboard.press('Enter');
     await page.getByRole('alert').waitFor();

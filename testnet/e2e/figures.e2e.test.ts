@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FIGURES, type FigureKey, type RunFigures } from '../../node/chain/accounting/figures.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { findBrowser, launchBrowser, openPage } from '../testing/browser.ts';
@@ -121,13 +122,56 @@ it('prints them in community kpis, led by the saving', { timeout: LIMIT_MS }, as
   for (const key of listKeys({ onNode: true })) expectShown(key, findField(out, key));
 });
 
-it.runIf(findBrowser() !== null)('shows them on the dashboard', { timeout: LIMIT_MS }, async () => {
-  const browser = await launchBrowser(findBrowser()!);
-  onTestFinished(() => browser.close(), LIMIT_MS);
-  const page = await browser.newPage();
-  page.setDefaultTimeout(LIMIT_MS);
-  await openPage(page, url, 'live');
+describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, () => {
+  let browser: Browser;
+  let page: Page;
 
-  for (const key of listKeys({ onNode: true }))
-    expectShown(key, await page.locator(`[data-figure="${key}"] b`).textContent());
+  beforeAll(async () => {
+    browser = await launchBrowser(findBrowser()!);
+    page = await browser.newPage({ locale: 'en-GB' });
+    page.setDefaultTimeout(LIMIT_MS);
+  }, LIMIT_MS);
+  afterAll(() => browser?.close(), LIMIT_MS);
+
+  const readTile = (label: RegExp) => page.locator('.figure', { hasText: label }).locator('a').textContent();
+  const follow = (name: string) => page.locator(`nav a[href="/${name}"]`).click();
+
+  it("shows the member's saving on My home", async () => {
+    const saving = Number(readCsv('savings.csv')[0]!.saving_with_stores);
+    await openPage(page, url, 'home');
+
+    const card = page.locator('.card', { hasText: 'Against the same home without a community' });
+    expect(await card.locator('.headline').textContent()).toBe(`€${Math.abs(saving).toFixed(2)}`);
+    expect(await card.textContent()).toContain('until 15 Aug, 12:00');
+  });
+
+  it('shows them all, led by one saving', async () => {
+    await openPage(page, url, 'live');
+
+    for (const key of listKeys({ onNode: true }))
+      expectShown(key, await page.locator(`[data-figure="${key}"] b`).textContent());
+    // The locator refuses a second tile.
+    expectShown('savingsWithStoresNanoEur', await readTile(/saving/i));
+  });
+
+  it("shows the run's levies, and no form that would sign", async () => {
+    await follow('regulator');
+    await page.getByRole('columnheader', { name: 'Import levy' }).waitFor();
+    expectShown('leviesNanoEur', await readTile(/^Levies/));
+    expect(await page.getByLabel('RPC token').count()).toBe(0);
+
+    await follow('market');
+    await page.getByRole('heading', { name: 'Order book', exact: true }).waitFor();
+    expect(await page.getByLabel('RPC token').count()).toBe(0);
+  });
+
+  it('finds a trade by the shortened id that it shows', async () => {
+    await follow('live');
+    const link = page.getByRole('region', { name: 'Latest trades' }).locator('a:has(code)').first();
+    const id = await link.getAttribute('title');
+
+    await page.getByRole('searchbox').fill(await link.innerText());
+    await page.keyboard.press('Enter');
+    await page.waitForURL(`**/ledger?trade=${id}`);
+  });
 });

@@ -24,6 +24,7 @@ export const prices = {
   baseReason: 'from the latest settled step',
   factor: 'Factor',
   times: 'Multiplier',
+  noHistory: 'no history yet',
   after: 'Resulting price',
   issuedIn: (step: string) => `Issued after step ${step}, in block`,
   accuracy: 'Forecast accuracy',

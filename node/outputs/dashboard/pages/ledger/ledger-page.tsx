@@ -1,6 +1,5 @@
 /** The chain itself: blocks, transactions, receipts, proofs checked in the browser, reorganisations and the fork tree. */
 
-import { useEffect } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import { parseHeight } from '../../../../daemon/rpc/block-names.ts';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
@@ -10,9 +9,9 @@ import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { BlockDetail } from './block-detail.tsx';
-import { find } from './find.ts';
 import { ForkTree } from './fork-tree.tsx';
 import { AccountDetail, PolicyDetail, SettlementDetail, TradeDetail } from './proven-details.tsx';
+import { SearchResult } from './search-result.tsx';
 import { Mempool } from './timeline.tsx';
 import { TransactionDetail } from './transaction-detail.tsx';
 
@@ -23,30 +22,16 @@ export default function LedgerPage() {
   const query = usePageQuery();
   const hasEnded = useEnding() !== undefined;
   const wanted = query.get('find');
-  useEffect(() => {
-    if (wanted === null) return;
-    const leave = new AbortController();
-    void find(wanted).then((href) => {
-      if (!leave.signal.aborted) navigate(href, { replace: true });
-    });
-    return () => leave.abort();
-  }, [wanted]);
   const block = query.get('block');
   const tx = query.get('tx');
   const trade = query.get('trade');
   const account = query.get('account');
   const settled = query.get('settled');
   const member = query.get('member');
-  const missing = query.get('missing');
   return (
     <>
       <h1>{text.title}</h1>
-      {wanted !== null && <p role="status">{text.searching}</p>}
-      {missing !== null && (
-        <p className="notice" role="alert">
-          {text.notFound(missing)}
-        </p>
-      )}
+      {wanted !== null && <SearchResult key={wanted} query={wanted} />}
       <div className="grid">
         {block !== null && <BlockDetail id={block} />}
         {tx !== null && <TransactionDetail id={tx} />}

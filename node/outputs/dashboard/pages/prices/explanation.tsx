@@ -12,14 +12,20 @@ const text = messages.prices;
 /** A row's multiplier leads from the price above it to its own. `factorBps` does not: some factors are added. */
 function listFactors({ baseMicroEurPerKwh: base, factors }: Result<'price_explain'>) {
   return [
-    { name: text.base, before: 0, after: base, reason: text.baseReason },
+    { name: text.base, before: 0, after: base, reason: text.baseReason, lacksHistory: false },
     ...factors.map((row, i) => ({
       name: row.factor,
       before: factors[i - 1]?.priceMicroEurPerKwh ?? base,
       after: row.priceMicroEurPerKwh,
       reason: row.reason,
+      lacksHistory: row.lacksHistory === true,
     })),
   ];
+}
+
+function formatMultiplier({ before, after, lacksHistory }: ReturnType<typeof listFactors>[number]): string {
+  if (lacksHistory) return text.noHistory;
+  return before === 0 ? '' : factor((10_000 * after) / before, 3);
 }
 
 export function Explanation({ member }: { member: Whose }) {
@@ -47,11 +53,7 @@ export function Explanation({ member }: { member: Whose }) {
             keyOf={({ name }) => name}
             columns={[
               { title: text.factor, cell: ({ name }) => inWords(name) },
-              {
-                title: text.times,
-                numeric: true,
-                cell: ({ before, after }) => (before === 0 ? '' : factor((10_000 * after) / before, 3)),
-              },
+              { title: text.times, numeric: true, cell: formatMultiplier },
               { title: text.after, unit: 'ct/kWh', value: ({ after }) => after },
               { title: messages.member.reason, wrap: true, cell: ({ reason }) => reason },
             ]}

@@ -1,0 +1,70 @@
+/** What the node finds for the text of the search field. A single match opens at once. */
+import { useQuery } from '@tanstack/react-query';
+import { Link, Redirect } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Await, Panel, Table } from '../../app/parts.tsx';
+import { ledgerHref } from '../../app/urls.ts';
+import { capitalise, count } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { readOf } from '../../rpc/queries.ts';
+
+const text = messages.ledger;
+/** Digits beyond the typed ones, which tell the candidates apart. */
+const FURTHER_DIGITS = 10;
+
+type Found = Result<'chain_search'>;
+
+function locateMatch({ kind, id, blockHeight }: Found['items'][number]): string {
+  if (kind === 'member') return `/member?id=${id}`;
+  if (kind === 'action') return ledgerHref('block', blockHeight!);
+  return ledgerHref(kind === 'transaction' ? 'tx' : kind, id);
+}
+
+/** Needs `query` as its key, or it would open the previous match while it searches. */
+export function SearchResult({ query }: { query: string }) {
+  // Not cached, because `latest` soon names another block.
+  const search = useQuery({ ...readOf('chain_search', { query }), gcTime: 0 });
+  return <Await query={search}>{(found) => <Matches query={query} found={found} />}</Await>;
+}
+
+function Matches({ query, found: { items, more, limits } }: { query: string; found: Found }) {
+  if (items.length === 1 && !more) return <Redirect to={locateMatch(items[0]!)} replace />;
+
+  const notes = [...(more ? [text.moreMatches] : []), ...limits].join(' ');
+  if (items.length === 0) {
+    return (
+      <p className="notice" role="alert">
+        {text.notFound(query)} {notes}
+      </p>
+    );
+  }
+
+  return (
+    <div className="below">
+      <Panel title={text.matches(query)}>
+        <Table
+          caption={text.matches(query)}
+          rows={items}
+          keyOf={({ kind, id }) => `${kind} ${id}`}
+          columns={[
+            { title: messages.live.kind, cell: ({ kind }) => capitalise(kind) },
+            {
+              title: text.id,
+              cell: (match) => (
+                <Link href={locateMatch(match)} title={match.id}>
+                  <code>{match.id.slice(0, query.length + FURTHER_DIGITS)}</code>
+                </Link>
+              ),
+            },
+            {
+              title: messages.app.block,
+              numeric: true,
+              cell: ({ blockHeight }) => (blockHeight === null ? '–' : count(blockHeight)),
+            },
+          ]}
+        />
+        <p className="quiet">{notes}</p>
+      </Panel>
+    </div>
+  );
+}
