@@ -114,6 +114,15 @@ it('serves them by RPC', async () => {
   }).toEqual(figures);
 });
 
+it("serves the homes' own use as their rows give it", async () => {
+  const expected = Array(STEPS).fill(0);
+  for (const { step, load_wh, import_wh, export_wh } of readCsv('prosumer_stats.csv'))
+    expected[step] += Math.max(0, load_wh - Math.max(0, import_wh - export_wh));
+
+  const { day } = await callOf({ url, timeoutMs: LIMIT_MS })('community_getOverview');
+  expect(day.map(({ tiers }) => tiers.ownWh)).toEqual(expected);
+});
+
 it('prints them in community kpis, led by the saving', { timeout: LIMIT_MS }, async () => {
   const { code, out, err } = await wattmesh('community', 'kpis', '--dir', dir);
 

@@ -6,17 +6,17 @@ const GREEN = '#009e73';
 export const COLOURS = {
   /** Solar output, and what a home covers by itself. */
   solar: '#bd8800',
-  load: '#d55e00',
-  battery: '#cc6fa5',
+  load: '#9467d6',
+  battery: '#1a9db5',
   /** Energy between members, and its price. Where it is split by kind of trade, P2P keeps the colour. */
   shared: GREEN,
   p2p: GREEN,
   /** The auction, or the local market as a whole. */
   auction: '#2f7fd1',
-  netting: '#9467d6',
+  netting: '#d55e00',
   gridImport: '#6f7885',
   gridExport: '#b08968',
-  forecast: '#1a9db5',
+  forecast: '#cc6fa5',
   /** What a result is compared with: a capacity, an expected share, a run without the policy. */
   reference: '#8f8f8f',
   /** A loss, or a limit that was exceeded. */

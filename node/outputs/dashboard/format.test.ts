@@ -16,6 +16,7 @@ import {
   share,
   temperature,
 } from './format.ts';
+import { moneyText } from '../reports/format.ts';
 
 describe('formatted numbers', () => {
   it('change the unit at one thousand', () => {
@@ -78,4 +79,12 @@ describe('formatted numbers', () => {
     expect(calendar(Date.UTC(2025, 7, 15, 7, 0))).toBe('Fri 15 Aug, 09:00');
     expect(calendar(Date.UTC(2025, 0, 15, 7, 0))).toBe('Wed 15 Jan, 08:00');
   });
+});
+
+it.each([
+  [-2_403_250_000, '-2.4033'],
+  [-2_403_249_999, '-2.4032'],
+  [1_000_050_000, '1.0001'],
+])('rounds %i nanoEUR to %s, as the command line does', (nanoEur, shown) => {
+  expect([euros(nanoEur), moneyText(String(nanoEur))]).toEqual([shown, shown]);
 });

@@ -4,6 +4,7 @@ import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { COLOURS } from '../../charts/palette.ts';
 import type { Series } from '../../charts/spec.ts';
+import { splitDemand } from '../../charts/tiers.ts';
 import { currencyOf, type FigureData, type FigureForecast, type FigureStep } from './data.ts';
 import { colourAt, type Figure, figure, timeline } from './figures.ts';
 
@@ -19,18 +20,8 @@ function plot(
   return values.some(Boolean) ? [{ name, ...style, points: values.map((y, x) => ({ x, y })) }] : [];
 }
 
-/** Splits a step's metered demand by its source. P2P trades count up to the energy that was really shared. */
-function splitDemand({ balance, tiers }: FigureStep) {
-  const { sharedWh = 0, gridWh = 0 } = balance ?? {};
-  const p2p = Math.min(tiers?.p2pWh ?? 0, sharedWh);
-  return {
-    own: tiers?.ownWh ?? 0,
-    p2p,
-    market: sharedWh - p2p,
-    imported: Math.max(0, gridWh),
-    exported: Math.min(0, gridWh),
-  };
-}
+const splitStep = ({ balance, tiers }: FigureStep) =>
+  splitDemand({ ownWh: 0, p2pWh: 0, sharedWh: 0, gridWh: 0, ...balance, ...tiers });
 
 export function drawTiers(data: FigureData): Figure[] {
   if (data.steps.every(({ tiers }) => tiers === undefined)) return [];
@@ -39,7 +30,7 @@ export function drawTiers(data: FigureData): Figure[] {
   const bars = (name: string, part: keyof ReturnType<typeof splitDemand>, colour: string) =>
     plot(
       name,
-      means((step) => splitDemand(step)[part], KWH),
+      means((step) => splitStep(step)[part], KWH),
       { shape: 'stack', colour },
     );
   const p2p = bars('P2P trades', 'p2p', COLOURS.p2p);

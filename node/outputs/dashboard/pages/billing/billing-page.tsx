@@ -13,6 +13,7 @@ import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
 import { queryClient, useRpc } from '../../rpc/queries.ts';
 import { BillPanel } from './bill-panel.tsx';
+import { useEnding } from '../../rpc/ended.ts';
 
 const text = messages.billing;
 
@@ -41,6 +42,7 @@ export default function BillingPage() {
 }
 
 function MonthChoice({ period }: { period: Period }) {
+  const hasEnded = useEnding() !== undefined;
   const move = (months: number) => setQuery({ month: addMonths(period.month, months) });
   return (
     <p className="steps">
@@ -61,9 +63,8 @@ function MonthChoice({ period }: { period: Period }) {
       >
         ▶
       </button>
-      <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
-        {text.refresh}
-      </button>
+      {!hasEnded && <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
+        {text.refresh}</button>}
     </p>
   );
 }

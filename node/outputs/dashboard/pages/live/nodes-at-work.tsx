@@ -12,6 +12,7 @@ import { useRpc } from '../../rpc/queries.ts';
 import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
 import { useTrades } from '../../rpc/trades.ts';
 import { chooseTone, Legend, readCondition } from '../network/marks.tsx';
+import { COLOURS } from '../../../charts/palette.ts';
 
 const text = messages.live;
 const RADIUS = 100;
@@ -62,22 +63,22 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
   const groups = testnet?.groups ?? [];
   const sides = groups.map((group, i) => [chooseTone(i), text.side(i + 1, count(group.length))] as const);
   const roles = [
-    ['tone-1', text.miner],
-    ['tone-5', text.home],
+    ['round tone-1', text.miner],
+    ['round tone-5', text.home],
   ] as const;
   const stopped = testnet?.faults.filter((fault) => !fault.startsWith('split')) ?? [];
 
   return (
     <>
       <svg className="ring" viewBox="-120 -120 240 240" role="img" aria-label={text.nodes}>
-        {local.map(({ id, seller, buyer }) => (
-          <path key={id} d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`} />
+        {local.map(({ id, kind, seller, buyer }) => (
+          <path key={id} stroke={kind === 'P2P' ? COLOURS.p2p : COLOURS.auction} d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`} />
         ))}
         {ids.map((id) => {
           const { className, state } = describeDot(id, miners.includes(id), testnet);
           return (
             <g key={id} transform={`translate(${places.get(id)})`} className={className}>
-              {id === block?.author && <circle className="newest" r={dotRadius + 4} />}
+              {id === block?.author && <circle className="newest" r={dotRadius + 3.5} />}
               <circle r={dotRadius} />
               {ids.length <= MAX_LABELLED && <text y={4}>{shortName(id).replace(/^p-0*(?=\d)/, '')}</text>}
               <title>{displayName(id) + state}</title>
@@ -95,7 +96,7 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
       <p className="legend">
         {block !== undefined && block.height > 0 && (
           <span>
-            <i className="swatch tone-6" aria-hidden="true" />
+            <i className="swatch round outline" aria-hidden="true" />
             {messages.app.block} {count(block.height)}, {text.minedBy(displayName(block.author))}
           </span>
         )}

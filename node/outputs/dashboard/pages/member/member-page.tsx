@@ -19,7 +19,7 @@ import { Decisions } from './decisions.tsx';
 import { LiveMeter } from './live-meter.tsx';
 import { Registration } from './registration.tsx';
 import { Settled } from './settled.tsx';
-import { Standing } from './standing.tsx';
+import { BonusNote, Standing } from './standing.tsx';
 import { Statement } from './statement.tsx';
 
 const text = messages.member;
@@ -89,7 +89,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
             <Standing member={data} />
           </Figures>
-          <OutcomeNotes member={id} />
+          <OutcomeNotes member={id}><BonusNote member={data} /></OutcomeNotes>
           <div className="grid">
             <DayPanel member={id} />
             <Panel title={text.household} wide>

@@ -17,7 +17,7 @@ function bonusesNanoEur(lines: Result<'prosumer_getStatement'>['lines']): bigint
   }, 0n);
 }
 
-export function Standing({ member }: { member: Result<'prosumer_get'> }) {
+export function BonusNote({ member }: { member: Result<'prosumer_get'> }) {
   const statement = useStatement(member.id).data;
   const isFull = useRpc('node_info', {}).data?.roles.includes('light') === false;
   const fund = useRpc('regulator_getPolicy', {}, { enabled: isFull }).data?.fundNanoEur;
@@ -26,6 +26,11 @@ export function Standing({ member }: { member: Result<'prosumer_get'> }) {
     ...(fund === undefined ? [] : [text.fundHolds(money(fund))]),
     ...(statement === undefined ? [] : [text.bonusPaid(money(String(bonusesNanoEur(statement.lines))))]),
   ];
+
+  return member.bonusBps !== FACTOR_ONE_BPS && <p>{paid.join(' ')}</p>;
+}
+
+export function Standing({ member }: { member: Result<'prosumer_get'> }) {
   const hasBonus = member.bonusBps !== FACTOR_ONE_BPS;
   const hasPenalty = member.penaltyBps !== FACTOR_ONE_BPS;
 
@@ -35,7 +40,7 @@ export function Standing({ member }: { member: Result<'prosumer_get'> }) {
         <Figure
           label={text.bonusFactor}
           value={hasBonus ? factor(member.bonusBps) : text.noFactor}
-          hint={[text.rewardedSteps(count(member.p2pSteps)), ...(hasBonus ? paid : [])].join('; ')}
+          hint={text.rewardedSteps(count(member.p2pSteps))}
         />
       )}
       {(hasPenalty || member.gridSteps > 0) && (

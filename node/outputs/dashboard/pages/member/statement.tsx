@@ -20,7 +20,6 @@ export function Statement({ id }: { id: string }) {
             <span>{text.stepRange(count(data.fromStep), count(data.toStep))}</span>
             <Link href={`/billing?id=${id}`}>{text.monthly}</Link>
           </p>
-          {data.simulated && <p className="notice">{messages.app.simulated}</p>}
           <Figures source={ledgerHref('account', id)}>
             <Figure label={text.opening} value={money(data.openingNanoEur)} />
             <Figure
@@ -36,6 +35,7 @@ export function Statement({ id }: { id: string }) {
               bad={data.residualNanoEur !== '0'}
             />
           </Figures>
+          {data.simulated && <p className="quiet">{messages.app.simulated}</p>}
           <Table
             caption={text.statement}
             rows={[...data.lines].reverse()}
