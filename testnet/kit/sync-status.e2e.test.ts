@@ -42,7 +42,9 @@ it('a miner and a home name their slow clocks, and chain info and top name a spl
   const slow = ['n02', 'n04'];
 
   for (const name of slow) await net.skew(name, -300_000);
-  await net.advance({ blocks: 12 });
+  await net.advance({ blocks: 8 });
+  // Time for a round of status requests.
+  await net.advance({ seconds: 15 });
   for (const name of slow) await untilHealth(name, stuckWith('clock'));
   await untilHealth('n01', READY);
 
