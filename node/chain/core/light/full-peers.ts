@@ -19,8 +19,8 @@ import { emit, type FullPeer, type LightMachine, type PendingRequest } from './m
 /** A peer that failed is avoided for this long, and twice as long after each further failure. */
 const AVOID_MS = 60_000;
 const MAX_DOUBLINGS = 4;
-/** Intervals of status requests to a silent peer, and to one that failed or is far ahead. */
-const SILENT_PROBE_MS = 2000;
+/** Intervals of status requests to a silent or deferred peer, and to one that failed or is far ahead. */
+const FAST_PROBE_MS = 2000;
 const PROBE_MS = 10_000;
 /** Enough headers to prove a much better chain. */
 const PROOF_HEADERS = 8;
@@ -110,7 +110,7 @@ function onStatus(machine: LightMachine, peer: FullPeer, status: Status | null):
 
   const isWatched = peer.failures > 0 || claimsFarAbove(peer, best) || hasPruned(peer, best);
   const waitMs = isWatched ? PROBE_MS : Number.POSITIVE_INFINITY;
-  peer.probeAtMs = now.monoMs + (peer.isSilent ? SILENT_PROBE_MS : waitMs);
+  peer.probeAtMs = now.monoMs + (peer.isSilent || peer.isDeferred ? FAST_PROBE_MS : waitMs);
 
   // A peer that has pruned the next block cannot prove its claim by `follow`, but it keeps headers for longer.
   if (status === null || !hasPruned(peer, best) || hasShownFarAbove(peer, best)) return;

@@ -66,18 +66,24 @@ export interface LightServerParts {
   readonly store: ChainStore;
   readonly log: Logger;
   submit(transaction: Transaction): Promise<{ violation: Violation | null }>;
-  /** Starts a timer and returns its cancellation. Default: real time. */
+  /** Starts a timer and returns its cancellation. Default: real time or chain time, whichever is faster. */
   readonly after?: (delayMs: number, action: () => void) => () => void;
 }
 
-function afterRealTime(delayMs: number, action: () => void): () => void {
+/** The request times out in real time. On a fast testnet, a peer that lags would hold a light node for many blocks. */
+function afterEitherTime(delayMs: number, action: () => void): () => void {
   const timer = setTimeout(action, delayMs);
-  return () => clearTimeout(timer);
+  const cancelPaced = chainClock.pace() === null ? null : chainClock.after(delayMs, action);
+
+  return () => {
+    clearTimeout(timer);
+    cancelPaced?.();
+  };
 }
 
 export function createLightServer(parts: LightServerParts): LightServer {
   const { chain } = parts.core;
-  const { after = afterRealTime } = parts;
+  const { after = afterEitherTime } = parts;
   const afterRound = parts.after ?? chainClock.delayMessage;
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
