@@ -5,6 +5,7 @@ import type { SyncProgress } from '../rpc/schema/node.ts';
 /** Blocks grow with the community and lines vary, so only the recent speed counts. */
 const WINDOW_MS = MINUTE_MS;
 const MIN_WINDOW_MS = 4000;
+const LONG_SYNC_MS = 10 * MINUTE_MS;
 
 interface Sample {
   /** Monotonic real time. */
@@ -51,6 +52,11 @@ export function createProgressMeter(startHeight: number, spacingMs: number): Pro
       samples = [];
     },
   };
+}
+
+/** Whether a start from a checkpoint is worth suggesting. */
+export function isLongSync({ remainingMs }: SyncProgress): boolean {
+  return remainingMs !== null && remainingMs > LONG_SYNC_MS;
 }
 
 export function describeProgress({ doneBps, remainingMs }: SyncProgress): string {

@@ -1,15 +1,12 @@
 /** The node's sync status in words. Readiness, warnings, `doctor`, the metrics and the dashboard all read it here. */
 import type { SyncStatus } from '../../chain/core/sync-status.ts';
-import { MINUTE_MS } from '../../platform/util/time.ts';
 import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
-import { describeProgress } from './sync-progress.ts';
+import { describeProgress, isLongSync } from './sync-progress.ts';
 
 type SyncAccess = Pick<NodeAccess, 'core' | 'config' | 'store' | 'rejoinNote' | 'syncProgress'>;
 type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy' | 'progress'>;
-
-const LONG_SYNC_MS = 10 * MINUTE_MS;
 
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
@@ -43,11 +40,10 @@ function explainCatchingUp(access: SyncAccess, at: string): Omit<SyncExplanation
   const progress = access.syncProgress?.();
   if (!progress) return { detail: `catching up, ${at}`, remedy: null };
 
-  const isLong = progress.remainingMs !== null && progress.remainingMs > LONG_SYNC_MS;
   return {
     progress,
     detail: `catching up, ${at}: ${describeProgress(progress)}`,
-    remedy: isLong ? suggestCheckpoint(access) : null,
+    remedy: isLongSync(progress) ? suggestCheckpoint(access) : null,
   };
 }
 

@@ -153,18 +153,26 @@ describe.each([
     expect(await line.run(5 * MINUTE_MS, () => status().state !== 'in-sync')).toBe(false);
   });
 
-  it.each([1, 3])('blames its slow clock for as long as the blocks of %i peers wait for it', async (count) => {
-    const startMs = made.nodes[15].timestampMs;
-    const { line, status, reach } = await start(open, Array(count).fill(archive), { startMs });
-    await line.run(10_000);
+  it.each([1, 3])(
+    'blames its slow clock for as long as the blocks of %i peers wait for it',
+    async (count) => {
+      const startMs = made.nodes[15].timestampMs;
+      const { line, status, reach } = await start(open, Array(count).fill(archive), { startMs });
+      await line.run(10_000);
 
-    expect(status()).toMatchObject({ state: 'stuck', cause: 'clock', isBehind: true, targetHeight: HEIGHT });
-    expect(await line.run(35_000, () => status().cause !== 'clock')).toBe(false);
+      expect(status()).toMatchObject({
+        state: 'stuck',
+        cause: 'clock',
+        isBehind: true,
+        targetHeight: HEIGHT,
+      });
+      expect(await line.run(35_000, () => status().cause !== 'clock')).toBe(false);
 
-    line.clock.skewMs = made.nodes[HEIGHT].timestampMs - startMs;
-    expect(await reach(HEIGHT)).toBe(true);
-    expect(status().state).toBe('in-sync');
-  });
+      line.clock.skewMs = made.nodes[HEIGHT].timestampMs - startMs;
+      expect(await reach(HEIGHT)).toBe(true);
+      expect(status().state).toBe('in-sync');
+    },
+  );
 
   it('blames its slow clock beside a pruning peer too', async () => {
     const startMs = made.nodes[0].timestampMs - 10 * MINUTE_MS;

@@ -26,7 +26,9 @@ function data(change: Partial<TopData> = {}): TopData {
 describe('the live text view', () => {
   it('names chain, step, finality, trades, miners and the residual', () => {
     const text = topLines(data(), plain).join('\n');
-    expect(text).toContain('demo  step 3 delivery  height 42  peers 4\nfinal block 30, 12 blocks behind the tip');
+    expect(text).toContain(
+      'demo  step 3 delivery  height 42  peers 4\nfinal block 30, 12 blocks behind the tip',
+    );
     expect(text).toContain('residual 0 Wh, 0 nanoEUR');
     expect(text).toContain('Blocks by miner');
     expect(text).toMatch(/p-\d{4} > p-\d{4}/);
@@ -62,7 +64,10 @@ describe('the live text view', () => {
 
   it('fits the sync status, whole warnings and whole blocks into 80 columns', () => {
     const message = 'the network is split: a partition cuts this node off from 6 nodes';
-    const health = { sync: { detail: 'in sync at block 42' }, warnings: [{ code: 'NETWORK_SPLIT', message }] };
+    const health = {
+      sync: { detail: 'in sync at block 42' },
+      warnings: [{ code: 'NETWORK_SPLIT', message }],
+    };
     const blocks = Array(12).fill({ height: 123_456, author: 'p-0001' });
 
     const lines = topLines(data({ health, blocks }), plain, 79);

@@ -150,6 +150,13 @@ it('scans the month once if the tip changes during a read', async () => {
   expect(Math.max(...visits)).toBe(2);
 });
 
+it.each([1, null])('tells the home of member %s how long its sync will take', async (member) => {
+  const syncProgress = () => ({ doneBps: 1299, remainingMs: 1_800_000 });
+
+  const { sync } = await documentOf(plain, member, { syncProgress })();
+  expect(sync).toEqual({ percentDone: 12, minutesLeft: 30, isLong: true });
+});
+
 it('tells a home that it has no peers, or that nothing becomes final', async () => {
   const network = { peers: () => [] } as never;
   const warnings = [{ code: 'FINALITY_STALLED' as const, message: '1 of 10 miners are active', remedy: '' }];

@@ -8,9 +8,10 @@ import { CHANGE } from '../../../chain/protocol/membership.ts';
 import type { Agent } from '../../../home/agent/interface.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { createLru } from '../../../platform/util/lru.ts';
-import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import { declaredLocale } from '../../access/locale.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
+import { isLongSync } from '../../access/sync-progress.ts';
 import { hasFellowMiners } from '../../access/sync-report.ts';
 import { calendarNow } from '../../roles/metering/metering.ts';
 import { isReadingLate } from '../../roles/metering/reading-warnings.ts';
@@ -54,6 +55,15 @@ function chooseTask(warning: Warning): HomeTask | undefined {
 
 function isCutOff(access: NodeAccess): boolean {
   return hasFellowMiners(access) && access.network.peers().length === 0;
+}
+
+function readSync(access: NodeAccess): Pick<HomeDocument, 'sync'> {
+  const progress = access.syncProgress?.();
+  if (!progress || progress.remainingMs === null) return {};
+
+  const percentDone = Math.floor(progress.doneBps / 100);
+  const minutesLeft = Math.max(1, Math.round(progress.remainingMs / MINUTE_MS));
+  return { sync: { percentDone, minutesLeft, isLong: isLongSync(progress) } };
 }
 
 function listTasks(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
@@ -189,11 +199,19 @@ export function createHomeDocument(
         isSimulated: false,
         prices: [],
         tasks: isCutOff(access) ? ['offline'] : [],
+        ...readSync(access),
       };
     }
 
     const tasks = listTasks(access, member, warnings());
     const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : listPrices(access);
-    return { timeZone, currency, prices, tasks, ...(await readFigures(member, timeZone)) };
+    return {
+      timeZone,
+      currency,
+      prices,
+      tasks,
+      ...readSync(access),
+      ...(await readFigures(member, timeZone)),
+    };
   };
 }

@@ -82,6 +82,13 @@ export interface HomeFigures {
   readonly account: HomeAccount;
 }
 
+export interface HomeSync {
+  readonly percentDone: number;
+  readonly minutesLeft: number;
+  /** A start from a checkpoint is worth suggesting. */
+  readonly isLong: boolean;
+}
+
 export interface HomeDocument {
   readonly timeZone: string;
   readonly currency: string;
@@ -91,4 +98,6 @@ export interface HomeDocument {
   /** The cost of using a kWh in the coming day; empty if unknown. `private`: they would reveal the member's own tariff. */
   readonly prices: readonly HomePrice[] | 'private';
   readonly tasks: readonly HomeTask[];
+  /** Only while the node catches up at a known speed. */
+  readonly sync?: HomeSync;
 }

@@ -36,7 +36,11 @@ export function NodeWarnings() {
 
   return (
     <>
-      {data?.sync?.state === 'catching-up' && <p className="notice">{sentence(data.sync.detail)}</p>}
+      {data?.sync?.state === 'catching-up' && (
+        <p className="notice">
+          {sentence(data.sync.detail)} {data.sync.remedy !== null && sentence(data.sync.remedy)}
+        </p>
+      )}
       {warnings?.map(({ code, message, remedy }) => (
         <p key={message} className="notice" style={{ overflowWrap: 'anywhere' }}>
           <strong>{messages.app.warning}</strong> {message} (<code>{code}</code>). {sentence(remedy)}

@@ -1,6 +1,6 @@
 /** "My home": a household's overview in everyday language. */
 import { useEffect, useState } from 'react';
-import type { HomeDocument } from '../../../daemon/rpc/home/document.ts';
+import type { HomeDocument, HomeSync } from '../../../daemon/rpc/home/document.ts';
 import { Card } from './card.tsx';
 import { post, useHome } from './client.ts';
 import { EnergyCard, HoursCard } from './energy-cards.tsx';
@@ -23,8 +23,20 @@ function Tasks({ voice, texts }: { voice: HomeLocale; texts: readonly string[] }
   );
 }
 
+function SyncCard({ voice: { words }, sync }: { voice: HomeLocale; sync: HomeSync }) {
+  return (
+    <p className="card">
+      {words.syncDone(sync.percentDone)} {words.syncLeft(sync.minutesLeft)}{' '}
+      {sync.isLong && words.syncCheckpoint}
+    </p>
+  );
+}
+
 /** Tasks come first if there are any, and otherwise last. */
 function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
+  // Figures and tasks would be those of the past block that the node has reached.
+  if (home.sync !== undefined) return <SyncCard voice={voice} sync={home.sync} />;
+
   const { words } = voice;
   const { figures } = home;
   const taskTexts = home.tasks.map((task) => words.tasks[task]);

@@ -10,6 +10,10 @@ export const DE: Words = {
     'Ihr Wattmesh-Rechner konnte Ihre Zahlen nicht berechnen. Bleibt das so, wenden Sie sich an die Person, die ihn eingerichtet hat.',
   applicant:
     'Dieser Haushalt ist noch kein Mitglied. Ihre Zahlen erscheinen nach der Aufnahme in die Gemeinschaft.',
+  syncDone: (percent) => `Ihr Wattmesh-Rechner lädt die Daten der Gemeinschaft: ${percent} % erledigt.`,
+  syncLeft: (minutes) => `Restzeit: etwa ${minutes} Min.`,
+  syncCheckpoint:
+    'Mit einem Checkpoint Ihrer Gemeinschaft geht es schneller. Für alle früheren Daten vertrauen Sie dann der Person, von der Sie ihn erhalten.',
   starting: 'Ihr Wattmesh-Rechner startet noch. Ihre Zahlen erscheinen in Kürze.',
   simulated: 'Dies ist eine Vorführung: Der Strom ist ganz oder teilweise simuliert.',
   nothingYet: 'Ihre ersten Zahlen erscheinen kurz nach dem ersten Zählerwert.',

@@ -39,6 +39,11 @@ export const EN = {
   failed:
     'Your Wattmesh computer could not work out your figures. If this stays, tell the person who set it up.',
   applicant: 'This home is not a member yet. Your figures appear once the community has admitted you.',
+  syncDone: (percent: number) =>
+    `Your Wattmesh computer is fetching the community’s records: ${percent} % done.`,
+  syncLeft: (minutes: number) => `Time left: about ${minutes} min.`,
+  syncCheckpoint:
+    'Your community can help you start faster, from a checkpoint. You then trust whoever gives it to you for all earlier records.',
   starting: 'Your Wattmesh computer is still starting. Your figures appear shortly.',
   simulated: 'This is a demonstration: some or all of this electricity is simulated.',
   nothingYet: 'Your first figures appear shortly after your first meter reading.',

@@ -9,6 +9,11 @@ export const IT: Words = {
   failed:
     'Il suo computer Wattmesh non è riuscito a calcolare i dati. Se il problema resta, avvisi chi lo ha installato.',
   applicant: 'Questa casa non fa ancora parte della comunità. I dati appariranno dopo l’ammissione.',
+  syncDone: (percent) =>
+    `Il suo computer Wattmesh sta scaricando i dati della comunità: ${percent} % completato.`,
+  syncLeft: (minutes) => `Tempo rimanente: circa ${minutes} min.`,
+  syncCheckpoint:
+    'Con un checkpoint della sua comunità può partire prima. Per tutti i dati precedenti si affida allora a chi glielo fornisce.',
   starting: 'Il suo computer Wattmesh si sta avviando. I dati appariranno a breve.',
   simulated: 'Questa è una dimostrazione: l’energia è simulata, in tutto o in parte.',
   nothingYet: 'I primi dati appariranno poco dopo la prima lettura del contatore.',
