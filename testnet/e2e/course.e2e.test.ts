@@ -85,7 +85,7 @@ it('gives the homes of a config file about 19 kWh a day, and compares its regula
 it.each([[[]], [['--market-only']]])(
   "keeps limits within the project's ranges of the price bid on %j",
   async (mode) => {
-    const settings = { hours: 7, start_hour: 6, community: { num_prosumers: 12 } };
+    const settings = { hours: 9, community: { num_prosumers: 14 } };
     const { rows } = await simulate('--config', writeInput('bids.json', JSON.stringify(settings)), ...mode);
 
     const orders = rows('prosumer_stats.csv').filter((row) => row.trading_price !== '0');

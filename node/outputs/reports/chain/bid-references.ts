@@ -15,7 +15,12 @@ function findIssuedStep(
   step: number,
 ): number | undefined {
   const window = sendWindow(genesis, step);
-  const open = blocks.filter(({ marketClockMs: ms }) => ms >= window.fromMs && ms < window.untilMs);
+
+  // A node's market clock is that of the block after its tip.
+  const open = blocks.filter((_, i) => {
+    const next = blocks[i + 1];
+    return next !== undefined && next.marketClockMs >= window.fromMs && next.marketClockMs < window.untilMs;
+  });
   const seen = open.find(({ timestampMs }) => timestampMs >= findDecisionMs(window)) ?? open.at(-1);
   return seen && settlements.findLast(({ height }) => height <= seen.height)?.step;
 }
