@@ -20,7 +20,7 @@ it("fits a node's row into 80 columns", () => {
   const status = { dir: '/net', preset: 'demo', seed: '1', nodes, meters: null, faults: [], community: null };
 
   expect(statusLines(status, pc.createColors(false)).slice(2, 4)).toEqual([
-    'n01   prosumer,oracle,regulator  up     55      0000225cc0  6      5      24053',
+    'n01   prosumer, oracle, regulator  up     55      0000225cc0  6      5      24053',
     'dashboard and JSON-RPC of n01: http://127.0.0.1:24053',
   ]);
 });

@@ -118,7 +118,7 @@ function formatRow({ name, roles, state, paused, pid, view }: NodeStatus, isNarr
 
   return [
     name,
-    roles.join(','),
+    roles.join(isNarrow ? ', ' : ','),
     state === 'up' ? 'up' : paused ? 'PAUSED' : state.toUpperCase(),
     number(view?.height),
     view === null ? '-' : view.hash.slice(0, isNarrow ? 10 : 12),

@@ -32,13 +32,18 @@ const matchBlock = ({ idHex, height }: HeaderNode): Match => ({
   blockHeight: height,
 });
 
-function findByHeight(chain: Chain, query: string): Match[] {
+/** Hashes begin with zeros. Where only a block is asked for, a short number stays a height: scripts pad theirs. */
+function looksLikeId({ query, kind }: Params<'chain_search'>): boolean {
+  return query.length >= PRINTED_DIGITS || (kind !== 'block' && query.startsWith('0'));
+}
+
+function findByHeight(chain: Chain, query: string, mayBeId: boolean): Match[] {
   const named = parseHeight(query);
   if (named === null) return [];
 
   const height = resolveHeight(chain, named);
   if (height > 0 && height < chain.firstHeader()) {
-    if (query.length >= PRINTED_DIGITS) return [];
+    if (mayBeId) return [];
     requireKept(chain, height);
   }
 
@@ -153,15 +158,16 @@ async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
 async function search(queries: Queries, { query, kind }: Params<'chain_search'>): Promise<Found> {
   const { chain } = queries.access.core;
   const isWanted = (one: Kind): boolean => kind === undefined || kind === one;
+  const mayBeId = looksLikeId({ query, kind });
 
   // A bare number is a height, unless a member is asked for.
   const mayBeMember = kind === 'member' || (kind === undefined && !/^\d+$/.test(query));
   const named = [
-    ...(isWanted('block') ? findByHeight(chain, query) : []),
+    ...(isWanted('block') ? findByHeight(chain, query, mayBeId) : []),
     ...(mayBeMember ? findMember(queries, query) : []),
   ];
   const prefix = parseIdPrefix(query);
-  if (prefix === null || kind === 'member' || (named.length > 0 && query.length < PRINTED_DIGITS)) {
+  if (prefix === null || kind === 'member' || (named.length > 0 && !mayBeId)) {
     return { items: named, more: false, limits: [] };
   }
 

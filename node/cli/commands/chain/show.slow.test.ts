@@ -1,5 +1,5 @@
 /** The read commands against a mined chain: their ids can be typed back, and their output fits 80 columns. */
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bid } from '../../../chain/market/testing/helpers.ts';
 import { callersOf } from '../../../daemon/api/testing/access.ts';
 import { BODIES, chain, createNode, getBlock, identify } from '../../../daemon/api/testing/small-market.ts';
@@ -28,10 +28,7 @@ const READ_COMMANDS = [
   'community kpis',
 ];
 
-let server;
-beforeAll(async () => {
-  server = await serve(callersOf(node.access));
-});
+const server = await serve(callersOf(node.access));
 afterAll(() => server.close());
 beforeEach(() => {
   enterSandbox();
@@ -143,6 +140,10 @@ describe('on other chains', () => {
     const { call } = createNode({ chain: { sideBlocks: () => [rival] } });
 
     expect((await call('chain_search', { query: '0000225123' })).items).toMatchObject([{ id: rival.idHex }]);
+    expect((await call('chain_search', { query: '000022' })).items).toMatchObject([
+      { blockHeight: 22 },
+      { id: rival.idHex },
+    ]);
   });
 
   it('scans no archived header, and says so', async () => {
