@@ -95,7 +95,7 @@ describe('a mistaken command', () => {
     ['sim run', /mean: wattmesh simulate run\n/],
     ['tesnet up', /unknown command "tesnet up"/],
     ['tesnet ps', /mean: wattmesh testnet status\n/],
-    ['tesnet billing', /See: wattmesh --help\n/],
+    ['tesnet billing', /mean: wattmesh billing\n/],
     ['--no-color chain --timeout 3 blok', /mean: wattmesh chain block\n/],
     ['prosumer show p-0001', /"prosumer show".*\n.*mean: wattmesh chain show p-0001\n/],
     ['regulator miner add', /missing argument.*\nSee: wattmesh regulator miner add --help/],

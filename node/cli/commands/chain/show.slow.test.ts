@@ -1,7 +1,8 @@
 /** The read commands against a mined chain: their ids can be typed back, and their output fits 80 columns. */
 import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { bid } from '../../../chain/market/testing/helpers.ts';
+import { bid, decree } from '../../../chain/market/testing/helpers.ts';
 import { callersOf } from '../../../daemon/api/testing/access.ts';
+import { plannedChain } from '../../../daemon/api/testing/planned-chain.ts';
 import { BODIES, chain, createNode, getBlock, identify } from '../../../daemon/api/testing/small-market.ts';
 import { enterSandbox, runTyped } from '../../testing/sandbox.ts';
 import { serve } from '../../testing/served-chain.ts';
@@ -160,6 +161,17 @@ describe('on other chains', () => {
     ]) {
       expect((await show(query, aged)).code).toBe(0);
     }
+  });
+
+  it("shows a regulator's action", async () => {
+    const payload = { member: 1, untilStep: 9, evidence: new Uint8Array(32).fill(1) };
+    const bodies = [decree('suspend', { step: 1, sequence: 0 }, payload)];
+    const { access, call } = plannedChain([{ flowsWh: [0, 0], bodies }, { flowsWh: [0, 0] }]);
+    const [{ action }] = (await call('regulator_listActions', { kind: 'suspend' })).items;
+
+    const { lines } = await show(action.slice(0, 8), { chain: access.core.chain, store: access.store });
+
+    expect(lines.slice(0, 3)).toEqual([`action ${action}`, 'kind suspend', 'member p-0001']);
   });
 
   it('names the blocks that a pruned node lacks', async () => {
