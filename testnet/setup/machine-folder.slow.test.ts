@@ -293,8 +293,8 @@ describe('the data folder of a machine', () => {
     expect(readManifest(options.dataDir)).not.toHaveProperty('warmUpDays');
   });
 
-  it("keeps the regulator's protection, which earlier releases had on for turin-100", async () => {
-    const options = optionsOf('0', { preset: 'turin-100' });
+  it.each(['demo', 'turin-100'])('keeps the protection that earlier releases had on for %s', async (preset) => {
+    const options = optionsOf('0', { preset });
     await writeMachineFolder(options);
     const { protectMembers, ...earlier } = readManifest(options.dataDir)!;
     expect(protectMembers).toBe(false);

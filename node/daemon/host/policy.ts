@@ -1,11 +1,12 @@
 /** Runs the regulator of a node: the file of the `policyFile` setting, or else the chain's built-in objective. */
 import { resolve } from 'node:path';
+import { readHomeModel } from '../../inputs/community/model-file.ts';
 import { hashPolicyFile } from '../../inputs/community/testnet-file.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { followChain } from '../api/regulator/policy-follower.ts';
 import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../roles/policy/objective-regulator.ts';
-import { createRegulator } from '../roles/policy/regulator.ts';
+import { createRegulator, type Regulator } from '../roles/policy/regulator.ts';
 import type { Journal } from '../testnet-support/journal.ts';
 import { whyCannotAnnounce } from '../warnings/announcing.ts';
 import type { Assembly } from './assembly.ts';
@@ -35,6 +36,12 @@ function followFile(
   return followChain(access, regulator);
 }
 
+function createBuiltInRegulator(access: NodeAccess): Regulator {
+  const { protectMembers, feeds } = access.config;
+  const history = readHomeModel(access.dataDir, feeds)?.start?.history;
+  return createObjectiveRegulator(genesisOf(access), { protectMembers, history });
+}
+
 /** The objective, the protocol and the regulator's keys may change while the node runs. */
 function followObjective(access: NodeAccess): Follow {
   let follow: Follow | null = null;
@@ -44,7 +51,7 @@ function followObjective(access: NodeAccess): Follow {
     if (access.network.meshPeers('block').length === 0) return;
 
     if (hasAnnouncingObjective(tipState(access)))
-      follow ??= followChain(access, createObjectiveRegulator(genesisOf(access), access.config));
+      follow ??= followChain(access, createBuiltInRegulator(access));
     await follow?.();
   };
 }

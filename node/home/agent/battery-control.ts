@@ -77,6 +77,7 @@ export interface BatteryControl {
   /** Replaces the plan just made with a controller's energy. */
   fixCharge(step: number, plan: StepPlan, asked: FixedCharge): StepPlan;
   isChargeKnown(): boolean;
+  salesShare(): number;
   guide(step: number): BatteryGuide | null;
   obstacles(step: number): BatteryObstacle[];
   /** Delivers this fill of the member's orders until the step has cleared. */
@@ -86,7 +87,7 @@ export interface BatteryControl {
 }
 
 export function createBatteryControl(options: BatteryControlOptions): BatteryControl {
-  const { genesis, account, battery, dispatcher, trading } = options;
+  const { genesis, account, battery, dispatcher, trading, start } = options;
   const stepsPerHour = HOUR_MS / genesis.params.stepNominalMs;
   const monitor = () => createCompliance(stepsPerHour, RESOLUTION_SHARE * battery.capacityWh);
   const control: Control = {
@@ -99,8 +100,9 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     nextStep: 0,
     netLoadWh: 0,
     plannedStep: -1,
-    trainedHours: 0,
-    salesShare: 1,
+    // A home that warms up knows its past week, so its first day needs no special caution.
+    trainedHours: start === undefined ? 0 : UNTRAINED_HOURS + TRAINING_HOURS,
+    salesShare: start?.record?.salesShare ?? 1,
     valued: null,
   };
 
@@ -115,6 +117,7 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     plan: (step, view, planned) => planStep(control, step, view, planned),
     fixCharge: (step, plan, asked) => ({ ...plan, ...fixCharge(control, step, plan, asked) }),
     isChargeKnown: () => control.storedWh !== null,
+    salesShare: () => control.salesShare,
     guide(step) {
       const booked = guideOf(control, step, agreedWhOf(control, step));
       const guide = booked?.chargeWh === undefined ? booked : boundFixedCharge(control, step, booked);

@@ -7,7 +7,7 @@ import { type Battery, type BatteryBounds, greedyBattery } from '../household/ba
 import type { BatteryValues, PlanOptions } from './battery-values.ts';
 import type { Compliance } from './compliance.ts';
 import type { HomeEnergy } from './home-forecast.ts';
-import type { BatteryGuide } from './interface.ts';
+import type { BatteryGuide, PrivateTerms } from './interface.ts';
 import type { Dispatcher } from './planning.ts';
 import type { StepForecast } from './price-ladder.ts';
 
@@ -20,7 +20,7 @@ export const MAX_REPORT_AGE = 3;
 /** Share of the capacity per hour offered where no demand is forecast, and on probation. */
 const PROBE_SHARE = 0.05;
 
-export interface BatteryControlOptions {
+export interface BatteryControlOptions extends Pick<PrivateTerms, 'start'> {
   readonly genesis: Genesis;
   readonly account: number;
   readonly battery: Battery & { readonly initialWh?: number };

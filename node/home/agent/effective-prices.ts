@@ -1,5 +1,6 @@
 /** A member's expected import and export prices, from tariff, local price, tier and announced incentives. */
 import { BPS_ONE } from '../../chain/protocol/units.ts';
+import type { TradingRecord } from '../household/model.ts';
 import type { CommunityForecast } from './community-forecast.ts';
 import type { ChainNews, MarketView, PrivateTerms } from './interface.ts';
 import type { PriceBand } from './pricing.ts';
@@ -51,6 +52,7 @@ export const localIncome = (rates: StepRates, price: number): number =>
 export interface EffectivePricing {
   at(step: number, view: MarketView): StepRates;
   observe(settled: ChainNews['settled']): void;
+  tierRecord(): TradingRecord['tiers'];
 }
 
 export interface EffectivePricingOptions
@@ -64,10 +66,11 @@ export interface EffectivePricingOptions
 export function createEffectivePricing(options: EffectivePricingOptions): EffectivePricing {
   const { account, community, supplierPrices, schemeRates, isAlone, start } = options;
   // The fund pays bonuses as far as it can, and penalties apply to avoidable purchases only: learn both shares.
-  const record = { bonusPaid: 1, bonusDue: 1, avoidableWh: 0, boughtWh: 1000 };
+  const record = { bonusPaid: 1, bonusDue: 1, avoidableWh: 0, boughtWh: 1000, ...start?.record?.tiers };
   let bonusShare = 0;
 
   return {
+    tierRecord: () => ({ ...record }),
     observe(settled) {
       for (const { member, importWh, sharing } of settled) {
         if (member !== account || sharing === undefined) continue;

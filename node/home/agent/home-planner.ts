@@ -6,6 +6,7 @@ import { currencyScale } from '../../chain/protocol/currency-scale.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { powerLimitWh } from '../household/battery.ts';
+import type { TradingRecord } from '../household/model.ts';
 import {
   type BatteryControl,
   createBatteryControl,
@@ -62,6 +63,7 @@ export interface HomePlanner
   plan(step: number, view: MarketView): StepPlan;
   prices(step: number, view: MarketView): EffectivePrices;
   isAlone(): boolean;
+  record(): TradingRecord;
   learn(delivered: MeteredStep): void;
   news(news: ChainNews): void;
 }
@@ -188,6 +190,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
     expectFill: control.expectFill,
     fixCharge: control.fixCharge,
     isChargeKnown: control.isChargeKnown,
+    record: () => ({ salesShare: control.salesShare(), tiers: pricing.tierRecord() }),
     flexibleWh: (step) => devices?.wantedWh(step) ?? null,
     plan(step, view) {
       if (dispatcher === 'greedy' || (devices === null && battery.capacityWh === 0))

@@ -1,4 +1,5 @@
 /** The nodes' trader, without negotiation, and a simulated home that follows it. */
+import type { TradingRecord } from '../household/model.ts';
 import { type HomeResult, type HomeState, stepHome } from '../household/step.ts';
 import { createDeviceSteps } from './flexible-control.ts';
 import type { HomeEnergy } from './home-forecast.ts';
@@ -16,6 +17,7 @@ export interface SimulatedHome {
   news(news: ChainNews): void;
   /** After the last delivered step. */
   stores(): HomeState;
+  record(): TradingRecord;
 }
 
 /** With `isAlone` this is the stand-alone baseline, which needs no market data. A community of one behaves the same. */
@@ -35,6 +37,7 @@ export function createSimulatedHome(options: TraderOptions): SimulatedHome {
   return {
     news: trader.news,
     decide: trader.decide,
+    record: trader.record,
     stores: () => state,
     preview: (step, realised) => ({
       following: trader.following,

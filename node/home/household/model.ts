@@ -40,12 +40,22 @@ export interface TypicalHome {
   readonly arrays: readonly PvArray[];
 }
 
-/** What a warm-up leaves behind for one home: the state of its stores, and the public record for its forecasts. */
+/** What an agent has learnt from its own trades, which neither its meter nor the public record can replay. */
+export interface TradingRecord {
+  /** The share of its battery's expected sales that took place, 0..1. */
+  readonly salesShare: number;
+  /** Decaying sums of its bonuses in nanoEUR, and of its purchases from the grid. */
+  readonly tiers: Readonly<Record<'bonusPaid' | 'bonusDue' | 'avoidableWh' | 'boughtWh', number>>;
+}
+
+/** What a warm-up leaves behind for one home: the state of its stores, and all that its agent has learnt. */
 export interface WarmStart {
   readonly stores: HomeState;
   /** The stores of the two baselines, each after its own warm-up. */
   readonly standAlone: HomeState;
   readonly uncontrolled: HomeState;
+  /** Absent in testnets of earlier releases. */
+  readonly record?: TradingRecord | undefined;
   /**
    * The rates that the warm-up's regulator announced for the first steps. A new chain cannot announce those, and agents
    * that saw them as free of levies would move all their load there.

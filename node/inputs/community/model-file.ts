@@ -36,6 +36,15 @@ const ClimateMonth = z.strictObject({
   clearSkyWM2: z.array(count).length(24),
 });
 const stores = z.strictObject({ storedWh: count, flexible: z.array(z.strictObject({ owedWh: count })) });
+const StoredRecord = z.strictObject({
+  salesShare: z.number().min(0).max(1),
+  tiers: z.strictObject({
+    bonusPaid: z.number().min(0),
+    bonusDue: z.number().positive(),
+    avoidableWh: z.number().min(0),
+    boughtWh: z.number().positive(),
+  }),
+});
 
 export const StoredModel = z
   .strictObject({
@@ -52,6 +61,7 @@ export const StoredModel = z
       stores,
       standAlone: stores,
       uncontrolled: stores,
+      record: StoredRecord.optional(),
       firstIncentives: z.array(
         z.strictObject({
           importLevyMicroEurPerKwh: count,

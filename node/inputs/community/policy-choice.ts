@@ -12,17 +12,17 @@ export interface PolicyChoice {
   readonly protectMembers?: boolean | undefined;
 }
 
-/** The preset of the course assignment. */
-const ASSIGNMENT_PRESET = 'turin-100';
+/** The presets that run the course assignment's regulator. */
+const ASSIGNMENT_PRESETS = ['demo', 'turin-100'];
 
 /**
- * The setting of a new run's regulator; undefined means on. Under the assignment's narrow margin, a levy that protects
- * every member moves no energy. Large community files borrow that preset, but describe real members.
+ * The setting of a new run's regulator; undefined means on. A levy that protects every member moves little energy, and
+ * none on the first day. Community files borrow these presets, but describe real members.
  */
 export function chooseProtection(
   run: PolicyChoice & { readonly preset: string; readonly community?: object | undefined },
 ): boolean | undefined {
-  const isAssignment = run.preset === ASSIGNMENT_PRESET && run.community === undefined;
+  const isAssignment = ASSIGNMENT_PRESETS.includes(run.preset) && run.community === undefined;
   return run.protectMembers ?? (isAssignment ? false : undefined);
 }
 

@@ -179,7 +179,7 @@ export const RUN_OPTIONS = {
     takenBy: ALL,
     type: 'boolean',
     describe:
-      "Limit the levy of maximise-p2p to each member's gain from sharing (default: on; turin-100 without --community: off)",
+      "Limit the levy of maximise-p2p to each member's gain from sharing (default: on; demo and turin-100 without --community: off)",
   },
   baseline: {
     ...RULES,

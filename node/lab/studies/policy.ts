@@ -7,6 +7,7 @@ import type { PolicyStep } from '../../daemon/roles/policy/interface.ts';
 import { createObjectiveRegulator } from '../../daemon/roles/policy/objective-regulator.ts';
 import { createRegulator, type Regulator } from '../../daemon/roles/policy/regulator.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
+import type { HomeModel } from '../../home/household/model.ts';
 import { type PolicyReport, policyReportOf } from '../../outputs/reports/policy.ts';
 
 export interface PolicyRun {
@@ -26,6 +27,8 @@ interface PolicyPeriod {
   readonly seed: string;
   readonly steps: number;
   readonly protectMembers?: boolean | undefined;
+  /** The members' models, for the history of their warm-up. */
+  readonly models?: readonly (HomeModel | undefined)[];
   /** Labels the policy's log lines. A warm-up applies only the policy's incentives. Default: the run. */
   readonly phase?: 'warm-up' | 'run' | 'estimate' | undefined;
 }
@@ -33,11 +36,12 @@ interface PolicyPeriod {
 /** Calls `run` with the loaded policy or, without a file, with the built-in objective. Throws POLICY_FILE. */
 export async function withPolicyFile<T>(
   path: string | undefined,
-  { genesis, seed, steps, protectMembers, phase = 'run' }: PolicyPeriod,
+  { genesis, seed, steps, protectMembers, models = [], phase = 'run' }: PolicyPeriod,
   run: (policy: PolicyRun) => Promise<T>,
 ): Promise<{ result: T; customPolicy?: PolicyReport }> {
   if (path === undefined) {
-    const regulator = createObjectiveRegulator(genesis, { protectMembers });
+    const history = models.find((model) => model?.start)?.start?.history;
+    const regulator = createObjectiveRegulator(genesis, { protectMembers, history });
     return { result: await run({ regulator, isComplete: () => true }) };
   }
 

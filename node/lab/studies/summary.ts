@@ -192,12 +192,12 @@ export async function summariseStudy(
   await options.reached?.(1);
   const community = await warmUp(drawn, options, signal);
 
-  const { genesis, preset, seed, exogenous, protectMembers } = community;
+  const { genesis, preset, seed, exogenous, protectMembers, models } = community;
   const { steps } = exogenous;
   const { forecast, sizing, battery, label } = knowledgeOf(community, options);
   const { result: controlled, customPolicy } = await withPolicyFile(
     options.policyFile,
-    { genesis, seed, steps, protectMembers },
+    { genesis, seed, steps, protectMembers, models },
     ({ regulator }) =>
       withController(community, (findController) =>
         measureStudy(community, { ...options, regulator, findController }, signal),

@@ -32,18 +32,11 @@ type Rates = Record<'importLevy' | 'exportLevy' | 'sharedReward', number>;
  */
 const STRONG_LEVY_SHARE = 0.25;
 
-/**
- * Both parties' joint saving per kWh that is shared instead of sold to the grid and bought from it. Levies follow
- * a period's mean: one that rose and fell with the tariff would make batteries charge from the grid.
- */
-const sharingGain = ({ steps }: ExpectedPeriod): number =>
-  meanBy(
-    steps,
-    ({ prices }) => prices.buyMicroEurPerKwh - prices.sellMicroEurPerKwh - prices.chargesMicroEurPerKwh,
-  );
+/** Levies follow a period's mean: one that rose and fell with the tariff would make batteries charge from the grid. */
+const averagePurchasePrice = ({ steps }: ExpectedPeriod): number =>
+  meanBy(steps, ({ prices }) => prices.buyMicroEurPerKwh);
 
-const strongLevy = ({ steps }: ExpectedPeriod): number =>
-  STRONG_LEVY_SHARE * meanBy(steps, ({ prices }) => prices.buyMicroEurPerKwh);
+const strongLevy = (period: ExpectedPeriod): number => STRONG_LEVY_SHARE * averagePurchasePrice(period);
 
 const hasSurplus = ({ steps }: ExpectedPeriod): boolean => steps.some(({ demandWh }) => demandWh < 0);
 
@@ -63,27 +56,20 @@ export function createLevyWeight(steps: readonly ExpectedStep[]): (step: Expecte
   return ({ prices }) => Math.max(0, Math.min(1, (prices.buyMicroEurPerKwh - breakEven) / ramp));
 }
 
-/** A fraction of the gain per shared kWh, used until a day has settled and members' ability to pay is known. */
-const FIRST_LEVY_SHARE = 0.15;
-
 /** A real community must protect its members, so the levy stays within each member's saving from sharing. */
 const maximiseP2pWithinGains: RateRule = (period) => {
-  const gain = sharingGain(period);
+  if (period.members === null) return () => ({});
+
   const maxLevy = strongLevy(period);
   const maxReward = Math.min(...period.steps.map((step) => step.rewardCapMicroEurPerKwh));
-  const firstLevy = Math.min(maxLevy, gain * FIRST_LEVY_SHARE);
-
-  const { importLevy, sharedReward } =
-    period.members === null
-      ? { importLevy: firstLevy, sharedReward: Math.min(maxReward, firstLevy / 4) }
-      : affordableRates(period.members, { maxLevy, maxReward });
+  const { importLevy, sharedReward } = affordableRates(period.members, { maxLevy, maxReward });
 
   const weightOf = createLevyWeight(period.steps);
   return (step) => ({ importLevy: weightOf(step) * importLevy, sharedReward });
 };
 
 /**
- * The period's expected surplus over its shortage at which the levy of `maximise-p2p` begins, and at which it is full.
+ * The period's expected surplus over its shortage at which the export levy of `maximise-p2p` begins, and is full.
  * Neighbours take up a smaller surplus anyway.
  */
 const LEVY_COVERAGE = { from: 0.25, full: 0.5 };
@@ -97,16 +83,21 @@ function weighSurplus({ steps }: ExpectedPeriod): number {
 }
 
 /**
- * Levies unshared export, and spends the proceeds on sharing and trading. The reward on shared energy and the bonus for
+ * The levy on import as a share of the purchase price. It pays for rewards at night and in winter, when nothing is
+ * exported. A high one would lower trade: it raises a stored kWh's worth at home above the tariff, where all bids stop.
+ */
+const FUNDING_LEVY_SHARE = 0.015;
+
+/**
+ * Levies unshared energy, and spends the proceeds on sharing and trading. The reward on shared energy and the bonus for
  * trading have a common cap, so each gets half of it.
- *
- * A levy on import would lower trade: it raises a stored kWh's worth at home above the tariff, where all bids stop.
  */
 const maximiseP2p: RateRule = (period) => {
   if (period.protectMembers !== false) return maximiseP2pWithinGains(period);
 
+  const importLevy = FUNDING_LEVY_SHARE * averagePurchasePrice(period);
   const exportLevy = weighSurplus(period) * strongLevy(period);
-  return (step) => ({ exportLevy, sharedReward: step.rewardCapMicroEurPerKwh / 2 });
+  return (step) => ({ importLevy, exportLevy, sharedReward: step.rewardCapMicroEurPerKwh / 2 });
 };
 
 /** Without a surplus, all solar energy is used already and levies would only move money. */

@@ -10,10 +10,10 @@ import { affordableRates, createUseHistory } from './objective-limit.ts';
 import { objectiveRates } from './objective-rates.ts';
 import { createObjectiveRegulator } from './objective-regulator.ts';
 
-function chainOf(objective, protocol = 7) {
+function chainOf(objective, protocol = 7, protectMembers = false) {
   const { genesis } = drawCommunity('demo', '1', null, { objective, protocol });
   const state = createGenesisState(genesis);
-  const regulator = createObjectiveRegulator(genesis);
+  const regulator = createObjectiveRegulator(genesis, { protectMembers });
   let height = 0;
   const decrees = (step) => regulator.decrees(state, deliveryStartMs(genesis, step));
   const mine = (step, bodies) => {
@@ -69,6 +69,15 @@ describe('a built-in objective', () => {
     expect(chainOf('maximise-p2p', 6).decrees(-2)).toEqual([]);
   });
 
+  it('offers no reward before it knows what its levies raise', () => {
+    const { entries } = payloadOf(chainOf('maximise-p2p').decrees(-2)[0], 'announce');
+    expect(entries.map((entry) => entry.sharedRewardMicroEurPerKwh)).toEqual(Array(48).fill(0));
+  });
+
+  it('levies nothing on protected members before a day has settled', () => {
+    expect(chainOf('maximise-p2p', 7, true).decrees(-2)).toEqual([]);
+  });
+
   it('warns on a regulator node that cannot sign alone', () => {
     const warningsOf = (objective, regulatorThreshold) => {
       const { genesis: drawn } = chainOf(objective);
@@ -104,6 +113,8 @@ describe('the levy of maximise-p2p', () => {
     }
     return affordableRates(history.members(), { maxLevy: 40, maxReward: 10 });
   };
+  // A sole member gets its whole levy back, so it can afford the full rate: a quarter of the mean price.
+  const members = [{ sharedWh: 1, unsharedImportWh: 1, allowanceNanoEur: 1, overpaidNanoEur: 0 }];
   const EXPORTER = [0, 100, 100, 5000];
 
   it("takes only a part of a member's recorded gain from sharing", () => {
@@ -132,8 +143,8 @@ describe('the levy of maximise-p2p', () => {
       demandWh: 1000,
       rewardCapMicroEurPerKwh: 7000,
     }));
-    const ratesOf = objectiveRates('maximise-p2p', { steps, members: null }, 1_000_000);
-    expect(steps.map((step) => ratesOf(step).importLevyMicroEurPerKwh)).toEqual([27_000, 27_000]);
+    const ratesOf = objectiveRates('maximise-p2p', { steps, members }, 1_000_000);
+    expect(steps.map((step) => ratesOf(step).importLevyMicroEurPerKwh)).toEqual([62_500, 62_500]);
   });
 
   it('exempts a step whose import is cheaper than stored solar energy', () => {
@@ -142,8 +153,8 @@ describe('the levy of maximise-p2p', () => {
       demandWh: i === 0 ? -1000 : 1000,
       rewardCapMicroEurPerKwh: 2000,
     }));
-    const ratesOf = objectiveRates('maximise-p2p', { steps, members: null }, 1_000_000);
-    expect(steps.map((step) => ratesOf(step).importLevyMicroEurPerKwh)).toEqual([0, 0, 1500]);
+    const ratesOf = objectiveRates('maximise-p2p', { steps, members }, 1_000_000);
+    expect(steps.map((step) => ratesOf(step).importLevyMicroEurPerKwh)).toEqual([0, 0, 29_500]);
   });
 });
 
@@ -154,14 +165,14 @@ it.each([
   [500, 40_000],
   [3000, 40_000],
 ])(
-  'without protection, levies only export: for %i Wh of surplus per kWh of shortage, %i',
+  'without protection, levies a little on import, and on export for %i Wh of surplus per kWh of shortage, %i',
   (surplusWh, levy) => {
     const prices = { buyMicroEurPerKwh: 160_000, sellMicroEurPerKwh: 150_000, chargesMicroEurPerKwh: 0 };
     const steps = [1000, -surplusWh].map((demandWh) => ({ prices, demandWh, rewardCapMicroEurPerKwh: 2000 }));
     const period = { steps, members: null, protectMembers: false };
 
     expect(objectiveRates('maximise-p2p', period, 1_000_000)(steps[0])).toEqual({
-      importLevyMicroEurPerKwh: 0,
+      importLevyMicroEurPerKwh: 2400,
       exportLevyMicroEurPerKwh: levy,
       sharedRewardMicroEurPerKwh: 1000,
     });

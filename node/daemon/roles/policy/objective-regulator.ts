@@ -2,6 +2,7 @@
 
 import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import {
+  capRates,
   computeIncentiveCaps,
   expectedTerms,
   findAnnounceableSteps,
@@ -17,6 +18,11 @@ import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createOutlook } from '../../../home/agent/outlook.ts';
+import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
+import { FUND } from '../../../chain/protocol/accounts.ts';
+import type { WarmStart } from '../../../home/household/model.ts';
+import { createFundForecast, type FundForecast } from './objective-funding.ts';
+import { groupBy } from './settled-steps.ts';
 import { homesOf, publicViewOf } from '../member/market-events.ts';
 import { PRIORS } from '../member/priors.ts';
 import { createUseHistory } from './objective-limit.ts';
@@ -36,12 +42,46 @@ export function hasAnnouncingObjective(state: StateStore): boolean {
   );
 }
 
-function createPlanner(genesis: Genesis, first: StateStore, protectMembers: boolean) {
+interface ObjectiveOptions {
+  /** Default: true. */
+  readonly protectMembers?: boolean | undefined;
+  /** The warm-up of a simulated community, which trains the regulator's forecasts as it does the members'. */
+  readonly history?: WarmStart['history'] | undefined;
+}
+
+/** Withholds each reward that the fund is not expected to pay, after the earlier steps that are still unsettled. */
+function withholdUnfunded(
+  genesis: Genesis,
+  state: StateStore,
+  funding: FundForecast,
+  wanted: readonly AnnouncedStep[],
+): AnnouncedStep[] {
+  const termsOf = expectedTerms(genesis, state);
+  const unsettled = state.announced().filter(({ step }) => step < wanted[0]!.step);
+  const planned = [...unsettled, ...wanted].map((entry) => {
+    const { policy, prices } = termsOf(entry.step);
+    const caps = computeIncentiveCaps(policy.tariff, prices);
+    return { ...entry, ...capRates(entry, caps), rewardCapMicroEurPerKwh: caps.sharedRewardMicroEurPerKwh };
+  });
+
+  const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
+  const funded = funding.findFundedSteps(planned, {
+    balanceNanoEur: Number(creditNanoEur - debitNanoEur),
+    reserveNanoEur: Number(sharingTerms(genesis, state.policy().tariff).fundReserveNanoEur),
+  });
+  return wanted.map((entry) => (funded.has(entry.step) ? entry : { ...entry, sharedRewardMicroEurPerKwh: 0 }));
+}
+
+function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOptions) {
+  const { protectMembers = true, history = [] } = options;
   let latest = first;
-  const outlook = createOutlook({ genesis, usual: PRIORS });
-  const community = createCommunityForecast({ genesis, outlook, homes: () => homesOf(latest) });
-  const history = createUseHistory(genesis);
+  const outlook = createOutlook({ genesis, usual: PRIORS, history });
+  const community = createCommunityForecast({ genesis, outlook, history, homes: () => homesOf(latest) });
+  const uses = createUseHistory(genesis);
   const weights = new Map<number, number>();
+
+  const funding = createFundForecast(stepsPerDay(genesis));
+  for (const [i, { netImportsWh }] of history.entries()) funding.learn(i - history.length, netImportsWh);
 
   return {
     observe(lines: readonly SettlementLine[], state: StateStore, clockMs: number): void {
@@ -50,8 +90,13 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
       latest = state;
       outlook.observe(publicViewOf(genesis, state, clockMs));
       community.observe(lines);
-      history.observe(lines, state, (step) => weights.get(step) ?? 1);
-      for (const { step } of lines) weights.delete(step);
+      uses.observe(lines, state, (step) => weights.get(step) ?? 1);
+
+      for (const [step, settled] of groupBy(lines, (line) => line.step)) {
+        const netImportsWh = settled.map(({ importWh, exportWh }) => importWh - exportWh);
+        funding.learn(step, netImportsWh);
+        weights.delete(step);
+      }
     },
     /** The rates of every step that can be announced, each under the policy that will apply to it. */
     plan(state: StateStore, clockMs: number): AnnouncedStep[] {
@@ -75,10 +120,13 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
       const weightOf = createLevyWeight(steps);
       for (const expected of steps) weights.set(expected.step, weightOf(expected));
 
-      const period = { steps, members: history.members(), protectMembers };
+      const period = { steps, members: uses.members(), protectMembers };
       const maxRate = maxRateMicroEurPerKwh(state.policy().tariff);
       const rules = OBJECTIVES.map((name) => objectiveRates(name, period, maxRate));
-      return steps.map((expected) => ({ step: expected.step, ...rules[expected.objective]!(expected) }));
+      const wanted = steps.map((each) => ({ step: each.step, ...rules[each.objective]!(each) }));
+
+      // The protecting rule has set its reward by what its levy raises, and counts on it to protect members.
+      return protectMembers ? wanted : withholdUnfunded(genesis, state, funding, wanted);
     },
   };
 }
@@ -102,7 +150,7 @@ function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map
 /** Under `none`, and before protocol 7, it only withdraws an earlier objective's announcements. */
 export function createObjectiveRegulator(
   genesis: Genesis,
-  { protectMembers = true }: { readonly protectMembers?: boolean | undefined } = {},
+  options: ObjectiveOptions = {},
 ): Regulator {
   const intervalSteps = Math.ceil(stepsPerDay(genesis) / ANNOUNCEMENTS_PER_DAY);
   const queue = createAnnouncementQueue();
@@ -110,7 +158,7 @@ export function createObjectiveRegulator(
   let planned: { untilStep: number; key: string; objectives: Map<number, number> } | null = null;
 
   const ensurePlanner = (state: StateStore) => {
-    if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, protectMembers);
+    if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, options);
     return planner;
   };
 

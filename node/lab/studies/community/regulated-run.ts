@@ -18,7 +18,10 @@ export function runRegulated(
   const { steps, signal, onProgress, policyFile } = options;
   const limits = { preset, steps, signal, onProgress };
   const { seed, protectMembers } = manifest;
-  return withPolicyFile(policyFile, { genesis: document.genesis, seed, steps, protectMembers }, (policy) => {
+  const models = nodes.map(({ model }) => model);
+  const period = { genesis: document.genesis, seed, steps, protectMembers, models };
+
+  return withPolicyFile(policyFile, period, (policy) => {
     if (policyFile === undefined && !hasAnnouncingObjective(createGenesisState(document.genesis)))
       return runUntilFinal(run, limits);
 

@@ -145,10 +145,10 @@ async function runSeed(
   const { forecast, sizing, battery } = knowledgeOf(community, choice);
   const onStep = (step: SettledStep) => steps.push(step);
   const predicted = createPredictionTracker(stepsPerDay(genesis));
-  const { seed, exogenous } = community;
+  const { seed, exogenous, protectMembers, models } = community;
   const { customPolicy } = await withPolicyFile(
     policyFile,
-    { genesis, seed, steps: exogenous.steps, protectMembers: community.protectMembers },
+    { genesis, seed, steps: exogenous.steps, protectMembers, models },
     (file) =>
       runStudy(
         {

@@ -39,8 +39,8 @@ export interface StudyMember {
   /** Absent for a former member. */
   readonly preview?: SimulatedHome['preview'] | undefined;
   news(news: ChainNews): void;
-  /** The present state of the stores that this member simulates. */
-  stores(): Partial<Pick<WarmStart, 'stores' | 'standAlone' | 'uncontrolled'>>;
+  /** The present state of the stores that this member simulates, and what its agent has learnt. */
+  stores(): Partial<Pick<WarmStart, 'stores' | 'standAlone' | 'uncontrolled' | 'record'>>;
 }
 
 export function createStudyMember(options: TraderOptions): StudyMember {
@@ -49,7 +49,7 @@ export function createStudyMember(options: TraderOptions): StudyMember {
   return {
     news: home.news,
     preview: home.preview,
-    stores: () => ({ stores: home.stores() }),
+    stores: () => ({ stores: home.stores(), record: home.record() }),
     order(step, view) {
       const { side, energyWh, limitMicroEurPerKwh } = home.decide(step, view);
       return side === 'none' ? null : { side: side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh };

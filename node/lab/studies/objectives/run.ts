@@ -74,6 +74,7 @@ export async function runUnderPolicy(
     seed: community.seed,
     steps: community.exogenous.steps,
     protectMembers: community.protectMembers,
+    models: community.models,
     phase: terms.phase,
   };
 
