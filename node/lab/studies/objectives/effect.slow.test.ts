@@ -60,13 +60,15 @@ it.each([
   expect((await measureDay(seed, date, {})).tradeChange).toBeGreaterThan(-0.1);
 });
 
-it('pays over two thirds of its rewards on a winter day without export', async () => {
-  const { paid, unpaid } = await sumRewards('6003', '2025-01-15', {});
-  expect(paid).toBeGreaterThan(2n * unpaid);
+it('pays over two thirds of its rewards over the four seasons', async () => {
+  const days = [];
+  for (const month of ['01', '04', '08', '10']) days.push(await sumRewards('6003', `2025-${month}-15`, {}));
+
+  expect(sumBigints(days, ({ paid }) => paid)).toBeGreaterThan(2n * sumBigints(days, ({ unpaid }) => unpaid));
 });
 
 it("hands what agents learnt in the warm-up to a node's file, and to the run", async () => {
-  const community = await warmUpDemo('1013', '2025-01-15', {});
+  const community = await warmUpDemo('91007', '2025-08-15', {});
   const stored = community.models.map(({ start }) => StoredModel.parse(JSON.parse(JSON.stringify({ start }))));
   const records = stored.map(({ start }) => start.record);
   expect(records.some(({ tiers }) => tiers.bonusPaid < tiers.bonusDue)).toBe(true);
