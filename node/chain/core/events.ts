@@ -7,7 +7,7 @@ import type { LightProtocol } from '../protocol/follow-wire.ts';
 import type { Receipts } from '../protocol/receipts.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import type { Protocol, Topic } from '../protocol/wire.ts';
-import type { OutboxEntry } from './outbox/entry.ts';
+import type { ClientRequest, ClientWrite, OutboxChanges } from './outbox/entry.ts';
 import type { OwnBlock } from './own-conflicts.ts';
 
 export interface Now {
@@ -31,7 +31,17 @@ export type CoreEvent =
   | { type: 'mined'; jobId: number; timestampMs: number; nonce: Uint8Array }
   | { type: 'persisted'; batch: number }
   /** `isRelayed`: it is another node's, so the outbox makes no promise for it. */
-  | { type: 'submit'; requestId: number; transaction: Transaction; isRelayed?: boolean }
+  | {
+      type: 'submit';
+      requestId: number;
+      transaction: Transaction;
+      isRelayed?: boolean;
+      client?: ClientWrite | undefined;
+    }
+  /** Saves a client's request that made no new transaction; answered by `submitted`. */
+  | { type: 'saveRequest'; requestId: number; request: ClientRequest }
+  /** A light node stops waiting for its peers' verdict on a submission. */
+  | { type: 'verdictOverdue'; requestId: number }
   /** Answers `saveOutbox`. */
   | { type: 'outboxSaved'; failure: Violation | null }
   /** Answers `loadBlock`; null: it is unreadable. */
@@ -147,8 +157,8 @@ export type Effect =
   /** A peer is banned at 100 points. */
   | { type: 'penalise'; peer: string; points: number; reason: string }
   | { type: 'persist'; batch: PersistBatch }
-  /** One atomic write of outbox entries. They keep changing, so encode them at once. `removed` holds entry numbers. */
-  | { type: 'saveOutbox'; entries: readonly OutboxEntry[]; removed: readonly number[]; sync: boolean }
+  /** Outbox entries keep changing, so encode them at once. */
+  | ({ type: 'saveOutbox' } & OutboxChanges)
   /** Read the transactions of a stored main-chain block, for the outbox. */
   | { type: 'loadBlock'; height: number; id: Uint8Array }
   /** The body of a block whose record is damaged, to be rewritten. */

@@ -85,12 +85,16 @@ export function findWindow(rules: ChainRules, state: StateStore, body: Transacti
   return isOfDecree ? decreeWindow(rules.genesis, state, body.step) : windowOf(rules, body);
 }
 
-/** Violations that may clear once a window opens or a step settles. Late transactions expire by the clock instead. */
+/**
+ * Violations that may clear once a window opens, a step settles or an earlier transaction arrives. Late transactions
+ * expire by the clock instead.
+ */
 export const TRANSIENT_VIOLATIONS: ReadonlySet<string> = new Set([
   'TX_WINDOW_CLOSED',
   'TX_STEP_TOO_FAR',
   'ADMIN_SEQUENCE_AHEAD',
   'AUTHORITY_BUSY',
+  'ORDER_NOT_OPEN',
 ]);
 
 /** A peer tells the two apart by their messages, so those must not change. */
@@ -295,26 +299,27 @@ function quotaOf({ genesis }: ChainRules, kind: TransactionKind): number {
 export const DECREE_SEQUENCES = 65_536;
 
 /** Refuses a transaction outside its window, unless that opens soon: the sender's clock may be a block ahead. */
-function checkWindow(
+export function checkWindow(
   rules: ChainRules,
   state: StateStore,
   body: TransactionBody,
   clockMs: number,
 ): Violation | null {
-  const { orderWindowMs } = rules.genesis.params;
-  const window = findWindow(rules, state, body);
+  const { orderWindowMs, stepMs } = rules.genesis.params;
+  const { fromMs, untilMs } = findWindow(rules, state, body);
+  if (clockMs < untilMs && clockMs >= fromMs - orderWindowMs) return null;
 
-  if (clockMs >= window.untilMs) {
-    return violation(
-      'TX_WINDOW_CLOSED',
-      `the window of step ${body.step} closed at ${window.untilMs}, the clock is ${clockMs}`,
-    );
-  }
-  if (clockMs < window.fromMs - orderWindowMs) {
-    return violation(
-      'TX_WINDOW_NOT_OPEN',
-      `the window of step ${body.step} opens at ${window.fromMs}, the clock is ${clockMs}`,
-    );
-  }
-  return null;
+  const first = Math.max(0, body.step + Math.floor((clockMs - untilMs) / stepMs) + 1);
+  const last = body.step + Math.floor((clockMs - fromMs) / stepMs);
+  const open = describeOpenSteps(first, last);
+
+  return clockMs >= untilMs
+    ? violation('TX_WINDOW_CLOSED', `the window of step ${body.step} has closed; ${open}`)
+    : violation('TX_WINDOW_NOT_OPEN', `the window of step ${body.step} has not opened; ${open}`);
+}
+
+export function describeOpenSteps(first: number, last: number): string {
+  if (last < first) return `step ${first} opens next`;
+  if (last === first) return `step ${first} is open`;
+  return `steps ${first} ${last === first + 1 ? 'and' : 'to'} ${last} are open`;
 }

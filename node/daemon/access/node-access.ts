@@ -1,6 +1,7 @@
 /** The interface to a running node for the daemon's RPC and metrics. */
 
 import type { Core } from '../../chain/core/node.ts';
+import type { ClientRequest, ClientWrite } from '../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../chain/market/violation.ts';
 import type { Signer } from '../../chain/protocol/signing.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
@@ -72,7 +73,12 @@ export interface NodeAccess {
   /** Absent: this node is not a miner. */
   readonly upgrade?: InstalledUpgrade | undefined;
   /** Submits a transaction to the core; the violation is null if it is now pending. */
-  submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
+  submit(
+    transaction: Transaction,
+    client?: ClientWrite,
+  ): Promise<{ idHex: string; violation: Violation | null }>;
+  /** Saves a client's request that made no new transaction. */
+  saveRequest(request: ClientRequest): Promise<{ violation: Violation | null }>;
   transactionStatus(idHex: string): TransactionStatus;
   setMining(on: boolean): void;
   /** Newest first, bounded. */

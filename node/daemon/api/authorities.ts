@@ -14,7 +14,7 @@ import { invalidParams } from '../rpc/errors.ts';
 import type { AuthorityProposal, MinerChangeRow } from '../rpc/schema/authorities.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { accountOf, asOf } from './queries.ts';
-import { refusalOf } from './signed-transactions.ts';
+import { refusalOf } from './writes/refusals.ts';
 
 type Proposal<K> = Extract<AuthorityProposal, { kind: K }>;
 

@@ -4,6 +4,7 @@ import type { Auction, AuctionRule, AuctionTerms } from '../../chain/market/clea
 import { AUCTION_RULES } from '../../chain/market/clearing/auction-rules.ts';
 import { BID, type Book } from '../../chain/market/clearing/interface.ts';
 import { type BookOrder, buildAuctionTerms, buildBook, callAuction } from '../../chain/market/order-book.ts';
+import { readOrderTerms } from '../../chain/market/rules/orders.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf, transactionId } from '../../chain/protocol/codec.ts';
@@ -43,10 +44,8 @@ export interface StepBook {
 
 function orderIn(body: TransactionBody, transaction: string): StepOrder | null {
   const { account, sequence } = body;
-  const kind = kindOf(body);
-  if (kind === 'order') return { account, sequence, ...payloadOf(body, 'order'), transaction };
-  if (kind === 'reveal') return { account, sequence, ...payloadOf(body, 'reveal').order, transaction };
-  return null;
+  const terms = readOrderTerms(body);
+  return terms && { account, sequence, ...terms, transaction };
 }
 
 function contractIn(body: TransactionBody, transaction: string): Contract | null {

@@ -1,26 +1,19 @@
 /** Handlers of `market_*`. */
 
 import { ASK, BID } from '../../chain/market/clearing/interface.ts';
-import { stepPrices } from '../../chain/market/tariff.ts';
-import { openSteps, sendWindow } from '../../chain/market/windows.ts';
-import { accountName } from '../../chain/protocol/accounts.ts';
-import { createBody, kindOf, payloadOf } from '../../chain/protocol/codec.ts';
-import { transactionMessage } from '../../chain/protocol/signing.ts';
 import type { OrderEntry } from '../../chain/protocol/state.ts';
-import type { TransactionBody } from '../../chain/protocol/types.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf, tipState } from '../access/node-access.ts';
-import { precheckReveal } from '../roles/member/sealed-orders.ts';
-import { rejected } from '../rpc/errors.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { tipState } from '../access/node-access.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { stepBook } from './book.ts';
 import { getCertificate } from './certificate.ts';
-import { openingWholesale } from './evcc.ts';
+import { prepareCancel } from './orders/cancel.ts';
+import { listOrders } from './orders/list.ts';
+import { estimateTariff, prepareOrder } from './orders/place.ts';
 import { asOf, type Queries } from './queries.ts';
 import { deliveringStep, stepStateOf } from './steps.ts';
-import { submitChecked } from './submit.ts';
 import { listTrades } from './trades.ts';
+import { handleSigning } from './writes/signing.ts';
 
 type MarketHandlers = Pick<
   RpcHandlers,
@@ -28,6 +21,8 @@ type MarketHandlers = Pick<
   | 'market_getOrderBook'
   | 'market_getTariff'
   | 'market_submitOrder'
+  | 'market_cancelOrder'
+  | 'market_listOrders'
   | 'market_listTrades'
   | 'market_getCertificate'
 >;
@@ -53,94 +48,6 @@ function groupByPrice(orders: readonly OrderEntry[], side: number): Level[] {
   return [...levels.values()].sort((a, b) => sign * (a.priceMicroEurPerKwh - b.priceMicroEurPerKwh));
 }
 
-interface OwnOrder {
-  readonly sequence: number;
-  /** Null: sealed by another node of the member. */
-  readonly side: number | null;
-}
-
-/** The member's on-chain and pending orders for a step, including sealed ones. */
-function ownOrders(access: NodeAccess, account: number, step: number): OwnOrder[] {
-  const own: OwnOrder[] = tipState(access)
-    .orders(step)
-    .filter((order) => order.account === account);
-  for (const { sequence, order } of access.sealed?.committed(access.core, account, step) ?? [])
-    own.push({ sequence, side: order?.side ?? null });
-
-  for (const { transaction } of access.core.mempool.list()) {
-    const { body } = transaction;
-    if (kindOf(body) !== 'order' || body.step !== step || body.account !== account) continue;
-    own.push({ sequence: body.sequence, side: payloadOf(body, 'order').side });
-  }
-
-  return own;
-}
-
-/** The last open step in which the member has no order on the opposite side; its window closes latest. */
-function chooseStep(access: NodeAccess, account: number, side: number): number {
-  const genesis = genesisOf(access);
-  const clockMs = access.core.clockMs();
-  const { first, end } = openSteps(genesis, clockMs);
-  for (let step = end - 1; step >= first && clockMs < sendWindow(genesis, step).untilMs; step--) {
-    if (ownOrders(access, account, step).every((order) => order.side === side)) return step;
-  }
-
-  throw rejected(
-    { code: 'ORDER_WINDOW_CLOSED', message: 'no open step accepts an order on this side of the book' },
-    'retry in the next step, or specify a step',
-  );
-}
-
-/** The lowest sequence number unused on chain and in the mempool. 0, which the household agent uses, comes last. */
-function findFreeSequence(access: NodeAccess, account: number, step: number): number {
-  const { orderQuota } = genesisOf(access).params;
-  const taken = new Set(ownOrders(access, account, step).map((order) => order.sequence));
-  for (let sequence = 1; sequence < orderQuota; sequence++) if (!taken.has(sequence)) return sequence;
-  if (!taken.has(0)) return 0;
-
-  throw rejected(
-    { code: 'TX_OVER_QUOTA', message: `the quota of ${orderQuota} orders for step ${step} is exhausted` },
-    'place the order in another step',
-  );
-}
-
-/** Seals the order if required. Throws the code of the rule that its reveal would violate, or SEALED_NOT_KEPT. */
-function sealIfRequired({ core, sealed, config }: NodeAccess, order: TransactionBody): TransactionBody {
-  if (sealed === undefined) return order;
-  // A light node lacks the state for this check.
-  const foreseen = config.roles.includes('light') ? null : precheckReveal(core, sealed, order);
-  if (foreseen !== null) throw rejected(foreseen);
-  return sealed.seal(order);
-}
-
-async function submitOrder(
-  access: NodeAccess,
-  given: Params<'market_submitOrder'>,
-): Promise<Result<'market_submitOrder'>> {
-  const { signer } = access;
-  const account = access.config.member;
-  if (signer === null || account === null) {
-    throw new WattmeshError({
-      code: 'MEMBER_DISABLED',
-      message: 'this node has no member account',
-      remedy: "use the member's node; node_info shows a node's account",
-    });
-  }
-
-  const { energyWh, limitMicroEurPerKwh } = given;
-  const side = given.side === 'buy' ? BID : ASK;
-  const step = given.step ?? chooseStep(access, account, side);
-  const sequence = findFreeSequence(access, account, step);
-
-  const payload = { side, energyWh, limitMicroEurPerKwh };
-  const order = createBody({ kind: 'order', step, account, sequence, payload });
-  const body = sealIfRequired(access, order);
-
-  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
-  const id = await submitChecked(access, { body, signatures: [signer.sign(message)] });
-  return { id, status: 'pending', step, account: accountName(account), sequence };
-}
-
 export function marketHandlers(queries: Queries): MarketHandlers {
   const { access } = queries;
   return {
@@ -148,11 +55,12 @@ export function marketHandlers(queries: Queries): MarketHandlers {
       const state = await stepStateOf(access, step ?? Math.max(0, deliveringStep(access)));
       return { ...state, asOf: asOf(access) };
     },
-    market_getOrderBook({ step, depth }) {
+    async market_getOrderBook({ step, depth }) {
       const state = tipState(access);
       const wanted = step ?? state.market().nextToClear;
       // The state keeps a book until its step is settled; after gate closure it is the auction's input.
-      const orders = state.orders(wanted);
+      const isSettled = wanted < state.market().nextToSettle;
+      const orders = isSettled ? (await stepBook(queries, wanted)).orders : state.orders(wanted);
       return {
         step: wanted,
         bids: groupByPrice(orders, BID).slice(0, depth),
@@ -161,13 +69,12 @@ export function marketHandlers(queries: Queries): MarketHandlers {
       };
     },
     market_getTariff() {
-      const [genesis, state] = [genesisOf(access), tipState(access)];
-      const step = state.market().nextToClear;
-      const wholesaleMicroEurPerKwh = openingWholesale(genesis, state);
-      const prices = stepPrices(genesis, state.policy(), { step, wholesaleMicroEurPerKwh });
-      return { step, ...prices, asOf: asOf(access) };
+      const step = tipState(access).market().nextToClear;
+      return { step, ...estimateTariff(access, step), asOf: asOf(access) };
     },
-    market_submitOrder: (params) => submitOrder(access, params),
+    market_submitOrder: handleSigning(access, 'market_submitOrder', (params) => prepareOrder(access, params)),
+    market_cancelOrder: handleSigning(access, 'market_cancelOrder', ({ id }) => prepareCancel(queries, id)),
+    market_listOrders: (params, context) => listOrders(queries, params, context),
     market_listTrades: (params) => listTrades(queries, params),
     market_getCertificate: (params) => getCertificate(queries, params),
   };

@@ -5,9 +5,7 @@ import { findDepartureStep } from '../../chain/market/rules/membership.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
-import type { Signer } from '../../chain/protocol/signing.ts';
 import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
@@ -16,14 +14,16 @@ import { meterStatus } from './meter-changes.ts';
 import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
 import { waitingRegistrations } from './regulator/regulator.ts';
-import { lastOpenStep, refusalOf, sendSigned } from './signed-transactions.ts';
+import { refusalOf } from './writes/refusals.ts';
+import { handleSigning, prepareWrite, requireMember, type Write } from './writes/signing.ts';
+import { lastOpenStep } from './writes/windows.ts';
 
 type MemberHandlers = Pick<
   RpcHandlers,
   'member_status' | 'member_register' | 'member_appeal' | 'member_report'
 >;
 
-async function register(access: NodeAccess): Promise<Result<'member_register'>> {
+function register(access: NodeAccess): Write<Result<'member_register'>> {
   const duplicate = 'check its status: wattmesh member status';
   const { member: held } = access.config;
   if (held !== null) {
@@ -38,25 +38,13 @@ async function register(access: NodeAccess): Promise<Result<'member_register'>> 
     throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
   }
 
-  return { ...(await sendSigned(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
+  return prepareWrite(access, { body, signer, duplicate }, { registration: toHex(bodyRoot(body)) });
 }
 
-function requireMember({ signer, config }: NodeAccess, verb: string): { signer: Signer; account: number } {
-  const account = config.member;
-  if (signer === null || account === null) {
-    throw new WattmeshError({
-      code: 'MEMBER_DISABLED',
-      message: `cannot ${verb}: this node is not a member`,
-      remedy: "use the member's node: wattmesh member status",
-    });
-  }
-  return { signer, account };
-}
-
-async function appeal(
+function appeal(
   access: NodeAccess,
   { action, evidence }: { action: string; evidence: string },
-): Promise<Result<'member_appeal'>> {
+): Write<Result<'member_appeal'>> {
   const { signer, account } = requireMember(access, 'appeal');
   const body = createBody({
     kind: 'appeal',
@@ -67,10 +55,10 @@ async function appeal(
   });
 
   const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
-  return { ...(await sendSigned(access, { body, signer, duplicate })), member: accountName(account) };
+  return prepareWrite(access, { body, signer, duplicate }, { member: accountName(account) });
 }
 
-async function reportMiner(access: NodeAccess, name: string): Promise<Result<'member_report'>> {
+function reportMiner(access: NodeAccess, name: string): Write<Result<'member_report'>> {
   const { signer, account } = requireMember(access, 'report a miner');
 
   const author = accountFromName(name.toLowerCase());
@@ -82,10 +70,10 @@ async function reportMiner(access: NodeAccess, name: string): Promise<Result<'me
 
   const body = createBody({ kind: 'evidence', step: lastOpenStep(access), account, sequence: 0, payload });
   const duplicate = 'unless "wattmesh regulator actions" lists the offence, try again in the next step';
-  const sent = await sendSigned(access, { body, signer, duplicate });
 
   const { header } = payload.first;
-  return { ...sent, miner: accountName(header.body.author), height: header.body.height };
+  const offence = { miner: accountName(header.body.author), height: header.body.height };
+  return prepareWrite(access, { body, signer, duplicate }, offence);
 }
 
 function getStatus(access: NodeAccess): Result<'member_status'> {
@@ -133,8 +121,8 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
 export function memberHandlers({ access }: Queries): MemberHandlers {
   return {
     member_status: () => getStatus(access),
-    member_register: () => register(access),
-    member_appeal: (params) => appeal(access, params),
-    member_report: ({ miner }) => reportMiner(access, miner),
+    member_register: handleSigning(access, 'member_register', () => register(access)),
+    member_appeal: handleSigning(access, 'member_appeal', (params) => appeal(access, params)),
+    member_report: handleSigning(access, 'member_report', ({ miner }) => reportMiner(access, miner)),
   };
 }

@@ -1,4 +1,5 @@
 /** The member life cycle through the handlers, with two of three regulators. */
+
 import { beforeAll, expect, it } from 'vitest';
 import { reading, register, testSigner } from '../../chain/market/testing/helpers.ts';
 import { stepAt } from '../../chain/market/windows.ts';
@@ -7,8 +8,8 @@ import type { TransactionBody } from '../../chain/protocol/types.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { tipState } from '../access/node-access.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
-import { lastOpenStep } from './signed-transactions.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
+import { lastOpenStep } from './writes/windows.ts';
 
 type Action = ParamsInput<'regulator_propose'>['action'];
 const REGULATORS = ['a', 'b', 'c'].map((label) => testSigner(label));

@@ -13,7 +13,7 @@ import type { Params, Result } from '../rpc/schema/methods.ts';
 import { accountOf, asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator/regulator-actions.ts';
 import { requireWholeChain } from './retention.ts';
-import { refusalOf } from './signed-transactions.ts';
+import { refusalOf } from './writes/refusals.ts';
 
 const invalid = (message: string, remedy: string) =>
   new WattmeshError({ code: 'METER_RECORD', message, remedy });

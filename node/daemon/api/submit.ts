@@ -1,31 +1,70 @@
-/** Checks client transactions and submits them to the core. */
+/** Hands transactions to the outbox. */
 
+import { ifStored } from '../../chain/core/light/proven-state.ts';
+import { isSignedBy } from '../../chain/core/light/scope.ts';
+import type { ClientWrite } from '../../chain/core/outbox/entry.ts';
+import { isUrgent } from '../../chain/core/outbox/machine.ts';
+import { listHiddenOrders } from '../../chain/market/rules/sealed.ts';
 import type { Violation } from '../../chain/market/violation.ts';
-import { transactionIdHex } from '../../chain/protocol/codec.ts';
+import { kindOf, transactionIdHex } from '../../chain/protocol/codec.ts';
 import type { Transaction, TransactionBody } from '../../chain/protocol/types.ts';
-import type { NodeAccess } from '../access/node-access.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
+import { type NodeAccess, tipState } from '../access/node-access.ts';
 import { rejected } from '../rpc/errors.ts';
 import { checkNext } from '../store/chain/next-block.ts';
+import { checkSync } from './writes/windows.ts';
 
-/**
- * Validates a transaction against the next block, so that the client gets an immediate error. A window that is not open
- * now is left to the mempool: it may open before that block.
- */
-export function precheck(access: NodeAccess, body: TransactionBody): Violation | null {
-  // The full node that receives it validates it.
-  if (access.config.roles.includes('light')) return null;
-  const refused = checkNext(access.core, body);
+interface SubmitOptions {
+  /** Absent: one of the node's own roles wrote it. */
+  readonly client?: ClientWrite;
+  readonly explain: (refusal: Violation) => WattmeshError;
+}
+
+/** Returns the id of the now durable transaction. Throws NODE_NOT_IN_SYNC, or the code of the outbox's refusal. */
+export async function storeWrite(
+  access: NodeAccess,
+  transaction: Transaction,
+  { client, explain }: SubmitOptions,
+): Promise<string> {
+  // Repeating a promise makes no new one.
+  const isPromised = access.core.outbox?.get(transactionIdHex(transaction))?.status === 'waiting';
+  if (!isPromised) checkSync(access, transaction.body);
+
+  const { idHex, violation } = await access.submit(transaction, client);
+  if (violation !== null) throw explain(violation);
+  return idHex;
+}
+
+/** Whether the order that a cancellation names is pending, or sealed and not yet revealed. */
+function awaitsOrder(access: NodeAccess, { step, account, sequence }: TransactionBody): boolean {
+  const pending = access.core.mempool
+    .list()
+    .map(({ transaction }) => transaction.body)
+    .filter((body) => body.step === step && ['order', 'sealedOrder'].includes(kindOf(body)));
+
+  return [...pending, ...listHiddenOrders({ state: tipState(access) }, step)].some(
+    (order) => order.account === account && order.sequence === sequence,
+  );
+}
+
+/** Validates a transaction against the next block. Its window is left to the mempool: it may open before that block. */
+function precheck(access: NodeAccess, body: TransactionBody): Violation | null {
+  // A light node knows only its own member's books, and asks its peers about the rest.
+  const { roles, member } = access.config;
+  if (roles.includes('light') && (member === null || !isSignedBy(body, member) || isUrgent({ body })))
+    return null;
+
+  const refused = ifStored(() => checkNext(access.core, body)) ?? null;
+  if (refused?.code === 'ORDER_NOT_OPEN' && awaitsOrder(access, body)) return null;
   return refused?.code === 'TX_WINDOW_CLOSED' ? null : refused;
 }
 
-/** Returns the id of the now pending transaction. Throws the violation's code if it is rejected. */
-export async function submitChecked(access: NodeAccess, transaction: Transaction): Promise<string> {
+/** Submits a transaction that a client has signed. Throws the violation's code if it is rejected. */
+export function submitChecked(access: NodeAccess, transaction: Transaction): Promise<string> {
   // A client may repeat a pending transaction. One that came from a peer then enters the outbox too.
   const isPending = access.core.mempool.get(transactionIdHex(transaction)) !== undefined;
   const foreseen = isPending ? null : precheck(access, transaction.body);
   if (foreseen !== null) throw rejected(foreseen);
 
-  const { idHex, violation } = await access.submit(transaction);
-  if (violation !== null) throw rejected(violation);
-  return idHex;
+  return storeWrite(access, transaction, { client: {}, explain: rejected });
 }

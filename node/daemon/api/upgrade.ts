@@ -12,7 +12,7 @@ import { verifyUpgradeFile } from '../store/upgrade/signatures.ts';
 import { chainName } from './node.ts';
 import { asOf, type Queries } from './queries.ts';
 import { ownKey } from './regulator/decrees.ts';
-import { refusalOf } from './signed-transactions.ts';
+import { refusalOf } from './writes/refusals.ts';
 
 type Inspection = Result<'upgrade_inspectFile'>;
 

@@ -86,7 +86,8 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     },
     signer: account,
     ...node.member.shown,
-    submit: (transaction) => requireWritable(node).runtime().submit(transaction),
+    submit: (transaction, client) => requireWritable(node).runtime().submit(transaction, client),
+    saveRequest: (request) => requireWritable(node).runtime().saveRequest(request),
     transactionStatus: (idHex) => node.history.status(core, idHex),
     setMining(on) {
       requireWritable(node);

@@ -4,6 +4,7 @@ import { chooseTimestampMs } from '../../chain/core/block-time.ts';
 import type { CoreEvent, Effect, Notice } from '../../chain/core/events.ts';
 import { awaitsWaiver } from '../../chain/core/mining.ts';
 import type { Core } from '../../chain/core/node.ts';
+import type { ClientRequest, ClientWrite } from '../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../chain/market/violation.ts';
 import { encode, encodeOnce } from '../../chain/protocol/codec.ts';
 import { Block, HeaderBody, type Transaction } from '../../chain/protocol/types.ts';
@@ -25,6 +26,8 @@ export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 const SSZ_OFFSET_BYTES = 4;
 /** On a jumping clock a block would take no time to arrive, and miners would never fork. This is the mean for a hop. */
 const LINK_DELAY_MS = 80;
+/** A testnet's clock may stand, so a light node's client waits at most this much real time for the peers' verdict. */
+const PACED_VERDICT_WAIT_MS = 3000;
 
 export interface RuntimeParts {
   core: Core;
@@ -49,7 +52,11 @@ export interface RuntimeParts {
 export interface Runtime {
   dispatch(event: CoreEvent): void;
   /** Submits one of this node's own transactions. Without a violation, it is then durable in the outbox. */
-  submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
+  submit(
+    transaction: Transaction,
+    client?: ClientWrite,
+  ): Promise<{ idHex: string; violation: Violation | null }>;
+  saveRequest(request: ClientRequest): Promise<{ violation: Violation | null }>;
   /** Submits another node's transaction, to the mempool only. */
   relay: Runtime['submit'];
   /** Full nodes only. */
@@ -116,7 +123,8 @@ export function createRuntime(parts: RuntimeParts): Runtime {
       if (isDelayed) chainClock.delayMessage(linkDelayMs, () => dispatch(runtime, event));
       else dispatch(runtime, event);
     },
-    submit: (transaction) => submit(runtime, { type: 'submit', transaction }),
+    submit: (transaction, client) => submit(runtime, { type: 'submit', transaction, client }),
+    saveRequest: (request) => submit(runtime, { type: 'saveRequest', request }),
     relay: (transaction) => submit(runtime, { type: 'submit', transaction, isRelayed: true }),
     setUpgradeFile: (transaction) => submit(runtime, { type: 'upgradeFile', transaction }),
     answer({ from, protocol, bytes }) {
@@ -137,11 +145,27 @@ export function createRuntime(parts: RuntimeParts): Runtime {
 
 function submit(
   runtime: RuntimeState,
-  event: { type: 'submit' | 'upgradeFile'; transaction: Transaction; isRelayed?: boolean },
+  event:
+    | {
+        type: 'submit' | 'upgradeFile';
+        transaction: Transaction;
+        isRelayed?: boolean;
+        client?: ClientWrite | undefined;
+      }
+    | { type: 'saveRequest'; request: ClientRequest },
 ): ReturnType<Runtime['submit']> {
   const requestId = runtime.nextId++;
+  const hasClient = event.type === 'submit' && event.client !== undefined;
+  const timer =
+    hasClient && runtime.parts.store.isLight && chainClock.pace() !== null
+      ? setTimeout(dispatch, PACED_VERDICT_WAIT_MS, runtime, { type: 'verdictOverdue', requestId }).unref()
+      : undefined;
+
   return new Promise((resolve) => {
-    runtime.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
+    runtime.submissions.set(requestId, ({ idHex, violation }) => {
+      clearTimeout(timer);
+      resolve({ idHex, violation });
+    });
     dispatch(runtime, { ...event, requestId });
   });
 }

@@ -91,3 +91,32 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
     ...common,
   });
 }
+
+/** Rewords the failure of signing calls that were sent, and not answered. The code stays. */
+export function explainUnknownOutcome(
+  error: WattmeshError,
+  writes: readonly { method: string; params: unknown }[],
+): WattmeshError {
+  // A proxy that refuses a request does not pass it on.
+  const { status, url, code } = error.details;
+  if (typeof status === 'number' && status >= 400 && status < 500) return error;
+
+  const hasIds = writes.every(
+    ({ params }) => typeof (params as { requestId?: unknown } | undefined)?.requestId === 'string',
+  );
+  const listing = writes.every(({ method }) => method.startsWith('market_'))
+    ? '"wattmesh market orders" (market_listOrders)'
+    : 'the outbox ("wattmesh rpc tx_getOutbox")';
+  const failure =
+    error.code === 'NODE_UNREACHABLE' ? `the connection to ${url} broke (${code})` : error.message;
+
+  return new WattmeshError({
+    code: error.code,
+    message: `${failure}; the write may have arrived`,
+    remedy: hasIds
+      ? 'repeat it with the same request id: the node submits it at most once'
+      : `once the node answers, look for it in ${listing}, and send it again only if it is missing; a write with --request-id (requestId) is always safe to repeat`,
+    details: { ...error.details, mayHaveArrived: true },
+    cause: error,
+  });
+}

@@ -1,8 +1,16 @@
 /** A typed RPC client, derived from the same method table as the server. */
+
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, Agent as TlsAgent } from 'node:https';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { answerOf, type CallOutcome, connectionError, foreignResponse, RETRY } from './client-errors.ts';
+import {
+  answerOf,
+  type CallOutcome,
+  connectionError,
+  explainUnknownOutcome,
+  foreignResponse,
+  RETRY,
+} from './client-errors.ts';
 import {
   type ClientSocket,
   type ConnectionOptions,
@@ -11,6 +19,7 @@ import {
 } from './client-socket.ts';
 import type { MethodName, ParamsInput, Result } from './schema/methods.ts';
 import type { SubscriptionEvent, Topic } from './schema/rpc.ts';
+import { SIGNING_METHODS } from './signing-methods.ts';
 
 /** Parameters may be left out where none is required. */
 export type CallArguments<M extends MethodName> =
@@ -24,7 +33,8 @@ export interface BatchCall<M extends MethodName = MethodName> {
 export interface RpcClient {
   /**
    * Errors: the node's own as WattmeshError with the reason as its code; `NODE_UNREACHABLE`, `RPC_TIMEOUT`,
-   * `RPC_BAD_RESPONSE`.
+   * `RPC_BAD_RESPONSE`. A call that the node signs is never repeated once it may have arrived; its error then has
+   * `details.mayHaveArrived`.
    */
   call<M extends MethodName>(method: M, ...params: CallArguments<M>): Promise<Result<M>>;
   /** A call whose method is only known at run time. */
@@ -55,7 +65,21 @@ export interface RpcClientOptions {
   timeoutMs?: number | undefined;
 }
 
+interface Call {
+  jsonrpc: string;
+  id: number;
+  method: string;
+  params: unknown;
+}
+
+interface Delivery extends ConnectionOptions {
+  agent: Agent | false;
+  /** The request's calls that the node signs. */
+  writes: readonly Call[];
+}
+
 const DEFAULT_TIMEOUT_MS = 30_000;
+const MAX_SOCKETS = 16;
 const HTTP_REQUEST_TIMEOUT = 408;
 
 const usesTls = (url: string): boolean => /^https:/i.test(url);
@@ -69,25 +93,21 @@ function listCredentials({ login, token }: RpcClientOptions): Record<string, str
 }
 
 export function createRpcClient(options: RpcClientOptions): RpcClient {
-  const agent = new (usesTls(options.url) ? TlsAgent : Agent)({ keepAlive: true, maxSockets: 16 });
+  const Pool = usesTls(options.url) ? TlsAgent : Agent;
+  const agent = new Pool({ keepAlive: true, maxSockets: MAX_SOCKETS });
+  // A stale connection fails just like one that broke after the node read the request, so each write opens its own.
+  const writeAgent = new Pool({ keepAlive: false, maxSockets: MAX_SOCKETS });
   const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   const target = { url: options.url, ca: options.ca, headers: listCredentials(options) };
   let nextId = 1;
   let socket: Promise<ClientSocket> | null = null;
 
-  const post = async (body: unknown): Promise<unknown> => {
-    const text = JSON.stringify(body);
-    const endMs = performance.now() + timeoutMs;
-    let response = await exchange({ ...target, agent, timeoutMs }, text);
-
-    // Retry on a new connection: the other idle ones have probably been closed too.
-    while (response === RETRY) {
-      const leftMs = endMs - performance.now();
-      if (leftMs <= 0) throw connectionError('ETIMEDOUT', options.url);
-      response = await exchange({ ...target, agent: false, timeoutMs: leftMs }, text);
-    }
-
-    return response;
+  const post = (body: Call | Call[]): Promise<unknown> => {
+    const writes = [body].flat().filter(({ method }) => SIGNING_METHODS.has(method));
+    return send(
+      { ...target, agent: writes.length > 0 ? writeAgent : agent, timeoutMs, writes },
+      JSON.stringify(body),
+    );
   };
 
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {
@@ -137,6 +157,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     },
     close() {
       agent.destroy();
+      writeAgent.destroy();
       void socket?.then(
         (opened) => opened.close(),
         () => undefined,
@@ -146,13 +167,43 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
   };
 }
 
-/** One POST. `RETRY`: the node did not read the request, because it had closed the connection or was too busy. */
-function exchange(target: ConnectionOptions & { agent: Agent | false }, text: string): Promise<unknown> {
-  const { url, ca, agent, headers, timeoutMs } = target;
-  return new Promise((resolve, reject) => {
-    const content = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
+async function send(delivery: Delivery, text: string): Promise<unknown> {
+  const endMs = performance.now() + delivery.timeoutMs;
+  let response = await exchange(delivery, text);
+
+  // Retry on a new connection: the other idle ones have probably been closed too.
+  while (response === RETRY) {
+    const leftMs = endMs - performance.now();
+    if (leftMs <= 0) throw connectionError('ETIMEDOUT', delivery.url);
+    response = await exchange({ ...delivery, agent: false, timeoutMs: leftMs }, text);
+  }
+
+  return response;
+}
+
+/** One POST. `RETRY`: the node was too busy to read the request, or a kept connection broke under a repeatable one. */
+function exchange({ url, ca, agent, headers, timeoutMs, writes }: Delivery, text: string): Promise<unknown> {
+  return new Promise((resolve, rejectWith) => {
+    const isWrite = writes.length > 0;
+    const content = {
+      'content-type': 'application/json',
+      'content-length': String(Buffer.byteLength(text)),
+      ...(isWrite && { connection: 'close' }),
+    };
     const options = { method: 'POST', agent, headers: { ...headers, ...content } };
     const request = usesTls(url) ? httpsRequest(url, { ...options, ca }) : httpRequest(url, options);
+
+    let mayHaveArrived = false;
+    const reject = (error: WattmeshError): void =>
+      rejectWith(mayHaveArrived ? explainUnknownOutcome(error, writes) : error);
+    if (isWrite) {
+      request.once('socket', (socket) => {
+        mayHaveArrived = !socket.connecting && !socket.destroyed;
+        socket.once(usesTls(url) ? 'secureConnect' : 'connect', () => {
+          mayHaveArrived = true;
+        });
+      });
+    }
 
     const timer = setTimeout(() => {
       reject(connectionError('ETIMEDOUT', url));
@@ -164,7 +215,7 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
       else reject(connectionError(error.code ?? error.message, url, error));
     };
 
-    request.on('error', (error) => fail(error, true));
+    request.on('error', (error) => fail(error, !isWrite));
     request.on('response', (response) => {
       // A node that was stalled for seconds finds the request's time limit passed before it reads the socket.
       if (response.statusCode === HTTP_REQUEST_TIMEOUT) {
@@ -176,7 +227,11 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
       readJson(response, url).then(
         (value) => {
           clearTimeout(timer);
-          resolve(value);
+          // A proxy may report in JSON that it lost the node.
+          const isForeign =
+            isWrite && !Array.isArray(value) && (value as Partial<Call> | null)?.jsonrpc !== '2.0';
+          if (isForeign) reject(foreignResponse(response.statusCode!, url, value));
+          else resolve(value);
         },
         (error: unknown) => {
           clearTimeout(timer);

@@ -60,8 +60,10 @@ export function invalidParams(message: string, details: Record<string, unknown> 
 }
 
 const RULE_REMEDIES: Partial<Record<ErrorCode, string>> = {
+  TX_WINDOW_CLOSED: 'submit a transaction for an open step',
+  TX_WINDOW_NOT_OPEN: 'wait until its step opens, or submit a transaction for an open step',
   ORDER_CREDIT:
-    'order less, cancel an open order, pay the community what is due, or ask its regulator for a higher credit limit',
+    'order less, cancel an open order (wattmesh market cancel ID), pay the community what is due, or ask its regulator for a higher credit limit',
 };
 
 /** For a transaction that breaks a rule: the rule's own code becomes the reason. */

@@ -23,6 +23,7 @@ import { calendarWarnings } from './calendar.ts';
 import { clockWarnings } from './clock.ts';
 import { memberCreditWarnings, ownCreditWarnings } from './credit.ts';
 import { deviceWarnings } from './devices.ts';
+import { checkWrites } from './dropped-writes.ts';
 import { finalityWarnings } from './finality.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { trackNetwork } from './network.ts';
@@ -107,6 +108,7 @@ function buildReport(
     ...(isProven(state) ? bandWarnings(genesis, state) : []),
     ...authorityWarnings(access),
     ...checkSigning(access.core, access.nowMs()),
+    ...checkWrites(access),
     ...abandoned.warnings,
     ...gateway,
     ...deviceWarnings(metering),

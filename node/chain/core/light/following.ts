@@ -30,7 +30,7 @@ import {
   penalise,
   sendRequest,
 } from './machine.ts';
-import { ownOrders } from './own-orders.ts';
+import { listOwnContracts, ownOrders } from './own-orders.ts';
 import { createProvenState, notStoredError } from './proven-state.ts';
 import { isAvoided } from './rewind.ts';
 import { NO_ACCOUNT, scopeAfter } from './scope.ts';
@@ -248,6 +248,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
     miners,
     genesisRoot,
     ownOrders: (step) => ownOrders(machine, step),
+    ownContracts: (step) => listOwnContracts(machine, step),
   });
   Object.assign(known.execution, { state });
   known.hasState = true;

@@ -1,6 +1,7 @@
 /** A light node's view of the state: only the parts that full nodes have proven. */
 
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { GENESIS_AUTHORITIES } from '../../protocol/authority-types.ts';
 import { NO_UPGRADES } from '../../protocol/state.ts';
 import {
@@ -47,6 +48,40 @@ export function createMemberState({ members }: KnownMembers, genesisRoot: Uint8A
 /** Whether a full node has provided the state, which a start from stored headers lacks. */
 export const isProven = (state: StateStore): boolean => 'market' in state;
 
+/** The result of a check or query; undefined if it needs a part of the state that a light node lacks. */
+export function ifStored<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return undefined;
+    throw error;
+  }
+}
+
+/** A copy that takes the member's orders and contracts, so that the market's own rules can judge the next one. */
+function forkBooks(state: StateStore, ownContracts: StateStore['contracts']): StateStore {
+  const copyByStep = <T>(read: (step: number) => readonly T[]) => {
+    const copies = new Map<number, T[]>();
+    return (step: number): T[] => getOrInsert(copies, step, () => [...read(step)]);
+  };
+  const orders = copyByStep(state.orders);
+  const sealed = copyByStep(state.sealed);
+  const contracts = copyByStep(ownContracts);
+  const reserves = new Map<number, bigint>();
+
+  return createPartialState({
+    ...state,
+    orders,
+    sealed,
+    contracts,
+    pushOrder: (step, order) => void orders(step).push(order),
+    pushSealed: (step, order) => void sealed(step).push(order),
+    pushContract: (step, contract) => void contracts(step).push(contract),
+    reservedNanoEur: (account) => reserves.get(account) ?? state.reservedNanoEur(account),
+    setReservedNanoEur: (account, nanoEur) => void reserves.set(account, nanoEur),
+  });
+}
+
 export function createProvenState(
   parts: ProvenParts,
   given: {
@@ -55,6 +90,7 @@ export function createProvenState(
     genesisRoot: Uint8Array;
     /** Orders of this node's member that the chain holds. */
     ownOrders: StateStore['orders'];
+    ownContracts: StateStore['contracts'];
   },
 ): StateStore {
   const { miners, genesisRoot } = given;
@@ -64,8 +100,9 @@ export function createProvenState(
     return found;
   };
 
-  return createPartialState({
+  const state: StateStore = createPartialState({
     genesisRoot,
+    fork: () => forkBooks(state, given.ownContracts),
     tree: () => parts.tree,
     root: () => parts.tree.root,
     market: () => parts.get('market')!,
@@ -89,4 +126,5 @@ export function createProvenState(
     referenceForecast: () => referenceParts(parts),
     forecastPrice: () => null,
   });
+  return state;
 }

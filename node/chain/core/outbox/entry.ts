@@ -1,5 +1,6 @@
 /** What the outbox stores about one of this node's own transactions. */
 
+import { DAY_MS } from '../../../platform/util/time.ts';
 import { type Violation, violation } from '../../market/violation.ts';
 import type { Transaction } from '../../protocol/types.ts';
 
@@ -25,6 +26,8 @@ export interface OutboxEntry {
   readonly acceptedHeight: number;
   /** Market clock from which a block may include it. */
   readonly opensAtMs: number;
+  /** A client asked for it, and must be told if it is dropped. The node's agent and roles look after their own. */
+  hasClient: boolean;
   status: OutboxStatus;
   /** No reorganisation can change the status any more. */
   isSettled: boolean;
@@ -33,6 +36,32 @@ export interface OutboxEntry {
   /** The latest reason for which this node or a peer would not include it. */
   refusal: Violation | null;
 }
+
+/** A signing call that carried a `requestId`. */
+export interface ClientRequest {
+  readonly id: string;
+  /** Hash of the method and its parameters. */
+  readonly digest: string;
+  /** The result, as JSON. */
+  readonly answer: string;
+  readonly acceptedMs: number;
+}
+
+/** Marks a submission as a client's. Its request is saved in the same batch as the transaction. */
+export interface ClientWrite {
+  readonly request?: ClientRequest | undefined;
+}
+
+/** One atomic write. `removed` holds entry numbers, and a null request deletes its id. */
+export interface OutboxChanges {
+  readonly entries: readonly OutboxEntry[];
+  readonly removed: readonly number[];
+  readonly requests: ReadonlyMap<string, ClientRequest | null>;
+  readonly sync: boolean;
+}
+
+/** How long request ids, and clients' dropped transactions, are kept. */
+export const CLIENT_MEMORY_MS = 7 * DAY_MS;
 
 /** Why an expired or invalid transaction is in no block; null for any other. */
 export function explainDrop({ status, refusal }: OutboxEntry): Violation | null {
@@ -49,4 +78,5 @@ export interface OutboxView {
   /** Oldest first. */
   list(): Readonly<OutboxEntry>[];
   listWaiting(): Readonly<OutboxEntry>[];
+  findRequest(id: string): ClientRequest | undefined;
 }

@@ -1,9 +1,12 @@
 /** Derives each entry's fate from the main chain, across reorganisations, restarts and a replaced chain database. */
 
 import { partitionPoint } from '../../../platform/util/binary-search.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { findCommonAncestor, type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
+import { buildCancel } from '../../market/rules/orders.ts';
 import { type Violation, violation } from '../../market/violation.ts';
-import { createBody, kindOf, slotKey, transactionIdHex } from '../../protocol/codec.ts';
+import { bodyRoot, kindOf, slotKey, transactionIdHex } from '../../protocol/codec.ts';
+import { isDecree } from '../../protocol/kinds.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import type { Chain } from '../chain.ts';
 import type { Notice } from '../events.ts';
@@ -47,6 +50,7 @@ function noteBlock(machine: OutboxMachine, block: HeaderNode, transactions: read
     const holder = machine.slots.get(slotKey(transaction.body));
 
     if (holder !== undefined && holder !== entry && !holder.isSettled) displace(machine, holder, block);
+    if (isDecree(kindOf(transaction.body))) displaceDecrees(machine, transaction, block);
     if (entry === undefined || entry.status === 'final') continue;
 
     const isNoted = entry.status === 'included' && entry.block?.idHex === block.idHex;
@@ -57,14 +61,25 @@ function noteBlock(machine: OutboxMachine, block: HeaderNode, transactions: read
   }
 }
 
-/** Miners drop a cancellation that reaches them before its order, so it is offered again as soon as that is in the book. */
+/** Older miners drop a cancellation that reaches them before its order, so it is offered again once that is in the book. */
 function hastenCancel({ slots }: OutboxMachine, { body }: Transaction): void {
   if (kindOf(body) !== 'order' && kindOf(body) !== 'reveal') return;
 
-  const { step, account, sequence } = body;
-  const payload = { orderSequence: sequence };
-  const cancel = slots.get(slotKey(createBody({ kind: 'cancel', step, account, sequence, payload })));
+  const cancel = slots.get(slotKey(buildCancel(body)));
   if (cancel !== undefined) cancel.offeredMs = null;
+}
+
+/** All decrees share one series of numbers, whatever their kind and window. */
+function displaceDecrees(machine: OutboxMachine, mined: Transaction, block: HeaderNode): void {
+  for (const entry of [...machine.unsettled]) {
+    const { body } = entry.transaction;
+    const isRival = isDecree(kindOf(body)) && body.sequence === mined.body.sequence;
+    if (!isRival || entry.idHex === transactionIdHex(mined)) continue;
+
+    // The same decree took effect with other regulators' signatures, so nobody must be told to repeat it.
+    if (equalBytes(bodyRoot(body), bodyRoot(mined.body))) entry.hasClient = false;
+    displace(machine, entry, block);
+  }
 }
 
 function displace(machine: OutboxMachine, entry: Entry, block: HeaderNode): void {
@@ -197,14 +212,29 @@ function reviewEntry(machine: OutboxMachine, entry: Entry, clocks: { tipMs: numb
     updateEntry(machine, entry, { status: isCertain ? 'expired' : 'unknown', block: chain.tip() });
   }
 
-  // Until its window has closed on the final chain, any miner that holds it may still include it.
-  if (clocks.finalMs >= entry.closesAtMs) updateEntry(machine, entry, { isSettled: true });
+  // Until the final chain has closed its window or used its number, any miner that holds it may still include it.
+  if (clocks.finalMs >= entry.closesAtMs || isNumberSpent(chain, entry))
+    updateEntry(machine, entry, { isSettled: true });
+}
+
+/** Whether a final block gave a decree's number to another. Other kinds have short windows, and wait for their end. */
+function isNumberSpent(chain: Chain, { transaction, status, refusal, block }: Entry): boolean {
+  if (status !== 'invalid' || refusal?.message !== SLOT_TAKEN.message || block === null) return false;
+  return isDecree(kindOf(transaction.body)) && block.height <= chain.finalOnDisk().height;
 }
 
 function forgetOldest(machine: OutboxMachine): void {
-  const { entries, unsettled, limits } = machine;
+  const { entries, unsettled, limits, now } = machine;
+  let excess = entries.size - unsettled.size - limits.settled;
+
   for (const entry of entries.values()) {
-    if (entries.size - unsettled.size <= limits.settled) return;
-    if (entry.isSettled) removeEntry(machine, entry);
+    if (excess <= 0) return;
+    if (!entry.isSettled) continue;
+
+    // A warning names a client's dropped write, and must also see the decree that repeated it.
+    const isNews = (entry.hasClient && entry.status !== 'final') || isDecree(kindOf(entry.transaction.body));
+    const isKept = isNews && now.wallMs < entry.acceptedMs + limits.rememberMs && excess <= limits.remembered;
+    if (!isKept) removeEntry(machine, entry);
+    excess--;
   }
 }

@@ -7,17 +7,31 @@ import type { Transaction, TransactionBody, TransactionKind } from '../../protoc
 import type { CoreEvent, Effect, Now } from '../events.ts';
 import { windowOf } from '../mempool.ts';
 import type { Core } from '../node.ts';
-import type { BlockPosition, OutboxEntry, OutboxStatus } from './entry.ts';
+import {
+  type BlockPosition,
+  type ClientRequest,
+  explainDrop,
+  type OutboxEntry,
+  type OutboxStatus,
+} from './entry.ts';
 
 export interface OutboxLimits {
   /** Entries in no block, beyond which all but the urgent kinds are refused. */
   readonly waiting: number;
   /** Settled entries that are kept for queries. */
   readonly settled: number;
+  /** Request ids, and likewise clients' dropped entries, that are kept for `rememberMs`. */
+  readonly remembered: number;
+  readonly rememberMs: number;
 }
 
 export interface OutboxOptions {
-  readonly stored: { readonly entries: readonly OutboxEntry[]; readonly nextNumber: number };
+  readonly stored: {
+    readonly entries: readonly OutboxEntry[];
+    readonly nextNumber: number;
+    /** Oldest first. */
+    readonly requests: readonly ClientRequest[];
+  };
   /** Full nodes: the rule that a transaction would break in the next block. */
   readonly checkNext?: (body: TransactionBody) => Violation | null;
   /** Light nodes: the member whose transactions the blocks show. */
@@ -43,6 +57,7 @@ export interface Entry extends OutboxEntry {
 /** The callers that await the answer for one entry. */
 export interface Submission {
   readonly requestIds: number[];
+  readonly request: ClientRequest | undefined;
   isSaved: boolean;
   /** Light nodes wait until this monotonic time for a full node's verdict. */
   answerByMs: number;
@@ -59,6 +74,19 @@ export interface OfferQueue {
   restUntilMs: number;
 }
 
+interface Batch {
+  readonly entries: Set<Entry>;
+  readonly removed: number[];
+  readonly requests: Map<string, ClientRequest | null>;
+  /** The callers of `saveRequest`. */
+  readonly callers: { readonly requestId: number; readonly request: ClientRequest }[];
+  sync: boolean;
+}
+
+export function createBatch(): Batch {
+  return { entries: new Set(), removed: [], requests: new Map(), callers: [], sync: false };
+}
+
 export interface OutboxMachine {
   readonly core: Core;
   readonly options: OutboxOptions;
@@ -71,11 +99,13 @@ export interface OutboxMachine {
   /** The entry that holds each slot. */
   readonly slots: Map<string, Entry>;
   readonly submissions: Map<Entry, Submission>;
+  /** By id, oldest first. */
+  readonly requests: Map<string, ClientRequest>;
   nextNumber: number;
 
   /** Changes for the next write. Only one write is in flight, so concurrent submissions share the next sync. */
-  unsaved: { readonly entries: Set<Entry>; readonly removed: number[]; sync: boolean };
-  saving: OutboxMachine['unsaved'] | null;
+  unsaved: Batch;
+  saving: Batch | null;
   /** Set from a failed write until one succeeds. */
   saveFailure: { readonly violation: Violation; readonly retryMs: number } | null;
 
@@ -98,7 +128,7 @@ export interface OutboxMachine {
 /** Losing one of these costs money, and each can exist only once per step or order: they are never refused for room. */
 const URGENT_KINDS: ReadonlySet<TransactionKind> = new Set(['reading', 'reveal', 'cancel']);
 
-export const isUrgent = ({ body }: Transaction): boolean => URGENT_KINDS.has(kindOf(body));
+export const isUrgent = ({ body }: Pick<Transaction, 'body'>): boolean => URGENT_KINDS.has(kindOf(body));
 
 /** A reveal that leaves before its window opens would show the order to those who can still bid against it. */
 export function isHeldBack({ core }: OutboxMachine, entry: OutboxEntry): boolean {
@@ -150,6 +180,39 @@ export function updateEntry(
   machine.unsaved.entries.add(entry);
   // Other changes follow from the chain again. This one must not be forgotten: the sender may replace the transaction.
   if (change.status === 'invalid') machine.unsaved.sync = true;
+
+  // Its caller gets an error, so no promise is broken, and the request may be made again.
+  const submission = machine.submissions.get(entry);
+  if (submission === undefined || findRefusal(machine, entry, submission) === null) return;
+  entry.hasClient = false;
+  if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
+}
+
+/** Why a submission fails. A full node has made its promise once the entry is saved. */
+export function findRefusal(
+  { isLight }: OutboxMachine,
+  entry: Entry,
+  { isSaved }: Submission,
+): Violation | null {
+  return isLight || !isSaved ? explainDrop(entry) : null;
+}
+
+/** Adds a request to the next write, and forgets those beyond the limits. */
+export function rememberRequest(machine: OutboxMachine, request: ClientRequest): void {
+  const { requests, unsaved, limits } = machine;
+  requests.set(request.id, request);
+  unsaved.requests.set(request.id, request);
+  unsaved.sync = true;
+
+  for (const { id, acceptedMs } of requests.values()) {
+    if (requests.size <= limits.remembered && request.acceptedMs - acceptedMs <= limits.rememberMs) return;
+    forgetRequest(machine, id);
+  }
+}
+
+export function forgetRequest({ requests, unsaved }: OutboxMachine, id: string): void {
+  requests.delete(id);
+  unsaved.requests.set(id, null);
 }
 
 function indexEntry({ unsettled, waiting, slots }: OutboxMachine, entry: Entry): void {

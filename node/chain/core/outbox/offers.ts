@@ -200,7 +200,8 @@ function noteVerdict(
   verdict: Violation | null | undefined,
 ): void {
   const submission = machine.submissions.get(entry);
-  if (verdict === null) {
+  // An older peer says this of a cancellation whose order or reveal still waits.
+  if (verdict === null || verdict?.code === 'ORDER_NOT_OPEN') {
     if (submission !== undefined) submission.answerByMs = 0;
     return;
   }

@@ -9,21 +9,37 @@ import type { CoreEvent } from '../events.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import type { Mempool, PendingTransaction } from '../mempool.ts';
 import type { Core } from '../node.ts';
+import { CLIENT_MEMORY_MS } from './entry.ts';
 import { followChain, onBlockLoaded, onNotice } from './fates.ts';
 import {
   addEntry,
+  createBatch,
   type Entry,
   isHeldBack,
   type OutboxLimits,
   type OutboxMachine,
   type OutboxOptions,
+  rememberRequest,
   stepCore,
 } from './machine.ts';
 import { nextOfferMs, onOfferAnswer, onPeerDown, onPeerUp, sendOffers } from './offers.ts';
 import { type Relayed, relay } from './repeats.ts';
-import { answer, answerDue, nextSubmissionMs, onSaved, onSubmit, saveChanges } from './submissions.ts';
+import {
+  answer,
+  answerDue,
+  nextSubmissionMs,
+  onSaved,
+  onSubmit,
+  onVerdictOverdue,
+  saveChanges,
+} from './submissions.ts';
 
-const LIMITS: OutboxLimits = { waiting: DEFAULT_LIMITS.mempoolCount, settled: 4096 };
+const LIMITS: OutboxLimits = {
+  waiting: DEFAULT_LIMITS.mempoolCount,
+  settled: 4096,
+  remembered: 50_000,
+  rememberMs: CLIENT_MEMORY_MS,
+};
 /** Offers count down from here. The core's requests count up from 1, and those of its deep forks down from -1. */
 const FIRST_REQUEST_ID = -(2 ** 48);
 
@@ -36,6 +52,7 @@ export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
       get: (idHex) => machine.entries.get(idHex),
       list: () => [...machine.entries.values()],
       listWaiting: () => [...machine.waiting],
+      findRequest: (id) => machine.requests.get(id),
     },
     mempool: addWaiting(machine),
     step(event, now) {
@@ -70,8 +87,9 @@ function createMachine(core: Core, options: OutboxOptions): OutboxMachine {
     waiting: new Set(),
     slots: new Map(),
     submissions: new Map(),
+    requests: new Map(options.stored.requests.map((request) => [request.id, request])),
     nextNumber: options.stored.nextNumber,
-    unsaved: { entries: new Set(), removed: [], sync: false },
+    unsaved: createBatch(),
     saving: null,
     saveFailure: null,
     scanned: null,
@@ -94,9 +112,14 @@ function handle(machine: OutboxMachine, event: CoreEvent, relayed: Relayed): voi
     case 'submit': {
       const { requestId, transaction } = event;
       // A light node has no gossip to pass a transaction on.
-      if (!event.isRelayed || machine.isLight) return onSubmit(machine, requestId, transaction);
+      if (!event.isRelayed || machine.isLight) return onSubmit(machine, event);
       return answer(machine, requestId, transactionIdHex(transaction), relay(machine, transaction, relayed));
     }
+    case 'saveRequest':
+      machine.unsaved.callers.push(event);
+      return rememberRequest(machine, event.request);
+    case 'verdictOverdue':
+      return onVerdictOverdue(machine, event.requestId);
     case 'outboxSaved':
       return onSaved(machine, event.failure);
     case 'blockLoaded':

@@ -6,11 +6,12 @@
 import { transactionBytes } from '../../consensus/apply-block.ts';
 import { marketClockMs } from '../../consensus/header-chain.ts';
 import type { Violation } from '../../market/violation.ts';
-import { transactionIdHex } from '../../protocol/codec.ts';
+import { kindOf, transactionIdHex } from '../../protocol/codec.ts';
+import { isDecree } from '../../protocol/kinds.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import { type PendingTransaction, TRANSIENT_VIOLATIONS } from '../mempool.ts';
-import { canOffer, isUrgent, type OutboxMachine, stepCore } from './machine.ts';
+import { canOffer, describeTip, isUrgent, type OutboxMachine, stepCore } from './machine.ts';
 import { admit, noteRefusal, offer, queueRelayed } from './offers.ts';
 
 /** The interval between the offers of one transaction doubles this often. */
@@ -66,6 +67,24 @@ export function repeatOffers(machine: OutboxMachine): void {
   }
 }
 
+/**
+ * A light node passes this verdict on to its client, so the transaction must stay out of the mempool. Decrees and the
+ * urgent kinds may depend on a transaction that is still on its way.
+ */
+function refuseFirstOffer(machine: OutboxMachine, transaction: Transaction): Violation | null {
+  if (isUrgent(transaction) || isDecree(kindOf(transaction.body))) return null;
+
+  const unfit = machine.core.mempool.check(transaction, describeTip(machine));
+  if (unfit !== null) return unfit;
+
+  // A duplicate may be this very transaction, in a block.
+  const violation = findLastingViolation(machine, transaction);
+  if (violation !== null && violation.code !== 'TX_DUPLICATE') {
+    machine.effects.push({ type: 'notify', notice: { type: 'dropped', transaction, violation } });
+  }
+  return violation;
+}
+
 /** When, and on which tip, a pending transaction of another node was last passed on. */
 export type Relayed = WeakMap<PendingTransaction, { monoMs: number; tipHex: string }>;
 
@@ -78,10 +97,12 @@ export function relay(machine: OutboxMachine, transaction: Transaction, relayed:
   const idHex = transactionIdHex(transaction);
   const firstSeenMs = core.mempool.firstSeenMs(idHex) ?? now.wallMs;
   const pending = core.mempool.get(idHex);
-
-  const refusal = stepCore(machine, { type: 'submit', requestId: 0, transaction });
   const pauseMs = inclusionMs(machine) / 2;
-  if (refusal !== null || now.wallMs < firstSeenMs + pauseMs) return refusal;
+  const isFirstOffer = now.wallMs < firstSeenMs + pauseMs;
+
+  const foreseen = isFirstOffer && pending === undefined ? refuseFirstOffer(machine, transaction) : null;
+  const refusal = foreseen ?? stepCore(machine, { type: 'submit', requestId: 0, transaction });
+  if (refusal !== null || isFirstOffer) return refusal;
 
   const broken = findLastingViolation(machine, transaction);
   if (broken !== null || pending === undefined) return broken;

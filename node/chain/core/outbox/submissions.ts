@@ -1,21 +1,26 @@
 /** Accepts this node's own transactions: each is checked, then saved, and only then sent and acknowledged. */
 
+import { buildCancel } from '../../market/rules/orders.ts';
 import { type Violation, violation } from '../../market/violation.ts';
-import { slotKey, transactionIdHex } from '../../protocol/codec.ts';
+import { kindOf, slotKey, transactionIdHex } from '../../protocol/codec.ts';
 import type { Transaction } from '../../protocol/types.ts';
+import type { CoreEvent } from '../events.ts';
 import { findWindow, SLOT_INCLUDED, SLOT_PENDING } from '../mempool.ts';
-import { explainDrop } from './entry.ts';
 import {
   addEntry,
   canOffer,
+  createBatch,
   describeTip,
   type Entry,
+  findRefusal,
+  forgetRequest,
   isUrgent,
   type OutboxMachine,
+  rememberRequest,
   type Submission,
   updateEntry,
 } from './machine.ts';
-import { offerFirst } from './offers.ts';
+import { offer, offerFirst } from './offers.ts';
 
 /** How long a light node waits for a full node's verdict before it acknowledges on its own. */
 const VERDICT_WAIT_MS = 5000;
@@ -30,7 +35,10 @@ export function answer(
   machine.effects.push({ type: 'submitted', requestId, idHex, violation: refusal });
 }
 
-export function onSubmit(machine: OutboxMachine, requestId: number, transaction: Transaction): void {
+export function onSubmit(
+  machine: OutboxMachine,
+  { requestId, transaction, client }: Extract<CoreEvent, { type: 'submit' }>,
+): void {
   const { core, now } = machine;
   const idHex = transactionIdHex(transaction);
 
@@ -49,6 +57,7 @@ export function onSubmit(machine: OutboxMachine, requestId: number, transaction:
     acceptedMs: Math.floor(now.wallMs),
     acceptedHeight: core.chain.tip().height,
     opensAtMs: findWindow(core.chain.rules, at.state, transaction.body).fromMs,
+    hasClient: client !== undefined,
   };
   const fate = { status: 'waiting', isSettled: false, block: null, refusal: null } as const;
   const entry = addEntry(machine, { ...accepted, ...fate }, false);
@@ -56,12 +65,20 @@ export function onSubmit(machine: OutboxMachine, requestId: number, transaction:
   const answerByMs = now.monoMs + (machine.isLight ? VERDICT_WAIT_MS : 0);
   machine.submissions.set(entry, {
     requestIds: [requestId],
+    request: client?.request,
     isSaved: false,
     answerByMs,
     refusedBy: new Set(),
   });
   machine.unsaved.entries.add(entry);
   machine.unsaved.sync = true;
+  if (client?.request !== undefined) rememberRequest(machine, client.request);
+}
+
+export function onVerdictOverdue({ submissions }: OutboxMachine, requestId: number): void {
+  for (const submission of submissions.values()) {
+    if (submission.requestIds.includes(requestId)) submission.answerByMs = 0;
+  }
 }
 
 function checkSubmission(
@@ -88,12 +105,13 @@ function checkSubmission(
 /** Starts a write, unless one is in flight. */
 export function saveChanges(machine: OutboxMachine): void {
   const { unsaved, saving, saveFailure, now } = machine;
-  if (saving !== null || unsaved.entries.size + unsaved.removed.length === 0) return;
+  const { entries, removed, requests, sync } = unsaved;
+  if (saving !== null || entries.size + removed.length + requests.size === 0) return;
   if (saveFailure !== null && now.monoMs < saveFailure.retryMs) return;
 
   machine.saving = unsaved;
-  machine.unsaved = { entries: new Set(), removed: [], sync: false };
-  machine.effects.push({ type: 'saveOutbox', ...unsaved, entries: [...unsaved.entries] });
+  machine.unsaved = createBatch();
+  machine.effects.push({ type: 'saveOutbox', entries: [...entries], removed, requests, sync });
 }
 
 export function onSaved(machine: OutboxMachine, failure: Violation | null): void {
@@ -103,7 +121,14 @@ export function onSaved(machine: OutboxMachine, failure: Violation | null): void
 
   if (failure !== null) {
     machine.unsaved.removed.push(...saved.removed);
+    for (const id of saved.requests.keys())
+      machine.unsaved.requests.set(id, machine.requests.get(id) ?? null);
     machine.unsaved.sync = true;
+  }
+
+  for (const { requestId, request } of saved.callers) {
+    if (failure !== null) forgetRequest(machine, request.id);
+    answer(machine, requestId, '', failure);
   }
 
   for (const entry of saved.entries) {
@@ -122,7 +147,16 @@ export function onSaved(machine: OutboxMachine, failure: Violation | null): void
 
 function release(machine: OutboxMachine, entry: Entry): void {
   entry.isReleased = true;
-  if (canOffer(machine, entry)) offerFirst(machine, entry);
+  if (!canOffer(machine, entry)) return;
+  offerFirst(machine, entry);
+
+  // The block that includes a reveal may be the last one that can include its cancellation.
+  const { body } = entry.transaction;
+  const cancel = kindOf(body) === 'reveal' ? machine.slots.get(slotKey(buildCancel(body))) : undefined;
+  if (cancel === undefined || !canOffer(machine, cancel)) return;
+  if (!machine.isLight) offer(machine, entry);
+  cancel.asked = [];
+  offer(machine, cancel);
 }
 
 /** Answers the submissions that are decided. */
@@ -138,8 +172,8 @@ export function answerDue(machine: OutboxMachine): void {
 
 /** Undefined: not decided yet. */
 function decide(machine: OutboxMachine, entry: Entry, submission: Submission): Violation | null | undefined {
-  const dropped = explainDrop(entry);
-  if (dropped !== null && (machine.isLight || !submission.isSaved)) {
+  const dropped = findRefusal(machine, entry, submission);
+  if (dropped !== null) {
     // A restart must not revive a transaction whose sender was told that it is refused.
     const isSaving = machine.unsaved.entries.has(entry) || machine.saving?.entries.has(entry);
     return isSaving && machine.saveFailure === null ? undefined : dropped;

@@ -1,5 +1,5 @@
 /** Orders of the call auction and their cancellation. */
-import { payloadOf } from '../../protocol/codec.ts';
+import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { OrderPayload, TransactionBody } from '../../protocol/types.ts';
 import { ASK, BID } from '../clearing/interface.ts';
 import type { BlockContext } from '../context.ts';
@@ -15,6 +15,12 @@ import {
   reserve,
   worstCaseNanoEur,
 } from './shared.ts';
+
+/** The terms of an open or a revealed order; null for any other transaction. */
+export function readOrderTerms(body: TransactionBody): OrderPayload | null {
+  if (kindOf(body) === 'reveal') return payloadOf(body, 'reveal').order;
+  return kindOf(body) === 'order' ? payloadOf(body, 'order') : null;
+}
 
 /** Checks the terms common to open and revealed orders. */
 export function checkOrderTerms(
@@ -64,6 +70,11 @@ function checkOrder(context: BlockContext, body: TransactionBody): Violation | n
     checkTrader(context, account, step) ??
     checkOrderTerms(context, body, payloadOf(body, 'order'))
   );
+}
+
+/** The cancellation of the order that has this step, account and sequence. */
+export function buildCancel({ step, account, sequence }: TransactionBody): TransactionBody {
+  return createBody({ kind: 'cancel', step, account, sequence, payload: { orderSequence: sequence } });
 }
 
 function checkCancel(context: BlockContext, body: TransactionBody): Violation | null {

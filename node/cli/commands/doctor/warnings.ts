@@ -34,6 +34,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   MINER_KEY_SHARED: 'miners',
   MINER_SIGNED_TWICE: 'miners',
   CONTROLLER_UNIT: 'controller',
+  WRITE_DROPPED: 'writes',
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',

@@ -9,8 +9,9 @@ import {
 import { CHANGE } from '../../../chain/protocol/membership.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { queuePosition } from '../../access/waiting-writes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
-import { nextSequence, queuePosition, withLatestExpiry } from '../regulator/decree-queue.ts';
+import { nextSequence, withLatestExpiry } from '../regulator/decree-queue.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import {

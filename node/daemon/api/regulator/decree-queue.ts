@@ -1,29 +1,17 @@
 /** Chooses a new decree's sequence number and expiry, given the decrees pending in this node's mempool. */
 
 import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
-import { accountName } from '../../../chain/protocol/accounts.ts';
-import { bodyRoot, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
-import { isDecree } from '../../../chain/protocol/kinds.ts';
+import { bodyRoot, kindOf, payloadOf, slotKey } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
-import { refusalOf } from '../signed-transactions.ts';
-import { precheck } from '../submit.ts';
+import { queuePosition, reviewDecrees, tryDecrees } from '../../access/waiting-writes.ts';
+import { refusalOf } from '../writes/refusals.ts';
 
-/** Leaves out decrees that have become invalid, which only a miner drops from its mempool. */
+/** Leaves out decrees that have become invalid: the next one may take their number. */
 export function waitingDecrees(access: NodeAccess): TransactionBody[] {
-  return access.core.mempool.list().flatMap(({ transaction: { body } }) => {
-    if (!isDecree(kindOf(body))) return [];
-    const refused = precheck(access, body);
-    return refused === null || refused.code === 'ADMIN_SEQUENCE_AHEAD' ? [body] : [];
-  });
-}
-
-/** How many decrees must be included before one with this sequence; negative if that sequence number has passed. */
-export function queuePosition(access: NodeAccess, sequence: number): number {
-  const turns = (sequence - tipState(access).market().adminSequence + DECREE_SEQUENCES) % DECREE_SEQUENCES;
-  return turns < DECREE_SEQUENCES / 2 ? turns : turns - DECREE_SEQUENCES;
+  return reviewDecrees(access).flatMap(({ body, broken }) => (broken === null ? [body] : []));
 }
 
 /** The lowest free sequence number; with `after`, the lowest free one following it. */
@@ -35,10 +23,14 @@ export function nextSequence(access: NodeAccess, after?: number): number {
   return sequence;
 }
 
-/** Postpones the expiry as far as the protocol and the decree's own dates allow, for co-signers. */
-export function withLatestExpiry(access: NodeAccess, body: TransactionBody): TransactionBody {
+/** Postpones the expiry by up to `steps`, as far as the protocol and the decree's own dates allow. */
+export function withLatestExpiry(
+  access: NodeAccess,
+  body: TransactionBody,
+  steps = Number.POSITIVE_INFINITY,
+): TransactionBody {
   const kind = kindOf(body);
-  let step = body.step + rulesOfState(tipState(access)).decreeLeadSteps;
+  let step = body.step + Math.min(steps, rulesOfState(tipState(access)).decreeLeadSteps);
 
   if (kind === 'policy' || kind === 'upgrade') {
     const { fromStep } = payloadOf(body, kind);
@@ -52,25 +44,29 @@ export function withLatestExpiry(access: NodeAccess, body: TransactionBody): Tra
     step = Math.min(step, payloadOf(body, kind).entries[0]!.step - Math.ceil(orderWindowMs / stepMs));
   }
 
+  // Mempools may still hold an invalid decree of this kind and number, and take only one for each expiry.
+  const { mempool, outbox } = access.core;
+  const held = [...mempool.list(), ...(outbox?.list() ?? []).filter(({ isSettled }) => !isSettled)];
+  const slots = new Set(held.map(({ transaction }) => slotKey(transaction.body)));
+  while (step > body.step && slots.has(slotKey({ ...body, step }))) step--;
+
   return { ...body, step: Math.max(body.step, step) };
 }
 
-const postingsOf = (body: TransactionBody) =>
-  kindOf(body) === 'post' ? payloadOf(body, 'post').entries : [];
+/** Throws if new decrees fail after the waiting ones, or would invalidate one that waits behind them. */
+export function checkInTurn(access: NodeAccess, bodies: readonly TransactionBody[]): void {
+  const waiting = waitingDecrees(access).filter(
+    (other) => !bodies.some((body) => equalBytes(bodyRoot(other), bodyRoot(body))),
+  );
+  const failures = tryDecrees(access, [...waiting, ...bodies]);
+  if (failures.size === 0) return;
 
-/** Throws if a pending decree would invalidate this one after it was reported as submitted. */
-export function checkAgainstWaiting(access: NodeAccess, body: TransactionBody): void {
-  const others = waitingDecrees(access).filter((other) => !equalBytes(bodyRoot(other), bodyRoot(body)));
-
-  const references = new Set(others.flatMap(postingsOf).map(({ reference }) => reference));
-  for (const [index, { account, reference }] of postingsOf(body).entries()) {
-    if (reference === 0n || !references.has(reference)) continue;
-    const message = `entry ${index + 1} (${accountName(account)}): this reference is already submitted`;
-    throw refusalOf({ code: 'POSTING_DUPLICATE', message });
-  }
-
-  const rival = others.find(({ sequence }) => sequence === body.sequence);
-  if (rival === undefined) return;
-  const message = `a pending ${kindOf(rival)} action has sequence ${body.sequence}`;
-  throw refusalOf({ code: 'ADMIN_SEQUENCE', message });
+  // The last body is the action that the regulator asked for.
+  const own = bodies.findLast((body) => failures.has(body));
+  const { code, message } = failures.get(own ?? [...failures.keys()][0]!)!;
+  const isValidAlone = code !== 'ADMIN_SEQUENCE' && tryDecrees(access, bodies).size === 0;
+  throw refusalOf({
+    code,
+    message: isValidAlone ? `${message}, counting the actions that are already submitted` : message,
+  });
 }

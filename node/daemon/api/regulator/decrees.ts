@@ -2,7 +2,7 @@
 
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
-import { orderWindow } from '../../../chain/market/windows.ts';
+import { orderWindow, stepsPerDay } from '../../../chain/market/windows.ts';
 import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
@@ -18,11 +18,12 @@ import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { authorityChange, tipAuthorities } from '../authorities.ts';
 import { changedPolicy, policyAt } from '../policy-json.ts';
 import { accountOf, asOf } from '../queries.ts';
-import { lastOpenStep, refusalOf } from '../signed-transactions.ts';
-import { precheck } from '../submit.ts';
+import { refusalOf } from '../writes/refusals.ts';
+import type { Write } from '../writes/signing.ts';
+import { checkSync, lastOpenStep } from '../writes/windows.ts';
 import { decreeDetails } from './decree-details.ts';
 import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
-import { checkAgainstWaiting, nextSequence, withLatestExpiry } from './decree-queue.ts';
+import { checkInTurn, nextSequence, withLatestExpiry } from './decree-queue.ts';
 import { membershipBody } from './membership-decrees.ts';
 import {
   checkPolicyFile,
@@ -198,7 +199,7 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
   });
 }
 
-/** Validates a decree as if its sequence number were next. Throws the violation with a remedy, or ADMIT_POSITION. */
+/** The checks that do not depend on other decrees. Throws the violation with a remedy, or ADMIT_POSITION. */
 function checkDecree(access: NodeAccess, body: TransactionBody): void {
   const unsupported = checkTransactionVersion(tipState(access), body);
   if (unsupported !== null) throw refusalOf(unsupported);
@@ -210,14 +211,6 @@ function checkDecree(access: NodeAccess, body: TransactionBody): void {
       message: `the transaction expired at the start of step ${body.step}`,
     });
   }
-
-  checkAgainstWaiting(access, body);
-  const refused = precheck(access, body);
-  if (refused === null) return;
-
-  const { adminSequence: sequence } = tipState(access).market();
-  const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? precheck(access, { ...body, sequence }) : refused;
-  if (inTurn !== null) throw refusalOf(inTurn);
 }
 
 const messageOf = (access: NodeAccess, body: TransactionBody): Uint8Array =>
@@ -238,6 +231,10 @@ function checkFile(access: NodeAccess, file: DecreeFile): void {
   if (new Set(signers).size > 1) throw badSignature('the transactions of this action have different signers');
 
   for (const { body } of [...file.transactions].reverse()) checkDecree(access, body);
+  checkInTurn(
+    access,
+    file.transactions.map(({ body }) => body),
+  );
   if (isPolicyFile(file)) checkPolicyFile(access, file, scheduleOfFile(access, file));
 }
 
@@ -270,8 +267,9 @@ function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
   };
 }
 
-/** Checks and signs the file, and submits it if it then has all its signatures. */
-async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Promise<Decree> {
+/** Checks and signs the file. It is submitted if it then has all its signatures. */
+function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Write<Decree> {
+  checkSync(access, actionOf(given).body);
   checkFile(access, given);
 
   const transactions = given.transactions.map((transaction) => {
@@ -284,18 +282,14 @@ async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: De
   });
 
   const file = { ...given, transactions };
-  const decree = describeDecree(access, file);
-  if (decree.missing > 0) return decree;
+  const answer = describeDecree(access, file);
+  if (answer.missing > 0) return { transactions: [], answer, explain: refusalOf };
 
   if (isPolicyFile(file)) checkPolicyTurn(access, file);
-  for (const transaction of transactions) {
-    const { violation } = await access.submit(transaction);
-    if (violation !== null) throw refusalOf(violation);
-  }
-  return decree;
+  return { transactions, answer, explain: refusalOf };
 }
 
-export async function propose(access: NodeAccess, proposal: Proposal, after?: string): Promise<Decree> {
+export function propose(access: NodeAccess, proposal: Proposal, after?: string): Write<Decree> {
   const own = ownKey(access);
   const previous = after === undefined ? undefined : decodeDecreeFile(after);
   const earlier = previous === undefined ? [] : openPolicies(access, previous);
@@ -309,7 +303,11 @@ export async function propose(access: NodeAccess, proposal: Proposal, after?: st
   const draft = buildBody(access, proposal, sequence, schedule);
 
   const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
-  const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
+  const body = withLatestExpiry(
+    access,
+    draft,
+    needsCosigners ? undefined : Math.ceil(stepsPerDay(genesisOf(access))),
+  );
   const { bodies, basis } =
     kindOf(body) === 'policy' ? policyBodies(access, schedule, body) : { bodies: [body], basis: NO_BASIS };
   const transactions = bodies.map((unsigned) => ({ body: unsigned, signatures: [] }));
@@ -347,6 +345,6 @@ export function review(access: NodeAccess, hex: string): Decree {
   return describeDecree(access, file);
 }
 
-export async function cosign(access: NodeAccess, hex: string): Promise<Decree> {
+export function cosign(access: NodeAccess, hex: string): Write<Decree> {
   return sign(access, ownKey(access), decodeDecreeFile(hex));
 }

@@ -14,7 +14,7 @@ import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.t
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params } from '../../rpc/schema/methods.ts';
 import { accountOf } from '../queries.ts';
-import { lastOpenStep } from '../signed-transactions.ts';
+import { lastOpenStep } from '../writes/windows.ts';
 import { exactAmountText } from './decree-details.ts';
 
 type Proposal<K> = Extract<Params<'regulator_propose'>['action'], { kind: K }>;

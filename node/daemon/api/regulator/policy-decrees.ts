@@ -5,11 +5,12 @@ import type { PendingPolicy } from '../../../chain/protocol/state.ts';
 import { MAX_PENDING, type Transaction, type TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
+import { queuePosition } from '../../access/waiting-writes.ts';
 import { type PolicySchedule, scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
-import { refusalOf } from '../signed-transactions.ts';
+import { refusalOf } from '../writes/refusals.ts';
 import { actionOf, type DecreeFile, NO_BASIS } from './decree-file.ts';
-import { nextSequence, queuePosition, waitingDecrees } from './decree-queue.ts';
+import { nextSequence, waitingDecrees } from './decree-queue.ts';
 import { basisOf, carryForward, revertsPending } from './policy-schedule.ts';
 
 const isPolicy = (body: TransactionBody): boolean => kindOf(body) === 'policy';

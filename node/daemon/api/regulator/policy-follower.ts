@@ -6,7 +6,6 @@ import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import { findAnnounceableSteps } from '../../../chain/market/incentives.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import type { RegulatorAction } from '../../../chain/protocol/receipts.ts';
-import { transactionMessage } from '../../../chain/protocol/signing.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { type NodeAccess, tipState } from '../../access/node-access.ts';
@@ -15,7 +14,9 @@ import { tipAuthorities } from '../authorities.ts';
 import { readBlock } from '../blocks.ts';
 import { blockAt, blocksFrom, firstHeightAt } from '../history/branch.ts';
 import { createReceiptWalk, type ReceiptWalk } from '../receipt-walk.ts';
-import { refusalOf } from '../signed-transactions.ts';
+import { storeWrite } from '../submit.ts';
+import { refusalOf } from '../writes/refusals.ts';
+import { signBody } from '../writes/signing.ts';
 import { waitingDecrees } from './decree-queue.ts';
 import { ownKey } from './decrees.ts';
 
@@ -130,9 +131,7 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
 
     for (const body of regulator.decrees(tipState(access), access.core.clockMs(), unconfirmed)) {
       if (taken.has(body.sequence)) return;
-      const signatures = [signer.sign(transactionMessage(chain.rules.genesisRoot, body))];
-      const { violation } = await access.submit({ body, signatures });
-      if (violation !== null) throw refusalOf(violation);
+      await storeWrite(access, signBody(access, signer, body), { explain: refusalOf });
     }
   };
 }

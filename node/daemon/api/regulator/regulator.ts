@@ -14,6 +14,7 @@ import { tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';
 import { effectivePolicyRow } from '../policy-json.ts';
 import { asOf, type Queries } from '../queries.ts';
+import { handleSigning } from '../writes/signing.ts';
 import { cosign, propose, review } from './decrees.ts';
 import { createActionList } from './regulator-actions.ts';
 
@@ -79,8 +80,12 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
     },
     regulator_listIncentives: () => listIncentives(access),
     regulator_listActions: createActionList(queries),
-    regulator_propose: ({ action, after }) => propose(access, action, after),
+    regulator_propose: handleSigning(access, 'regulator_propose', ({ action, after }) =>
+      propose(access, action, after),
+    ),
     regulator_review: ({ transaction }) => review(access, transaction),
-    regulator_cosign: ({ transaction }) => cosign(access, transaction),
+    regulator_cosign: handleSigning(access, 'regulator_cosign', ({ transaction }) =>
+      cosign(access, transaction),
+    ),
   };
 }

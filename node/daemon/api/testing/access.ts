@@ -264,6 +264,7 @@ function fakeParts(simulation: Simulation, core: () => Core) {
       const done = effects.find((effect) => effect.type === 'submitted');
       return { idHex: toHex(transactionId(transaction)), violation: done!.violation };
     },
+    saveRequest: () => Promise.reject(new Error('this fixture keeps no request ids')),
     setMining: (on: boolean) => void core().step({ type: 'setMining', on }, now()),
     damage: () => damage,
     unready: () => unready,

@@ -66,6 +66,13 @@ export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity
   };
   const core = { chain, mempool: { list: () => [] }, clockMs: () => marketClockMs(on.parent) };
   const config = { member: null, lab: null, roles: [] };
-  const access = { core, store, config, submit, dataDir: '/data/node-01' } as unknown as NodeAccess;
+  const access = {
+    core,
+    store,
+    config,
+    submit,
+    nowMs: core.clockMs,
+    dataDir: '/data/node-01',
+  } as unknown as NodeAccess;
   return { ...callersOf(access), access, state: on.state };
 }

@@ -86,6 +86,7 @@ function createCore(changes: Changes): object {
       list: () => entries,
       get,
       find: () => undefined,
+      isKnown: () => false,
       firstSeenMs: (id: string) => get(id)?.receivedMs,
     },
     stats: () => ({

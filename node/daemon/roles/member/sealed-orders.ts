@@ -43,6 +43,8 @@ export interface SealedFile {
 export interface SealedOrders {
   /** Saves an order and returns its commitment. Throws SEALED_NOT_KEPT, in which case nothing may be committed. */
   seal(order: TransactionBody): TransactionBody;
+  /** The order behind a commitment; null if another node sealed it, or its reveal window has closed. */
+  findTerms(commitment: Uint8Array): OrderPayload | null;
   /** The member's orders for a step whose commitment is unrevealed on the chain or in the mempool. */
   committed(core: Core, account: number, step: number): CommittedOrder[];
   /** A member's reveals that are due: the commitment is unrevealed, the window is open, and no reveal is pending. */
@@ -128,7 +130,11 @@ export function createSealedOrders(given: {
     return isHidden && !isRevealPending(core, kept);
   };
 
+  const findTerms = (commitment: Uint8Array): OrderPayload | null =>
+    entries.find((entry) => equalBytes(entry.commitment, commitment))?.kept.order ?? null;
+
   return {
+    findTerms,
     seal(body) {
       const { step, account, sequence } = body;
       const { side, energyWh, limitMicroEurPerKwh } = payloadOf(body, 'order');
@@ -159,10 +165,10 @@ export function createSealedOrders(given: {
         return [{ sequence: body.sequence, ...payloadOf(body, 'sealedOrder') }];
       });
 
-      return [...own, ...waiting].map(({ sequence, commitment }) => {
-        const known = entries.find((entry) => equalBytes(entry.commitment, commitment));
-        return { sequence, order: known?.kept.order ?? null };
-      });
+      return [...own, ...waiting].map(({ sequence, commitment }) => ({
+        sequence,
+        order: findTerms(commitment),
+      }));
     },
     reveals(core, account) {
       // The file is updated when the next order is sealed.
@@ -180,11 +186,15 @@ export function createSealedOrders(given: {
 }
 
 /**
- * Predicts on a full node whether an order's reveal would be rejected, given the member's other commitments; null if no
+ * Predicts whether an order's reveal would be rejected, given the member's other commitments; null if no
  * violation is foreseeable. Committing to such an order would forfeit its deposit.
  */
-export function precheckReveal(core: Core, sealed: SealedOrders, body: TransactionBody): Violation | null {
-  const context = nextBlock(core);
+export function precheckReveal(
+  core: Core,
+  sealed: SealedOrders,
+  body: TransactionBody,
+  context = nextBlock(core),
+): Violation | null {
   const { step, account } = body;
   for (const { sequence, order } of sealed.committed(core, account, step)) {
     // The chain itself refuses a second order of one sequence, at no cost.

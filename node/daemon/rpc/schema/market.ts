@@ -5,6 +5,7 @@ import {
   asOf,
   cursorParam,
   hash,
+  hashParam,
   int32,
   limitParam,
   ms,
@@ -12,7 +13,7 @@ import {
   uint,
   uint32,
 } from './common.ts';
-import { method } from './method.ts';
+import { method, signingMethod } from './method.ts';
 import { outcome } from './outcome.ts';
 import { proof, SAMPLE_PROOF } from './proof.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID, SAMPLE_TRADE } from './samples.ts';
@@ -71,6 +72,41 @@ function levels() {
   return z.array(z.strictObject({ priceMicroEurPerKwh: int32(), energyWh: uint(), orders: uint32() }));
 }
 
+const ORDER_STATES = [
+  'pending',
+  'sealed',
+  'open',
+  'cancel-requested',
+  'cancelled',
+  'filled',
+  'partly-filled',
+  'unfilled',
+  'closed',
+  'expired',
+  'dropped',
+] as const;
+
+function memberOrder() {
+  return z.strictObject({
+    id: hash().describe('of the order, or of its commitment'),
+    step: uint32(),
+    sequence: uint(0xffff),
+    side: z
+      .enum(['buy', 'sell'])
+      .nullable()
+      .describe("null, as are energy and limit: sealed, and shown only with the token of the member's node"),
+    energyWh: uint32().nullable(),
+    limitMicroEurPerKwh: int32().nullable(),
+    state: z
+      .enum(ORDER_STATES)
+      .describe("closed: its step takes no more orders, and this node does not know the order's fill"),
+    filledWh: uint32().nullable().describe('null: not cleared, or not known'),
+    priceMicroEurPerKwh: int32().nullable().describe('mean price of its fills'),
+    canCancel: z.boolean(),
+    note: z.string().nullable().describe('why it was dropped, or that its cancellation came too late'),
+  });
+}
+
 const ENERGY_LIMIT = 0xffff_ffff;
 
 export const marketMethods = {
@@ -83,7 +119,7 @@ export const marketMethods = {
     example: () => ({ params: { step: 3 }, result: { ...SAMPLE_STEP, asOf: SAMPLE_AS_OF } }),
   }),
   market_getOrderBook: method({
-    summary: "Get a step's open orders by price (default: the next step to clear)",
+    summary: "Get a step's orders by price (default: the next step to clear)",
     access: 'read',
     light: false,
     params: () =>
@@ -119,7 +155,7 @@ export const marketMethods = {
       result: { step: 4, buyMicroEurPerKwh: 115_500, sellMicroEurPerKwh: 104_500, asOf: SAMPLE_AS_OF },
     }),
   }),
-  market_submitOrder: method({
+  market_submitOrder: signingMethod({
     summary: "Sign an order with the node's member key and broadcast it",
     access: 'member',
     light: true,
@@ -128,9 +164,7 @@ export const marketMethods = {
         side: z.enum(['buy', 'sell']),
         energyWh: z.int().min(1).max(ENERGY_LIMIT),
         limitMicroEurPerKwh: int32(),
-        step: uint32()
-          .optional()
-          .describe('default: the last open step without own orders on the other side'),
+        step: uint32().optional().describe('default: the latest open step that can accept the order'),
       }),
     result: () =>
       z.strictObject({
@@ -139,10 +173,72 @@ export const marketMethods = {
         step: uint32(),
         account: accountName(),
         sequence: uint(0xffff),
+        tariff: z
+          .strictObject({ buyMicroEurPerKwh: int32(), sellMicroEurPerKwh: int32() })
+          .optional()
+          .describe(
+            "the aggregator's prices in that step, at the newest wholesale price; a worse limit can lose money",
+          ),
       }),
     example: () => ({
       params: { side: 'buy' as const, energyWh: 750, limitMicroEurPerKwh: 180_000, step: 4 },
       result: { id: SAMPLE_ID, status: 'pending' as const, step: 4, account: 'p-0003', sequence: 0 },
+    }),
+  }),
+  market_cancelOrder: signingMethod({
+    summary: "Withdraw a pending, mined or sealed order of the node's member, until its step's orders close",
+    access: 'member',
+    light: true,
+    params: () =>
+      z.strictObject({ id: hashParam().describe('as returned by market_submitOrder or market_listOrders') }),
+    result: () =>
+      z.strictObject({
+        id: hash().describe('of the cancellation'),
+        status: z.enum(TRANSACTION_STATUSES).describe('the order stands while its cancellation is pending'),
+        orderId: hash(),
+        step: uint32(),
+        warnings: z.array(z.string()).describe('why it may come too late'),
+      }),
+    example: () => ({
+      params: { id: SAMPLE_ID },
+      result: { id: SAMPLE_ID, status: 'pending' as const, orderId: SAMPLE_ID, step: 4, warnings: [] },
+    }),
+  }),
+  market_listOrders: method({
+    summary: "List a member's orders with their state, fill and price, latest step first",
+    access: 'read',
+    light: true,
+    callsPerMinute: 240,
+    params: () =>
+      z.strictObject({
+        member: accountParam().optional().describe("default: the node's member"),
+        step: uint32()
+          .optional()
+          .describe("default: the latest 24 steps, and older ones with orders in the node's outbox"),
+        limit: limitParam(),
+      }),
+    result: () => z.strictObject({ member: accountName(), items: z.array(memberOrder()), asOf: asOf() }),
+    example: () => ({
+      params: { step: 3 },
+      result: {
+        member: 'p-0003',
+        items: [
+          {
+            id: SAMPLE_ID,
+            step: 3,
+            sequence: 1,
+            side: 'buy' as const,
+            energyWh: 750,
+            limitMicroEurPerKwh: 180_000,
+            state: 'filled' as const,
+            filledWh: 750,
+            priceMicroEurPerKwh: 142_500,
+            canCancel: false,
+            note: null,
+          },
+        ],
+        asOf: SAMPLE_AS_OF,
+      },
     }),
   }),
   market_listTrades: method({

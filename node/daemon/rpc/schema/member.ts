@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { accountName, accountParam, asOf, hash, hashParam, nanoEur, uint32 } from './common.ts';
 import { membershipMethods, registers } from './membership.ts';
-import { method } from './method.ts';
+import { method, signingMethod } from './method.ts';
 import { MEMBER_STATUSES } from './prosumer.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 
@@ -65,7 +65,7 @@ export const memberMethods = {
       },
     }),
   }),
-  member_register: method({
+  member_register: signingMethod({
     summary: "Submit a registration for the node's household, signed with its account key",
     access: 'member',
     light: true,
@@ -80,7 +80,7 @@ export const memberMethods = {
       result: { id: SAMPLE_ID, step: 3, registration: SAMPLE_ID, asOf: SAMPLE_AS_OF },
     }),
   }),
-  member_appeal: method({
+  member_appeal: signingMethod({
     summary: 'Appeal a regulator action on-chain; postpones a pending expulsion',
     access: 'member',
     light: true,
@@ -95,7 +95,7 @@ export const memberMethods = {
       result: { id: SAMPLE_ID, step: 3, member: 'p-0012', asOf: SAMPLE_AS_OF },
     }),
   }),
-  member_report: method({
+  member_report: signingMethod({
     summary: 'Submit the evidence that a miner signed two blocks on one parent, if this node has seen both',
     access: 'member',
     light: true,

@@ -5,7 +5,7 @@ import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { MAX_ZONES } from '../../../chain/protocol/types.ts';
 import { accountName, accountParam, asOf, hash, hashParam, int32, nanoEur, uint, uint32 } from './common.ts';
-import { method } from './method.ts';
+import { method, signingMethod } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 
 export const amountParam = () =>
@@ -78,7 +78,7 @@ const SAMPLE_SENT = { id: SAMPLE_ID, step: 3, member: 'p-0012', asOf: SAMPLE_AS_
 const SAMPLE_REGISTERS = { importWh: 1_843_021, exportWh: 0 };
 
 export const membershipMethods = {
-  member_update: method({
+  member_update: signingMethod({
     summary: "Change the member's PV or battery size",
     access: 'member',
     light: true,
@@ -86,7 +86,7 @@ export const membershipMethods = {
     result: () => z.strictObject(sent()),
     example: () => ({ params: { pvWp: 4000 }, result: SAMPLE_SENT }),
   }),
-  member_leave: method({
+  member_leave: signingMethod({
     summary: 'Schedule, move or cancel the end of the membership',
     access: 'member',
     light: true,
@@ -99,7 +99,7 @@ export const membershipMethods = {
       }),
     example: () => ({ params: { fromStep: 96 }, result: { ...SAMPLE_SENT, fromStep: 96, isMiner: false } }),
   }),
-  member_recordMeter: method({
+  member_recordMeter: signingMethod({
     summary: "Record the meter's opening registers, or a replacement of the meter",
     access: 'member',
     light: true,
@@ -116,7 +116,7 @@ export const membershipMethods = {
       result: { ...SAMPLE_SENT, base: { importWh: 0, exportWh: 0 } },
     }),
   }),
-  regulator_registerHome: method({
+  regulator_registerHome: signingMethod({
     summary: 'Submit a registration for a home without a node, under keys that nobody keeps',
     access: 'regulator',
     light: false,

@@ -1,4 +1,4 @@
-import type * as z from 'zod';
+import * as z from 'zod';
 
 /** Access levels in ascending order; each includes the previous ones. */
 export const ACCESS_LEVELS = ['read', 'member', 'regulator', 'admin'] as const;
@@ -12,6 +12,8 @@ export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly light: boolean;
   /** Default limit, shared by all clients without the token; absent: no limit of its own. */
   readonly callsPerMinute?: number;
+  /** The node signs a new transaction for each call, so only a call with a `requestId` may be repeated. */
+  readonly signs?: boolean;
   /** Only over WebSocket. */
   readonly webSocketOnly?: boolean;
   /** Positional parameters follow the order of its keys; built at the first use. */
@@ -27,6 +29,26 @@ export function method<P extends z.ZodObject, R extends z.ZodType>(
   definition: MethodDefinition<P, R>,
 ): MethodDefinition<P, R> {
   return { ...definition, params: once(definition.params), result: once(definition.result) };
+}
+
+function requestIdParam() {
+  return z
+    .string()
+    .min(1)
+    .max(128)
+    .optional()
+    .describe(
+      'repeating the call with this id returns the first answer and submits nothing; kept for 7 days',
+    );
+}
+
+/** A method that signs a transaction. Its last parameter is `requestId`. */
+export function signingMethod<Shape extends z.ZodRawShape, R extends z.ZodType>(
+  definition: MethodDefinition<z.ZodObject<Shape, z.core.$strict>, R>,
+) {
+  const params = () => definition.params().extend({ requestId: requestIdParam() });
+  const extended = { ...definition, signs: true, params };
+  return method(extended as MethodDefinition<ReturnType<typeof params>, R>);
 }
 
 function once<T>(make: () => T): () => T {

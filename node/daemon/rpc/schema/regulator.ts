@@ -21,7 +21,7 @@ import {
 } from './common.ts';
 import { announceProposal, incentiveMethods } from './incentives.ts';
 import { amountParam, membershipProposals, postingReceipt } from './membership.ts';
-import { method } from './method.ts';
+import { method, signingMethod } from './method.ts';
 import { registration, SAMPLE_REGISTRATION } from './registration.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID, SAMPLE_POLICY } from './samples.ts';
 import { tariffProposals } from './tariff.ts';
@@ -314,7 +314,7 @@ export const regulatorMethods = {
       },
     }),
   }),
-  regulator_propose: method({
+  regulator_propose: signingMethod({
     summary: "Sign an action with the node's regulator key; submit it if no other signature is needed",
     access: 'regulator',
     light: false,
@@ -337,7 +337,7 @@ export const regulatorMethods = {
     result: decree,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_DECREE }),
   }),
-  regulator_cosign: method({
+  regulator_cosign: signingMethod({
     summary: "Co-sign another regulator's action; submit it once fully signed",
     access: 'regulator',
     light: false,

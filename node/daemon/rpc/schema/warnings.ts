@@ -61,6 +61,7 @@ export const WARNING_CODES = [
   'BATTERY_NOT_STEERED',
   'MAIN_METER_SILENT',
   'MAIN_METER_WRONG',
+  'WRITE_DROPPED',
 ] as const;
 
 /** Conditions that may be intended, such as simulated input, so they are kept apart from warnings. */

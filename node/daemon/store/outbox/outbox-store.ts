@@ -1,7 +1,12 @@
 /** The outbox's records, in a database of their own: they must outlive a chain database that is lost or replaced. */
 
 import { ByteListType, ContainerType } from '@chainsafe/ssz';
-import { OUTBOX_STATUSES, type OutboxEntry } from '../../../chain/core/outbox/entry.ts';
+import {
+  type ClientRequest,
+  OUTBOX_STATUSES,
+  type OutboxChanges,
+  type OutboxEntry,
+} from '../../../chain/core/outbox/entry.ts';
 import type { OutboxOptions } from '../../../chain/core/outbox/machine.ts';
 import { decode, encode } from '../../../chain/protocol/codec.ts';
 import { Uint8, Uint32, Uint53 } from '../../../chain/protocol/ssz-basic.ts';
@@ -17,6 +22,13 @@ const MAX_MESSAGE_BYTES = 1024;
 const ROOT_BYTES = 32;
 const NUMBER_BYTES = 8;
 
+/** Requests are stored under the genesis root, this byte and their id: above all entries, where no release looks for one. */
+const REQUEST_PREFIX = 0x72;
+
+/** Release 0.5.0 reads any flags but `SETTLED` alone as unsettled, and settles the entry again. */
+const SETTLED = 1;
+const HAS_CLIENT = 2;
+
 const StoredEntry = new ContainerType(
   {
     transaction: Transaction,
@@ -24,7 +36,7 @@ const StoredEntry = new ContainerType(
     acceptedHeight: Uint32,
     opensAtMs: Uint53,
     status: Uint8,
-    isSettled: Uint8,
+    flags: Uint8,
     blockHeight: Uint32,
     /** Empty: no block. */
     blockId: new ByteListType(32),
@@ -40,11 +52,7 @@ export interface OutboxStore {
   /** Records that were corrupt at the start. Their transactions are no longer offered. */
   readonly lostRecords: number;
   /** One call at a time. After a failure, the next call opens the database again. */
-  save(changes: {
-    entries: readonly OutboxEntry[];
-    removed: readonly number[];
-    sync: boolean;
-  }): Promise<void>;
+  save(changes: OutboxChanges): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -57,6 +65,10 @@ function buildKey(genesisRoot: Uint8Array, number: number): Uint8Array {
   return concatBytes(genesisRoot, suffix);
 }
 
+function buildRequestKey(genesisRoot: Uint8Array, id: string): Uint8Array {
+  return concatBytes(genesisRoot, Uint8Array.of(REQUEST_PREFIX), encoder.encode(id));
+}
+
 function encodeEntry(entry: OutboxEntry): Uint8Array {
   const { transaction, acceptedMs, acceptedHeight, block, refusal } = entry;
   return encode(StoredEntry, {
@@ -66,7 +78,7 @@ function encodeEntry(entry: OutboxEntry): Uint8Array {
     // A decree's window may open before 1970 on a simulated calendar.
     opensAtMs: Math.max(0, entry.opensAtMs),
     status: OUTBOX_STATUSES.indexOf(entry.status),
-    isSettled: Number(entry.isSettled),
+    flags: (entry.isSettled ? SETTLED : 0) | (entry.hasClient && entry.status !== 'final' ? HAS_CLIENT : 0),
     blockHeight: block?.height ?? 0,
     blockId: fromHex(block?.idHex ?? '')!,
     refusalCode: encoder.encode(refusal?.code ?? '').subarray(0, MAX_CODE_BYTES),
@@ -88,7 +100,8 @@ function decodeEntry(number: number, bytes: Uint8Array): OutboxEntry | null {
     acceptedHeight,
     opensAtMs,
     status,
-    isSettled: record.isSettled === 1,
+    isSettled: (record.flags & SETTLED) !== 0,
+    hasClient: (record.flags & HAS_CLIENT) !== 0,
     block: blockId.length === 0 ? null : { height: record.blockHeight, idHex: toHex(blockId) },
     refusal: refusalCode.length === 0 ? null : { code, message: decoder.decode(record.refusalMessage) },
   };
@@ -110,8 +123,16 @@ async function loadEntries(store: Store, genesisRoot: Uint8Array) {
     nextNumber = number + 1;
   }
 
+  const requests: ClientRequest[] = [];
+  const afterRequests = concatBytes(genesisRoot, Uint8Array.of(REQUEST_PREFIX + 1));
+  for await (const record of store.range(buildRequestKey(genesisRoot, ''), afterRequests)) {
+    if ('damaged' in record) damaged.push({ type: 'del', key: record.key });
+    else requests.push(JSON.parse(decoder.decode(record.value)) as ClientRequest);
+  }
+  requests.sort((a, b) => a.acceptedMs - b.acceptedMs);
+
   await store.write(damaged, { sync: false });
-  return { stored: { entries, nextNumber }, lostRecords: damaged.length };
+  return { stored: { entries, nextNumber, requests }, lostRecords: damaged.length };
 }
 
 export async function openOutboxStore(
@@ -128,13 +149,18 @@ export async function openOutboxStore(
 
   return {
     ...loaded,
-    async save({ entries, removed, sync }) {
+    async save({ entries, removed, requests, sync }) {
       const operations: StoreOp[] = removed.map((number) => ({
         type: 'del',
         key: buildKey(genesisRoot, number),
       }));
       for (const entry of entries) {
         operations.push({ type: 'put', key: buildKey(genesisRoot, entry.number), value: encodeEntry(entry) });
+      }
+      for (const [id, request] of requests) {
+        const key = buildRequestKey(genesisRoot, id);
+        if (request === null) operations.push({ type: 'del', key });
+        else operations.push({ type: 'put', key, value: encoder.encode(JSON.stringify(request)) });
       }
 
       // A store refuses all writes after a failed one.

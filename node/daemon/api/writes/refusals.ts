@@ -1,15 +1,7 @@
-/** Shared helpers for registrations, appeals and decrees. */
+/** The errors of refused writes, each with its remedy. */
 
-import type { Violation } from '../../chain/market/violation.ts';
-import { openSteps } from '../../chain/market/windows.ts';
-import { type Signer, transactionMessage } from '../../chain/protocol/signing.ts';
-import type { TransactionBody } from '../../chain/protocol/types.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf } from '../access/node-access.ts';
-import { rejected } from '../rpc/errors.ts';
-import { asOf } from './queries.ts';
-import { precheck } from './submit.ts';
+import type { Violation } from '../../../chain/market/violation.ts';
+import { rejected } from '../../rpc/errors.ts';
 
 /** Remedies by violation code. */
 const NEXT: Readonly<Record<string, string>> = {
@@ -58,31 +50,4 @@ export function refusalOf(
 ) {
   if (violation.code === 'TX_DUPLICATE') return rejected(violation, duplicate);
   return rejected(violation, NEXT[violation.code]);
-}
-
-/** The open step whose order window closes last, which gives a new transaction the most time to be included. */
-export function lastOpenStep(access: NodeAccess): number {
-  const { first, end } = openSteps(genesisOf(access), access.core.clockMs());
-  if (end > first) return end - 1;
-
-  throw new WattmeshError({
-    code: 'TX_WINDOW_NOT_OPEN',
-    message: 'the first order window has not opened',
-    remedy: 'retry shortly; "wattmesh market step 0" shows when it opens',
-  });
-}
-
-/** Signs and submits a member's transaction. `duplicate`: the remedy for TX_DUPLICATE. */
-export async function sendSigned(
-  access: NodeAccess,
-  given: { body: TransactionBody; signer: Signer; duplicate: string },
-) {
-  const { body, signer, duplicate } = given;
-  const foreseen = precheck(access, body);
-  if (foreseen !== null) throw refusalOf(foreseen, duplicate);
-
-  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
-  const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
-  if (violation !== null) throw refusalOf(violation, duplicate);
-  return { id: idHex, step: body.step, asOf: asOf(access) };
 }

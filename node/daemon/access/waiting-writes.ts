@@ -1,0 +1,124 @@
+/** Validates a write against the tip, with its signer's waiting transactions applied. */
+
+import { checkSignatures } from '../../chain/consensus/apply-block.ts';
+import { nameSigners } from '../../chain/consensus/signers.ts';
+import { sketchContract } from '../../chain/core/light/own-orders.ts';
+import { ifStored } from '../../chain/core/light/proven-state.ts';
+import { isSignedBy } from '../../chain/core/light/scope.ts';
+import { checkWindow, DECREE_SEQUENCES, findWindow } from '../../chain/core/mempool.ts';
+import { isUrgent } from '../../chain/core/outbox/machine.ts';
+import type { BlockContext } from '../../chain/market/context.ts';
+import { checkTransactionVersion } from '../../chain/market/rules/upgrade.ts';
+import { applyTransaction, checkTransaction } from '../../chain/market/transactions.ts';
+import { type Violation, violation } from '../../chain/market/violation.ts';
+import { bodyRoot, kindOf } from '../../chain/protocol/codec.ts';
+import { isDecree } from '../../chain/protocol/kinds.ts';
+import type { TransactionBody } from '../../chain/protocol/types.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
+import { nextBlock } from '../store/chain/next-block.ts';
+import { type NodeAccess, tipState } from './node-access.ts';
+
+/** A window that is not open yet would hide every other violation. */
+function advanceToWindow({ core }: NodeAccess, context: BlockContext, body: TransactionBody): BlockContext {
+  const { fromMs } = findWindow(core.chain.rules, context.state, body);
+  return fromMs > context.clockMs ? { ...context, clockMs: fromMs } : context;
+}
+
+/**
+ * The next block after the waiting transactions of a member or applicant. A waiting cancellation frees nothing, because
+ * a block applies it after the orders.
+ */
+export function applyWaiting(access: NodeAccess, next: TransactionBody): BlockContext {
+  const context = nextBlock(access.core);
+  const isRelated = (body: TransactionBody): boolean =>
+    kindOf(next) === 'register' ? kindOf(body) === 'register' : isSignedBy(body, next.account);
+
+  for (const { transaction } of access.core.mempool.list()) {
+    const { body } = transaction;
+    if (!isRelated(body) || isUrgent(transaction) || equalBytes(bodyRoot(body), bodyRoot(next))) continue;
+
+    // A light node cannot check the other party's credit.
+    const outcome = ifStored(() => applyTransaction(advanceToWindow(access, context, body), body));
+    if (outcome === undefined && kindOf(body) === 'contract')
+      context.addContract(body.step, sketchContract(body));
+  }
+
+  return advanceToWindow(access, context, next);
+}
+
+/** The rule that a member's or applicant's write would break. What a light node cannot tell is left to its peers. */
+export function checkWrite(access: NodeAccess, body: TransactionBody): Violation | null {
+  const { core } = access;
+  const state = tipState(access);
+
+  return (
+    checkTransactionVersion(state, body) ??
+    checkWindow(core.chain.rules, state, body, core.clockMs()) ??
+    ifStored(() => checkTransaction(applyWaiting(access, body), body)) ??
+    null
+  );
+}
+
+/** How many decrees must be included before one with this sequence; negative if that sequence number has passed. */
+export function queuePosition(access: NodeAccess, sequence: number): number {
+  const turns = (sequence - tipState(access).market().adminSequence + DECREE_SEQUENCES) % DECREE_SEQUENCES;
+  return turns < DECREE_SEQUENCES / 2 ? turns : turns - DECREE_SEQUENCES;
+}
+
+/** Applies decrees by their numbers, as if every gap were filled. Returns those that fail; of two rivals, the later. */
+export function tryDecrees(
+  access: NodeAccess,
+  bodies: readonly TransactionBody[],
+): Map<TransactionBody, Violation> {
+  const failures = new Map<TransactionBody, Violation>();
+  if (bodies.length === 0) return failures;
+
+  const context = nextBlock(access.core);
+  const turns = bodies.map((body) => ({ body, turn: queuePosition(access, body.sequence) }));
+  let previous: TransactionBody | undefined;
+
+  for (const { body, turn } of turns.sort((a, b) => a.turn - b.turn)) {
+    const { sequence } = body;
+    if (previous?.sequence === sequence) {
+      failures.set(
+        body,
+        violation('ADMIN_SEQUENCE', `a pending ${kindOf(previous)} action has sequence ${sequence}`),
+      );
+      continue;
+    }
+
+    // Each may get a block of its own, so the limits of one block do not add up.
+    context.receipts.actions.length = 0;
+    if (turn >= 0) context.state.setMarket({ adminSequence: sequence });
+
+    const broken = applyTransaction(advanceToWindow(access, context, body), body);
+    if (broken === null) previous = body;
+    else failures.set(body, broken);
+  }
+
+  return failures;
+}
+
+/** The mempool's decrees, each with the rule that it breaks by now. Only a miner drops those from its mempool. */
+export function reviewDecrees(
+  access: NodeAccess,
+): { idHex: string; body: TransactionBody; broken: Violation | null }[] {
+  const { chain, mempool } = access.core;
+  const state = tipState(access);
+
+  // The regulator's keys may have changed since a decree was signed.
+  const decrees = mempool
+    .list()
+    .filter(({ transaction }) => isDecree(kindOf(transaction.body)))
+    .map(({ transaction, idHex }) => {
+      const { body } = transaction;
+      const isVerified = mempool.isKnown(idHex, nameSigners(chain.rules.genesis, state, body));
+      return { idHex, body, broken: isVerified ? null : checkSignatures(chain.rules, state, transaction) };
+    });
+
+  const failures = tryDecrees(
+    access,
+    decrees.filter(({ broken }) => broken === null).map(({ body }) => body),
+  );
+  return decrees.map((decree) => ({ ...decree, broken: failures.get(decree.body) ?? decree.broken }));
+}

@@ -1,0 +1,216 @@
+/** `market_listOrders`: a member's orders, from the chain, the mempool and the outbox. */
+
+import { notStoredError } from '../../../chain/core/light/proven-state.ts';
+import { explainDrop, type OutboxStatus } from '../../../chain/core/outbox/entry.ts';
+import { BID } from '../../../chain/market/clearing/interface.ts';
+import { readOrderTerms } from '../../../chain/market/rules/orders.ts';
+import { openSteps, orderWindow } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { KINDS } from '../../../chain/protocol/kinds.ts';
+import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
+import { invalidParams } from '../../rpc/errors.ts';
+import type { Params, Result, RpcContext } from '../../rpc/schema/methods.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
+import { readBlock } from '../blocks.ts';
+import { stepBook } from '../book.ts';
+import { lookUp } from '../history/branch.ts';
+import { accountOf, asOf, type Queries } from '../queries.ts';
+import { followTrade } from '../timeline/trade.ts';
+
+type Row = Result<'market_listOrders'>['items'][number];
+type Outcome = Pick<Row, 'state'> & Partial<Pick<Row, 'filledWh' | 'priceMicroEurPerKwh' | 'note'>>;
+
+/** An order, commitment, reveal or cancellation, and where it is. */
+interface Sighting {
+  readonly id: string;
+  readonly body: TransactionBody;
+  readonly status: OutboxStatus;
+  readonly reason?: string | undefined;
+}
+
+/** The steps whose blocks are searched without being named. */
+const RECENT_STEPS = 24;
+
+const isMined = ({ status }: Sighting): boolean => status === 'included' || status === 'final';
+
+const concernsOrders = (body: TransactionBody, account: number): boolean =>
+  body.account === account && KINDS[kindOf(body)].quota === 'orders';
+
+/** Null if the node has pruned the blocks, or is a light node without a state. The outbox still knows its own orders. */
+async function ifKept<T>(reading: Promise<T>): Promise<T | null> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (error instanceof WattmeshError && ['HISTORY_NOT_KEPT', 'LIGHT_DISABLED'].includes(error.code))
+      return null;
+    throw error;
+  }
+}
+
+function listHeld({ core: { mempool, outbox } }: NodeAccess, account: number): Sighting[] {
+  const pending = mempool
+    .list()
+    .map(({ transaction }) => ({ transaction, status: 'waiting' as const, reason: undefined }));
+  const own = (outbox?.list() ?? []).map((entry) => ({
+    transaction: entry.transaction,
+    status: entry.status,
+    reason: explainDrop(entry)?.message,
+  }));
+
+  return [...pending, ...own]
+    .filter(({ transaction }) => concernsOrders(transaction.body, account))
+    .map(({ transaction, status, reason }) => ({
+      id: transactionIdHex(transaction),
+      body: transaction.body,
+      status,
+      reason,
+    }));
+}
+
+async function listMined(access: NodeAccess, account: number, step: number): Promise<Sighting[]> {
+  const mined: Sighting[] = [];
+  for (const node of await lookUp(access, TERMS.transactionsOfStep(step))) {
+    for (const transaction of (await readBlock(access, node)).transactions) {
+      const { body } = transaction;
+      if (body.step !== step || !concernsOrders(body, account)) continue;
+      mined.push({ id: transactionIdHex(transaction), body, status: 'included' });
+    }
+  }
+  return mined;
+}
+
+async function readFill(queries: Queries, { id, body }: Sighting): Promise<Outcome> {
+  const clearing = (await ifKept(followTrade(queries, body, id)))?.clearing;
+  if (!clearing) return { state: 'closed' };
+
+  const { lines, unfilled, combined } = clearing;
+  if (unfilled?.reason === 'not-revealed')
+    return { state: 'unfilled', filledWh: 0, note: 'it was not revealed' };
+
+  const filledWh = lines.reduce((sum, { energyWh }) => sum + energyWh, 0);
+  if (filledWh === 0) return { state: 'unfilled', filledWh };
+
+  const nanoEur = lines.reduce(
+    (sum, line) => sum + valueNanoEur(line.energyWh, line.priceMicroEurPerKwh!),
+    0n,
+  );
+  const priceMicroEurPerKwh = Number(nanoEur / BigInt(filledWh));
+  if (!combined)
+    return { state: unfilled === null ? 'filled' : 'partly-filled', filledWh, priceMicroEurPerKwh };
+
+  const note = `the member's orders of this step traded ${filledWh} Wh together; a full node tells them apart`;
+  return { state: 'closed', priceMicroEurPerKwh, note };
+}
+
+/** `related` are the transactions with the order's step and number. */
+async function findOutcome(
+  queries: Queries,
+  order: Sighting,
+  related: readonly Sighting[],
+): Promise<Outcome> {
+  const { access } = queries;
+  const { body, status, reason = null } = order;
+  if (status === 'expired') return { state: 'expired', note: reason };
+  if (status === 'invalid') return { state: 'dropped', note: reason };
+
+  const cancel = related.find((other) => kindOf(other.body) === 'cancel');
+  if (cancel !== undefined && isMined(cancel)) return { state: 'cancelled' };
+
+  if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
+    const fill = isMined(order) ? await readFill(queries, order) : { state: 'closed' as const };
+    return cancel?.status === 'expired' ? { ...fill, note: 'its cancel came too late' } : fill;
+  }
+
+  if (cancel?.status === 'waiting') return { state: 'cancel-requested' };
+  if (!isMined(order)) return { state: 'pending' };
+  return {
+    state: related.some((other) => isMined(other) && readOrderTerms(other.body) !== null) ? 'open' : 'sealed',
+  };
+}
+
+/** Until its reveal is mined, only the holder of the token sees a sealed order's terms. */
+function findTerms(
+  { sealed }: NodeAccess,
+  order: Sighting,
+  related: readonly Sighting[],
+  context: RpcContext,
+): OrderPayload | null {
+  if (kindOf(order.body) === 'order') return readOrderTerms(order.body);
+
+  const reveal = related.find((other) => kindOf(other.body) === 'reveal' && isMined(other));
+  if (reveal !== undefined && isMined(order)) return readOrderTerms(reveal.body);
+  return context.access === 'read'
+    ? null
+    : (sealed?.findTerms(payloadOf(order.body, 'sealedOrder').commitment) ?? null);
+}
+
+async function describeOrder(
+  queries: Queries,
+  order: Sighting,
+  ofStep: readonly Sighting[],
+  context: RpcContext,
+): Promise<Row> {
+  const { step, sequence, account } = order.body;
+  const related = ofStep.filter(({ body }) => body.sequence === sequence);
+  const terms = findTerms(queries.access, order, related, context);
+  const outcome = await findOutcome(queries, order, related);
+
+  return {
+    id: order.id,
+    step,
+    sequence,
+    side: terms && (terms.side === BID ? 'buy' : 'sell'),
+    energyWh: terms?.energyWh ?? null,
+    limitMicroEurPerKwh: terms?.limitMicroEurPerKwh ?? null,
+    filledWh: null,
+    priceMicroEurPerKwh: null,
+    note: null,
+    ...outcome,
+    canCancel:
+      account === queries.access.config.member && ['pending', 'sealed', 'open'].includes(outcome.state),
+  };
+}
+
+function listSteps(access: NodeAccess, held: readonly Sighting[]): number[] {
+  const { end } = openSteps(genesisOf(access), access.core.clockMs());
+  const recent = Array.from({ length: Math.min(end, RECENT_STEPS) }, (_, index) => end - 1 - index);
+  return [...new Set([...recent, ...held.map(({ body }) => body.step)])].sort((a, b) => b - a);
+}
+
+export async function listOrders(
+  queries: Queries,
+  given: Params<'market_listOrders'>,
+  context: RpcContext,
+): Promise<Result<'market_listOrders'>> {
+  const { access } = queries;
+  const account = given.member === undefined ? access.config.member : accountOf(access, given.member);
+  if (account === null) throw invalidParams('member: this node is not a member, so name one');
+  if (access.store.isLight && account !== access.config.member) throw notStoredError("other members' orders");
+
+  const held = listHeld(access, account);
+  const items: Row[] = [];
+
+  for (const step of given.step === undefined ? listSteps(access, held) : [given.step]) {
+    if (items.length === given.limit) break;
+
+    const seen = [
+      ...held.filter(({ body }) => body.step === step),
+      ...((await ifKept(listMined(access, account, step))) ?? []),
+    ];
+    const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
+    const orders = ofStep
+      .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
+      .sort((a, b) => b.body.sequence - a.body.sequence);
+
+    for (const order of orders.slice(0, given.limit - items.length))
+      items.push(await describeOrder(queries, order, ofStep, context));
+  }
+
+  // A named step that was pruned throws here, rather than seem empty.
+  if (given.step !== undefined && items.length === 0) await stepBook(queries, given.step);
+  return { member: accountName(account), items, asOf: asOf(access) };
+}

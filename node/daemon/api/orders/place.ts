@@ -1,0 +1,153 @@
+/** `market_submitOrder`: finds a step and a number that can take an order. */
+
+import { ifStored } from '../../../chain/core/light/proven-state.ts';
+import { checkWindow, describeOpenSteps } from '../../../chain/core/mempool.ts';
+import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import { stepPrices } from '../../../chain/market/tariff.ts';
+import { type Violation, violation } from '../../../chain/market/violation.ts';
+import { sendWindow } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { createBody, kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { KINDS } from '../../../chain/protocol/kinds.ts';
+import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
+import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
+import { applyWaiting, checkWrite } from '../../access/waiting-writes.ts';
+import { precheckReveal } from '../../roles/member/sealed-orders.ts';
+import { scheduleOf } from '../../roles/policy/schedule.ts';
+import { rejected } from '../../rpc/errors.ts';
+import type { Params, Result } from '../../rpc/schema/methods.ts';
+import { openingWholesale } from '../evcc.ts';
+import { policyAt } from '../policy-json.ts';
+import { requireMember, signBody, type Write } from '../writes/signing.ts';
+import { checkSync, listOpenSteps } from '../writes/windows.ts';
+
+const FREE_ROOM = 'cancel an order ("wattmesh market orders" lists them) and wait until that is mined';
+const NAME_OPEN_STEP = 'name an open step, or none to take any that can accept the order';
+
+const REMEDIES: Partial<Record<ErrorCode, string>> = {
+  TX_WINDOW_CLOSED: NAME_OPEN_STEP,
+  TX_WINDOW_NOT_OPEN: NAME_OPEN_STEP,
+  TX_OVER_QUOTA: 'place the order in another step',
+  TX_SUSPENDED: 'order once the suspension has ended: wattmesh member status',
+  ORDER_BOTH_SIDES: `choose another step, or ${FREE_ROOM}`,
+  ORDER_ENERGY: `order less, or ${FREE_ROOM}`,
+  ORDER_WINDOW_CLOSED: `retry in the next step, or ${FREE_ROOM}`,
+};
+
+/** Stands in for an order's commitment until its step is chosen, because sealing writes to disk. */
+const ANY_COMMITMENT = new Uint8Array(32).fill(1);
+
+const explain = (refusal: Violation): WattmeshError => rejected(refusal, REMEDIES[refusal.code]);
+
+/** The aggregator's prices in a coming step, at the newest wholesale price. */
+export function estimateTariff(access: NodeAccess, step: number) {
+  const [genesis, state] = [genesisOf(access), tipState(access)];
+  const { current, entries } = scheduleOf(state.policy(), state.pendingPolicies());
+  const wholesaleMicroEurPerKwh = openingWholesale(genesis, state);
+  return stepPrices(genesis, policyAt(current, entries, step), { step, wholesaleMicroEurPerKwh });
+}
+
+/**
+ * The lowest unused sequence number; 0, which the household agent uses, comes last. A waiting cancellation holds its
+ * number too, or it would withdraw the new order.
+ */
+function findFreeSequence(access: NodeAccess, account: number, step: number): number | null {
+  const state = tipState(access);
+  const waiting = access.core.mempool
+    .list()
+    .map(({ transaction }) => transaction.body)
+    .filter((body) => body.step === step && KINDS[kindOf(body)].quota === 'orders');
+  const own = [...state.orders(step), ...state.sealed(step), ...waiting].filter(
+    (order) => order.account === account,
+  );
+  const taken = new Set(own.map(({ sequence }) => sequence));
+
+  const { orderQuota } = genesisOf(access).params;
+  for (let sequence = 1; sequence < orderQuota; sequence++) if (!taken.has(sequence)) return sequence;
+  return taken.has(0) ? null : 0;
+}
+
+/** Returns the order for a step, or why that step cannot take it. Throws NODE_NOT_IN_SYNC. */
+function tryStep(
+  access: NodeAccess,
+  account: number,
+  step: number,
+  payload: OrderPayload,
+): TransactionBody | Violation {
+  const { core, sealed } = access;
+  const sequence = findFreeSequence(access, account, step);
+  const place = { step, account, sequence: sequence ?? 0 };
+  const order = createBody({ kind: 'order', ...place, payload });
+  const sent = sealed
+    ? createBody({ kind: 'sealedOrder', ...place, payload: { commitment: ANY_COMMITMENT } })
+    : order;
+
+  checkSync(access, sent);
+  const closed = checkWindow(core.chain.rules, tipState(access), sent, core.clockMs());
+  if (closed !== null) return closed;
+
+  if (sequence === null) {
+    const { orderQuota } = genesisOf(access).params;
+    return violation('TX_OVER_QUOTA', `the quota of ${orderQuota} orders for step ${step} is exhausted`);
+  }
+
+  const refusal = checkWrite(access, sent);
+  if (refusal !== null || sealed === undefined) return refusal ?? order;
+  return ifStored(() => precheckReveal(core, sealed, order, applyWaiting(access, sent))) ?? order;
+}
+
+/** Tries the latest open step first, because its window closes last. */
+function tryOpenSteps(
+  access: NodeAccess,
+  account: number,
+  payload: OrderPayload,
+): TransactionBody | Violation {
+  const steps = listOpenSteps(access, sendWindow);
+  if (steps.length === 0) return violation('ORDER_WINDOW_CLOSED', 'no step is open for orders');
+
+  let refusal: Violation | undefined;
+  for (const step of steps) {
+    const outcome = tryStep(access, account, step, payload);
+    if (!('code' in outcome)) return outcome;
+    if (outcome.code !== 'ORDER_BOTH_SIDES') refusal ??= outcome;
+  }
+
+  const open = describeOpenSteps(steps.at(-1)!, steps[0]!);
+  const otherSide = `${accountName(account)} already ${payload.side === BID ? 'sells' : 'buys'} there`;
+  return (
+    refusal ??
+    violation(
+      'ORDER_WINDOW_CLOSED',
+      `no open step accepts an order on this side of the book: ${open}, and ${otherSide}`,
+    )
+  );
+}
+
+export function prepareOrder(
+  access: NodeAccess,
+  given: Params<'market_submitOrder'>,
+): Write<Result<'market_submitOrder'>> {
+  const { signer, account } = requireMember(access, 'order');
+  const { energyWh, limitMicroEurPerKwh } = given;
+  const payload = { side: given.side === 'buy' ? BID : ASK, energyWh, limitMicroEurPerKwh };
+
+  const order =
+    given.step === undefined
+      ? tryOpenSteps(access, account, payload)
+      : tryStep(access, account, given.step, payload);
+  if ('code' in order) throw explain(order);
+
+  const { step, sequence } = order;
+  const transaction = signBody(access, signer, access.sealed?.seal(order) ?? order);
+  const answer = {
+    id: transactionIdHex(transaction),
+    status: 'pending' as const,
+    step,
+    account: accountName(account),
+    sequence,
+    tariff: estimateTariff(access, step),
+  };
+  return { transactions: [transaction], answer, explain };
+}

@@ -1,0 +1,134 @@
+/**
+ * The path of every call that the node signs: check the sync status, choose window and slot, validate, store, answer.
+ * A call with a `requestId` takes it at most once.
+ */
+
+import { createHash } from 'node:crypto';
+import type { ClientRequest } from '../../../chain/core/outbox/entry.ts';
+import type { Violation } from '../../../chain/market/violation.ts';
+import { transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { type Signer, transactionMessage } from '../../../chain/protocol/signing.ts';
+import type { Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
+import { checkWrite } from '../../access/waiting-writes.ts';
+import { rejected } from '../../rpc/errors.ts';
+import type { Params, Result } from '../../rpc/schema/methods.ts';
+import type { SigningMethod } from '../../rpc/signing-methods.ts';
+import { asOf } from '../queries.ts';
+import { storeWrite } from '../submit.ts';
+import { refusalOf } from './refusals.ts';
+import { checkSync, requireState } from './windows.ts';
+
+/** Signed and validated, but not yet stored. */
+export interface Write<Answer> {
+  /** Empty if nothing is left to submit, such as for a decree that awaits co-signers. */
+  readonly transactions: readonly Transaction[];
+  readonly answer: Answer;
+  /** The error for a refusal by the outbox, or by a light node's peers. */
+  readonly explain: (refusal: Violation) => WattmeshError;
+}
+
+type CallKey = Pick<ClientRequest, 'id' | 'digest'>;
+
+/** The calls that have not been answered yet, by request id. */
+const running = new WeakMap<NodeAccess, Map<string, { digest: string; answer: Promise<unknown> }>>();
+
+export function requireMember(
+  { signer, config }: NodeAccess,
+  verb: string,
+): { signer: Signer; account: number } {
+  if (signer !== null && config.member !== null) return { signer, account: config.member };
+
+  throw new WattmeshError({
+    code: 'MEMBER_DISABLED',
+    message: `cannot ${verb}: this node is not a member`,
+    remedy: "use the member's node, after its admission: wattmesh member status",
+  });
+}
+
+export function signBody({ core }: NodeAccess, signer: Signer, body: TransactionBody): Transaction {
+  return { body, signatures: [signer.sign(transactionMessage(core.chain.rules.genesisRoot, body))] };
+}
+
+/** Validates and signs a member's or applicant's transaction. `duplicate` is the remedy for TX_DUPLICATE. */
+export function prepareWrite<Fields extends object>(
+  access: NodeAccess,
+  { body, signer, duplicate }: { body: TransactionBody; signer: Signer; duplicate: string },
+  fields: Fields,
+) {
+  const explain = (refusal: Violation): WattmeshError => refusalOf(refusal, duplicate);
+
+  checkSync(access, body);
+  const foreseen = checkWrite(access, body);
+  if (foreseen !== null) throw explain(foreseen);
+
+  const transaction = signBody(access, signer, body);
+  const answer = { id: transactionIdHex(transaction), step: body.step, asOf: asOf(access), ...fields };
+  return { transactions: [transaction], answer, explain };
+}
+
+async function commit<Answer>(
+  access: NodeAccess,
+  prepared: Write<Answer> | Promise<Write<Answer>>,
+  key?: CallKey,
+): Promise<Answer> {
+  // No other call may run between the choice of a slot and its entry in the outbox.
+  const { transactions, answer, explain } = prepared instanceof Promise ? await prepared : prepared;
+  const request = key && { ...key, answer: JSON.stringify(answer), acceptedMs: access.nowMs() };
+
+  for (const transaction of transactions) {
+    const client = transaction === transactions.at(-1) ? { request } : {};
+    await storeWrite(access, transaction, { client, explain });
+  }
+
+  if (request !== undefined && access.core.outbox?.findRequest(request.id) === undefined) {
+    const saved = await access.saveRequest(request);
+    if (saved.violation !== null)
+      throw rejected(saved.violation, "check the node's disk, and repeat the call");
+  }
+  return answer;
+}
+
+/** The schema has put the parameters in its own order, and filled in their defaults. */
+function hashCall(method: SigningMethod, params: object): string {
+  return createHash('sha256')
+    .update(JSON.stringify([method, params]))
+    .digest('hex');
+}
+
+/** Builds the handler of a signing method from the function that prepares its write. */
+export function handleSigning<M extends SigningMethod>(
+  access: NodeAccess,
+  method: M,
+  prepare: (params: Params<M>) => Write<Result<M>> | Promise<Write<Result<M>>>,
+): (params: Params<M>) => Promise<Result<M>> {
+  const calls = getOrInsert(running, access, () => new Map());
+  const run = (params: Params<M>, key?: CallKey): Promise<Result<M>> => {
+    // A cancellation needs only its order.
+    if (method !== 'market_cancelOrder') requireState(access);
+    return commit(access, prepare(params), key);
+  };
+
+  return async (params) => {
+    const id = (params as { requestId?: string }).requestId;
+    if (id === undefined) return run(params);
+
+    const digest = hashCall(method, params);
+    const first = calls.get(id) ?? access.core.outbox?.findRequest(id);
+    if (first === undefined) {
+      const answer = run(params, { id, digest }).finally(() => calls.delete(id));
+      calls.set(id, { digest, answer });
+      return answer;
+    }
+
+    if (first.digest === digest)
+      return typeof first.answer === 'string' ? JSON.parse(first.answer) : first.answer;
+    throw new WattmeshError({
+      code: 'REQUEST_ID_CONFLICT',
+      message: `request id ${JSON.stringify(id)} was already used with another method or other parameters`,
+      remedy: 'nothing was submitted; repeat the first call unchanged, or give a new write a new id',
+    });
+  };
+}
