@@ -61,6 +61,15 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
     .option('json', JSON_OPTION) as unknown as Argv<T & NodeOptions>;
 }
 
+/** The options of a command for which the node signs a transaction. */
+export function withSigningOptions<T>(y: Argv<T>) {
+  return withNodeOptions(y).option('request-id', {
+    type: 'string',
+    requiresArg: true,
+    describe: 'Your own id for this write: repeating it within 7 days submits nothing',
+  });
+}
+
 /** The options that selected a node, each after a space, for a suggested command that must reach the same node. */
 export function repeatNodeOptions(args: NodeOptions): string {
   return (['rpc', 'data-dir', 'dir', 'node'] as const)

@@ -1,4 +1,5 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
+
 import yargs, { type Argv } from 'yargs';
 import { Parser } from 'yargs/helpers';
 import { WattmeshError } from '../platform/util/errors.ts';
@@ -8,6 +9,7 @@ import { COMMANDS, loadDeclarations } from './command-groups.ts';
 import { groupCommands } from './command-help.ts';
 import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { printLine } from './output.ts';
+import { recordTypedWords } from './typed-flags.ts';
 import { findMeantOption, rejectOtherMeaning, rejectUnknownCommand } from './unknown-command.ts';
 
 const MAX_WIDTH = 110;
@@ -95,6 +97,7 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
       throw new ParseError(message);
     });
 
+  recordTypedWords(parser, argv);
   for (const declare of await loadDeclarations(argv[0])) declare(parser);
 
   return parser.wrap(Math.min(MAX_WIDTH, parser.terminalWidth()));

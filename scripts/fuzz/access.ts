@@ -104,6 +104,7 @@ export async function createAccess(world: World): Promise<NodeAccess> {
       const done = effects.find((effect) => effect.type === 'submitted')!;
       return { idHex: done.idHex, violation: done.violation };
     },
+    saveRequest: async () => ({ violation: { code: 'STORE_IO_FAILED', message: 'this node has no outbox' } }),
     transactionStatus: (idHex) => history.status(core, idHex),
     setMining: (on) => void core.step({ type: 'setMining', on }, { ...now }),
     reorgs: () => history.reorgs(),

@@ -52,6 +52,25 @@ it('gives a restarted light node the next sequence number, and includes both ord
   expect(bids).toEqual([{ priceMicroEurPerKwh: 100_000, energyWh: 1000, orders: 2 }]);
 });
 
+it('lets a light node on a dead line refuse, accept and cancel, while the clock stands', async () => {
+  await net.advance({ steps: 1 });
+  await net.blackHole(HOME);
+  await expect(order(HOME, 4_000_000)).rejects.toMatchObject({ code: 'ORDER_ENERGY' });
+  const { id, step } = await order(HOME, 450);
+
+  await restart(HOME);
+  await expect(order(HOME, 50)).rejects.toMatchObject({ code: 'NODE_NOT_IN_SYNC' });
+  const cancel = await call(HOME, 'market_cancelOrder', { id });
+  const list = async () => (await call(HOME, 'market_listOrders', { step })).items;
+  expect(await list()).toMatchObject([{ id, state: 'cancel-requested' }]);
+
+  await net.heal();
+  await restart(HOME);
+  await untilIncluded(HOME, [cancel]);
+  expect(await list()).toMatchObject([{ id, state: 'cancelled' }]);
+  expect((await call(MINER, 'market_getOrderBook', { step })).bids).toEqual([]);
+});
+
 it('delivers what a light and a full node accepted during a cut, although both were killed', async () => {
   await call(REGULATOR, 'mining_stop');
   await net.advance({ steps: 1 });
@@ -100,7 +119,10 @@ it('knows that a transaction expired while its node was down, also without its c
   });
   const { items } = await call(HOME, 'tx_getOutbox', { limit: 100 });
   const orders = items.filter(({ kind }) => kind === 'order');
-  expect(orders.map(({ status }) => status)).toEqual(['final', 'final', 'final', 'expired']);
+  expect(orders.map(({ status }) => status)).toEqual(['final', 'final', 'final', 'final', 'expired']);
+
+  const { warnings } = await call(HOME, 'node_health');
+  expect(warnings.find(({ code }) => code === 'WRITE_DROPPED').message).toContain(id.slice(0, 12));
 });
 
 it('keeps pending transactions in a saved network', async () => {

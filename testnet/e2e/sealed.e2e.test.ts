@@ -54,7 +54,7 @@ async function blocks(): Promise<Block[]> {
 it(
   'shows the order that it committed to before it was restarted',
   async () => {
-    const order = ['sell', '--kwh', '0.2', '--min', '0.05', '--data-dir', DATA, '--json'];
+    const order = ['sell', '--kwh', '0.2', '--min', '0.5', '--data-dir', DATA, '--json'];
     const { code, out, err } = await wattmesh('market', 'order', ...order);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const { id, step, sequence } = JSON.parse(out) as Result<'market_submitOrder'>;
@@ -81,7 +81,7 @@ it(
       transactions.flatMap((transaction) => (typeof transaction === 'string' ? [] : [transaction])),
     );
     expect(sent.filter(({ kind }) => kind === 'reveal')).toMatchObject([
-      { step, sequence, payload: { order: { side: 1, energyWh: 200, limitMicroEurPerKwh: 50_000 } } },
+      { step, sequence, payload: { order: { side: 1, energyWh: 200, limitMicroEurPerKwh: 500_000 } } },
     ]);
   },
   LIMIT_MS,

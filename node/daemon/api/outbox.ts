@@ -1,5 +1,5 @@
 /** Queries of the outbox: this node's own transactions and their fates. */
-import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { type HeaderNode, marketClockMs } from '../../chain/consensus/header-chain.ts';
 import { ifReadable } from '../../chain/core/header-archive.ts';
 import { windowOf } from '../../chain/core/mempool.ts';
 import { type BlockPosition, explainDrop, type OutboxEntry } from '../../chain/core/outbox/entry.ts';
@@ -79,4 +79,14 @@ export function findFinalWithoutBlock(
   const baseHeight = Math.max(chain.baseHeight(), store.prunedHeight?.() ?? 0);
   if (block.height > baseHeight && block.height <= chain.tip().height) return null;
   return { entry, block, header: ifReadable(() => chain.mainChainAt(block.height)) ?? null };
+}
+
+/** Whether the final chain still leaves room for a dropped transaction. False if this node no longer holds it. */
+export function mayStillTakeEffect({ core: { chain, mempool, outbox } }: NodeAccess, idHex: string): boolean {
+  const own = outbox?.get(idHex);
+  if (own !== undefined) return !own.isSettled;
+
+  const body = mempool.find(idHex)?.body;
+  const finalMs = ifReadable(() => marketClockMs(chain.finalOnDisk())) ?? 0;
+  return body !== undefined && finalMs < windowOf(chain.rules, body).untilMs;
 }

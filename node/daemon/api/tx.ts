@@ -6,9 +6,10 @@ import { decode, transactionId } from '../../chain/protocol/codec.ts';
 import { Transaction } from '../../chain/protocol/types.ts';
 import { fromHex, toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { reviewDecrees } from '../access/waiting-writes.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import { findFinalWithoutBlock, listOutbox } from './outbox.ts';
+import { findFinalWithoutBlock, listOutbox, mayStillTakeEffect } from './outbox.ts';
 import { asOf, confirmations, findAccount, type Queries } from './queries.ts';
 import { submitChecked } from './submit.ts';
 import { timelineHandlers } from './timeline/timeline.ts';
@@ -71,7 +72,9 @@ async function get(queries: Queries, id: string): Promise<Row> {
   throw new WattmeshError({
     code: 'TX_DROPPED',
     message: `the transaction was dropped: ${last.violation.message}`,
-    remedy: 'correct it and submit it again for a step that is open',
+    remedy: mayStillTakeEffect(access, id)
+      ? 'do not repeat it yet: it may still take effect until the final chain rules it out, so ask again later'
+      : 'correct it and submit it again for a step that is open',
     details: { violation: { ...last.violation } },
   });
 }
@@ -101,11 +104,14 @@ export function txHandlers(queries: Queries): TxHandlers {
       const entries = access.core.mempool
         .list()
         .filter(({ transaction }) => sender === undefined || senderNameOf(transaction.body) === sender);
+      const decrees = access.store.isLight ? [] : reviewDecrees(access);
+      const broken = new Map(decrees.map((decree) => [decree.idHex, decree.broken?.code]));
 
       return {
-        items: entries.slice(0, limit).map(({ transaction, receivedMs }) => ({
+        items: entries.slice(0, limit).map(({ transaction, idHex, receivedMs }) => ({
           ...transactionOf(transaction),
           receivedMs: Math.floor(receivedMs),
+          invalid: broken.get(idHex),
         })),
         count: entries.length,
         bytes: entries.reduce((sum, entry) => sum + entry.bytes, 0),

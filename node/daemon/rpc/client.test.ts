@@ -86,7 +86,11 @@ describe('createRpcClient', () => {
     const { url, server } = await startTestServer();
     await server.stop();
     const rpc = client({ url });
-    for (const attempt of [rpc.call('chain_getInfo'), rpc.subscribe('newBlock', () => undefined)]) {
+    for (const attempt of [
+      rpc.call('chain_getInfo'),
+      rpc.call('member_leave'),
+      rpc.subscribe('newBlock', () => undefined),
+    ]) {
       await expect(attempt).rejects.toMatchObject({
         code: 'NODE_UNREACHABLE',
         remedy: expect.stringContaining('start the node'),
@@ -112,6 +116,9 @@ describe('createRpcClient', () => {
     });
     const waiting = client({ url: urlOf(silent), timeoutMs: 100 });
     await expect(waiting.call('chain_getInfo')).rejects.toMatchObject({ code: 'RPC_TIMEOUT' });
+    await expect(
+      client({ url: urlOf(silent), timeoutMs: 500 }).call('market_cancelOrder', { id: '' }),
+    ).rejects.toMatchObject({ code: 'RPC_TIMEOUT', remedy: expect.stringContaining('market orders') });
     await expect(waiting.subscribe('newBlock', () => undefined)).rejects.toMatchObject({
       code: 'RPC_TIMEOUT',
     });
@@ -154,6 +161,7 @@ describe('createRpcClient', () => {
     const rpc = client({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
     await Promise.all([rpc.callAny('m'), rpc.callAny('m'), rpc.callAny('m')]);
     expect(used.size).toBe(3);
+    expect(await rpc.callAny('member_leave')).toBe(true);
     expect(await rpc.callAny('m')).toBe(true);
   });
 

@@ -1,5 +1,6 @@
-/** Detects a limit price typed in the wrong unit: the command line takes EUR/kWh and the dashboard ct/kWh. */
-import type { Result } from './schema/methods.ts';
+/** Detects a limit that loses money, or is in the wrong unit: the command line takes EUR/kWh and the dashboard ct/kWh. */
+import { valueNanoEur } from '../../chain/protocol/units.ts';
+import { type Params, type Result } from './schema/methods.ts';
 
 /** Keeps an ordinary limit from looking absurd in an hour of near-zero prices. */
 const LEAST_REFERENCE_MICRO_EUR_PER_KWH = 100_000;
@@ -34,4 +35,33 @@ export function warnOfLimit(
   // Only a limit that is too low in cents, or too high in euros, can be the other unit's number.
   if (isCents !== isLow) return warning;
   return `${warning} Did you mean ${format(isCents ? limitMicroEurPerKwh * 100 : limitMicroEurPerKwh / 100)}?`;
+}
+
+type Order = Pick<Params<'market_submitOrder'>, 'side' | 'energyWh' | 'limitMicroEurPerKwh'>;
+
+interface LossFormats {
+  price(priceMicroEurPerKwh: number): string;
+  money(amountNanoEur: string): string;
+}
+
+/** The warning for a limit that is worse than the grid's price, else null. `isSevere`: it is ten times worse. */
+export function warnOfLoss(
+  { side, energyWh, limitMicroEurPerKwh: limit }: Order,
+  tariff: Tariff,
+  { price, money }: LossFormats,
+): { text: string; isSevere: boolean } | null {
+  const isBuy = side === 'buy';
+  const grid = isBuy ? tariff.buyMicroEurPerKwh : tariff.sellMicroEurPerKwh;
+  if (isBuy ? limit <= grid : limit >= grid) return null;
+
+  const total = (perKwh: number): string => money(String(valueNanoEur(energyWh, perKwh)));
+  const loss = total(Math.abs(limit - grid));
+  const sale = limit < 0 ? `costs ${total(-limit)}` : `earns ${total(limit)}`;
+  const text = isBuy
+    ? `The limit of ${price(limit)} is above the grid's price of about ${price(grid)}. At worst this order costs ${total(limit)}, which is ${loss} more than from the grid.`
+    : `The limit of ${price(limit)} is below the grid's price of about ${price(grid)}. At worst this order ${sale}, which is ${loss} worse than selling to the grid.`;
+
+  const isTenth = limit * HIGH_FACTOR <= grid;
+  const isTenfold = Math.abs(limit) >= HIGH_FACTOR * Math.abs(grid);
+  return { text, isSevere: !isBuy && grid > 0 ? isTenth : isTenfold };
 }

@@ -78,12 +78,14 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
   }
 
   if (dropped !== null) {
-    // The mempool words a missed deadline in raw clock values, and only the message survives a restart.
+    // Only the message survives a restart, and the open steps that it names are outdated.
     const isLate = status === 'dropped' && /window.* closed/.test(dropped.message);
     const cause = isLate ? "its step's deadline had passed on the winning branch" : dropped.message;
     const lines = [
       `${cause} (${dropped.code})`,
-      'it has no effect and is on no bill; submit it again for a step that is open',
+      dropped.mayTakeEffect
+        ? 'it has no effect for now, but the final chain has not ruled it out; do not repeat it yet'
+        : 'it has no effect and is on no bill; submit it again for a step that is open',
     ];
     return [...stages, { name: status === 'expired' ? 'expired' : 'dropped', state: 'failed', lines }];
   }
@@ -118,13 +120,20 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
 }
 
 function explainUnfilled(
-  { reason, bestMicroEurPerKwh }: NonNullable<Clearing['unfilled']>,
+  { reason, bestMicroEurPerKwh, limitMicroEurPerKwh, priceMicroEurPerKwh }: NonNullable<Clearing['unfilled']>,
   side: Trade['side'],
   formats: TimelineFormats,
 ): string {
   const [others, order] = side === 'buy' ? ['sell', 'offer'] : ['buy', 'bid'];
   const best = `the best ${order} left, at ${formats.price(bestMicroEurPerKwh ?? 0)},`;
   if (reason === null) return 'this node cannot tell why';
+
+  const limit =
+    limitMicroEurPerKwh === undefined ? 'the limit' : `the limit of ${formats.price(limitMicroEurPerKwh)}`;
+  const missed =
+    priceMicroEurPerKwh === undefined
+      ? `the best ${order} left, at ${formats.price(bestMicroEurPerKwh ?? 0)}`
+      : `the auction's price of ${formats.price(priceMicroEurPerKwh)}`;
 
   return {
     cancelled: 'the member cancelled the order',
@@ -133,7 +142,7 @@ function explainUnfilled(
     'trading-closed': 'the step had no trading, because the aggregator paid more than it charged',
     'no-counterparty': `nobody placed an order to ${others} in this step`,
     'used-up': `every ${order} in this step was used up`,
-    price: `${best} was beyond the limit`,
+    price: `${limit} was ${side === 'buy' ? 'below' : 'above'} ${missed}`,
     'not-matched': `${best} made no trade after network fees, the aggregator's prices and the auction's rule`,
   }[reason];
 }

@@ -17,6 +17,7 @@ import type { Journal, JournalEntry } from './journal.ts';
 export const WRITE_METHODS = [
   'tx_submit',
   'market_submitOrder',
+  'market_cancelOrder',
   'regulator_propose',
   'regulator_cosign',
   'regulator_registerHome',

@@ -254,6 +254,26 @@ describe('a light node', () => {
     expect([node.answers, node.core.mempool.list()]).toEqual([['TX_DUPLICATE'], []]);
   });
 
+  it('saves a request id with its transaction, and frees it with a refusal', async () => {
+    const records = new Map();
+    const node = await startNode({ isLight: true, records });
+    const request = { id: 'a', digest: '', answer: '{}', acceptedMs: 0 };
+    const restart = async () => (await startNode({ isLight: true, records })).core.outbox;
+    node.step({ type: 'peerUp', peer: 'a' });
+    node.step({ type: 'submit', requestId: 0, transaction: order(1), client: { request } });
+    await node.finishWrite();
+    expect((await restart()).findRequest('a')).toEqual(request);
+
+    node.reply('ORDER_CREDIT');
+    await node.flush();
+    const outbox = await restart();
+    expect([node.answers, outbox.findRequest('a'), outbox.list()[0].hasClient]).toEqual([
+      ['ORDER_CREDIT'],
+      undefined,
+      false,
+    ]);
+  });
+
   it('does not take a slot that is used on the chain for a success', async () => {
     const node = await submitAtLight();
     node.reply('TX_DUPLICATE', 'this slot is already used on the chain');

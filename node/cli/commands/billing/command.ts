@@ -64,7 +64,7 @@ const PAY_GROUPS = {
   'Statement or list': ['file', 'date-order'],
   'One payment': ['member', 'amount', 'reference', 'kind', 'date'],
   Decisions: ['assign', 'order', 'same-as', 'ignore', 'undo', 'not-executed'],
-  Node: [...NODE_FLAGS, 'out', 'after'],
+  Node: [...NODE_FLAGS, 'out', 'after', 'request-id'],
 };
 
 function previewCommand(y: Argv): Argv {

@@ -102,7 +102,7 @@ async function checkClearing(
   for (const line of lines) printNote(`warning: ${line}`);
 }
 
-export async function runCosign(args: Options): Promise<void> {
+export async function runCosign(args: Options & { requestId?: string | undefined }): Promise<void> {
   const transaction = await transactionHex(args.transaction);
   const proposed = postingsIn(transaction, args.transaction);
   const node = await findBillingNode(args);
@@ -116,5 +116,8 @@ export async function runCosign(args: Options): Promise<void> {
   if (!args.json && proposed.some(isCorrection)) printLine('This node computes the same corrections.');
   const cosign = (file: string): string =>
     `wattmesh billing cosign ${file} ..., with the same files and options`;
-  await printDecree({ ...args, cosign }, await node.client.call('regulator_cosign', { transaction }));
+  await printDecree(
+    { ...args, cosign },
+    await node.client.call('regulator_cosign', { transaction, requestId: args.requestId }),
+  );
 }

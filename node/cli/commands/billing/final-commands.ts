@@ -1,7 +1,7 @@
 /** `wattmesh billing reconcile|cosign|verify`: final settlement on a chain. */
 import type { Argv } from 'yargs';
 import { METER_FILE_FLAGS, NODE_FLAGS, PRICE_FILE_FLAGS, withGroups } from '../../option-groups.ts';
-import { withNodeOptions } from '../../options.ts';
+import { withNodeOptions, withSigningOptions } from '../../options.ts';
 import { withPriceReadOptions } from '../../price-options.ts';
 import { withProfileReadOptions } from '../../profile-options.ts';
 import { withDecreeOptions } from '../regulator/transactions.ts';
@@ -62,7 +62,7 @@ export function reconcileCommand(y: Argv): Argv {
     'reconcile [files..]',
     'Settle months again on official readings and prices (from a node)',
     (options) =>
-      withOfficialOptions(withDecreeOptions(options), ['book', 'out', 'after'])
+      withOfficialOptions(withDecreeOptions(options), ['book', 'out', 'after', 'request-id'])
         .positional('files', { type: 'string', array: true, describe: 'Meter exports' })
         .option('month', {
           type: 'string',
@@ -85,7 +85,7 @@ export function cosignCommand(y: Argv): Argv {
     'cosign <transaction> [files..]',
     "Recompute another regulator's settlement or clearing, and sign it if it is the same (from a node)",
     (options) =>
-      withOfficialOptions(withNodeOptions(options), ['out', 'update'])
+      withOfficialOptions(withSigningOptions(options), ['out', 'update', 'request-id'])
         .positional('transaction', {
           type: 'string',
           demandOption: true,

@@ -46,7 +46,7 @@ export async function runWithNeighbours(
       `Dashboard and JSON-RPC: ${url}`,
       `The node mines and trades with ${prosumers} simulated ${prosumers === 1 ? 'neighbour' : 'neighbours'}.`,
     ]);
-    printNote(`Try: wattmesh market order buy --kwh 1 --max 0.25 --dir ${shellWord(dir)}    Stop: Ctrl-C`);
+    printNote(`Try: wattmesh market order buy --kwh 1 --max 0.18 --dir ${shellWord(dir)}    Stop: Ctrl-C`);
 
     const miner = readNodeProcess(dir, name)!;
     await waitForExit([miner], seconds * 1000, (one) => !signal.aborted && isRunning(one));

@@ -17,10 +17,31 @@ describe('market order', () => {
     ['sell --kwh 0.001 --price 0 --step 0', { side: 'sell', energyWh: 1, limitMicroEurPerKwh: 0, step: 0 }],
     ['buy --kwh 0.0016 --max 0.1234564', { side: 'buy', energyWh: 2, limitMicroEurPerKwh: 123_456 }],
   ])('sends %s once', async (typed, order) => {
-    const { code, err, calls } = await ask(`market order ${typed}`);
+    const { code, err, calls } = await ask(`market order ${typed}`, {
+      market_submitOrder: { tariff: { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: -50_000 } },
+    });
 
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(calls.slice(1)).toEqual([['market_submitOrder', order]]);
+  });
+
+  it("submits a limit above the grid's price, and ends with its worst cost and the way out", async () => {
+    const tariff = { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 100_000 };
+    const { code, err } = await ask('market order buy --kwh 0.8 --max 25', {
+      market_submitOrder: { id: 'aa', tariff },
+    });
+
+    expect(code).toBe(0);
+    expect(err.trimEnd()).toMatch(
+      /costs 20\.0+ CHF, which is 19\.760* CHF more.*\n.*market cancel aa --rpc \S+$/,
+    );
+  });
+
+  it.each([
+    ['sell --max 0.2', 'taken as --min'],
+    ['buy --min=0.11', 'taken as --max'],
+  ])('warns of %s', async (typed, warning) => {
+    expect((await ask(`market order ${typed} --kwh 1`)).err).toContain(warning);
   });
 
   it('confirms the order, also on a node that cannot name its tariff', async () => {
@@ -46,6 +67,32 @@ describe('market order', () => {
     expect(wait.mock.calls).toEqual([[expect.anything(), submitted.id, options]]);
     expect(JSON.parse(out)).toEqual({ ...submitted, ...mined });
   });
+});
+
+it('lists orders, and calls a cancel requested until it is mined', async () => {
+  const id = 'ab'.repeat(32);
+  const cancel = async (status) =>
+    (await ask(`market cancel ${id}`, { market_cancelOrder: { status } })).lines[0];
+
+  expect((await ask('market orders')).lines[2]).toMatch(/ 3 buy 0.750 0.1800 filled 0.750 0.1425$/);
+  expect(await cancel('pending')).toBe('order abababababab in step 4: cancel requested');
+  expect(await cancel('included')).toBe('order abababababab in step 4: cancelled');
+});
+
+it.each([
+  'market order buy --kwh 1 --max 0.1',
+  `market cancel ${'ab'.repeat(32)}`,
+  'member register',
+  'member appeal aa --evidence bb',
+  'member report p-0002',
+  'member update --pv-wp 1',
+  'member leave',
+  'member open-meter --import-kwh 1 --export-kwh 0',
+  'regulator lift p-0002',
+  'regulator cosign 0800',
+])('%s passes on --request-id', async (typed) => {
+  const { calls } = await ask(`${typed} --request-id 007`);
+  expect(calls.at(-1)[1].requestId).toBe('007');
 });
 
 it('prints the book from the dearest ask down to the lowest bid', async () => {

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { withSigningOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 export function withAssetOptions<T>(y: Argv<T>) {
@@ -30,14 +30,18 @@ export function updateCommand(y: Argv): Argv {
     'update',
     'Change the registered PV or battery size',
     (options) =>
-      withAssetOptions(withNodeOptions(options)).example(
+      withAssetOptions(withSigningOptions(options)).example(
         '$0 member update --battery-wh 10000',
         'The agent follows without a restart',
       ),
     async ({ pvWp, batteryWh, ...args }) => {
       if (pvWp === undefined && batteryWh === undefined)
         throw usageError('no change specified', 'give --pv-wp or --battery-wh');
-      const sent = await (await connectToNode(args)).client.call('member_update', { pvWp, batteryWh });
+      const sent = await (await connectToNode(args)).client.call('member_update', {
+        pvWp,
+        batteryWh,
+        requestId: args.requestId,
+      });
       printResult(args.json, sent, () => [
         `update of ${sent.member}: submitted`,
         'Check the result: wattmesh member status',
@@ -51,7 +55,7 @@ export function leaveCommand(y: Argv): Argv {
     'leave',
     'End the membership; later steps are never billed',
     (options) =>
-      withDepartureOptions(withNodeOptions(options)).example(
+      withDepartureOptions(withSigningOptions(options)).example(
         '$0 member leave --from-date 2027-04-01',
         '31 March is the last billed day',
       ),
@@ -60,6 +64,7 @@ export function leaveCommand(y: Argv): Argv {
         fromDate,
         fromStep,
         cancel,
+        requestId: args.requestId,
       });
       printResult(args.json, sent, () =>
         sent.fromStep === null

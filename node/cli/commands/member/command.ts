@@ -7,7 +7,7 @@ import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { findApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
-import { dataDirOption, JSON_OPTION, withNodeOptions } from '../../options.ts';
+import { dataDirOption, JSON_OPTION, withNodeOptions, withSigningOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
@@ -19,14 +19,14 @@ function registerCommand(y: Argv): Argv {
     'register',
     'Apply for community membership',
     (options) =>
-      withNodeOptions(options).example(
+      withSigningOptions(options).example(
         '$0 member register --data-dir ./home',
         'Register the household created by "wattmesh init --join"',
       ),
     async (args) => {
       const applicant = await findApplicant(args);
       const sent = await (applicant?.register() ??
-        (await connectToNode(args)).client.call('member_register'));
+        (await connectToNode(args)).client.call('member_register', { requestId: args.requestId }));
       printResult(args.json, sent, () => [
         `registration ${sent.registration}: submitted`,
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
@@ -125,7 +125,7 @@ function appealCommand(y: Argv): Argv {
     'appeal <action>',
     'Appeal a regulator action on-chain; postpones a pending expulsion once',
     (options) =>
-      withNodeOptions(options)
+      withSigningOptions(options)
         .positional('action', {
           type: 'string',
           demandOption: true,
@@ -139,7 +139,11 @@ function appealCommand(y: Argv): Argv {
         .example('$0 member appeal 5e7d... --evidence 00a1...', 'Both values are 64 hex digits'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const sent = await client.call('member_appeal', { action: args.action, evidence: args.evidence });
+      const sent = await client.call('member_appeal', {
+        action: args.action,
+        evidence: args.evidence,
+        requestId: args.requestId,
+      });
       printResult(args.json, sent, () => [
         `appeal by ${sent.member}: submitted`,
         'List pending actions: wattmesh regulator actions',
@@ -153,7 +157,7 @@ function reportCommand(y: Argv): Argv {
     'report <miner>',
     'Submit the evidence that a miner signed two blocks on one parent',
     (options) =>
-      withNodeOptions(options)
+      withSigningOptions(options)
         .positional('miner', {
           type: 'string',
           demandOption: true,
@@ -162,7 +166,7 @@ function reportCommand(y: Argv): Argv {
         .example('$0 member report p-0002', 'Put the two signed headers on the chain'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const sent = await client.call('member_report', { miner: args.miner });
+      const sent = await client.call('member_report', { miner: args.miner, requestId: args.requestId });
       printResult(args.json, sent, () => [
         `evidence against ${sent.miner} at height ${sent.height}: submitted as ${sent.id}`,
         'List recorded offences: wattmesh regulator actions',

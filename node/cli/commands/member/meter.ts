@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { withKwh } from '../../../outputs/reports/format.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { withSigningOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { kwhOption } from '../../quantity-options.ts';
 
@@ -22,13 +22,16 @@ export function openMeterCommand(y: Argv): Argv {
     'open-meter',
     'Record what the meter showed at the start of the membership',
     (options) =>
-      withRegisterOptions(withNodeOptions(options)).example(
+      withRegisterOptions(withSigningOptions(options)).example(
         '$0 member open-meter --import-kwh 1843.021 --export-kwh 0',
         'Needed only if the meter was connected late',
       ),
     async ({ importKwh: importWh, exportKwh: exportWh, ...args }) => {
       const { client } = await connectToNode(args);
-      const sent = await client.call('member_recordMeter', { opening: { importWh, exportWh } });
+      const sent = await client.call('member_recordMeter', {
+        opening: { importWh, exportWh },
+        requestId: args.requestId,
+      });
       printResult(args.json, sent, () => [`opening registers of ${sent.member}: submitted`, CHECK]);
     },
   );
@@ -39,7 +42,7 @@ export function replaceMeterCommand(y: Argv): Argv {
     'replace-meter',
     'Record a meter replacement, after the old meter is removed',
     (options) =>
-      withNodeOptions(options)
+      withSigningOptions(options)
         .option(
           'closing-import-kwh',
           kwhOption('closing-import-kwh', 'Last import register of the old meter'),
@@ -81,6 +84,7 @@ export function replaceMeterCommand(y: Argv): Argv {
         closing: { importWh: args.closingImportKwh, exportWh: args.closingExportKwh },
         opening: { importWh: args.openingImportKwh, exportWh: args.openingExportKwh },
         correct: args.correct,
+        requestId: args.requestId,
       });
       saveSettings?.();
       printResult(args.json, sent, () => [

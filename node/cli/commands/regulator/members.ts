@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { withSigningOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
@@ -14,7 +14,7 @@ function registerHomeCommand(y: Argv): Argv {
     'register-home <name>',
     "Register a home that runs no node and is billed from the grid operator's files",
     (options) =>
-      withNodeOptions(options)
+      withSigningOptions(options)
         .positional('name', {
           type: 'string',
           demandOption: true,
@@ -36,7 +36,7 @@ function registerHomeCommand(y: Argv): Argv {
 
       const { client } = await connectToNode(args);
       const home = founderHome(file, index, (await client.call('node_info')).protocolVersion);
-      const sent = await client.call('regulator_registerHome', { home });
+      const sent = await client.call('regulator_registerHome', { home, requestId: args.requestId });
       printResult(args.json, sent, () => [
         `registration ${sent.registration}: submitted`,
         `Once it is in a block, approve it with: wattmesh regulator admit ${sent.registration}`,

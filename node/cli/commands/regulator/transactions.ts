@@ -8,7 +8,7 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/file
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
-import { type NodeOptions, withNodeOptions } from '../../options.ts';
+import { type NodeOptions, withNodeOptions, withSigningOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 
@@ -32,6 +32,7 @@ const TRANSACTION = {
 type Decree = Result<'regulator_propose'>;
 type DecreeOptions = NodeOptions & {
   out?: string | undefined;
+  requestId?: string | undefined;
   after?: string | undefined;
   /** The next signer's command, if not `regulator cosign`. */
   cosign?: (transaction: string) => string;
@@ -41,7 +42,7 @@ type DecreeOptions = NodeOptions & {
 
 /** The options of every command that calls `propose`. */
 export function withDecreeOptions<T>(y: Argv<T>) {
-  return withNodeOptions(y)
+  return withSigningOptions(y)
     .option('out', OUT)
     .option('after', { type: 'string', describe: 'File or hex of a partly signed action that comes first' });
 }
@@ -89,7 +90,10 @@ export async function transactionHex(given: string): Promise<string> {
 export async function propose(args: DecreeOptions, action: Proposal): Promise<void> {
   const after = args.after === undefined ? undefined : await transactionHex(args.after);
   const { client } = await connectToNode(args);
-  await printDecree(args, await client.call('regulator_propose', { action, after }));
+  await printDecree(
+    args,
+    await client.call('regulator_propose', { action, after, requestId: args.requestId }),
+  );
 }
 
 function admitCommand(y: Argv): Argv {
@@ -247,7 +251,7 @@ function cosignCommand(y: Argv): Argv {
     'cosign <transaction>',
     "Co-sign another regulator's proposal and submit it once fully signed",
     (options) =>
-      withNodeOptions(options)
+      withSigningOptions(options)
         .positional('transaction', TRANSACTION)
         .option('out', OUT)
         .example('$0 regulator cosign march.tx', 'Read it first with: wattmesh regulator review march.tx'),
@@ -255,7 +259,10 @@ function cosignCommand(y: Argv): Argv {
       const transaction = await transactionHex(args.transaction);
       await printDecree(
         args,
-        await (await connectToNode(args)).client.call('regulator_cosign', { transaction }),
+        await (await connectToNode(args)).client.call('regulator_cosign', {
+          transaction,
+          requestId: args.requestId,
+        }),
       );
     },
   );

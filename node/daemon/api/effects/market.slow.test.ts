@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ask, bid, sealed } from '../../../chain/market/testing/helpers.ts';
+import { ask, bid } from '../../../chain/market/testing/helpers.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { queriesOf } from '../queries.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
@@ -135,17 +135,6 @@ describe('market_submitOrder', () => {
   it('refuses a side that no open step takes', async () => {
     const node = createNode({ pending: listAsks(1) });
     expect(await node.refuse('market_submitOrder', { ...params, side: 'buy' })).toBe('ORDER_WINDOW_CLOSED');
-  });
-
-  it('sends only the commitment of a sealed order, under a number that no other has', async () => {
-    const seal = (order) => sealed(state.genesisRoot, order).commit;
-    const node = createNode({
-      config: { roles: ['light'] },
-      sealed: { seal, committed: () => [{ sequence: 1, order: { side: 1 } }] },
-    });
-
-    await node.call('market_submitOrder', params);
-    expect(node.sent).toEqual(listAsks(2).map(seal));
   });
 });
 

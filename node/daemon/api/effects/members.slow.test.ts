@@ -159,8 +159,12 @@ it.each([
   ['member_leave', { fromDate: '2025-08-16' }, { leaveStep: 24 }, { fromStep: 24 }],
   ['member_leave', { cancel: true }, { leaveStep: NEVER }, { fromStep: null }],
 ])('%s with %j declares %j', async (method, params, fields, result) => {
-  // A light node leaves it to others to check that there is a departure to cancel.
-  const node = createNode({ config: { roles: ['light'] } });
+  const leaving = state.fork();
+  const zero = new Uint8Array(32);
+  leaving.setPendingChanges([
+    { kind: CHANGE.departure, member: 1, fromStep: 30, transaction: zero, key: zero },
+  ]);
+  const node = createNode({ state: params.cancel ? leaving : {} });
   const body = createBody({
     kind: 'declare',
     step: 7,

@@ -90,8 +90,10 @@ it.each([
   const { call, sent } = createNode();
   const result = await call('regulator_propose', { action });
 
-  expect(jsonOf(sent)).toMatchObject([{ step: 7, sequence: 0, payload: { value: payload } }]);
-  expect(result).toMatchObject({ id: identify(sent[0]), step: 7, expiresAtMs: toClockMs(7) });
+  // A day after the last open step, unless the decree's own dates come first.
+  const step = { suspend: 7, announce: 8, policy: 7, tariff: 7 }[action.kind] ?? 7 + 24;
+  expect(jsonOf(sent)).toMatchObject([{ step, sequence: 0, payload: { value: payload } }]);
+  expect(result).toMatchObject({ id: identify(sent[0]), step, expiresAtMs: toClockMs(step) });
   expect([result.kind, ...result.details].join(' | ')).toMatch(pattern);
 });
 
@@ -263,9 +265,9 @@ it('sequence numbers wrap around', () => {
 it("admits a household with the founders' credit limit, or with the one that the regulator names", async () => {
   const admit = async (creditLimitNanoEur, granted) => {
     const home = createTestMember(9, { latitudeMicroDeg: 0, longitudeMicroDeg: 0, creditLimitNanoEur });
-    const registrations = () => [{ id: fromHex(evidence), member: home }];
-    // The role skips the check against the real state, which lacks this registration.
-    const { call } = createNode({ state: { registrations }, config: { roles: ['light'] } });
+    const registered = state.fork();
+    registered.setRegistrations([{ id: fromHex(evidence), step: 5, member: home }]);
+    const { call } = createNode({ state: registered });
 
     const { kind, details } = await call('regulator_propose', {
       action: { kind: 'admit', registration: evidence, creditLimitNanoEur: granted },

@@ -160,7 +160,10 @@ describe('a timeline', () => {
     ['contract', /mined done: in block 1, by p-0000.*final done.*filled done: 1000 Wh to p-0001 at 15 ct/],
     ['filledAsk', /delivered done: the meter read 0 Wh imported and 1500 Wh exported \|/],
     ['partlyFilledBid', /500 Wh from p-0000.*300 Wh not filled.*500 Wh: -12.5 ct;.*: -21.5 ct$/],
-    ['highAsk', /not filled failed: the best bid .* 11 ct.*metered done/],
+    [
+      'highAsk',
+      /not filled failed: the limit of 28 ct.kWh was above the auction's price of 17 ct.*metered done/,
+    ],
     ['unsettledBid', /order to sell.*metered waiting.*step 4 to step 5.*billed waiting/],
     ['openAsk', /final waiting.*block 33.*filled waiting.*step 6 \| delivered waiting/],
   ])('of %s reads %s', async (name, pattern) => {

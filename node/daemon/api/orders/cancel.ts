@@ -12,7 +12,7 @@ import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { reportSync } from '../../access/sync-report.ts';
 import { notFound, rejected } from '../../rpc/errors.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import type { Queries } from '../queries.ts';
+import { asOf, type Queries } from '../queries.ts';
 import { findIncluded, statusIn } from '../transactions.ts';
 import { requireMember, signBody, type Write } from '../writes/signing.ts';
 import { readOwnClockMs } from '../writes/windows.ts';
@@ -101,11 +101,9 @@ export async function prepareCancel(
     );
   };
 
-  if (included !== null) {
-    const status = statusIn(queries, included.node);
-    return { transactions: [], answer: { id, status, orderId, step, warnings: [] }, explain };
-  }
-
-  const warnings = listRisks(access, order);
-  return { transactions: [transaction], answer: { id, status: 'pending', orderId, step, warnings }, explain };
+  const isMined = included !== null;
+  const status = isMined ? statusIn(queries, included.node) : 'pending';
+  const warnings = isMined ? [] : listRisks(access, order);
+  const answer = { id, status, orderId, step, warnings, asOf: asOf(access) };
+  return { transactions: isMined ? [] : [transaction], answer, explain };
 }

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { findFinalWithoutBlock } from '../outbox.ts';
+import { findFinalWithoutBlock, mayStillTakeEffect } from '../outbox.ts';
 import { asOf, type Queries } from '../queries.ts';
 import { findIncluded, statusIn, transactionOf, unknownTransaction } from '../transactions.ts';
 import { describeBlock, followTrade } from './trade.ts';
@@ -52,7 +52,8 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
     const { code, message } = last.violation;
     // The core also reports an orphaned transaction as expired, although a block did include it in time.
     const isExpired = code === 'TX_EXPIRED' && !reorg && !message.includes('orphaned');
-    return { ...known, status: isExpired ? 'expired' : 'dropped', dropped: { code, message } };
+    const dropped = { code, message, ...(mayStillTakeEffect(access, id) && { mayTakeEffect: true }) };
+    return { ...known, status: isExpired ? 'expired' : 'dropped', dropped };
   }
 
   return pending === undefined ? null : { ...known, status: 'pending' };

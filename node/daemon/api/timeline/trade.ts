@@ -1,6 +1,7 @@
 /** Follows a mined order or contract to its fills, its delivery and its statement lines. */
 
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { type Auction } from '../../../chain/market/clearing/auction.ts';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
 import { isTradingClosed, mayTrade } from '../../../chain/market/order-book.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
@@ -13,6 +14,7 @@ import { auctionOf, type StepBook, type StepOrder, stepBook } from '../book.ts';
 import { blocksOfStep } from '../history/step-blocks.ts';
 import { nameOf, type Queries } from '../queries.ts';
 import { statementHandlers } from '../statements/statement.ts';
+import { stepStateOf } from '../steps.ts';
 
 type Trade = NonNullable<Result<'tx_getTimeline'>['trade']>;
 type TradeClearing = Omit<NonNullable<Trade['clearing']>, 'block'>;
@@ -33,20 +35,57 @@ function makeOutcome(energyWh: number, lines: Lines, cause: Cause): TradeClearin
   return { lines, combined: false, unfilled: leftWh > 0 ? { energyWh: leftWh, ...cause } : null };
 }
 
-/** Why the auction left part of an order. `leftWh` is each order's unmatched energy. */
-function explainRest(order: StepOrder, orders: readonly StepOrder[], leftWh: readonly number[]): Cause {
+const isBeyondLimit = ({ side, limitMicroEurPerKwh: limit }: StepOrder, price: number): boolean =>
+  side === BID ? price > limit : price < limit;
+
+/** The price that suits an order best; null if there is none. */
+function pickBest({ side }: StepOrder, prices: readonly number[]): number | null {
+  if (prices.length === 0) return null;
+  return side === BID ? Math.min(...prices) : Math.max(...prices);
+}
+
+/** Null unless the order's limit missed the auction's price. */
+function compareWithPrice(order: StepOrder, price: number | null, bestLeft: number | null): Cause | null {
+  if (price === null || !isBeyondLimit(order, price)) return null;
+
+  const { limitMicroEurPerKwh } = order;
+  return {
+    reason: 'price',
+    bestMicroEurPerKwh: bestLeft ?? price,
+    limitMicroEurPerKwh,
+    priceMicroEurPerKwh: price,
+  };
+}
+
+/** Why the auction left part of an order. `zone` is its member's. */
+function explainRest(order: StepOrder, zone: number, orders: readonly StepOrder[], auction: Auction): Cause {
   const isOpposite = ({ side }: StepOrder) => side !== order.side;
   if (!orders.some(isOpposite)) return because('no-counterparty');
 
-  const limits = orders
-    .filter((other, row) => isOpposite(other) && leftWh[row]! > 0)
-    .map((other) => other.limitMicroEurPerKwh);
-  if (limits.length === 0) return because('used-up');
+  const left = orders.filter((other, row) => isOpposite(other) && other.energyWh > auction.filledWh[row]!);
+  const best = pickBest(
+    order,
+    left.map((other) => other.limitMicroEurPerKwh),
+  );
 
-  const best = order.side === BID ? Math.min(...limits) : Math.max(...limits);
-  const isOutOfReach =
-    order.side === BID ? best > order.limitMicroEurPerKwh : best < order.limitMicroEurPerKwh;
-  return { reason: isOutOfReach ? 'price' : 'not-matched', bestMicroEurPerKwh: best };
+  // Some rules price each pair by itself.
+  const paid = auction.fills.map((fill) =>
+    order.side === BID ? fill.buyerPriceMicroEurPerKwh : fill.sellerPriceMicroEurPerKwh,
+  );
+  const price = paid.length === 0 ? null : (auction.zonePriceMicroEurPerKwh[zone] ?? pickBest(order, paid));
+  const missed = compareWithPrice(order, price, best);
+  if (missed !== null) return missed;
+
+  if (best === null) return because('used-up');
+  if (!isBeyondLimit(order, best)) return { reason: 'not-matched', bestMicroEurPerKwh: best };
+  return { reason: 'price', bestMicroEurPerKwh: best, limitMicroEurPerKwh: order.limitMicroEurPerKwh };
+}
+
+/** What the step's published prices alone tell about an unfilled order. */
+async function explainByPrices({ access }: Queries, step: number, order: StepOrder): Promise<Cause> {
+  const { neighbourhood } = tipState(access).member(order.account);
+  const own = (await stepStateOf(access, step)).zonePrices.find(({ zone }) => zone === neighbourhood);
+  return compareWithPrice(order, own?.priceMicroEurPerKwh ?? null, null) ?? because(null);
 }
 
 /**
@@ -78,8 +117,10 @@ async function replayAuction(
   if (fills.length !== lines.length || fills.some((fill, i) => fill.energyWh !== lines[i]!.energyWh))
     return null;
 
-  const leftWh = orders.map(({ energyWh }, row) => energyWh - inForce.auction.filledWh[row]!);
-  const cause = isTradingClosed(terms) ? because('trading-closed') : explainRest(order, orders, leftWh);
+  const zone = state.member(order.account).neighbourhood;
+  const cause = isTradingClosed(terms)
+    ? because('trading-closed')
+    : explainRest(order, zone, orders, inForce.auction);
 
   return makeOutcome(
     order.energyWh,
@@ -102,7 +143,8 @@ async function followOrder(
   if (replayed !== null) return replayed;
 
   const isOnlyOrder = !book.orders.some((other) => other !== order && other.account === order.account);
-  if (isOnlyOrder || lines.length === 0) return makeOutcome(order.energyWh, lines, because(null));
+  const cause = await explainByPrices(queries, book.step, order);
+  if (isOnlyOrder || lines.length === 0) return makeOutcome(order.energyWh, lines, cause);
   return { lines, combined: true, unfilled: null };
 }
 

@@ -14,8 +14,13 @@ import { hasFellowMiners, reportSync } from '../../access/sync-report.ts';
 /** A stalled chain needs these, and its next block has the old market clock. */
 const REPAIRS: ReadonlySet<TransactionKind> = new Set(['authority', 'upgrade']);
 
-export const readOwnClockMs = (access: NodeAccess): number =>
-  access.nowMs() + (access.dev?.clockSkewMs() ?? 0);
+/** The node's wall clock; its peers', if it is stuck because its own is slow. */
+export function readOwnClockMs(access: NodeAccess): number {
+  const ownMs = access.nowMs() + (access.dev?.clockSkewMs() ?? 0);
+  const offset = access.clockOffset?.();
+  const isSlow = offset?.state === 'wrong' && reportSync(access).cause === 'clock';
+  return isSlow ? ownMs - offset.offsetMs : ownMs;
+}
 
 /** A sole miner's tip is the chain's, whatever its peers do. */
 function mayBeBehind(access: NodeAccess): boolean {

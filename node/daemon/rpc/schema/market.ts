@@ -198,10 +198,18 @@ export const marketMethods = {
         orderId: hash(),
         step: uint32(),
         warnings: z.array(z.string()).describe('why it may come too late'),
+        asOf: asOf(),
       }),
     example: () => ({
       params: { id: SAMPLE_ID },
-      result: { id: SAMPLE_ID, status: 'pending' as const, orderId: SAMPLE_ID, step: 4, warnings: [] },
+      result: {
+        id: SAMPLE_ID,
+        status: 'pending' as const,
+        orderId: SAMPLE_ID,
+        step: 4,
+        warnings: [],
+        asOf: SAMPLE_AS_OF,
+      },
     }),
   }),
   market_listOrders: method({

@@ -33,7 +33,15 @@ function clearing() {
       .strictObject({
         energyWh: uint32(),
         reason: z.enum(UNFILLED_REASONS).nullable().describe('null: this node cannot tell'),
-        bestMicroEurPerKwh: int32().nullable().describe('best limit left on the other side of the book'),
+        bestMicroEurPerKwh: int32()
+          .nullable()
+          .describe(
+            'best limit left on the other side of the book; if none is left, the price that the limit missed',
+          ),
+        limitMicroEurPerKwh: int32().optional().describe("with reason `price`: the order's limit"),
+        priceMicroEurPerKwh: int32()
+          .optional()
+          .describe("with reason `price`: the auction's price, if the limit missed it"),
       })
       .nullable(),
   });
@@ -69,7 +77,16 @@ export function timeline() {
       .strictObject({ atMs: ms(), depth: uint32(), forkHeight: uint32() })
       .nullable()
       .describe('the latest reorganisation that removed its block'),
-    dropped: z.strictObject({ code: text(60), message: text() }).nullable(),
+    dropped: z
+      .strictObject({
+        code: text(60),
+        message: text(),
+        mayTakeEffect: z
+          .boolean()
+          .optional()
+          .describe('the final chain has not ruled it out, so do not repeat it yet'),
+      })
+      .nullable(),
     block: block().nullable(),
     finalHeight: uint32(),
     trade: trade().nullable().describe('for a mined order or contract'),

@@ -153,7 +153,12 @@ export const txMethods = {
     params: () => z.strictObject({ limit: limitParam(), account: accountParam().optional() }),
     result: () =>
       z.strictObject({
-        items: z.array(transaction().extend({ receivedMs: ms().optional() })),
+        items: z.array(
+          transaction().extend({
+            receivedMs: ms().optional(),
+            invalid: z.string().optional().describe('the code of the rule that a decree breaks by now'),
+          }),
+        ),
         count: uint32().describe('total pending, regardless of the limit'),
         bytes: uint(),
         oldestMs: ms().nullable(),

@@ -59,6 +59,7 @@ export function createAccess(given: {
     agentFailures: () => 0,
     signer: node.keys.account,
     submit: refuse,
+    saveRequest: refuse,
     transactionStatus: () => ({ status: 'unknown' }),
     setMining: refuse,
     reorgs: refuse,

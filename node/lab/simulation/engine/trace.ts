@@ -26,6 +26,8 @@ const TYPES: Readonly<Record<CoreEvent['type'], number>> = {
   outboxSaved: 13,
   blockLoaded: 14,
   peerSilence: 15,
+  saveRequest: 16,
+  verdictOverdue: 17,
 };
 
 /**

@@ -71,11 +71,11 @@ export function requireBookable(
 /** Rejects pending postings, because a settlement does not deduct those still in the mempool. */
 export async function requireNoPendingPostings(client: Client): Promise<void> {
   const { items } = await client.call('tx_getPending', { limit: MAX_LIMIT });
-  if (!items.some(({ kind }) => kind === 'post')) return;
+  if (!items.some(({ kind, invalid }) => kind === 'post' && invalid === undefined)) return;
   throw new WattmeshError({
     code: 'BILLING_PENDING',
     message: 'earlier postings are waiting for a block; nothing was booked',
-    remedy: 'repeat the command after the next block',
+    remedy: 'repeat the command after the next block; "wattmesh status" warns if they are held up',
   });
 }
 

@@ -50,5 +50,11 @@ export const market = {
   energyWh: 'Energy (Wh)',
   limitIn: (unit: string) => `Limit (${unit})`,
   send: 'Submit order',
+  confirmLoss: (warning: string) => `${warning}\n\nSubmit it anyway?`,
+  howToCancel: 'You can cancel it below until its step begins.',
+  ownOrders: 'Your latest orders',
+  noOwnOrders: 'You have no recent orders.',
+  orderColumns: { step: 'Step', energy: 'Energy', state: 'State', price: 'Price', action: 'Action' },
+  cancel: 'Cancel order',
   sent: 'Submitted, awaiting confirmation:',
 } as const;

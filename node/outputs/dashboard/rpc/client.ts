@@ -1,5 +1,7 @@
 /** JSON-RPC client for the node that served the page. Calls made in the same tick are sent as one batch. */
+
 import type { MethodName, ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { SIGNING_METHODS } from '../../../daemon/rpc/signing-methods.ts';
 
 /** An error returned by the node, or a failure to get a valid response. */
 export class RpcFailure extends Error {
@@ -81,6 +83,35 @@ export function tokenState(): TokenState {
 
 /** Rejects with an `RpcFailure` carrying the node's code, `NODE_UNREACHABLE` or `RPC_BAD_RESPONSE`. */
 export function call<M extends MethodName>(method: M, params: ParamsInput<M>): Promise<Result<M>> {
+  return SIGNING_METHODS.has(method) ? callOnce(method, params) : enqueue(method, params);
+}
+
+/** The request ids of writes that got no answer yet, by method and parameters. */
+const unanswered = new Map<string, string>();
+
+/** A browser repeats a request by itself when a kept connection breaks, so every write carries a request id. */
+async function callOnce<M extends MethodName>(method: M, params: ParamsInput<M>): Promise<Result<M>> {
+  const key = JSON.stringify([method, params]);
+  const requestId = unanswered.get(key) ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+  unanswered.set(key, requestId);
+
+  try {
+    const result = await enqueue(method, { ...(params as object), requestId });
+    unanswered.delete(key);
+    return result;
+  } catch (error) {
+    const { code } = error as RpcFailure;
+    if (code !== 'NODE_UNREACHABLE' && code !== 'RPC_BAD_RESPONSE') throw error;
+
+    throw new RpcFailure(
+      code,
+      'The node did not answer, but the request may have arrived.',
+      'Send it again unchanged, without reloading this page: the node submits it at most once.',
+    );
+  }
+}
+
+function enqueue<M extends MethodName>(method: M, params: unknown): Promise<Result<M>> {
   return new Promise((resolve, reject) => {
     if (waiting.length === 0) queueMicrotask(flush);
     waiting.push({ id: nextId++, method, params, resolve: resolve as (result: unknown) => void, reject });

@@ -8,6 +8,10 @@ export const API_ERRORS = {
   CURSOR_CONFLICT: ['conflict', 'A reorganisation invalidated the cursor; restart without it.'],
   NODE_NOT_IN_SYNC: ['rejected', 'The node is too far behind to accept this write; nothing was submitted.'],
   REQUEST_ID_CONFLICT: ['conflict', 'The request id was used for a call with other parameters.'],
+  WRITE_DROPPED: [
+    'failure',
+    'A write that the node accepted has expired, become invalid, or waits behind a gap.',
+  ],
   DEV_DISABLED: ['disabled', 'The method needs `"dev": true` in node.json.'],
   ETIMEDOUT: ['failure', 'The operating system reported a timeout; surfaces as `RPC_TIMEOUT`.'],
   CHECKPOINT_UNAVAILABLE: ['failure', 'No sync checkpoint is final at that height; ask again later.'],

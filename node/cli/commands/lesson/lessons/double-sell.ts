@@ -57,7 +57,7 @@ export const doubleSellLesson: Lesson = {
   steps: [
     'wattmesh rpc prosumer_get id=p-0002                       # connectionW: the connection capacity of n03',
     'wattmesh market order sell --kwh 3 --min 10 --node n03    # offer the full capacity at a price that will not match',
-    'wattmesh market order sell --kwh 3 --min 10 --node n03    # repeat once the first is in a block',
+    'wattmesh market order sell --kwh 3 --min 10 --node n03    # repeat, adding --step and the step of the first',
     'wattmesh lesson check double-sell --answer CODE           # the code in parentheses at the end of the error',
     'Every node enforces this rule in every block, so a seller cannot bypass it with modified software.',
   ],

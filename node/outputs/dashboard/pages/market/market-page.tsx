@@ -10,6 +10,7 @@ import { Contracts, Talks } from './contracts.tsx';
 import { MeritOrder } from './merit-order.tsx';
 import { OrderBook } from './order-book.tsx';
 import { OrderForm } from './order-form.tsx';
+import { OwnOrders } from './own-orders.tsx';
 
 const text = messages.market;
 const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
@@ -58,6 +59,7 @@ export default function MarketPage() {
                 {!hasEnded && (
                   <Panel title={text.order} wide>
                     <OrderForm />
+                    <OwnOrders />
                   </Panel>
                 )}
               </div>

@@ -1,54 +1,86 @@
 /** Order form for this node's member. Requires the node's token, which is discarded when the page closes. */
-import { type FormEvent, useState } from 'react';
-import { warnOfLimit } from '../../../../daemon/rpc/limit-warning.ts';
+import { type FormEvent, type ReactNode, useState } from 'react';
+import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Failure, HashLink } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
-import { cents, communityFormats } from '../../format.ts';
+import { cents, communityFormats, money, price } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
-import { useRpc } from '../../rpc/queries.ts';
+import { refresh, useRpc } from '../../rpc/queries.ts';
 
 const text = messages.market;
 const MICRO_EUR_PER_CENT = 10_000;
 
-export function OrderForm() {
-  const [sent, setSent] = useState<Result<'market_submitOrder'> | null>(null);
-  const [failure, setFailure] = useState<RpcFailure | null>(null);
-  const [limit, setLimit] = useState('15');
-  const limitMicroEurPerKwh = Math.round(Number(limit) * MICRO_EUR_PER_CENT);
-  const tariff = useRpc('market_getTariff', {}, { fresh: 'step' }).data;
-  const unit = communityFormats().priceUnit;
-  const warning = tariff && warnOfLimit(limitMicroEurPerKwh, tariff, { unit, isCents: true, format: cents });
+type Order = Parameters<typeof warnOfLoss>[0];
 
-  const onSubmit = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+function useSubmission() {
+  const [sent, setSent] = useState<(Result<'market_submitOrder'> & { order: Order }) | null>(null);
+  const [failure, setFailure] = useState<RpcFailure | null>(null);
+
+  const submit = async (order: Order): Promise<void> => {
     setFailure(null);
     setSent(null);
     try {
-      const answer = await call('market_submitOrder', {
-        side: form.get('side') === 'sell' ? 'sell' : 'buy',
-        energyWh: Number(form.get('energy')),
-        limitMicroEurPerKwh,
-      });
-      setSent(answer);
+      setSent({ ...(await call('market_submitOrder', order)), order });
     } catch (error) {
       setFailure(error as RpcFailure);
     }
+    refresh('block');
   };
+
+  return { sent, failure, submit };
+}
+
+function Notice({ children }: { children: ReactNode }) {
   return (
-    <form className="form" onSubmit={(event) => void onSubmit(event)}>
+    <p role="status" className="notice" style={{ gridColumn: '1 / -1' }}>
+      {children}
+    </p>
+  );
+}
+
+export function OrderForm() {
+  const { sent, failure, submit } = useSubmission();
+  const [side, setSide] = useState<Order['side']>('buy');
+  const [energy, setEnergy] = useState('500');
+  const [limit, setLimit] = useState('15');
+  const limitMicroEurPerKwh = Math.round(Number(limit) * MICRO_EUR_PER_CENT);
+  const order = { side, energyWh: Math.round(Number(energy)), limitMicroEurPerKwh };
+
+  const tariff = useRpc('market_getTariff', {}, { fresh: 'step' }).data;
+  const unit = communityFormats().priceUnit;
+  const wrongUnit =
+    tariff && warnOfLimit(limitMicroEurPerKwh, tariff, { unit, isCents: true, format: cents });
+  const loss = tariff && warnOfLoss(order, tariff, { price, money });
+  // The order's step may have other prices than the next one.
+  const sentLoss = sent?.tariff && warnOfLoss(sent.order, sent.tariff, { price, money });
+
+  const onSubmit = (event: FormEvent) => {
+    event.preventDefault();
+    if (!loss?.isSevere || window.confirm(text.confirmLoss(loss.text))) void submit(order);
+  };
+
+  return (
+    <form className="form" onSubmit={onSubmit}>
       <label>
         {text.side}
-        <select name="side">
+        <select name="side" onChange={({ target }) => setSide(target.value as Order['side'])}>
           <option value="buy">{text.sides.buy}</option>
           <option value="sell">{text.sides.sell}</option>
         </select>
       </label>
       <label>
         {text.energyWh}
-        <input name="energy" type="number" min={1} step={1} required defaultValue={500} />
+        <input
+          name="energy"
+          type="number"
+          min={1}
+          step={1}
+          required
+          value={energy}
+          onChange={({ target }) => setEnergy(target.value)}
+        />
       </label>
       <label>
         {text.limitIn(unit)}
@@ -65,16 +97,14 @@ export function OrderForm() {
       <button type="submit" className="primary">
         {text.send}
       </button>
-      {warning && (
-        <p role="status" className="notice" style={{ gridColumn: '1 / -1' }}>
-          {warning}
-        </p>
-      )}
+      {wrongUnit && <Notice>{wrongUnit}</Notice>}
+      {loss && loss.text !== sentLoss?.text && <Notice>{loss.text}</Notice>}
       {sent !== null && (
         <p role="status">
           {text.sent} <HashLink what="tx" hash={sent.id} />
         </p>
       )}
+      {sentLoss && <Notice>{`${sentLoss.text} ${text.howToCancel}`}</Notice>}
       <Failure failure={failure} />
     </form>
   );

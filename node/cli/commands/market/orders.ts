@@ -1,0 +1,251 @@
+/** `wattmesh market order|orders|cancel`. */
+
+import type { Argv } from 'yargs';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import { type RpcClient } from '../../../daemon/rpc/client.ts';
+import { warnOfLimit, warnOfLoss } from '../../../daemon/rpc/limit-warning.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { kwhText, priceText, withCurrency } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
+import { connectToNode, ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
+import { resolveId } from '../../lookup.ts';
+import {
+  type ArgumentsOf,
+  checkCount,
+  LIMIT_OPTION,
+  type NodeOptions,
+  repeatNodeOptions,
+  withNodeOptions,
+  withSigningOptions,
+} from '../../options.ts';
+import { printNote, printResult, printWarning } from '../../output.ts';
+import { wasTyped } from '../../typed-flags.ts';
+
+/** Converts a decimal value to an integer in the smallest unit. With `positive`, the result must exceed 0. */
+function scaled(value: number, factor: number, what: string, positive: boolean): number {
+  const result = Math.round(value * factor);
+  if (Number.isFinite(result) && (!positive || result > 0)) return result;
+  throw usageError(`invalid ${what}: "${value}"`, 'See: wattmesh market order --help');
+}
+
+async function waitForOrder(
+  url: string,
+  id: string,
+  until: 'mined' | 'final',
+  seconds: number | undefined,
+): Promise<Pick<Result<'tx_get'>, 'status' | 'blockHash' | 'blockHeight'>> {
+  const { clientOf } = await import('../../../daemon/rpc/client-pool.ts');
+  const { waitForTransaction } = await import('../../../daemon/rpc/client-wait.ts');
+  printNote(`submitted ${id}; waiting until it is ${until}`);
+
+  const options = { until, timeoutMs: seconds && 1000 * seconds };
+  const { status, blockHash, blockHeight } = await waitForTransaction(clientOf({ url }), id, options);
+  return { status, blockHash, blockHeight };
+}
+
+/** Null on an older node, and on a light node without a state, whose refusal of the order says why. */
+async function readTariff(client: RpcClient): Promise<Result<'market_getTariff'> | null> {
+  try {
+    return await ifSupported(client.call('market_getTariff'));
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return null;
+    throw error;
+  }
+}
+
+function withOrderOptions<T>(y: Argv<T>) {
+  return withSigningOptions(y)
+    .positional('side', {
+      choices: ['buy', 'sell'] as const,
+      demandOption: true,
+      describe: 'Order side',
+    })
+    .option('kwh', { type: 'number', demandOption: true, describe: 'Energy in kWh' })
+    .option('price', {
+      alias: ['max', 'min'],
+      type: 'number',
+      demandOption: true,
+      describe: 'Limit price in EUR/kWh (or the local currency): maximum to buy, minimum to sell',
+    })
+    .option('step', {
+      type: 'number',
+      describe: 'Delivery step (default: latest open step that can accept it)',
+    })
+    .option('wait', {
+      type: 'string',
+      choices: ['mined', 'final'] as const,
+      coerce: (stage: '' | 'mined' | 'final') => (stage === '' ? 'mined' : stage),
+      describe: 'Wait until the order is mined (without a value) or final',
+    })
+    .option('wait-seconds', {
+      type: 'number',
+      implies: 'wait',
+      describe: 'Stop waiting after this long (default: an hour)',
+    })
+    .example('$0 market order buy --kwh 1 --max 0.18', 'Buy in an open step')
+    .example('$0 market order sell --kwh 0.5 --min 0.1 --node n03', 'Sell as the member of n03');
+}
+
+type OrderArguments = ArgumentsOf<typeof withOrderOptions<object>> & NodeOptions;
+
+function warnOfWrongBound(parser: Argv, { side, price }: OrderArguments): void {
+  if (side === 'sell' && wasTyped(parser, 'max')) {
+    printWarning(`a sale has no maximum: --max ${price} is taken as --min, the lowest price that you accept`);
+  } else if (side === 'buy' && wasTyped(parser, 'min')) {
+    printWarning(
+      `a purchase has no minimum: --min ${price} is taken as --max, the highest price that you pay`,
+    );
+  }
+}
+
+async function placeOrder(args: OrderArguments): Promise<void> {
+  const { side, step, requestId } = args;
+  const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
+  const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price per kWh', false);
+  const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds');
+  const { client, url } = await connectToNode(args);
+  const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+
+  // Warn first: a limit in the wrong unit may get the order refused for lack of credit.
+  const unit = `${currency}/kWh`;
+  const format = (price: number): string => String(Number(priceText(price)));
+  const current = await readTariff(client);
+  const wrongUnit = current && warnOfLimit(limitMicroEurPerKwh, current, { unit, isCents: false, format });
+  if (wrongUnit !== null) printWarning(wrongUnit);
+
+  const order = { side, energyWh, limitMicroEurPerKwh };
+  const submitted = await client.call('market_submitOrder', { ...order, step, requestId });
+  const { id, tariff = current } = submitted;
+
+  const loss =
+    tariff &&
+    warnOfLoss(order, tariff, {
+      price: (price) => `${format(price)} ${unit}`,
+      money: (nanoEur) => withCurrency(nanoEur, currency),
+    });
+  const printLoss = (): void => {
+    if (loss === null) return;
+    printWarning(loss.text);
+    printNote(`To withdraw it: wattmesh market cancel ${id}${repeatNodeOptions(args)}`);
+  };
+
+  // After the wait it may be too late to cancel.
+  if (args.wait) printLoss();
+  const mined = args.wait ? await waitForOrder(url, id, args.wait, waitSeconds) : null;
+
+  const result = { ...submitted, ...mined };
+  printResult(args.json, result, () => [
+    `${displayName(homes, result.account)} ${side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${unit} in step ${result.step}: ${result.status}${mined ? ` in block ${mined.blockHeight}` : ''}`,
+    `transaction ${id}`,
+    `Follow it: wattmesh chain tx ${id}${repeatNodeOptions(args)}`,
+  ]);
+  printLoss();
+}
+
+export function orderCommand(y: Argv): Argv {
+  return y.command(
+    'order <side>',
+    "Sign and submit an order with the node's member key",
+    (options) => withOrderOptions(options),
+    (args) => {
+      warnOfWrongBound(y, args);
+      return placeOrder(args);
+    },
+  );
+}
+
+/** Names the remedy when the node is of a release that lacks a method. */
+async function requireSupport<T>(answer: Promise<T>, action: string): Promise<T> {
+  const result = await ifSupported(answer);
+  if (result !== null) return result;
+
+  throw new WattmeshError({
+    code: 'RPC_METHOD_NOT_FOUND',
+    message: `this node's release cannot ${action}`,
+    remedy: 'update the node, and restart it',
+  });
+}
+
+function formatOrders({ items }: Result<'market_listOrders'>, args: NodeOptions): string[] {
+  const formatEnergy = (energyWh: number | null): string => (energyWh === null ? '-' : kwhText(energyWh));
+  const rows = items.map((order) => [
+    order.id,
+    String(order.step),
+    order.side ?? '-',
+    formatEnergy(order.energyWh),
+    priceText(order.limitMicroEurPerKwh),
+    order.state.replace('-', ' '),
+    formatEnergy(order.filledWh),
+    priceText(order.priceMicroEurPerKwh),
+  ]);
+
+  return [
+    ...tableLines(['~ORDER', '>STEP', 'SIDE', '>kWh', '>LIMIT', 'STATE', '>FILLED', '>PRICE'], rows),
+    ...items.flatMap(({ id, note }) => (note === null ? [] : [`${id.slice(0, 12)}: ${note}`])),
+    ...(items.some(({ canCancel }) => canCancel)
+      ? [`To withdraw one: wattmesh market cancel ORDER${repeatNodeOptions(args)}`]
+      : []),
+  ];
+}
+
+export function ordersCommand(y: Argv): Argv {
+  return y.command(
+    'orders',
+    "List a member's orders with their state, fill and price",
+    (options) =>
+      withNodeOptions(options)
+        .option('member', { type: 'string', describe: "Member, such as p-0003 (default: the node's own)" })
+        .option('step', { type: 'number', describe: 'Delivery step (default: the recent ones)' })
+        .option('limit', LIMIT_OPTION)
+        .example('$0 market orders --node n03', 'List the orders of n03, latest step first'),
+    async (args) => {
+      const { member, step, limit } = args;
+      const { client } = await connectToNode(args);
+      const orders = await requireSupport(
+        client.call('market_listOrders', { member, step, limit }),
+        'list orders',
+      );
+      const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+
+      const name = displayName(homes, orders.member);
+      printResult(args.json, orders, () =>
+        orders.items.length === 0
+          ? [`${name} has no ${step === undefined ? 'recent orders' : `orders in step ${step}`}`]
+          : [`orders of ${name}, with prices in ${currency}/kWh`, ...formatOrders(orders, args)],
+      );
+    },
+  );
+}
+
+export function cancelCommand(y: Argv): Argv {
+  return y.command(
+    'cancel <id>',
+    "Withdraw an order before its step's orders close",
+    (options) =>
+      withSigningOptions(options)
+        .positional('id', { type: 'string', demandOption: true, describe: 'Order ID, or its first digits' })
+        .example('$0 market cancel 7b02ce41 --node n03', '"market orders" lists the IDs'),
+    async (args) => {
+      const { client } = await connectToNode(args);
+      const id = await resolveId(client, 'transaction', args.id);
+      const sent = await requireSupport(
+        client.call('market_cancelOrder', { id, requestId: args.requestId }),
+        'cancel orders',
+      );
+
+      const order = `order ${id.slice(0, 12)} in step ${sent.step}`;
+      printResult(args.json, sent, () =>
+        sent.status === 'pending'
+          ? [
+              `${order}: cancel requested`,
+              'The order stands until a block includes the cancel.',
+              `Check it: wattmesh market orders${repeatNodeOptions(args)}`,
+            ]
+          : [`${order}: cancelled`],
+      );
+      for (const warning of sent.warnings) printWarning(warning);
+    },
+  );
+}

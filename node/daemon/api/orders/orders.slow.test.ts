@@ -1,0 +1,124 @@
+import { expect, it } from 'vitest';
+import { ask, bid, contract } from '../../../chain/market/testing/helpers.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
+import { createSealedOrders } from '../../roles/member/sealed-orders.ts';
+import { checkWrites } from '../../warnings/dropped-writes.ts';
+import { createHandlers } from '../index.ts';
+import { startWritingNode } from '../testing/writing-node.ts';
+
+const ORDER = { side: 'buy', energyWh: 1000, limitMicroEurPerKwh: 250_000 };
+
+const buy = (node, change = {}) => node.call('market_submitOrder', { ...ORDER, ...change });
+const listStates = async (node) => (await node.call('market_listOrders')).items.map(({ state }) => state);
+
+it.each([
+  [0, 'pending'],
+  [1, 'open'],
+])('cancels an order after %i blocks, when it is %s', async (blocks, state) => {
+  const node = await startWritingNode();
+  const { id } = await buy(node);
+  await node.mine(blocks);
+  expect(await listStates(node)).toEqual([state]);
+
+  const sent = await node.call('market_cancelOrder', { id });
+  expect(await listStates(node)).toEqual(['cancel-requested']);
+
+  await node.mine(1);
+  expect(await listStates(node)).toEqual(['cancelled']);
+  expect((await node.call('market_getOrderBook', { step: 0 })).bids).toEqual([]);
+  expect(await node.call('market_cancelOrder', { id })).toMatchObject({ id: sent.id, status: 'included' });
+});
+
+it('cancels a sealed order with its reveal, keeps the deposit, and hides its terms from readers', async () => {
+  const node = await startWritingNode({
+    params: { sealedOrders: true, revealWindowMs: 6000, depositNanoEur: 1000n },
+  });
+  const { access } = node;
+  access.sealed = createSealedOrders({
+    genesis: genesisOf(access),
+    file: { load: () => [], save() {} },
+    salt: (length) => new Uint8Array(length),
+  });
+
+  const { id } = await buy(node);
+  expect((await node.fail('market_submitOrder', { ...ORDER, side: 'sell', step: 0 })).data.reason).toBe(
+    'ORDER_BOTH_SIDES',
+  );
+  await node.mine(1);
+  const list = async (level) =>
+    (await createHandlers(access).market_listOrders({ limit: 5 }, { access: level })).items;
+  expect(await list('admin')).toMatchObject([{ id, state: 'sealed', energyWh: 1000 }]);
+  expect(await list('read')).toMatchObject([{ side: null, energyWh: null, limitMicroEurPerKwh: null }]);
+
+  await node.call('market_cancelOrder', { id });
+  expect((await buy(node, { energyWh: 200 })).sequence).toBe(2);
+  for (let block = 0; block < 16; block++) {
+    for (const reveal of access.sealed.reveals(access.core, 3)) await access.submit(node.sign(reveal));
+    await node.mine(1);
+  }
+
+  expect(await listStates(node)).toEqual(['unfilled', 'cancelled']);
+  expect(tipState(access).account(3).debitNanoEur).toBe(0n);
+  expect(checkWrites(access)).toEqual([]);
+});
+
+it('says when a cancellation comes too late, and refuses that of a foreign order', async () => {
+  const node = await startWritingNode();
+  const [first, second] = [await buy(node), await buy(node)];
+  const foreign = await node.relay(node.sign(bid({ step: 0, account: 1, energyWh: 1, limit: 1 })));
+  await node.mine(1);
+  expect((await node.fail('market_cancelOrder', { id: foreign.idHex })).message).toContain(
+    'belongs to p-0001',
+  );
+
+  await node.call('market_cancelOrder', { id: first.id });
+  await node.mine(15, []);
+  expect(checkWrites(node.access)[0].message).toMatch(/ for step 0 came too late$/);
+  expect((await node.fail('market_cancelOrder', { id: second.id })).message).toMatch(/^too late/);
+});
+
+it("lists fills, compares a limit with the price, and keeps a settled step's book", async () => {
+  const node = await startWritingNode();
+  await node.mine(1, [ask({ step: 0, account: 0, energyWh: 800, limit: 150_000 })]);
+  await buy(node);
+  const low = await buy(node, { energyWh: 500, limitMicroEurPerKwh: 110_000 });
+  await node.mine(27);
+
+  expect((await node.call('market_listOrders')).items).toMatchObject([
+    { id: low.id, state: 'unfilled', filledWh: 0, canCancel: false },
+    { state: 'partly-filled', filledWh: 800, priceMicroEurPerKwh: 250_000 },
+  ]);
+  expect((await node.call('market_listOrders', { member: 'p-0000' })).items).toMatchObject([
+    { side: 'sell', state: 'filled' },
+  ]);
+  expect((await node.call('tx_getTimeline', { id: low.id })).trade.clearing.unfilled).toMatchObject({
+    reason: 'price',
+    limitMicroEurPerKwh: 110_000,
+    priceMicroEurPerKwh: 250_000,
+  });
+
+  expect((await node.call('market_getStep', { step: 0 })).settled).toBe(true);
+  expect((await node.call('market_getOrderBook', { step: 0 })).asks).toEqual([
+    { priceMicroEurPerKwh: 150_000, energyWh: 800, orders: 1 },
+  ]);
+});
+
+it('takes any open step that can accept the order, counting contracts and waiting orders', async () => {
+  const node = await startWritingNode();
+  await node.mine(10, [contract({ step: 1, seller: 3, buyer: 1, energyWh: 300, price: 180_000 })]);
+
+  expect((await buy(node, { energyWh: 5001 })).step).toBe(0);
+  expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe('ORDER_ENERGY');
+  expect((await buy(node, { energyWh: 999 })).step).toBe(0);
+});
+
+it("refuses a peer's impossible or late order at once, and names the open steps", async () => {
+  const node = await startWritingNode();
+  await node.mine(15);
+  const offer = async (step, energyWh) =>
+    (await node.relay(node.sign(bid({ step, account: 1, energyWh, limit: 1 })))).violation;
+
+  expect((await offer(1, 4_000_000)).code).toBe('ORDER_ENERGY');
+  expect((await offer(0, 1)).message).toBe('the window of step 0 has closed; steps 1 and 2 are open');
+  expect(node.access.core.mempool.list()).toEqual([]);
+});
