@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { moneyText } from '../reports/format.ts';
 import {
   calendar,
   cents,
@@ -16,7 +17,6 @@ import {
   share,
   temperature,
 } from './format.ts';
-import { moneyText } from '../reports/format.ts';
 
 describe('formatted numbers', () => {
   it('change the unit at one thousand', () => {

@@ -11,9 +11,9 @@ import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { queryClient, useRpc } from '../../rpc/queries.ts';
 import { BillPanel } from './bill-panel.tsx';
-import { useEnding } from '../../rpc/ended.ts';
 
 const text = messages.billing;
 
@@ -63,8 +63,11 @@ function MonthChoice({ period }: { period: Period }) {
       >
         ▶
       </button>
-      {!hasEnded && <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
-        {text.refresh}</button>}
+      {!hasEnded && (
+        <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
+          {text.refresh}
+        </button>
+      )}
     </p>
   );
 }

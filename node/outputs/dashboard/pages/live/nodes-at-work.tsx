@@ -1,6 +1,7 @@
 /** The members on a ring, with the newest block's miner and the current trades. A testnet's faults are marked. */
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { COLOURS } from '../../../charts/palette.ts';
 import { useDisplayName, useShortName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
@@ -12,7 +13,6 @@ import { useRpc } from '../../rpc/queries.ts';
 import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
 import { useTrades } from '../../rpc/trades.ts';
 import { chooseTone, Legend, readCondition } from '../network/marks.tsx';
-import { COLOURS } from '../../../charts/palette.ts';
 
 const text = messages.live;
 const RADIUS = 100;
@@ -72,7 +72,11 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
     <>
       <svg className="ring" viewBox="-120 -120 240 240" role="img" aria-label={text.nodes}>
         {local.map(({ id, kind, seller, buyer }) => (
-          <path key={id} stroke={kind === 'P2P' ? COLOURS.p2p : COLOURS.auction} d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`} />
+          <path
+            key={id}
+            stroke={kind === 'P2P' ? COLOURS.p2p : COLOURS.auction}
+            d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`}
+          />
         ))}
         {ids.map((id) => {
           const { className, state } = describeDot(id, miners.includes(id), testnet);

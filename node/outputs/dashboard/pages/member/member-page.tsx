@@ -89,7 +89,9 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
             <Standing member={data} />
           </Figures>
-          <OutcomeNotes member={id}><BonusNote member={data} /></OutcomeNotes>
+          <OutcomeNotes member={id}>
+            <BonusNote member={data} />
+          </OutcomeNotes>
           <div className="grid">
             <DayPanel member={id} />
             <Panel title={text.household} wide>
