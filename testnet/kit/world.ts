@@ -36,6 +36,8 @@ interface Context {
   network: Network;
   net: ScenarioNet;
   genesis: Genesis;
+  /** The contracts that were submitted. While the clock stands, gossip does not bring them to the drafter. */
+  submitted: { step: number; draft: { transaction: string } }[];
 }
 
 /** A chain time that no process has passed when it next looks at the manifest. Real time runs on meanwhile. */
@@ -113,7 +115,7 @@ async function setPrice(context: Context, given: unknown): ReturnType<World['set
   return { step };
 }
 
-/** Always the first full node that the seller reaches, so that it knows the earlier contracts while the clock stands. */
+/** The first full node that the seller reaches. */
 async function chooseDrafter({ network }: Context, seller: string): Promise<string> {
   const running = (await askFullTips(network)).map(({ name }) => name);
   const side = listSides(network.testnet).find((names) => names.includes(seller)) ?? [];
@@ -141,10 +143,13 @@ async function contract(context: Context, given: unknown): ReturnType<World['con
   for (const { name } of [seller, buyer]) await net.node(name).call('node_info');
   const drafter = await chooseDrafter(context, seller.name);
 
+  context.submitted = context.submitted.filter((each) => each.step >= findNextStep(context));
+  const pending = context.submitted.map(({ draft }) => draft);
+
   const parties = { seller: accountName(seller.member), buyer: accountName(buyer.member) };
   let draft = await net
     .node(drafter)
-    .call('dev_draftContract', { ...terms, ...parties, step })
+    .call('dev_draftContract', { ...terms, ...parties, step, ...(pending.length > 0 && { pending }) })
     .catch((error: WattmeshError) => {
       // The chain's rules know the members by number only.
       error.message = `${terms.seller} (member ${seller.member}) cannot sell to ${terms.buyer} (member ${buyer.member}): ${error.message}`;
@@ -152,14 +157,14 @@ async function contract(context: Context, given: unknown): ReturnType<World['con
     });
   for (const { name } of [seller, buyer]) draft = await net.node(name).call('dev_signContract', draft);
 
-  const { id } = await net.node(drafter).call('tx_submit', draft);
-  if (drafter !== seller.name) await net.node(seller.name).call('tx_submit', draft);
+  const { id } = await net.node(seller.name).call('tx_submit', draft);
+  context.submitted.push({ step, draft });
   return { id, step };
 }
 
 /** Each call waits for its turn, so a paced clock stands during it. */
 export function createWorld(network: Network, net: ScenarioNet): World {
-  const context = { network, net, genesis: buildGenesis(network.testnet.manifest) };
+  const context = { network, net, genesis: buildGenesis(network.testnet.manifest), submitted: [] };
 
   return {
     setMeter: (name, energy) => network.takeTurn(() => setMeter(context, name, energy)),

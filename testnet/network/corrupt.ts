@@ -5,6 +5,7 @@ import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
+import { requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
 
 /** Each flip reads and writes a file. */
@@ -37,13 +38,18 @@ export function drawFlips(
   });
 }
 
+function locateDatabase(testnet: Testnet, name: string): string {
+  const { chain, headers } = dataFolder(nodeFolder(testnet.dir, name));
+  return requireNode(testnet, name).roles.includes('light') ? headers : chain;
+}
+
 /** Flips one bit of each of `count` bytes in the node's tables and log; throws NODE_EMPTY. The node must be down. */
 export function corruptFiles(
   testnet: Testnet,
   name: string,
   options: { seed: bigint; count: number },
 ): Flip[] {
-  const folder = join(dataFolder(nodeFolder(testnet.dir, name)).chain, 'data');
+  const folder = join(locateDatabase(testnet, name), 'data');
   const files = listDatabaseFiles(folder);
   const flips = drawFlips(files, options);
   if (flips.length === 0) {
@@ -82,8 +88,8 @@ function listDatabaseFiles(folder: string): { name: string; bytes: number }[] {
 
 /** Moves a node's database aside, as the STORE_DAMAGED remedy advises; returns the new path. */
 export function moveDatabaseAway(testnet: Testnet, name: string): string {
-  const { chain } = dataFolder(nodeFolder(testnet.dir, name));
-  const away = `${chain}-damaged-${Date.now()}`;
-  renameSync(chain, away);
+  const database = locateDatabase(testnet, name);
+  const away = `${database}-damaged-${Date.now()}`;
+  renameSync(database, away);
   return away;
 }

@@ -41,6 +41,14 @@ export function reloadTestnet({ dir, manifest }: Testnet): Testnet {
   return { dir, manifest: readManifest(dir) ?? manifest };
 }
 
+/** A node that the owner does not know would get none of its faults, and bridge its partitions. */
+function adoptAddedNodes(testnet: Testnet): void {
+  const { manifest } = testnet;
+  const added = reloadTestnet(testnet).manifest.nodes.filter(({ member }) => member === null);
+  const members = manifest.nodes.filter(({ member }) => member !== null);
+  testnet.manifest = { ...manifest, nodes: [...members, ...added] };
+}
+
 /** Starts what other commands request, so that it gets this owner's clock and ends with it. */
 function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeout {
   return setInterval(() => {
@@ -113,6 +121,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     },
     async perform(work) {
       signal.throwIfAborted();
+      adoptAddedNodes(testnet);
       const result = work();
       pending.add(result);
       return result.finally(() => pending.delete(result));

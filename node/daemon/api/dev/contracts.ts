@@ -22,6 +22,14 @@ function findFreeSequence(quota: number, taken: { has(sequence: number): boolean
   return sequence;
 }
 
+function decodeContract(hex: string): Transaction {
+  const draft = decode(Transaction, fromHex(hex)!);
+  if (draft === null || kindOf(draft.body) !== 'contract') {
+    throw invalidParams('transaction: expected the result of dev_draftContract');
+  }
+  return draft;
+}
+
 function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): Result<'dev_draftContract'> {
   const { core } = access;
   const genesis = genesisOf(access);
@@ -35,6 +43,8 @@ function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): 
   for (const { transaction } of core.mempool.list()) {
     if (['order', 'contract'].includes(kindOf(transaction.body))) applyTransaction(context, transaction.body);
   }
+  for (const { transaction } of given.pending ?? [])
+    applyTransaction(context, decodeContract(transaction).body);
 
   const { contractQuota } = genesis.params;
   const body = contractBody({
@@ -54,12 +64,7 @@ function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): 
 }
 
 function signContract({ core, config, signer }: NodeAccess, hex: string): Result<'dev_signContract'> {
-  const draft = decode(Transaction, fromHex(hex)!);
-  if (draft === null || kindOf(draft.body) !== 'contract') {
-    throw invalidParams('transaction: expected the result of dev_draftContract');
-  }
-
-  const { body, signatures } = draft;
+  const { body, signatures } = decodeContract(hex);
   const next = [body.account, payloadOf(body, 'contract').buyer][signatures.length];
   if (signer === null || config.member !== next) {
     throw invalidParams("transaction: the seller's node signs first, then the buyer's, and no other");

@@ -111,6 +111,11 @@ export const devMethods = {
         step: uint32(),
         energyWh: uint32().min(1),
         priceMicroEurPerKwh: int32(),
+        pending: z
+          .array(contract())
+          .max(1024)
+          .optional()
+          .describe('earlier contracts that may not have reached this node yet'),
       }),
     result: contract,
     example: () => ({
