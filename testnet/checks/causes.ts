@@ -1,38 +1,17 @@
-/**
- * Finds the observed cause for which a node's transaction of a step may be missing. A cause excuses only within its time,
- * for the nodes that it can reach, and if it is large enough to explain the loss.
- */
+/** What disturbed a testnet's nodes, and whether it can have kept one from signing what it owed. */
 import { deliveryStartMs, orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
 import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { listOracles, type ManifestNode } from '../../node/inputs/community/manifest.ts';
-import {
-  BLOCK_GAP,
-  countCauses,
-  type Expired,
-  isBarred,
-  isInBlockGap,
-  type Sent,
-} from '../../node/outputs/reports/chain/lost.ts';
+import { countCauses, type Sent } from '../../node/outputs/reports/chain/lost.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import type { Evidence } from './evidence.ts';
 import { listActivities } from './records.ts';
 
-/** No sound node is refused with these, so they are no excuse. */
-export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
-
-/** From the block that opens its window to the miner, a reading crosses slow links at most this often. */
-const CROSSINGS = 8;
-/** After a stall, a node needs as long again for the work that has piled up. */
-const STALL_FACTOR = 2;
 /** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
 const LEAST_DELAY_MS = 100;
-/** In block spacings: the time that a transaction needs to reach the miners and enter their next templates. */
-const LEAST_SPACINGS = 2;
-/** In finality depths: the time in which a light node replaces a full peer that has closed its connection. */
-const REDIAL_DEPTHS = 2;
 
 export interface Span {
   fromMs: number;
@@ -47,9 +26,9 @@ export interface Excuse {
   isLasting?: boolean;
 }
 
-/** `sender` names the node that sent it, where the parties do not. */
-type Loss = Sent & { sender?: string };
-type NodeDisturbance = Disturbance & { node: ManifestNode };
+/** A transaction that a node should have signed. `sender` names the node, where the parties do not. */
+export type Duty = Sent & { sender?: string };
+export type NodeDisturbance = Disturbance & { node: ManifestNode };
 
 /** The evidence, with what every check of the market derives from it. */
 export interface MarketEvidence extends Evidence {
@@ -79,13 +58,6 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
 }
 
 export const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
-
-function findExpired(missing: readonly Expired[], { kind, step, parties = [] }: Sent): Expired | undefined {
-  return missing.find(
-    (each) =>
-      each.kind === kind && each.step === step && parties.every((party) => each.parties?.includes(party)),
-  );
-}
 
 /** A stopped node whose journal is unknown counts as down since its last block. */
 export function listDisturbances(evidence: Evidence): NodeDisturbance[] {
@@ -144,143 +116,69 @@ export function isReadOnTime(evidence: MarketEvidence, member: string, step: num
   return own.length === 0 || listDuring(own, findSpan(evidence, { kind: 'reading', step })).length === 0;
 }
 
-interface Case {
-  loss: Loss;
-  span: Span;
-  owners: ManifestNode[];
-  /** Links were cut, so that any full node may have been the only way to the miners. */
-  hasDetours: boolean;
-  /** The short stalls of its owners and of the full nodes, added up. */
-  stalledMs: number;
-}
-
-/** Whether a transaction that was sent at `sentMs` could not count on reaching the last block of its window. */
-export function isSentTooLate(
-  { genesis, data }: MarketEvidence,
-  sentMs: number,
-  closesAtMs: number,
-): boolean {
-  const lastChanceMs = data.blocks.findLast(({ marketClockMs }) => marketClockMs < closesAtMs)?.timestampMs;
-  return (lastChanceMs ?? 0) - sentMs < LEAST_SPACINGS * genesis.params.spacingMs;
-}
-
-function isMeterTooLate(evidence: MarketEvidence, step: number, { fromMs, untilMs }: Disturbance): boolean {
-  const arrivedMs = untilMs ?? Infinity;
-
-  // Without any measurement from within the step, the node has nothing to report.
-  if (arrivedMs - fromMs >= evidence.genesis.params.stepMs) return true;
-
-  // Otherwise it waits for the measurement of the step's end, for up to half of the window.
-  const window = readingWindow(evidence.genesis, step);
-  return fromMs < window.fromMs && isSentTooLate(evidence, arrivedMs, window.untilMs);
-}
-
-function isLargeEnough(evidence: MarketEvidence, given: Case, disturbance: Disturbance): boolean {
-  const { genesis, data } = evidence;
-  const { cause, sizeMs } = disturbance;
-  const { loss } = given;
-
-  if (cause === 'meter') return loss.kind === 'reading' && isMeterTooLate(evidence, loss.step, disturbance);
-  if (sizeMs === undefined) return true;
-  if (loss.kind !== 'reading') return sizeMs >= LEAST_DELAY_MS;
-
-  const delayMs = cause === 'stalled' ? STALL_FACTOR * given.stalledMs : CROSSINGS * sizeMs;
-  return delayMs > 0 && isInBlockGap(genesis, data.blocks, loss, delayMs);
-}
-
-/** Whether the fault of a node that did not send the transaction can have kept it from the chain. */
-function reachesOthers(evidence: MarketEvidence, given: Case, disturbance: NodeDisturbance): boolean {
-  const { node, cause, fromMs } = disturbance;
-  const { loss, span, owners, hasDetours } = given;
-  if (isLight(node) || cause === 'meter') return false;
-
-  // A miner's links or clock can fork the chain for everybody.
-  const isMiner = node.roles.includes('miner');
-  if (isMiner && (cause === 'links' || cause === 'clock')) return true;
-
-  // The full nodes that a stop cuts off record that themselves.
-  const isStopped = cause === 'down' && isAbsent(evidence, disturbance);
-  if (hasDetours && (!isStopped || owners.some(isLight))) return true;
-
-  // A light node depends on the full node that it follows, until it finds another.
-  if (isStopped) {
-    const { finalityDepth, spacingMs } = evidence.genesis.params;
-    return owners.some(isLight) && span.fromMs <= fromMs + REDIAL_DEPTHS * finalityDepth * spacingMs;
-  }
-  if (owners.some(isLight)) return true;
-
-  // A miner that is catching up may mine a window without a transaction, but it keeps nobody from sending one.
-  const wasSent = loss.sender !== undefined || findExpired(evidence.missing, loss) !== undefined;
-  return wasSent && isMiner && !evidence.stopped.includes(node.name);
-}
-
-function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturbance): Excuse | null {
+function toExcuse(evidence: MarketEvidence, disturbance: NodeDisturbance): Excuse {
   const { node, cause, sizeMs } = disturbance;
-  const { stopped, interrupted = [] } = evidence;
-  const isOwn = given.owners.some(({ name }) => name === node.name);
-
-  if (!isOwn && !reachesOthers(evidence, given, disturbance)) return null;
-  if (!isLargeEnough(evidence, given, disturbance)) return null;
+  const { stopped, interrupted = [], disturbances } = evidence;
 
   // A node cannot tell a pause, or meters that were killed, from a machine that lags.
   const process = { stalled: node.name, meter: METERS }[cause as string];
   const isInjected = process === undefined || [...stopped, ...interrupted].includes(process);
-  const isOfLine = cause === 'links' || cause === 'clock';
-  const cutsOff = isOwn || (isOfLine && (given.hasDetours || node.roles.includes('miner')));
 
   // A faster clock turns a delay into a new disturbance of another size.
   const isLasting =
-    isOfLine &&
-    evidence.disturbances.some(
+    process === undefined &&
+    disturbances.some(
       (each) => each.node.name === node.name && each.cause === cause && each.untilMs === null && each.sizeMs,
     );
 
   const text = isAbsent(evidence, disturbance)
     ? `${node.name} was stopped`
     : describeDisturbance(node.name, disturbance);
-  return { text, isTotal: isInjected && cutsOff && sizeMs === undefined, isLasting };
+  return { text, isTotal: isInjected && sizeMs === undefined, isLasting };
 }
 
-/** The weightiest disturbance that explains the loss; null if none was observed. */
-export function findDisturbance(evidence: MarketEvidence, loss: Loss): Excuse | null {
-  const { manifest, disturbances } = evidence;
-  const { kind, step, parties = [], sender } = loss;
+/** Of equal ones, the first. */
+export function chooseWeightiest(
+  evidence: MarketEvidence,
+  causes: readonly NodeDisturbance[],
+): Excuse | null {
+  const all = causes.map((each) => toExcuse(evidence, each));
+  return all.find(({ isTotal }) => isTotal) ?? all.find(({ isLasting }) => isLasting) ?? all[0] ?? null;
+}
 
-  if (kind === 'reading' && wereMetersStopped(evidence, step))
+export function listOwners(
+  { manifest: { nodes } }: Evidence,
+  { parties = [], sender }: Duty,
+): ManifestNode[] {
+  const owners = parties.flatMap((account) => findOwner(account, nodes) ?? []);
+  return [...owners, ...nodes.filter(({ name }) => name === sender)];
+}
+
+/** A node acts on its meter, its peers and the blocks that it follows. Null if nothing disturbed these enough. */
+export function findDisturbance(evidence: MarketEvidence, duty: Duty): Excuse | null {
+  const isReading = duty.kind === 'reading';
+  if (isReading && wereMetersStopped(evidence, duty.step))
     return { text: 'the meters were stopped', isTotal: true };
-  if (disturbances.length === 0) return null;
+  if (evidence.disturbances.length === 0) return null;
 
-  // An oracle's observation carries the oracle's number where others carry a member's.
-  const senders =
-    kind === 'observation' && sender === undefined
-      ? manifest.nodes.filter(({ oracle }) => oracle !== null)
-      : parties.flatMap((account) => findOwner(account, manifest.nodes) ?? []);
-  const owners = [...senders, ...manifest.nodes.filter(({ name }) => name === sender)];
-
-  const span = findSpan(evidence, loss);
-  const during = listDuring(disturbances, span);
-  const isOwn = ({ node }: NodeDisturbance): number => Number(owners.some(({ name }) => name === node.name));
-  const stalledMs = during
-    .filter((each) => each.cause === 'stalled' && (isOwn(each) || !isLight(each.node)))
-    .reduce((sum, { sizeMs = 0 }) => sum + sizeMs, 0);
-  const given = { loss, span, owners, stalledMs, hasDetours: during.some(({ isBypassed }) => isBypassed) };
-
-  const excuses = during
-    .sort((a, b) => isOwn(b) - isOwn(a))
-    .flatMap((each) => weigh(evidence, given, each) ?? []);
-  return (
-    excuses.find(({ isTotal }) => isTotal) ?? excuses.find(({ isLasting }) => isLasting) ?? excuses[0] ?? null
+  // A reading is signed in spite of any delay, unless the meter sent nothing during its step.
+  const large = listDuring(evidence.disturbances, findSpan(evidence, duty)).filter(
+    ({ cause, fromMs, untilMs, sizeMs }) =>
+      cause === 'meter'
+        ? isReading && (untilMs ?? Infinity) - fromMs >= evidence.genesis.params.stepMs
+        : sizeMs === undefined || (!isReading && sizeMs >= LEAST_DELAY_MS),
   );
-}
 
-/** A sanction, a disturbance or a gap between blocks; null if none of them explains why it is not in the chain. */
-export function findExcuse(evidence: MarketEvidence, loss: Loss): Excuse | null {
-  const { genesis, data, missing } = evidence;
-  if (isBarred(loss, data.sanctions ?? [])) return { text: 'a sanction barred it', isTotal: true };
-
-  const excuse = findDisturbance(evidence, loss);
-  const isInGap = isInBlockGap(genesis, data.blocks, findExpired(missing, loss) ?? loss);
-  return isInGap && !excuse?.isTotal ? { text: BLOCK_GAP, isTotal: true } : excuse;
+  const owners = listOwners(evidence, duty);
+  const own = large.filter(({ node }) => owners.some(({ name }) => name === node.name));
+  const others = large
+    .filter(canFork)
+    .filter((each) =>
+      each.cause === 'links' || each.cause === 'clock'
+        ? each.node.roles.includes('miner') || owners.some(isLight)
+        : owners.some(isLight) && !isAbsent(evidence, each),
+    );
+  return chooseWeightiest(evidence, [...own, ...others]);
 }
 
 /** Says so if most of the evidence, and more than one loss, is excused. What an injected fault made impossible is no evidence. */

@@ -7,7 +7,8 @@ import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { findExcuse, isReadOnTime, type MarketEvidence } from './causes.ts';
+import { isReadOnTime, type MarketEvidence } from './causes.ts';
+import { findExcuse } from './delivery.ts';
 import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
 
 /**

@@ -1,12 +1,11 @@
 /** Reads over RPC what the checks of a testnet judge. It is plain data, so tests can record it and plant faults in it. */
-import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { type Expired, findMissing } from '../../node/outputs/reports/chain/lost.ts';
 import { askOutboxes, type Inclusions, type Outboxes, searchBlocks } from './outboxes.ts';
 import { createPatientCalls, ignoreSilence, type Patience } from './patient-call.ts';
-import { askRecords, listActivities, listExpired, type RunRecords } from './records.ts';
+import { askRecords, type RunRecords } from './records.ts';
 import { type Verification, verifyNodes } from './verify.ts';
 
 export interface Subject {
@@ -18,6 +17,8 @@ export interface Subject {
   stopped: readonly string[];
   /** The processes that the owner itself paused or killed at some time, which tells that from a machine that lagged. */
   interrupted?: readonly string[];
+  /** The ids with which nodes answered the owner's own writes. */
+  received?: readonly { id: string; node: string; method: string; acceptedMs: number }[];
   /** An attacker had a miner's key. */
   wasAttacked?: boolean;
   /** The chain time at which a watch began. Final heights are compared from then on. */
@@ -30,8 +31,6 @@ export interface Evidence extends Subject, RunRecords {
   verification: Verification;
   /** Not `complete` if no node returned the full chain. */
   data: ChainData;
-  /** Expired transactions that are in no block. */
-  missing: Expired[];
   outboxes: Outboxes;
   inclusions: Inclusions;
 }
@@ -65,30 +64,6 @@ export function skipIfPruned({ verification }: Evidence, checks: readonly Check[
   );
 }
 
-async function readChain(
-  source: { url: string; call: RpcCall },
-  known: Omit<Evidence, 'data' | 'missing' | 'inclusions'>,
-): Promise<Pick<Evidence, 'data' | 'missing' | 'inclusions'>> {
-  const { manifest, fromStep, steps, nodes, verification, outboxes, height = 0 } = known;
-  const writes = listActivities(known).flatMap(({ activity }) => activity.history?.writes ?? []);
-  const search = searchBlocks(source.call, [
-    ...writes.map((write) => ({ ...write, ...write.held })),
-    ...outboxes.read.flatMap(({ entries }) => entries),
-  ]);
-
-  const data = await collectFrom(
-    { ...source, call: search.call },
-    { height: Math.max(height, verification.height), steps },
-  );
-  const expired = listExpired(nodes).filter(({ step }) => step >= fromStep);
-  const hasPolicyFile = manifest.policyFile !== undefined;
-  return {
-    data,
-    missing: await findMissing(source.call, expired, { ...data, hasPolicyFile }),
-    inclusions: search.list(),
-  };
-}
-
 export async function gatherEvidence(
   subject: Subject,
   addresses: readonly NodeAddress[],
@@ -104,14 +79,18 @@ export async function gatherEvidence(
   });
   const known = { ...subject, ...records, outboxes, verification: await verifyNodes(running, patience) };
 
+  const { params } = buildGenesis(subject.manifest);
+  const range = { height: Math.max(subject.height ?? 0, known.verification.height), steps: subject.steps };
   const callAt = createPatientCalls(patience);
   for (const [i, { verified, isLight, fromHeight }] of known.verification.nodes.entries()) {
     if (!verified || isLight || fromHeight) continue;
 
     const { url } = running[i]!;
-    const chain = await readChain({ url, call: callAt(url) }, known).catch(ignoreSilence);
-    if (chain?.data.complete) return { ...known, ...chain };
+    const inclusions: Inclusions = { mined: [], slots: {}, full: [] };
+    const call = searchBlocks(callAt(url), params, inclusions);
+    const data = await collectFrom({ url, call }, range).catch(ignoreSilence);
+    if (data?.complete) return { ...known, data, inclusions };
   }
 
-  return { ...known, data: NO_DATA, missing: [], inclusions: { mined: [], displaced: [] } };
+  return { ...known, data: NO_DATA, inclusions: { mined: [], slots: {}, full: [] } };
 }

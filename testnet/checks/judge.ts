@@ -3,15 +3,14 @@ import { stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
-import { lostCheck } from '../../node/outputs/reports/chain/lost.ts';
-import { findDisturbance, listDisturbances, type MarketEvidence } from './causes.ts';
+import { listDisturbances, type MarketEvidence } from './causes.ts';
 import { checkBalances, checkFeeder, checkTotals } from './energy.ts';
 import { type Evidence, skipIfPruned } from './evidence.ts';
 import { checkGossip } from './gossip.ts';
-import { checkFinalHeights, checkWrites } from './history.ts';
+import { checkFinalHeights, checkLosses, checkWrites } from './history.ts';
 import { checkOrders } from './orders.ts';
 import { checkReadings } from './readings.ts';
-import { listActivities, recordsCheck } from './records.ts';
+import { recordsCheck } from './records.ts';
 import { judgeVerification } from './verify.ts';
 
 /**
@@ -33,20 +32,9 @@ export function prepareEvidence(evidence: Evidence): MarketEvidence {
   const { settlements, emptyRanges } = evidence.data;
   const closed = Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
   const steps = Math.min(evidence.steps, closed);
-  const missing = evidence.missing.filter(({ step }) => step < steps);
   const fromStep = findFirstStep(evidence, genesis);
 
-  return { ...evidence, fromStep, steps, missing, genesis, disturbances: listDisturbances(evidence) };
-}
-
-/** A client may send too late, so its transactions are left to `checkWrites`. */
-function checkExpired(evidence: MarketEvidence): Check {
-  const { genesis, data, missing, fromStep } = evidence;
-  const writes = listActivities(evidence).flatMap(({ activity }) => activity.history?.writes ?? []);
-  const ids = new Set(writes.map(({ id }) => id));
-
-  const expired = missing.filter(({ id, step }) => step >= fromStep && !ids.has(id));
-  return lostCheck(genesis, data.blocks, expired, (each) => findDisturbance(evidence, each)?.text ?? null);
+  return { ...evidence, fromStep, steps, genesis, disturbances: listDisturbances(evidence) };
 }
 
 export function judgeEvidence(evidence: MarketEvidence): Check[] {
@@ -60,7 +48,7 @@ export function judgeEvidence(evidence: MarketEvidence): Check[] {
       checkTotals(evidence),
       checkFeeder(evidence),
       checkBalances(evidence),
-      checkExpired(evidence),
+      checkLosses(evidence),
       checkWrites(evidence),
     ]),
     checkFinalHeights(evidence),

@@ -6,15 +6,8 @@ import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import {
-  DEFECTS,
-  describeExcess,
-  type Excuse,
-  findExcuse,
-  findUnprovenSender,
-  isSentTooLate,
-  type MarketEvidence,
-} from './causes.ts';
+import { describeExcess, type Excuse, findUnprovenSender, type MarketEvidence } from './causes.ts';
+import { DEFECTS, findExcuse, listUndelivered } from './delivery.ts';
 import { type Activity, listActivities } from './records.ts';
 
 const NAME = 'what the agents decided to order reached a block';
@@ -22,6 +15,7 @@ const NAME = 'what the agents decided to order reached a block';
 interface Decision extends DecidedTrade {
   record: Activity;
   member: string;
+  parties: string[];
 }
 
 function indexMined({ orders, trades }: ChainData): Set<string> {
@@ -34,28 +28,17 @@ function indexMined({ orders, trades }: ChainData): Set<string> {
   ]);
 }
 
-/** The code with which a node refused or dropped it. Whether an expiry was a loss is another check's question. */
-function findRefusal(evidence: MarketEvidence, { record, member, kind, step }: Decision): string | null {
-  const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
-  const matches = (other: { kind: string; step: number }): boolean =>
-    other.step === step && kinds.includes(other.kind);
+/** A decision has no id. If no outbox shows one for it, a node has refused it unsigned, or the outboxes were not read. */
+function findRefusal(evidence: MarketEvidence, decision: Decision): string | null {
+  const { record, member, kind, step } = decision;
+  const signed = listUndelivered(evidence, decision);
+  if (signed.length > 0) return signed.every(({ excuse }) => excuse) ? signed[0]!.excuse!.text : null;
 
-  const hasExpired = evidence.missing.some((each) => matches(each) && each.parties?.includes(member));
+  const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
   const refusals = listActivities(evidence).flatMap(({ node, activity }) =>
     activity.refused.filter(({ parties }) => parties?.includes(member) ?? node.name === record.node.name),
   );
-
-  // If its window closes while the outbox stores it, it reaches no pool, and only the outbox knows of it.
-  const stored = evidence.outboxes.read.find(({ node }) => node === record.node.name)?.entries ?? [];
-  const wasTooLate = stored.some(
-    (each) =>
-      matches(each) &&
-      each.account === member &&
-      each.status === 'expired' &&
-      isSentTooLate(evidence, each.acceptedMs, each.closesAtMs),
-  );
-
-  return refusals.find(matches)?.code ?? (hasExpired || wasTooLate ? 'TX_EXPIRED' : null);
+  return refusals.find((each) => each.step === step && kinds.includes(each.kind))?.code ?? null;
 }
 
 export function checkOrders(evidence: MarketEvidence): Check {
@@ -63,11 +46,12 @@ export function checkOrders(evidence: MarketEvidence): Check {
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
 
   const homes = listActivities(evidence).filter(({ node }) => node.member !== null);
-  const decided = homes.flatMap((record) =>
-    record.activity.decided.flatMap((each) =>
-      each.step < steps ? { ...each, record, member: accountName(record.node.member!) } : [],
-    ),
-  );
+  const decided = homes.flatMap((record) => {
+    const member = accountName(record.node.member!);
+    return record.activity.decided.flatMap((each) =>
+      each.step < steps ? { ...each, record, member, parties: [member, each.partner ?? []].flat() } : [],
+    );
+  });
 
   const mined = indexMined(data);
   const absent = decided.filter(
@@ -78,12 +62,10 @@ export function checkOrders(evidence: MarketEvidence): Check {
   const excuses = new Map<Decision, Excuse>();
   const failures: { node: string; text: string }[] = [];
   for (const decision of absent) {
-    const parties = [decision.member, decision.partner ?? []].flat();
     const refusal = findRefusal(evidence, decision);
     // A market in which everything is refused is broken, whatever the reason.
     const isExcuse = refusal !== null && !DEFECTS.includes(refusal) && reached > 0;
-    const cause =
-      findExcuse(evidence, { ...decision, parties }) ?? (isExcuse ? { text: refusal, isTotal: true } : null);
+    const cause = findExcuse(evidence, decision) ?? (isExcuse ? { text: refusal, isTotal: true } : null);
 
     const text = `${decision.kind} of step ${decision.step} (${refusal ?? 'no reason was recorded'})`;
     if (cause === null) failures.push({ node: decision.record.node.name, text });

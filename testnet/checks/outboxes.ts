@@ -1,4 +1,5 @@
-/** Reads the nodes' outboxes, and finds their entries and the acknowledged writes in the chain. */
+/** Reads the nodes' outboxes, and which transactions the chain holds. */
+import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { MAX_LIMIT } from '../../node/daemon/rpc/schema/common.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
@@ -7,7 +8,7 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type CallAt, mapNodes } from './patient-call.ts';
 
 type Row = Result<'tx_getOutbox'>['items'][number];
-type Slot = Pick<Row, 'kind' | 'step' | 'account' | 'sequence'>;
+type Slot = Pick<Row, 'kind' | 'step' | 'account'> & { sequence?: number | undefined };
 export type OutboxRow = Omit<Row, 'number' | 'blockHash' | 'blockHeight' | 'reason'> & {
   code: string | null;
 };
@@ -40,7 +41,10 @@ async function askOutbox(call: RpcCall, node: string, fromStep: number): Promise
   const entries = rows.flatMap(({ number, blockHash, blockHeight, reason, ...row }) =>
     row.step < fromStep ? [] : { ...row, code: reason?.code ?? null },
   );
-  const keptFromMs = rows.length < KEPT_ENTRIES ? 0 : rows.find(({ settled }) => settled)?.acceptedMs;
+
+  // Decrees and dropped writes are kept for longer than the others.
+  const oldest = rows.find(({ status, account }) => status === 'final' && account !== 'regulator');
+  const keptFromMs = rows.length < KEPT_ENTRIES ? 0 : oldest?.acceptedMs;
   return { node, height: pages[0]!.asOf.height, keptFromMs: keptFromMs ?? 0, entries };
 }
 
@@ -63,38 +67,35 @@ export async function askOutboxes(
   return { read: read.flat(), problems };
 }
 
-/** Of the transactions that were looked for: those in a block, and those whose slot another one took. */
 export interface Inclusions {
   mined: string[];
-  displaced: string[];
+  /** The height at which each slot was taken. */
+  slots: Record<string, number>;
+  /** The heights of the blocks without room. */
+  full: number[];
 }
 
-const nameSlot = ({ kind, step, account, sequence }: Slot): string =>
-  `${kind} ${step} ${account} ${sequence}`;
+/** A block with this share of the size limit has no room. */
+const FULL_SHARE = 0.9;
 
-/** Searches the blocks that pass through `call`, so that the chain is not read twice. */
-export function searchBlocks(
-  call: RpcCall,
-  wanted: readonly ({ id: string } & Partial<Slot>)[],
-): { call: RpcCall; list(): Inclusions } {
-  const open = new Map(wanted.map((each) => [each.id, nameSlot(each as Slot)]));
-  const freeSlots = new Set(open.values());
-  const mined: string[] = [];
+/** One sequence counts all decrees. */
+export const nameSlot = ({ kind, step, account, sequence }: Slot): string =>
+  account === 'regulator' ? `decree ${sequence}` : `${kind} ${step} ${account} ${sequence}`;
 
-  const searching = async (method: string, params: unknown): Promise<unknown> => {
+/** Adds the blocks that pass through the returned call to `inclusions`, so that the chain is not read twice. */
+export function searchBlocks(call: RpcCall, limits: Genesis['params'], inclusions: Inclusions): RpcCall {
+  return (async (method: string, params: unknown): Promise<unknown> => {
     const answer = await (call as (method: string, params: unknown) => Promise<unknown>)(method, params);
     if (method !== 'chain_getBlock') return answer;
 
-    for (const transaction of (answer as Result<'chain_getBlock'>).transactions) {
-      if (typeof transaction === 'string') continue;
-      if (open.delete(transaction.id)) mined.push(transaction.id);
-      freeSlots.delete(nameSlot(transaction));
+    const { height, transactions, sizeBytes } = answer as Result<'chain_getBlock'>;
+    if (transactions.length >= limits.maxBlockTransactions || sizeBytes >= FULL_SHARE * limits.maxBlockBytes)
+      inclusions.full.push(height);
+
+    for (const transaction of transactions.filter((each) => typeof each !== 'string')) {
+      inclusions.mined.push(transaction.id);
+      inclusions.slots[nameSlot(transaction)] = height;
     }
     return answer;
-  };
-
-  return {
-    call: searching as RpcCall,
-    list: () => ({ mined, displaced: [...open].flatMap(([id, slot]) => (freeSlots.has(slot) ? [] : id)) }),
-  };
+  }) as RpcCall;
 }

@@ -42,7 +42,11 @@ const lost = [{ id: 'aa', ...place }];
 
 const dropOrders = set(({ data }) => data, { orders: [], trades: [] });
 const silence = set(linesOfN02, { substituted: true });
-const omit = ({ missing }) => missing.push({ id: 'aa', kind: 'reading', step: 2, parties: ['p-0001'] });
+const expireReading =
+  (step) =>
+  ({ nodes }) =>
+    nodes[2].expired.push({ id: 'aa', kind: 'reading', step, parties: ['p-0001'] });
+const omit = expireReading(2);
 function swap(seen) {
   for (const line of linesOfN02(seen)) [line.importWh, line.exportWh] = [line.exportWh, line.importWh];
 }
@@ -51,11 +55,11 @@ const historyOf = ({ nodes }, index) => nodes[index].activity.history;
 
 /** n02 acknowledges an order for step 2 when its window opens, 24 s after the genesis. No block holds it. */
 const acknowledge =
-  ({ isHeld = true, seconds = 24, ...fate } = {}) =>
+  ({ isHeld = true, seconds = 24, slot, ...fate } = {}) =>
   (seen) => {
     const { timeMs } = seen.manifest;
-    const write = { id: 'bb', step: 2, acceptedMs: timeMs + 1000 * seconds };
-    const held = { kind: 'order', account: 'p-0001', sequence: 9, closesAtMs: timeMs + 48_000 };
+    const write = { id: 'bb', step: slot?.step ?? 2, acceptedMs: timeMs + 1000 * seconds };
+    const held = { kind: 'order', account: 'p-0001', sequence: 9, ...slot };
     historyOf(seen, 1).writes.push({ ...write, method: 'market_submitOrder', held: isHeld ? held : null });
     if (fate.status)
       seen.outboxes.read[1].entries.push({ ...write, ...held, settled: true, code: null, ...fate });
@@ -88,12 +92,25 @@ const stop = (index, seconds) => (seen) => {
   seen.outboxes.read = seen.outboxes.read.filter((outbox) => outbox.node !== node.name);
 };
 
+/** Gives the nodes the tips that the recording's release lacked. n02 gets the blocks of a period only at its end. */
+const follow =
+  (fromSeconds = 0, untilSeconds = 0) =>
+  (seen) => {
+    const [fromMs, untilMs] = [fromSeconds, untilSeconds].map((each) => seen.manifest.timeMs + 1000 * each);
+    for (const index of seen.nodes.keys())
+      historyOf(seen, index).tips = seen.data.blocks.map(({ hash, timestampMs }) => ({
+        hash,
+        atMs: index === 1 && timestampMs >= fromMs ? Math.max(timestampMs, untilMs) : timestampMs,
+      }));
+  };
+
 const FULL = [0, 1, 2, 3];
 const BYPASSED = { sizeMs: 0, isBypassed: true };
 const UNRELATED = {
   'beside a slow miner': [disturb(2, 'links', { sizeMs: 25 })],
   'beside a light node that is down': [disturb(4, 'down')],
   'beside a light node that is cut off': [disturb(4, 'links'), disturb(FULL, 'links', BYPASSED)],
+  'while all nodes follow the chain': [follow()],
   'before a split': [disturb(FULL, 'links', { fromSeconds: 900, untilSeconds: 990 })],
   'before a stop of its node': [stop(1, 900)],
 };
@@ -196,7 +213,7 @@ describe('a loss', () => {
   it.each([
     [disturb(1, 'down'), 'n02 was down'],
     [(seen) => disturb(1, 'stalled')(Object.assign(seen, { interrupted: ['n02'] })), 'n02 was paused'],
-    [disturb(2, 'links'), 'links were cut'],
+    [disturb(FULL, 'links'), 'links were cut'],
     [stop(1, 10), 'n02 was stopped'],
   ])('is stated with its observed cause, and fails nothing: %#', (cause, text) => {
     const { named, get } = judge(silence, omit, cause);
@@ -225,18 +242,16 @@ describe('a loss', () => {
     expect(judge(silence, cause).get(READINGS).status).toBe(status);
   });
 
-  // Step 0 ends at 36 s, and the last block of its window is mined at 50.7 s.
+  // Step 0 ends at 36 s. The last blocks of its window are mined at 46.5, 48.6, 49.0 and 50.7 s.
   it.each([
     [35, 46.9, 'passed'],
-    [35, 46.5, 'failed'],
+    [35, 46.4, 'failed'],
     [37, 48, 'failed'],
   ])('with a meter that was silent from %d to %d s has %s', (fromSeconds, untilSeconds, status) => {
     const firstLine = set((seen) => linesOfN02(seen)[0], { substituted: true });
-    const expire = ({ missing }) => missing.push({ id: 'aa', kind: 'reading', step: 0, parties: ['p-0001'] });
-
-    const { get } = judge(firstLine, expire, disturb(1, 'meter', { fromSeconds, untilSeconds }));
-
-    expect([get(READINGS).status, get(LOST).status]).toEqual([status, status]);
+    expect(judge(firstLine, disturb(1, 'meter', { fromSeconds, untilSeconds })).get(READINGS).status).toBe(
+      status,
+    );
   });
 
   it('before a stop is not excused by it', () => {
@@ -249,25 +264,18 @@ describe('a loss', () => {
     expect(judge(firstLine, stopAt(-0.5)).get(READINGS).status).toBe('passed');
   });
 
-  it('of a light home is excused by a killed full node only until it has found another', () => {
+  it('of a light home that follows the chain is not excused by a killed full node', () => {
     const silenceLight = set(({ data }) => data.settlements.filter(({ member }) => member === 'p-0004'), {
       substituted: true,
     });
-    expect(judge(silenceLight, stop(2, 0)).get(READINGS).detail).toMatch(/cause: n05 in step 3$/);
-  });
-
-  it("is excused by a miner's restart if it was sent", () => {
-    expect(judge(omit, disturb(2, 'down')).get(LOST)).toMatchObject({
-      ok: true,
-      detail: expect.stringContaining('n03 was down'),
-    });
+    expect(judge(silenceLight, follow(), stop(2, 0)).get(READINGS).status).toBe('failed');
   });
 
   it('is excused by a gap between blocks, and otherwise gets no invented cause', () => {
     const gap = ({ data }) => data.blocks.splice(1, data.blocks.length - 2);
     expect(judge(silence, gap).get(READINGS)).toMatchObject({
       ok: true,
-      detail: expect.stringContaining('by chance'),
+      detail: expect.stringContaining('too few blocks'),
     });
     expect(describeReadings(prepareEvidence(judge(silence).seen))).toBe(
       'Readings: 20 in 4 steps, 4 estimated: 4 (cause unknown)',
@@ -286,29 +294,52 @@ describe('a loss', () => {
   });
 });
 
-describe('an acknowledged order that is in no block', () => {
+// The window of step 2 holds blocks 26 to 38, mined at 31.6, 31.8, 34.6, 38.2, 40.6, 41.5, 43.8, 45.1 ... 50.7 s.
+describe('an acknowledged write that is in no block', () => {
   const expired = acknowledge({ status: 'expired' });
-  const refuse =
-    (code) =>
-    ({ nodes }) =>
-      nodes[2].activity.refused.push({ kind: 'order', step: 2, code, parties: ['p-0001'] });
+  const cancel = acknowledge({ status: 'expired', slot: { kind: 'cancel' } });
+  const payment = acknowledge({ status: 'waiting', slot: { kind: 'post', account: 'regulator', step: 96 } });
+
+  const refuse = (code, id) => (seen) =>
+    seen.nodes[2].activity.refused.push({ id, kind: 'order', step: 2, code, parties: ['p-0001'] });
   const mine = ({ inclusions }) => inclusions.mined.push('bb');
+  const fill = set(({ inclusions }) => inclusions, { full: [26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36] });
+  const take = (slot, height) => set(({ inclusions }) => inclusions.slots, { [slot]: height });
+  const receive = set((seen) => seen, { received: [{ id: 'bb', node: 'n02', acceptedMs: 1 }] });
+  const cut = (untilSeconds) => [expired, follow(20, untilSeconds), disturb(1, 'links', { isClosed: true })];
+  const mute = (seconds) => [
+    expired,
+    follow(),
+    (seen) => disturb(1, 'links', { endedMs: seen.manifest.timeMs + 1000 * seconds })(seen),
+  ];
 
   it.each([
-    [
-      'was never stored, although its node was cut off',
-      [acknowledge({ isHeld: false }), disturb(1, 'links')],
-      'never stored',
-    ],
+    ['was never stored', [acknowledge({ isHeld: false }), disturb(1, 'links')], 'never stored'],
+    ['is known only to the kit', [receive], 'never stored'],
     ['left the outbox, although in a restart', [acknowledge(), disturb(1, 'down')], 'lost it'],
-    ['expired', [expired], 'nothing explains'],
-    ['expired before its node was stopped', [expired, stop(1, 900)], 'nothing explains'],
     [
-      "has only its own node's word for a refusal",
-      [acknowledge({ status: 'invalid', code: 'ORDER_CREDIT' })],
-      'nothing explains',
+      'expired',
+      [expired],
+      "n02 had a fair chance to deliver p-0001's order bb (step 2, window from block 26 to 38)",
     ],
-    ['was refused for a defect', [expired, refuse('TX_SIGNATURE')], 'nothing explains'],
+    ['was sent just in time', [acknowledge({ status: 'expired', seconds: 46 })], 'recorded nothing'],
+    ['expired before its node was stopped', [expired, stop(1, 900)], 'fair chance'],
+    ['had time after a cut', cut(38), 'fair chance'],
+    ['had time after a black hole', mute(25), 'fair chance'],
+    ["had time beside a miner's restart", [expired, follow(), disturb(2, 'down')], 'fair chance'],
+    [
+      'is invalid only by its own word',
+      [acknowledge({ status: 'invalid', code: 'ORDER_CREDIT' })],
+      'nothing',
+    ],
+    ['was refused for a defect', [expired, refuse('TX_SIGNATURE', 'bb')], 'recorded TX_SIGNATURE on n03'],
+    ['resembles a refused one', [expired, refuse('ORDER_CREDIT', 'cc')], 'recorded nothing'],
+    [
+      'overtook its order',
+      [cancel, refuse('ORDER_NOT_OPEN', 'bb'), take('order 2 p-0001 9', 28)],
+      'cancel bb',
+    ],
+    ['is a payment whose turn has come', [payment, take('decree 8', 30)], "regulator's post bb"],
     ['is reported as final', [acknowledge({ status: 'final' }), disturb(1, 'links')], 'reports as final'],
     ['waits for ever', [acknowledge({ status: 'waiting' }), disturb(1, 'links')], 'still reports as waiting'],
     ['is in a block after all, but reported as expired', [expired, mine], 'reports as expired'],
@@ -319,25 +350,36 @@ describe('an acknowledged order that is in no block', () => {
     });
   });
 
-  it("is an agent's excuse only if the outbox got it too late", () => {
-    const decide = ({ nodes }) => nodes[1].activity.decided.push({ kind: 'order', step: 2, energyWh: 7777 });
-    const late = acknowledge({ status: 'expired', seconds: 120 });
-
-    expect(judge(decide, late).get(ORDERS).status).toBe('passed');
-    expect(judge(decide, expired).get(ORDERS).status).toBe('failed');
+  it.each([
+    ['links were cut', cut(46)],
+    ['links were cut', mute(35)],
+    ['links were cut', [expired, disturb(1, 'links')]],
+    ['blocks reached n02 late', [expired, follow(20, 60)]],
+    ['n02 was stopped', [expired, stop(1, 25)]],
+    ['ORDER_CREDIT', [expired, refuse('ORDER_CREDIT', 'bb')]],
+    ['ORDER_CREDIT', [expired, refuse('ORDER_CREDIT', undefined)]],
+    ['ORDER_BOTH_SIDES', [omit, refuse('ORDER_BOTH_SIDES', 'aa')]],
+    ['took its slot', [expired, take('order 2 p-0001 9', 30)]],
+    ['too few blocks', [acknowledge({ status: 'expired', seconds: 47 })]],
+    ['too few blocks', [expired, fill]],
+    ['too few blocks', [cancel, take('order 2 p-0001 9', 37)]],
+    ['that it follows', [payment]],
+  ])('passes with "%s" (%#)', (text, plants) => {
+    const { get } = judge(...plants);
+    expect([get(WRITES).status, get(LOST).status]).toEqual(['passed', 'passed']);
+    expect(get(LOST).detail).toContain(text);
   });
 
   it.each([
-    [[expired, disturb(1, 'links')], 'links were cut'],
-    [[expired, stop(1, 25)], 'n02 was stopped'],
-    [[expired, refuse('ORDER_CREDIT')], 'ORDER_CREDIT'],
-    [[expired, ({ inclusions }) => inclusions.displaced.push('bb')], 'took its slot'],
-    [[acknowledge({ status: 'expired', seconds: 120 })], 'closed right after'],
-  ])('passes with a confirmed reason: %#', (plants, text) => {
-    expect(judge(...plants).get(WRITES)).toMatchObject({
-      status: 'passed',
-      detail: expect.stringContaining(text),
-    });
+    [46, 'failed'],
+    [47, 'passed'],
+  ])('is judged alike if an agent sent it at %d s', (seconds, status) => {
+    const decide = (seen) => {
+      seen.nodes[1].activity.decided.push({ kind: 'order', step: 2, energyWh: 7777 });
+      historyOf(seen, 1).writes = [];
+    };
+    const { get } = judge(acknowledge({ status: 'expired', seconds }), decide);
+    expect([ORDERS, WRITES, LOST].map((name) => get(name).status)).toEqual([status, status, status]);
   });
 });
 
@@ -384,7 +426,7 @@ it('a stopped full node that cuts nobody off excuses nobody else', () => {
 
 it('a slow link does not hide one home whose orders or writes all fail, unless it has ended', () => {
   const slow = (untilMs) => (seen) =>
-    seen.nodes[1].activity.disturbances.push({ cause: 'links', sizeMs: 500, fromMs: 0, untilMs });
+    seen.nodes[1].activity.disturbances.push({ cause: 'links', sizeMs: 3000, fromMs: 0, untilMs });
   const fail = (seen) => {
     seen.nodes[1].activity.decided = [1, 2, 3].map((step) => ({ kind: 'order', step, energyWh: 77_777 }));
     acknowledge({ status: 'expired' })(seen);
@@ -412,7 +454,7 @@ it('leaves out the steps before the whole network was started again, but not bef
   expect(judge(silenceEarly, restart([...FULL, 4])).get(READINGS).status).toBe('passed');
   expect(judge(silenceEarly, restart([1])).get(READINGS).status).toBe('failed');
 
-  const expire = ({ missing }) => missing.push({ id: 'aa', kind: 'reading', step: 0, parties: ['p-0001'] });
+  const expire = expireReading(0);
   expect(judge(expire, restart([...FULL, 4])).get(LOST).status).toBe('passed');
   expect(judge(expire).get(LOST).status).toBe('failed');
 });

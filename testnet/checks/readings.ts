@@ -5,7 +5,8 @@ import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { describeExcess, type Excuse, findExcuse, findOwner, type MarketEvidence } from './causes.ts';
+import { describeExcess, type Excuse, findOwner, findUnprovenSender, type MarketEvidence } from './causes.ts';
+import { findExcuse } from './delivery.ts';
 import { listActivities, listSimulatedHomes } from './records.ts';
 
 const NAME = 'every undisturbed home reported every step';
@@ -28,32 +29,6 @@ function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: Readon
   return lines;
 }
 
-/**
- * A fault that only hinders cannot excuse a home for good. This finds one with most of its readings excused in that way,
- * and none since.
- */
-function findUnprovenHome(
-  { manifest }: MarketEvidence,
-  lines: readonly Line[],
-  estimated: readonly (Line & { cause: Excuse | null })[],
-): string | false {
-  for (const member of new Set(estimated.map((line) => line.member))) {
-    const read = lines.filter((line) => line.member === member && !line.substituted);
-    const hindered = estimated.filter((line) => line.member === member && line.cause?.isTotal === false);
-    const hasRecovered = read.some(({ step }) => hindered.every((line) => line.step < step));
-
-    const excess =
-      !hasRecovered &&
-      describeExcess(
-        read.length,
-        hindered.map(({ cause }) => cause!),
-      );
-    if (excess) return `of the readings of ${findOwner(member, manifest.nodes)!.name}, ${excess}`;
-  }
-
-  return false;
-}
-
 export function checkReadings(evidence: MarketEvidence): Check {
   const { manifest, data, fromStep, problems } = evidence;
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
@@ -63,14 +38,23 @@ export function checkReadings(evidence: MarketEvidence): Check {
   const lines = [...data.settlements, ...listEmptyLines(evidence, homes)].filter(
     ({ member, step }) => homes.has(member) && step >= fromStep,
   );
-  const estimated = lines
-    .filter(({ substituted }) => substituted)
-    .map((line) => ({ ...line, cause: findCause(evidence, line.member, line.step) }));
+  const attempts = lines.map(({ member, step, substituted }) => {
+    const node = findOwner(member, manifest.nodes)!.name;
+    const cause = substituted ? findCause(evidence, member, step) : null;
 
-  const silent = estimated.flatMap(({ member, step, cause }) =>
-    cause === null ? { node: findOwner(member, manifest.nodes)!.name, step } : [],
-  );
-  const excuses = estimated.flatMap(({ cause }) => cause ?? []);
+    // No hindrance, however short, may excuse one home for good.
+    return {
+      node,
+      step,
+      substituted,
+      group: `the readings of ${node}`,
+      excuse: cause && { ...cause, isLasting: true },
+    };
+  });
+
+  const estimated = attempts.filter(({ substituted }) => substituted);
+  const silent = estimated.filter(({ excuse }) => excuse === null);
+  const excuses = estimated.flatMap(({ excuse }) => excuse ?? []);
   const causes = countCauses(excuses.map(({ text }) => text));
   const reported = lines.length - estimated.length;
   const summary = `${reported} readings of ${homes.size} homes${causes && `; estimated: ${causes}`}`;
@@ -81,8 +65,7 @@ export function checkReadings(evidence: MarketEvidence): Check {
     failure:
       silent.length > 0 &&
       `no reading, and no observed cause: ${listNames(silent.map(({ node, step }) => `${node} in step ${step}`))}`,
-    unread:
-      problems[0] ?? (findUnprovenHome(evidence, lines, estimated) || describeExcess(reported, excuses)),
+    unread: problems[0] ?? (findUnprovenSender(attempts) || describeExcess(reported, excuses)),
     skip: lines.length === 0 ? 'no simulated home has a record of a settled step' : summary,
     nodes: silent.map(({ node }) => node),
   });

@@ -18,7 +18,6 @@ import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { MOST_STEPS } from '../../node/lab/simulation/meters/steps.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData, NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
@@ -243,15 +242,4 @@ export function measurePropagationMs(nodes: readonly Pick<NodeRecord, 'tips'>[])
     return later.map((time) => time - first!);
   });
   return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
-}
-
-/** Transactions that some node saw expire before inclusion, each as the first node had it. */
-export function listExpired(nodes: readonly Pick<NodeRecord, 'expired'>[]): Expired[] {
-  const byId = new Map<string, Expired>();
-  for (const each of nodes.flatMap(({ expired }) => expired as Expired[])) {
-    const firstMs = byId.get(each.id)?.receivedMs;
-    if (firstMs === undefined || (each.receivedMs ?? firstMs) < firstMs) byId.set(each.id, each);
-  }
-
-  return [...byId.values()];
 }

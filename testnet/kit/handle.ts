@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import * as z from 'zod';
 import { MAX_KBIT_PER_SECOND } from '../../node/daemon/rpc/schema/dev.ts';
+import { WRITE_METHODS } from '../../node/daemon/testnet-support/history.ts';
 import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import { createClient } from '../../node/library/client.ts';
@@ -32,14 +33,14 @@ const Goal = z.union(
 const Groups = z.array(z.array(z.string()));
 const Direction = z.strictObject({ oneWay: z.boolean().default(false) });
 const Delay = z.int().min(0).max(MAX_DELAY_MS).default(0);
-const Slowness = z.strictObject({
+export const Slowness = z.strictObject({
   delayMs: Delay,
   jitterMs: Delay,
   kbitPerSecond: z.int().min(1).nullable().default(null),
 });
-const Width = z.strictObject({ kbitPerSecond: z.int().min(1).max(MAX_KBIT_PER_SECOND) });
+export const Width = z.strictObject({ kbitPerSecond: z.int().min(1).max(MAX_KBIT_PER_SECOND) });
 const Links = z.array(z.tuple([z.string(), z.string()]));
-const Offset = z.int().min(-MAX_SKEW_MS).max(MAX_SKEW_MS);
+export const Offset = z.int().min(-MAX_SKEW_MS).max(MAX_SKEW_MS);
 const Damage = z.strictObject({ bytes: z.int().min(1).max(MAX_FLIPS).default(1) });
 
 /** JavaScript callers pass untyped values. Throws USAGE. */
@@ -83,7 +84,15 @@ function openNode(network: Network, { node: name, url, member }: NamedNode): Tes
 
     start.signal.throwIfAborted();
     const send = adminCall(testnet, name) as (method: string, params: unknown) => Promise<unknown>;
-    return raceSignal(send(method, params), start.signal);
+    const answer = await raceSignal(send(method, params), start.signal);
+
+    // The node's own record of its answers would miss a false one from above its handlers.
+    if (WRITE_METHODS.some((write) => write === method)) {
+      const { id, status = 'pending' } = answer as { id: string | null; status?: string };
+      if (id !== null && ['pending', 'final'].includes(status))
+        network.watch().onAcknowledged({ id, node: name, method });
+    }
+    return answer;
   };
 
   return {
@@ -132,7 +141,10 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
   const { testnet, faults } = network;
   const watch = network.watch();
   const nodes = listNamedNodes(testnet);
-  const findName = (name: string): string => findNode(nodes, name).node;
+  const findNamed = (name: string): NamedNode =>
+    nodes.find(({ node, member }) => node === name && member !== null) ??
+    findNode(listNamedNodes(testnet), name);
+  const findName = (name: string): string => findNamed(name).node;
   const findNames = (lists: string[][]): string[][] => lists.map((names) => names.map(findName));
   const findProcess = (name: string): string => (name === METERS ? name : findName(name));
   const run = async (act: () => Promise<unknown>): Promise<void> => void (await inject(network, act));
@@ -141,7 +153,7 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
   return {
     dir: testnet.dir,
     nodes: listAddresses(testnet).map(({ name, url }) => ({ name, url })),
-    node: (name) => openNode(network, findNode(nodes, name)),
+    node: (name) => openNode(network, findNamed(name)),
     advance: (goal) =>
       network.takeTurn(() => advance(network, parseArgument(Goal, goal, 'advance({ steps: 2 })'))),
     partition: (groups, options = {}) =>

@@ -31,6 +31,8 @@ export interface Observation {
   forkedHeights: number[];
   /** An owner's node may have missed what became of its transaction. */
   hadRestarts: boolean;
+  /** The ids that, by the rule of delivery, no block has to hold yet or at all. */
+  excused?: readonly string[];
 }
 
 const MAX_SHOWN = 5;
@@ -53,12 +55,14 @@ function listLost(invariant: string, transactions: Accounts['finalLost'] = []): 
 }
 
 function listUnaccounted(
-  { questions, hadRestarts }: Observation,
+  { questions, hadRestarts, excused = [] }: Observation,
   nodes: readonly ManifestNode[],
 ): Violation[] {
   // A transaction that was never included may be lost with the only node that had it.
-  const open = questions.filter(({ transaction: { wasIncluded }, outcome }) =>
-    wasIncluded ? outcome === 'silent' || outcome === 'pending' : !hadRestarts && outcome === 'silent',
+  const open = questions.filter(({ transaction: { id, wasIncluded }, outcome }) =>
+    outcome === 'silent'
+      ? wasIncluded || !hadRestarts
+      : outcome === 'pending' && wasIncluded && !excused.includes(id),
   );
   if (open.length === 0) return [];
 

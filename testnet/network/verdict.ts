@@ -10,7 +10,8 @@ import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { checkAmounts } from '../checks/amounts/index.ts';
 import { canFork, listDuring, type MarketEvidence } from '../checks/causes.ts';
-import { gatherEvidence } from '../checks/evidence.ts';
+import { countOutcomes, judgeDeliveries, type OutcomeCounts } from '../checks/delivery.ts';
+import { gatherEvidence, type Subject } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { createPatientCalls, raceSignal } from '../checks/patient-call.ts';
@@ -52,6 +53,8 @@ export interface NetworkVerdict {
   checks: Check[];
   violations: Violation[];
   observation: Observation;
+  /** Absent if no node returned the whole chain. */
+  outcomes?: OutcomeCounts;
 }
 
 export interface Watch {
@@ -61,6 +64,8 @@ export interface Watch {
   /** Call it before a fault, and `onFault` after it. */
   beforeFault(): Promise<void>;
   onFault(event: FaultEvent): void;
+  /** A node has answered a write with this id, which the verdict must account for. */
+  onAcknowledged(write: { id: string; node: string; method: string }): void;
   /** Returns each node's time until it shared the highest tip. A node that times out fails the verdict. */
   waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
   judge(): Promise<NetworkVerdict>;
@@ -74,6 +79,7 @@ interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'fi
   faults: Set<string | null>;
   /** See `Subject`. */
   interrupted: Set<string>;
+  received: NonNullable<Subject['received']>[number][];
   /** What earlier verdicts held against single nodes. */
   failures: Map<string, Check>;
 }
@@ -257,6 +263,7 @@ async function judge(state: State): Promise<NetworkVerdict> {
     stopped: listStopped(dir, manifest.nodes),
     wasAttacked: state.faults.has('attack'),
     interrupted: [...state.interrupted],
+    received: [...state.received],
   };
   const addresses = listAddresses(testnet);
   const access = { ...start, readToken: (name: string) => readNodeToken(testnet, name) };
@@ -265,10 +272,13 @@ async function judge(state: State): Promise<NetworkVerdict> {
   const amounts = await checkAmounts(evidence, sources);
   const checks = keepFailures(state, [...judgeEvidence(evidence), ...amounts], subject.stopped);
 
-  const observation = { ...recovery, forkedHeights: listForkedHeights(recovery, evidence) };
+  const { complete } = evidence.data;
+  const excused = complete ? judgeDeliveries(evidence).flatMap(({ id, excuse }) => (excuse ? id : [])) : [];
+  const observation = { ...recovery, excused, forkedHeights: listForkedHeights(recovery, evidence) };
   const watched = judgeObservation(observation, manifest.nodes);
   return {
     observation,
+    ...(complete && { outcomes: countOutcomes(evidence) }),
     checks: [...watched.checks, ...checks],
     violations: [...watched.violations, ...listViolations(checks)],
   };
@@ -286,6 +296,7 @@ export function startWatch(parts: NetworkParts): Watch {
     finalBeforeFault: null,
     faults: new Set<string | null>(),
     interrupted: new Set<string>(),
+    received: [],
     failures: new Map(),
   };
   const state: State = { ...parts, ...seen, genesis, ledger, observer, beganMs: clock.nowMs() };
@@ -311,6 +322,7 @@ export function startWatch(parts: NetworkParts): Watch {
       if (fault === 'attack-over') markAttack(processFolder(testnet.dir, node!), 'until', clock.nowMs());
       if (fault === 'exit') state.exits.push(describeExit(testnet, node!));
     },
+    onAcknowledged: (write) => void state.received.push({ ...write, acceptedMs: clock.nowMs() }),
     async waitOneTip({ names: wanted, limitMs }) {
       const { times, splits } = await waitOneTip(state, wanted, limitMs);
       state.splits.push(...splits);

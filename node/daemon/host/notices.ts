@@ -1,6 +1,7 @@
 /** Logs the core's notices and passes new tips to the node's parts. */
 import type { Notice } from '../../chain/core/events.ts';
 import { listParties } from '../../chain/market/parties.ts';
+import { senderNameOf } from '../../chain/market/sender-name.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../../chain/protocol/codec.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { reportTip } from '../../platform/time/launcher-link.ts';
@@ -17,7 +18,10 @@ function noteTip({ journal, chain: { core } }: LiveNode): void {
   journal.note({ event: 'tip', hash, atMs: Math.floor(chainClock.wallMs()), blocksMined, blocksStale });
 }
 
-function noteDrop({ assembly, journal }: LiveNode, notice: Extract<Notice, { type: 'dropped' }>): void {
+function noteDrop(
+  { assembly, journal, chain }: LiveNode,
+  notice: Extract<Notice, { type: 'dropped' }>,
+): void {
   const { log } = assembly;
   const { transaction, receivedMs } = notice;
   const { code } = notice.violation;
@@ -30,14 +34,18 @@ function noteDrop({ assembly, journal }: LiveNode, notice: Extract<Notice, { typ
   if (code === 'TX_EXPIRED') {
     const expired = { id, kind, step, parties, receivedMs };
     const expiryHeight = kind === 'contract' ? payloadOf(body, kind).expiryHeight : undefined;
-    journal?.note({ event: 'expired', transaction: expired });
+
+    // A transaction of an orphaned block was in no mempool.
+    const seenMs = receivedMs ?? chain.core.mempool.firstSeenMs(id) ?? Math.floor(chainClock.wallMs());
+    const slot = { account: senderNameOf(body), sequence: body.sequence };
+    journal?.note({ event: 'expired', transaction: { ...expired, ...slot, receivedMs: seenMs } });
     log.info({ event: 'expired', code, ...expired, expiryHeight }, 'not included in a block in time');
     return;
   }
 
   log.debug({ code, step, id }, 'transaction dropped');
   // A light node does not learn why the miners dropped its transaction, so they record it.
-  journal?.note({ event: 'refused', refusal: { kind, step, code, parties } });
+  journal?.note({ event: 'refused', refusal: { id, kind, step, code, parties } });
 }
 
 export function onNotice(node: LiveNode, notice: Notice): void {
@@ -82,10 +90,8 @@ export function onNotice(node: LiveNode, notice: Notice): void {
 
   const tip = core.chain.tip();
   const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };
-  if (!isLight(node.assembly.config)) {
-    reportTip(tip.idHex);
-    noteTip(node);
-  }
+  if (!isLight(node.assembly.config)) reportTip(tip.idHex);
+  noteTip(node);
 
   log.info(
     {

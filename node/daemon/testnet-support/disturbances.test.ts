@@ -35,6 +35,19 @@ it('gives a cut neither the start nor the end of a small delay around it', () =>
 
 const OPEN = { name: 'slow', drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
 
+it('notes when a fault is removed, until it is set again', () => {
+  const entries = [];
+  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null);
+  watch.stop();
+
+  watch.setLinks([{ ...OPEN, blackHole: true }]);
+  watch.setLinks([]);
+  expect(listDisturbances(entries)).toMatchObject([{ endedMs: entries[1].atMs, untilMs: null }]);
+
+  watch.setLinks([{ ...OPEN, blackHole: true }]);
+  expect(listDisturbances(entries)).toMatchObject([{ endedMs: undefined, untilMs: null }]);
+});
+
 it.each([
   [{ delayMs: 20 }, 500, []],
   [{ delayMs: 20, jitterMs: 5 }, 0, [{ cause: 'links', sizeMs: 25 }]],
@@ -47,7 +60,8 @@ it.each([
     ],
   ],
   [{ delayMs: 5000 }, 14_000, [{ cause: 'links' }, { cause: 'clock' }]],
-  [{ name: 'partition', drop: true }, 0, [{ cause: 'links' }]],
+  [{ name: 'partition', drop: true }, 0, [{ cause: 'links', isClosed: true }]],
+  [{ name: 'partition', swallow: true }, 0, [{ cause: 'links' }]],
   [{ name: 'partition-bypassed', drop: true }, 0, [{ cause: 'links', sizeMs: 0, isBypassed: true }]],
 ])('sizes the rule %j and a skew of %i ms', (rule, skewMs, expected) => {
   const entries = [];

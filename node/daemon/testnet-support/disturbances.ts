@@ -37,8 +37,8 @@ export interface DisturbanceWatch {
 type Fault = Omit<Disturbance, 'fromMs' | 'untilMs'>;
 
 /** Faults of different sizes are different disturbances, so that a large one does not take on the time of a small one. */
-const nameFault = ({ cause, sizeMs, isBypassed }: Fault): string =>
-  `${cause} ${isBypassed ? 'bypassed' : (sizeMs ?? 'any')}`;
+const nameFault = ({ cause, sizeMs, isBypassed, isClosed }: Fault): string =>
+  `${cause} ${isBypassed ? 'bypassed' : (sizeMs ?? (isClosed ? 'closed' : 'any'))}`;
 
 const isBypassed = ({ name }: LinkRule): boolean => name.endsWith(BYPASSED);
 
@@ -56,7 +56,8 @@ function listFaults(rules: readonly LinkRule[], skewMs: number, rate: number): F
   const faults: Fault[] = [];
 
   if (cuts.some(isBypassed)) faults.push({ cause: 'links', sizeMs: 0, isBypassed: true });
-  if (!cuts.every(isBypassed) || delayMs >= CUTTING_DELAY_MS) faults.push({ cause: 'links' });
+  if (cuts.some((rule) => rule.drop && !isBypassed(rule))) faults.push({ cause: 'links', isClosed: true });
+  if (cuts.some(({ drop }) => !drop) || delayMs >= CUTTING_DELAY_MS) faults.push({ cause: 'links' });
   else if (delayMs > ORDINARY_DELAY_MS) faults.push({ cause: 'links', sizeMs: Math.ceil(delayMs * rate) });
 
   if (offsetMs > TOLERATED_SKEW_MS) faults.push({ cause: 'clock' });
@@ -112,16 +113,20 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
     const begun = faults.filter((fault) => !lasting.includes(nameFault(fault)));
     for (const fault of begun) journal.note({ event: 'disturbed', ...fault, fromMs, untilMs: null });
 
-    if (faults.length - begun.length < lasting.length) endedMs = fromMs;
+    const ended = lasting.filter((name) => !faults.map(nameFault).includes(name));
     lasting = faults.map(nameFault);
+    if (ended.length === 0) return;
+
+    endedMs = fromMs;
+    journal.note({ event: 'alive', atMs: fromMs, ended });
   };
 
   const stopBeats = repeatEvery(HEARTBEAT_MS, () => {
     const atMs = chainClock.wallMs();
     if (atMs - beatMs > MAX_SILENCE_MS) {
       const size = atMs - beatMs < CUTTING_SILENCE_MS && { sizeMs: atMs - beatMs - HEARTBEAT_MS };
-      journal.note({ event: 'disturbed', cause: 'stalled', ...size, fromMs: beatMs, untilMs: null });
       endedMs = atMs;
+      journal.note({ event: 'disturbed', cause: 'stalled', ...size, fromMs: beatMs, endedMs, untilMs: null });
     }
     beatMs = atMs;
     noteFaults();
@@ -143,7 +148,7 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
       // Until the links of a new topology are dialled, the node may be cut off.
       if (listRoutes() !== before && listRoutes() !== '') {
         endedMs = chainClock.wallMs();
-        journal.note({ event: 'disturbed', cause: 'links', fromMs: endedMs, untilMs: null });
+        journal.note({ event: 'disturbed', cause: 'links', isClosed: true, fromMs: endedMs, untilMs: null });
       }
       noteFaults();
     },
@@ -170,6 +175,7 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
     const last = latest.get(name);
     if (last !== undefined && (last.untilMs === null || last.untilMs >= disturbance.fromMs)) {
       last.untilMs = disturbance.untilMs;
+      last.endedMs = disturbance.endedMs;
       return;
     }
 
@@ -184,6 +190,9 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
       add(disturbance);
     }
     if (entry.event === 'started' && aliveMs !== null) add({ cause: 'down', fromMs: aliveMs, untilMs: null });
+    if (entry.event === 'alive') {
+      for (const [name, open] of latest) if (entry.ended?.includes(name)) open.endedMs = entry.atMs;
+    }
     if (entry.event === 'recovered') {
       for (const [name, open] of latest) if (!entry.lasting?.includes(name)) open.untilMs ??= entry.atMs;
     }

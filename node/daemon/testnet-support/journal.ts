@@ -25,7 +25,8 @@ export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. */
   | { event: 'started'; atMs: number; version?: string }
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
-  | { event: 'alive'; atMs: number }
+  /** `ended`: the disturbances whose fault was removed at this time. */
+  | { event: 'alive'; atMs: number; ended?: string[] }
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
   | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean; hasCheckpoint?: boolean }
@@ -35,7 +36,10 @@ export type JournalEntry =
   | { event: 'decided'; trade: DecidedTrade }
   /** The negotiation of steps whose orders have closed. */
   | { event: 'talked'; talks: Talk[] }
-  | { event: 'refused'; refusal: { kind: TransactionKind; step: number; code: string; parties?: string[] } }
+  | {
+      event: 'refused';
+      refusal: { id?: string; kind: TransactionKind; step: number; code: string; parties?: string[] };
+    }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
   | {
       event: 'expired';
@@ -43,6 +47,8 @@ export type JournalEntry =
         id: string;
         kind: TransactionKind;
         step: number;
+        account?: string;
+        sequence?: number;
         parties?: string[];
         receivedMs?: number | undefined;
       };
@@ -100,7 +106,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   return {
     started: timed,
     reorganised: z.object({ reorg: reorganisation() }),
-    alive: timed,
+    alive: timed.extend({ ended: z.array(z.string()).optional() }),
     recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
     final: timed.extend({ height: z.int() }),
     acknowledged: z.object({ write: ofStep }),

@@ -5,7 +5,8 @@ import type { ExecutedBlock } from '../../../node/lab/simulation/reference/model
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../../node/outputs/reports/chain/collect.ts';
 import { groupByStep } from '../../../node/outputs/reports/chain/steps.ts';
-import { findExcuse, type MarketEvidence } from '../causes.ts';
+import type { MarketEvidence } from '../causes.ts';
+import { findExcuse } from '../delivery.ts';
 import type { Block } from './blocks.ts';
 
 /** Far above the smallest order, 10 Wh. */

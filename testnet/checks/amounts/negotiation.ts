@@ -7,7 +7,8 @@ import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import type { Talk } from '../../../node/daemon/rpc/schema/lab-activity.ts';
 import { nameStrategy } from '../../../node/inputs/config/strategy-name.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
-import { type Excuse, findDisturbance, findExcuse, type MarketEvidence } from '../causes.ts';
+import { type Excuse, findDisturbance, type MarketEvidence } from '../causes.ts';
+import { findExcuse } from '../delivery.ts';
 import { listActivities } from '../records.ts';
 
 /** How often a stage must have been due. */

@@ -40,7 +40,8 @@ export const EDITS: [path: string, from: string, to: string][] = [
     'node/daemon/host/node.ts',
     'const keys = await readNodeKeys(folder, config);',
     `const keys = await readNodeKeys(folder, config);
-    if (process.env.PLANT === 'amnesia') require('node:fs').rmSync(folder.chain, { recursive: true, force: true });`,
+    if (process.env.PLANT === 'amnesia') require('node:fs').rmSync(folder.chain, { recursive: true, force: true });
+    if (process.env.PLANT === 'no-outbox') require('node:fs').rmSync(folder.outbox, { recursive: true, force: true });`,
   ],
   [
     'node/daemon/host/runtime.ts',
@@ -77,7 +78,24 @@ export const EDITS: [path: string, from: string, to: string][] = [
     'if (observed.has(step)) continue;',
     "if (observed.has(step) || process.env.PLANT === 'idle-market') continue;",
   ],
+  [
+    'node/chain/core/outbox/fates.ts',
+    'if (isNewTip) r',
+    "if (isNewTip && process.env.PLANT !== 'no-repeats') r",
+  ],
+  [
+    'node/chain/core/outbox/offers.ts',
+    'machine.peers.set(peer, queue);',
+    "machine.peers.set(peer, queue);\nif (process.env.PLANT === 'no-repeats') return;",
+  ],
 ];
+
+const SHORT_CUT = `await net.advance({ steps: 1 });
+  await net.partition([['n04']]);
+  await net.node('n04').call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
+  await net.kill('n04');
+  await net.start('n04');
+  await net.heal();`;
 
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
 
@@ -101,6 +119,12 @@ export const LIVE_FAULTS: LiveFault[] = [
     scenario: "await net.stop('n02'); await net.start('n02');",
     fails: ['takes back a final block'],
   },
+  ...['no-repeats', 'no-outbox'].map((plant) => ({
+    plant,
+    size: ['--miners', '3', '--prosumers', '1', '--warm-up-days', '0'],
+    scenario: SHORT_CUT,
+    fails: ['every acknowledged transaction', 'no transaction was lost'],
+  })),
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
   {

@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { deliveryStartMs, stepAt } from '../../../chain/market/windows.ts';
+import { isDecree } from '../../../chain/protocol/kinds.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
@@ -70,6 +71,10 @@ function describeTestnet({ dataDir, config }: NodeAccess, hasToken: boolean): Re
   };
 }
 
+function listTips(entries: JournalContent['entries']): Result<'lab_getRecord'>['tips'] {
+  return entries.flatMap((entry) => (entry.event === 'tip' ? { hash: entry.hash, atMs: entry.atMs } : []));
+}
+
 function readRecord(
   { dataDir, config, core }: NodeAccess,
   { entries, damagedLines }: JournalContent,
@@ -87,9 +92,8 @@ function readRecord(
     withheld,
     damagedLines,
     ...countBlocks(entries, core.stats()),
-    tips: entries
-      .flatMap((entry) => (entry.event === 'tip' ? { hash: entry.hash, atMs: entry.atMs } : []))
-      .slice(0, MAX_TIPS),
+    // These measure gossip, in which a light node takes no part.
+    tips: config.roles.includes('light') ? [] : listTips(entries).slice(0, MAX_TIPS),
     expired: entries
       .flatMap((entry) => (entry.event === 'expired' ? entry.transaction : []))
       .filter(({ step }) => step < steps),
@@ -112,11 +116,13 @@ function readHistory(
   const fromMs = fromStep === 0 ? 0 : deliveryStartMs(access.core.chain.rules.genesis, fromStep);
   const writes = entries.flatMap((entry) => (entry.event === 'acknowledged' ? entry.write : []));
   const gossip = entries.flatMap((entry) => (entry.event === 'heard' ? entry.gossip : []));
+  const tips = listTips(entries);
 
   return {
     ...listRollbacks(entries),
     writes: writes.filter(({ step }) => step >= fromStep).slice(-MAX_WRITES),
     gossip: gossip.filter(({ untilMs }) => untilMs >= fromMs).slice(-MAX_GOSSIP_PERIODS),
+    ...(tips.length < MAX_TIPS && { tips }),
     attacks: listAttacks(findFolder(access, node)),
     mayHaveGap: entries.some(
       (entry) => entry.event === 'final' && (entry.isCorrupted || entry.hasCheckpoint),
@@ -179,7 +185,9 @@ function readActivity(
 
   return {
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
-    refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
+    refused: entries
+      .flatMap((entry) => (entry.event === 'refused' ? entry.refusal : []))
+      .filter((each) => isServed(each) || (isDecree(each.kind) && each.step >= endStep)),
     disturbances: listDisturbances(entries),
     ...(range.steps > 0 && { history: readHistory(access, entries, range) }),
     talks: listTalks(access, entries, range.node).filter(isServed).slice(-MAX_TALKS),

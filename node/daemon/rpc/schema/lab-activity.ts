@@ -10,8 +10,10 @@ function disturbance() {
       .describe('stalled: paused, or the machine lagged; meter: readings were late'),
     fromMs: ms().describe("on the chain's clock"),
     untilMs: ms().nullable().describe('null: the node has not recovered yet'),
+    endedMs: ms().optional().describe('when the fault itself ended, if that is known'),
     sizeMs: ms().optional().describe('chain time by which it delays a message; absent: any time'),
     isBypassed: z.boolean().optional().describe('links are cut, but others lead to every miner'),
+    isClosed: z.boolean().optional().describe('the cut closes its connections, so that both ends notice it'),
   });
 }
 export type Disturbance = z.infer<ReturnType<typeof disturbance>>;
@@ -66,6 +68,10 @@ function history() {
     reports: uint32().describe('the number of final heights that it recorded'),
     rollbacks: z.array(rollback()).describe('the times at which its final height fell'),
     gossip: z.array(gossip()).describe('what reached it by gossip, in periods of one step'),
+    tips: z
+      .array(z.strictObject({ hash: hash(), atMs: ms() }))
+      .optional()
+      .describe('when each block became its tip; absent once it has had 20,000'),
     attacks: z
       .array(z.strictObject({ fromMs: ms(), untilMs: ms().nullable() }))
       .optional()
@@ -98,6 +104,7 @@ export const labActivityMethods = {
         refused: z
           .array(
             z.strictObject({
+              id: hash().optional(),
               kind: text(40),
               step: uint32(),
               code: text(40),

@@ -36,6 +36,8 @@ function nodeRecord() {
         id: hash(),
         kind: text(40),
         step: uint32(),
+        account: accountName().optional(),
+        sequence: uint32().optional(),
         parties: z.array(accountName()).optional(),
         receivedMs: ms().optional().describe("on this node's clock"),
       }),

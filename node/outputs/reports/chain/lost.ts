@@ -73,20 +73,14 @@ function openMs(
   }, 0);
 }
 
-export const BLOCK_GAP = 'by chance, no block was mined in time';
+const BLOCK_GAP = 'by chance, no block was mined in time';
 
-/** `delayMs`: the time that slow links took from it. */
-export function isInBlockGap(
-  genesis: Genesis,
-  blocks: readonly BlockSeen[],
-  sent: Sent,
-  delayMs = 0,
-): boolean {
-  return openMs(genesis, blocks, sent) - delayMs < LEAST_MS;
+export function isInBlockGap(genesis: Genesis, blocks: readonly BlockSeen[], sent: Sent): boolean {
+  return openMs(genesis, blocks, sent) < LEAST_MS;
 }
 
 /** A policy's expired transactions are issued again, and a policy file has a check of its own. */
-export function isReissued(kind: TransactionKind, hasPolicyFile: boolean): boolean {
+function isReissued(kind: TransactionKind, hasPolicyFile: boolean): boolean {
   return kind === 'announce' || (hasPolicyFile && ['suspend', 'expel', 'post'].includes(kind));
 }
 
@@ -129,19 +123,16 @@ export function countCauses(causes: readonly string[]): string {
   return listNames([...new Set(causes)].map(count));
 }
 
-/** `expired`: those that no block holds. `blocks`: the main chain, ascending. `explain` gives an observed cause. */
+/** `expired`: those that no block holds. `blocks`: the main chain, ascending. */
 export function lostCheck(
   genesis: Genesis,
   blocks: readonly BlockSeen[],
   expired: readonly Expired[],
-  explain: (transaction: Expired) => string | null = () => null,
 ): Check {
   const name = 'no transaction was lost';
   if (blocks.length === 0) return concludeCheck(name, { unread: NO_CHAIN });
 
-  const causes = expired.map(
-    (one) => explain(one) ?? (isInBlockGap(genesis, blocks, one) ? BLOCK_GAP : null),
-  );
+  const causes = expired.map((one) => (isInBlockGap(genesis, blocks, one) ? BLOCK_GAP : null));
   const lost = expired.filter((_, i) => causes[i] === null);
   const ids = lost.slice(0, 3).map(({ id, kind, step }) => `${kind} of step ${step} (${id})`);
 

@@ -45,6 +45,7 @@ export async function simulateTestnet({ preset = 'demo', seed, policyFile, ...op
     return {
       node,
       config,
+      expired: [],
       startsMs: [manifest.timeMs],
       activity: config.household && (await askActivity(calls.get(node.name)!)),
     };
@@ -59,7 +60,8 @@ export async function simulateTestnet({ preset = 'demo', seed, policyFile, ...op
     absent: [],
     lines: [],
     problems: [],
-    missing: [],
+    outboxes: { read: [], problems: [] },
+    inclusions: { mined: [], slots: {}, full: [] },
     verification: { height, nodes: manifest.nodes.map(({ name }) => ({ name, ...verdict })) },
     data: await collectFrom({ url: 'n01', call: calls.get('n01')! }, { height, steps }),
   };

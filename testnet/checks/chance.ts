@@ -1,0 +1,170 @@
+/** Decides whether a node had a fair chance to bring a transaction into the winning branch. */
+import { commitWindow, orderWindow, readingWindow, revealWindow } from '../../node/chain/market/windows.ts';
+import { KINDS } from '../../node/chain/protocol/kinds.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
+import type { Sent } from '../../node/outputs/reports/chain/lost.ts';
+import {
+  canFork,
+  chooseWeightiest,
+  type Excuse,
+  findOwner,
+  isLight,
+  listDuring,
+  type MarketEvidence,
+  type NodeDisturbance,
+  type Span,
+} from './causes.ts';
+import { listActivities } from './records.ts';
+
+const FAIR_BLOCKS = 3;
+/** A node that gets a block later than this has no working path to its miner. */
+const ARRIVAL_MS = 2000;
+/** The time to reach the miners and enter their next templates. */
+const TRAVEL_MS = 3000;
+/** In block spacings: an outbox repeats a lost offer at the first block after this time. */
+const REPEAT_SPACINGS = 3;
+/** After a silent fault, requests must time out and dead connections be replaced. */
+const TIMEOUT_MS = 10_000;
+/** A transaction and its answers cross slow links at most this often. Any other delay costs twice its size. */
+const CROSSINGS = 8;
+
+const WINDOWS = { order: orderWindow, commit: commitWindow, reveal: revealWindow, reading: readingWindow };
+
+/** On the market clock. A decree's is open when it is sent. */
+export function findWindow({ genesis }: MarketEvidence, { kind, step }: Sent): Span {
+  const { window } = KINDS[kind];
+  return window === 'decree' ? { ...orderWindow(genesis, step), fromMs: 0 } : WINDOWS[window](genesis, step);
+}
+
+export interface TimedBlock extends BlockSeen {
+  miner: string | undefined;
+  /** Unlike the timestamp, it does not depend on a skewed clock. */
+  minedMs: number;
+  /** When each node first had it on its main chain. A node of an earlier release has no entry. */
+  heldMs: Map<string | undefined, number>;
+  /** It had room, and no attacker mined it. */
+  isUsable: boolean;
+}
+
+export function timeBlocks(evidence: MarketEvidence): TimedBlock[] {
+  const { data, manifest, inclusions } = evidence;
+  const held = data.blocks.map((): TimedBlock['heldMs'] => new Map());
+  const attacks: (Span & { name: string })[] = [];
+
+  for (const { node, activity } of listActivities(evidence)) {
+    for (const { fromMs, untilMs } of activity.history?.attacks ?? [])
+      attacks.push({ name: node.name, fromMs, untilMs: untilMs ?? Infinity });
+
+    const tips = new Map(activity.history?.tips?.toReversed().map(({ hash, atMs }) => [hash, atMs]));
+    for (let i = held.length - 1, atMs = Infinity; i >= 0 && tips.size > 0; i--) {
+      atMs = Math.min(atMs, tips.get(data.blocks[i]!.hash) ?? Infinity);
+      held[i]!.set(node.name, atMs);
+    }
+  }
+
+  return data.blocks.map((block, i) => {
+    const heldMs = held[i]!;
+    const miner = findOwner(block.author, manifest.nodes)?.name;
+    const minedMs = heldMs.has(miner) ? Math.min(...heldMs.values()) : block.timestampMs;
+
+    // A block that is signed with a stolen key reaches the attacker's target before the key's owner.
+    const isForged = attacks.some(
+      ({ name, fromMs, untilMs }) =>
+        fromMs <= minedMs && minedMs <= untilMs && (heldMs.get(name) ?? 0) < (heldMs.get(miner) ?? 0),
+    );
+    return {
+      ...block,
+      miner,
+      minedMs,
+      heldMs,
+      isUsable: !isForged && !inclusions.full.includes(block.height),
+    };
+  });
+}
+
+/** A stop or a closed link shows in the blocks that a node misses. Any other fault may lose messages unnoticed. */
+const isVisible = ({ cause, isClosed = false }: NodeDisturbance): boolean => cause === 'down' || isClosed;
+
+function hasPath(sender: ManifestNode, block: TimedBlock, faults: readonly NodeDisturbance[]): boolean {
+  const { miner, minedMs, heldMs } = block;
+  if ((heldMs.get(sender.name) ?? minedMs) - minedMs > ARRIVAL_MS) return false;
+
+  // A light node may have handed its transaction to any full node.
+  return !listDuring(faults, { fromMs: minedMs, untilMs: minedMs + ARRIVAL_MS }).some(
+    (fault) =>
+      fault.sizeMs === undefined &&
+      (isLight(sender) || [sender.name, miner].includes(fault.node.name)) &&
+      (!heldMs.has(sender.name) ||
+        (!isVisible(fault) && minedMs <= (fault.endedMs ?? Infinity) + TIMEOUT_MS)),
+  );
+}
+
+export interface Sending {
+  sender: ManifestNode;
+  sentMs: number;
+  window: Span;
+}
+
+/** Whether these consecutive blocks, all with a working path, left enough time. */
+function isLongEnough(
+  { genesis }: MarketEvidence,
+  { sender, sentMs, window }: Sending,
+  row: readonly TimedBlock[],
+  faults: readonly NodeDisturbance[],
+): boolean {
+  const usable = row.filter(({ marketClockMs, isUsable }) => isUsable && marketClockMs >= window.fromMs);
+  if (usable.length < FAIR_BLOCKS) return false;
+
+  const untilMs = usable.at(-1)!.minedMs;
+  const during = listDuring(faults, { fromMs: sentMs, untilMs });
+  const delays = during.map(({ cause, sizeMs = 0 }) => sizeMs * (cause === 'links' ? CROSSINGS : 2));
+
+  // A light node that reconnects offers everything at once. Any other fault may have taken the first offer with it.
+  const mustRepeat = during.some(
+    (each) => each.sizeMs === undefined && !(isLight(each.node) && isVisible(each)),
+  );
+  const readyMs = row[0]!.minedMs + (mustRepeat ? REPEAT_SPACINGS * genesis.params.spacingMs : 0);
+  const first = usable.find(({ minedMs }) => minedMs >= readyMs);
+  const offeredMs = first?.heldMs.get(sender.name) ?? first?.minedMs ?? Infinity;
+
+  return untilMs - offeredMs >= TRAVEL_MS + Math.max(0, ...delays);
+}
+
+/** What denied the sender a fair chance; null if it had one. */
+export function findObstacle(
+  evidence: MarketEvidence,
+  chain: readonly TimedBlock[],
+  sending: Sending,
+): Excuse | null {
+  const { sender, sentMs, window } = sending;
+  const blocks = chain.filter(
+    ({ minedMs, marketClockMs }) => minedMs >= sentMs && marketClockMs < window.untilMs,
+  );
+  if (
+    !isLongEnough(
+      evidence,
+      sending,
+      blocks.map((block) => ({ ...block, heldMs: new Map() })),
+      [],
+    )
+  )
+    return { text: 'too few blocks with room followed in its window', isTotal: true };
+
+  const during = listDuring(evidence.disturbances, {
+    fromMs: sentMs,
+    untilMs: blocks.at(-1)!.minedMs + ARRIVAL_MS,
+  });
+  const own = during.filter(
+    ({ node, cause, isBypassed }) => node.name === sender.name && cause !== 'meter' && !isBypassed,
+  );
+  const faults = [...own, ...during.filter(canFork)];
+
+  let row: TimedBlock[] = [];
+  for (const block of blocks) {
+    row = hasPath(sender, block, faults) ? [...row, block] : [];
+    if (isLongEnough(evidence, sending, row, faults)) return null;
+  }
+
+  return chooseWeightiest(evidence, faults) ?? { text: `blocks reached ${sender.name} late`, isTotal: false };
+}

@@ -1,0 +1,196 @@
+/** The rule of delivery: a transaction is in the chain, or was refused or displaced, or its sender had no fair chance. */
+import { isDecree } from '../../node/chain/protocol/kinds.ts';
+import { isBarred } from '../../node/outputs/reports/chain/lost.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import {
+  type Duty,
+  type Excuse,
+  findDisturbance,
+  isLight,
+  listOwners,
+  type MarketEvidence,
+} from './causes.ts';
+import { findObstacle, findWindow, type TimedBlock, timeBlocks } from './chance.ts';
+import { nameSlot } from './outboxes.ts';
+import { listActivities } from './records.ts';
+import { listForgotten, listSent, type SentTransaction } from './sent.ts';
+
+/** No sound node's transaction is rightly refused with these. */
+export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
+const BARRED: Excuse = { text: 'a sanction barred it', isTotal: true };
+
+const LABELS = {
+  mined: 'in blocks',
+  refused: 'refused',
+  displaced: 'displaced',
+  noChance: 'without a fair chance',
+  open: 'still open',
+  lost: 'lost',
+};
+type Outcome = keyof typeof LABELS;
+export type OutcomeCounts = Record<Outcome, number>;
+
+type Ruling = { outcome: Outcome; excuse?: Excuse };
+export type Delivery = SentTransaction & Ruling;
+
+function listRefusals(evidence: MarketEvidence, sent: SentTransaction): { node: string; code: string }[] {
+  // A full peer checks an offer for the miners. The sender's own word is not enough, unless it mines.
+  const judges = listActivities(evidence).filter(
+    ({ node }) => node.roles.includes('miner') || (!isLight(node) && node.name !== sent.sender.name),
+  );
+
+  return judges.flatMap(({ node, activity }) =>
+    activity.refused.flatMap(({ id, kind, step, parties, code }) => {
+      // Miners of earlier releases recorded no ids.
+      const isOfSender = parties && (parties.includes(sent.account) || !sent.account.startsWith('p-'));
+      const isSame =
+        id === undefined ? kind === sent.kind && step === sent.step && isOfSender : id === sent.id;
+      return isSame ? { node: node.name, code } : [];
+    }),
+  );
+}
+
+/** The height of what a block must hold before this transaction: 0 if it needs nothing, undefined if no block has it. */
+function findPrerequisite(
+  { inclusions: { slots } }: MarketEvidence,
+  sent: SentTransaction,
+): number | undefined {
+  const find = (change: Partial<SentTransaction>) => slots[nameSlot({ ...sent, ...change })];
+
+  if (sent.kind === 'cancel') return find({ kind: 'order' }) ?? find({ kind: 'reveal' });
+  if (sent.kind === 'reveal') return find({ kind: 'sealedOrder' });
+  return isDecree(sent.kind) && sent.sequence !== 0 ? find({ sequence: (sent.sequence ?? 0) - 1 }) : 0;
+}
+
+/** An outbox dates by the node's own clock, which a skew may have set back to before the skew began. */
+function findSentMs({ disturbances }: MarketEvidence, sent: SentTransaction, closedMs: number): number {
+  const skews = disturbances.filter(
+    ({ node, cause, fromMs, sizeMs = Infinity }) =>
+      node.name === sent.sender.name &&
+      cause === 'clock' &&
+      fromMs < Math.min(closedMs, sent.acceptedMs + sizeMs),
+  );
+  return Math.max(sent.acceptedMs, ...(sent.method === undefined ? skews.map(({ fromMs }) => fromMs) : []));
+}
+
+/** Judges a transaction that is in no block, whatever its kind and author. */
+function applyRule(evidence: MarketEvidence, chain: readonly TimedBlock[], sent: SentTransaction): Ruling {
+  const { data, inclusions, verification } = evidence;
+  const { kind, sender, method, fate } = sent;
+  const explain = (outcome: Outcome, text: string): Ruling => ({ outcome, excuse: { text, isTotal: true } });
+
+  if (nameSlot(sent) in inclusions.slots) return explain('displaced', 'another transaction took its slot');
+  if (isBarred({ parties: [sent.account], ...sent }, data.sanctions ?? []))
+    return explain('refused', BARRED.text);
+
+  // An outbox also keeps what its peers refused at once, and what the node therefore promised to nobody.
+  const codes = listRefusals(evidence, sent).map(({ code }) => code);
+  if (method === undefined && fate?.status === 'invalid' && fate.code !== null) codes.push(fate.code);
+
+  // A cancel that overtook its order must be offered again.
+  const after = findPrerequisite(evidence, sent);
+  const refusal = codes.find((code) => !DEFECTS.includes(code) && !(after && code === 'ORDER_NOT_OPEN'));
+  if (refusal !== undefined) return explain('refused', refusal);
+
+  const window = findWindow(evidence, sent);
+  const closing = chain.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
+  const isClosed = closing !== undefined && sent.step < evidence.steps;
+
+  // A payment's window outlasts a test, so final blocks judge one that still waits.
+  if (!isClosed && !(kind === 'post' && fate?.status === 'waiting')) return { outcome: 'open' };
+  if (after === undefined) return explain('noChance', 'the transaction that it follows is in no block');
+
+  const blocks = chain.filter(({ height }) => height >= after && (isClosed || height <= verification.height));
+  const sentMs = findSentMs(evidence, sent, closing?.minedMs ?? Infinity);
+  const excuse = findObstacle(evidence, blocks, { sender, sentMs, window });
+
+  if (excuse === null) return { outcome: 'lost' };
+  return isClosed ? { outcome: 'noChance', excuse } : { outcome: 'open' };
+}
+
+const judged = new WeakMap<MarketEvidence, { chain: TimedBlock[]; deliveries: Delivery[] }>();
+
+/** Every check reads the same result. */
+export function judgeDeliveries(evidence: MarketEvidence): Delivery[] {
+  if (!judged.has(evidence)) {
+    const chain = timeBlocks(evidence);
+    const mined = new Set(evidence.inclusions.mined);
+    const deliveries = listSent(evidence).map(
+      (sent): Delivery => ({
+        ...sent,
+        ...(mined.has(sent.id) ? { outcome: 'mined' } : applyRule(evidence, chain, sent)),
+      }),
+    );
+    judged.set(evidence, { chain, deliveries });
+  }
+  return judged.get(evidence)!.deliveries;
+}
+
+/** Counts each id once. It is lost if any of its senders lost it. */
+export function countOutcomes(evidence: MarketEvidence): OutcomeCounts {
+  const byId = new Map<string, Outcome>(listForgotten(evidence).map(({ id }) => [id, 'lost']));
+  for (const { id, outcome } of judgeDeliveries(evidence)) if (byId.get(id) !== 'lost') byId.set(id, outcome);
+
+  const counts = { mined: 0, refused: 0, displaced: 0, noChance: 0, open: 0, lost: 0 };
+  for (const outcome of byId.values()) counts[outcome]++;
+  return counts;
+}
+
+/** Such as "31 sent: 28 in blocks, 3 refused, 0 lost". */
+export function describeOutcomes(counts: OutcomeCounts): string {
+  const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => counts[each] > 0 || each === 'lost');
+  const total = shown.reduce((sum, each) => sum + counts[each], 0);
+  return `${total} sent: ${shown.map((each) => `${counts[each]} ${LABELS[each]}`).join(', ')}`;
+}
+
+export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): string {
+  const { id, kind, step, account, sender } = sent;
+  const { fromMs, untilMs } = findWindow(evidence, sent);
+  const open = evidence.data.blocks.filter(
+    ({ marketClockMs }) => fromMs <= marketClockMs && marketClockMs < untilMs,
+  );
+
+  const records = listRefusals(evidence, sent).map(({ node, code }) => `${code} on ${node}`);
+  for (const { node, expired } of evidence.nodes)
+    if (node.roles.includes('miner') && expired.some((each) => each.id === id))
+      records.push(`its expiry on ${node.name}`);
+
+  const window = `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
+  return `${sender.name} had a fair chance to deliver ${account}'s ${kind} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
+}
+
+/** What an agent or a role signed for a duty, and no block holds. */
+export function listUndelivered(evidence: MarketEvidence, { kind, step, parties = [] }: Duty): Delivery[] {
+  const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
+  return judgeDeliveries(evidence)
+    .filter((each) => each.step === step && each.outcome !== 'mined' && each.method === undefined)
+    .filter((each) => kinds.includes(each.kind) && parties.includes(each.account));
+}
+
+/** Why a duty's transaction may be in no block, other than by a refusal: the rule decides once it is known to be signed. */
+export function findExcuse(evidence: MarketEvidence, duty: Duty): Excuse | null {
+  if (isBarred(duty, evidence.data.sanctions ?? [])) return BARRED;
+
+  const signed = listUndelivered(evidence, duty);
+  if (signed.some(({ outcome }) => outcome === 'lost')) return null;
+
+  const excuse =
+    signed.find(({ outcome }) => outcome === 'noChance')?.excuse ?? findDisturbance(evidence, duty);
+  if (excuse !== null) return excuse;
+
+  const window = findWindow(evidence, duty);
+  const obstacles = listOwners(evidence, duty).map((sender) => {
+    // A reading waits for the measurement of its step's end.
+    const waits = evidence.disturbances.flatMap(({ node, cause, fromMs, untilMs }) =>
+      duty.kind === 'reading' && node.name === sender.name && cause === 'meter' && fromMs < window.fromMs
+        ? (untilMs ?? Infinity)
+        : [],
+    );
+    return findObstacle(evidence, judged.get(evidence)!.chain, {
+      sender,
+      window,
+      sentMs: Math.max(window.fromMs, ...waits),
+    });
+  });
+  return obstacles.find((each) => each !== null) ?? null;
+}
