@@ -71,7 +71,7 @@ const MAY_IMPORT: Record<string, string> = {
     'community config feeds files library market reports roles rpc testnet-support testnet/checks testnet/launcher testnet/network testnet/run testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc testnet/setup',
   'testnet/chaos':
-    'community config files reports rpc store testnet-support testnet/byzantine testnet/checks testnet/kit testnet/launcher testnet/network testnet/setup',
+    'community config files market reports rpc store testnet-support testnet/byzantine testnet/checks testnet/kit testnet/launcher testnet/network testnet/setup',
   'testnet/deploy': '',
   'testnet/compatibility': '',
   'testnet/e2e': '',

@@ -89,6 +89,7 @@ export const GROUPS: Record<string, TestGroup> = {
     files: [
       ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
       'testnet/{launcher,network,checks}/*.e2e',
+      'testnet/chaos/storm/*.e2e',
       'node/{cli,daemon,library}/**/*.e2e',
       'scripts/testing/*.e2e',
     ],

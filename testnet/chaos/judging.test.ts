@@ -141,6 +141,7 @@ describe('measurements', () => {
         bars: [{ name: 'b', valueMs, limitMs: 10 }],
         figures: { notBack: ['n02'], faults: { kill: 3 }, backAtTipMs: [], oneTipMs: [] },
         observation: { accounts: { ...ACCOUNTS, outside: wereIncluded.map(outside) }, questions: [] },
+        outcomes: { mined: 28, refused: 2, displaced: 0, noChance: 1, open: 0, lost: 0 },
         checks: [checkThat('i', !violated, 'd')],
         calibration: { diskSyncP99Ms: 1, timerLagP99Ms: 1, loadPerCore: 1, sane },
       });
@@ -149,6 +150,9 @@ describe('measurements', () => {
     ).toEqual([true, false, false, true]);
     expect(make(false, 1).figures).toMatchObject({ killsSurvived: 2, staleRate: 0.02, oneTipMs: null });
     expect(reportLines(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
+    expect(reportLines(make(false, 1)).filter((line) => line.includes('lost'))).toEqual([
+      '  transactions          31 sent: 28 in blocks, 2 refused, 1 without a fair chance, 0 lost',
+    ]);
     const { figures } = make(false, 1, true, [true, false]);
     expect(figures).toMatchObject({ finalLost: 0, confirmedLost: 0, leftForGood: 1 });
     expect(reportLines(make(true, 11)).join('\n')).toMatch(/FAILED[\s\S]*Checks: 1 failed\n +FAILED i: d/);

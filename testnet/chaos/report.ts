@@ -5,6 +5,7 @@ import {
   combineStatuses,
   summariseChecks,
 } from '../../node/outputs/reports/chain/check.ts';
+import { describeOutcomes, type OutcomeCounts } from '../checks/delivery.ts';
 import type { Violation } from '../network/ledger.ts';
 import type { TransactionOutcome } from '../network/outcomes.ts';
 import type { NetworkVerdict } from '../network/verdict.ts';
@@ -31,6 +32,9 @@ export interface ChaosReport {
     faults: Record<string, number>;
     /** Kills after which the node was at the common tip again. */
     killsSurvived: number;
+    /** What became of each transaction that a node took on; null if no node returned the whole chain. */
+    outcomes: OutcomeCounts | null;
+    /** This count and the following ones are of what the observer saw. */
     transactions: number;
     final: number;
     confirmed: number;
@@ -92,6 +96,7 @@ export function makeReport(parts: ReportParts): ChaosReport {
     figures: {
       faults: figures.faults,
       killsSurvived: (figures.faults.kill ?? 0) - figures.notBack.length,
+      outcomes: parts.outcomes ?? null,
       transactions: accounts?.transactions ?? 0,
       final: accounts?.final ?? 0,
       confirmed: accounts?.confirmed ?? 0,
@@ -131,9 +136,9 @@ export function figureRows({ figures, calibration }: ChaosReport): string[][] {
   return Object.entries({
     faults: faults.length === 0 ? 'none' : faults.join(', '),
     'kills survived': `${figures.killsSurvived} of ${figures.faults.kill ?? 0}`,
-    transactions: `${figures.transactions} seen, ${figures.confirmed} confirmed, ${figures.final} final`,
-    lost: `${figures.finalLost} final, ${figures.confirmedLost} confirmed, ${figures.leftForGood} in total from reverted blocks`,
-    'after reorganisation': `${figures.reincluded} re-included, ${figures.expired} expired, ${figures.pending} pending, ${figures.unaccounted} unknown to their owner`,
+    transactions: figures.outcomes
+      ? describeOutcomes(figures.outcomes)
+      : 'unknown: no node returned the whole chain',
     ...(back && { 'resync time': describeTimes(back) }),
     ...(tips && { 'convergence time': describeTimes(tips) }),
     'stale blocks': `${(100 * figures.staleRate).toFixed(1)} % of those seen`,

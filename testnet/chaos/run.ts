@@ -7,13 +7,17 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { type Check, checkThat, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { createHandle } from '../kit/handle.ts';
+import type { ScenarioNet } from '../kit/interface.ts';
+import { createWorld } from '../kit/world.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { currentTestnet, requireNode } from '../launcher/locate.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { openTestnet } from '../launcher/up.ts';
 import { findLeader } from '../network/advance.ts';
+import { BACKDATE_MS } from '../network/clock.ts';
 import type { FaultEvent } from '../network/injector.ts';
 import { listViolations } from '../network/invariants.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
@@ -22,15 +26,26 @@ import { listRunning } from '../network/parts.ts';
 import { readLastLines } from '../network/verdict.ts';
 import { startCalibration } from './calibrate.ts';
 import { type ChaosReport, makeReport } from './report.ts';
-import { type ChaosContext, count, type Figures, type Scenario, type TimingTarget } from './scenario.ts';
+import {
+  type ChaosContext,
+  count,
+  type Figures,
+  type Scenario,
+  type StormOptions,
+  type TimingTarget,
+} from './scenario.ts';
+import { checkNodes } from './storm/plan.ts';
 
-export interface ChaosOptions {
+export interface ChaosOptions extends StormOptions {
   /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
   dir: string | undefined;
   seed: bigint;
   minutes: number;
   kills: number;
   quick: boolean;
+  /** The size of a new testnet; default: that of the plan, or of the preset. */
+  miners?: number | undefined;
+  prosumers?: number | undefined;
   start: Omit<StartOptions, 'bound' | 'onProgress'>;
 }
 
@@ -61,6 +76,7 @@ interface Run {
   figures: Figures;
   bars: TimingTarget[];
   checks: Check[];
+  laterChecks: (() => Promise<Check>)[];
 }
 
 function findRunning(dir: string | null | undefined): Testnet | null {
@@ -81,7 +97,7 @@ function noteFault(run: Run, { fault, text, node }: FaultEvent): void {
   log(run, text);
 }
 
-function createContext(network: Network, run: Run): ChaosContext {
+function createContext(network: Network, net: ScenarioNet, run: Run): ChaosContext {
   const { testnet } = network;
   const { options, figures } = run;
   const watch = network.watch();
@@ -115,6 +131,8 @@ function createContext(network: Network, run: Run): ChaosContext {
     topHeight: async () => (await findLeader(network)).info.height,
     bar: (bar) => void run.bars.push(bar),
     conclude: (name, findings) => void run.checks.push(concludeCheck(name, findings)),
+    concludeLater: (name, find) => void run.laterChecks.push(async () => concludeCheck(name, await find())),
+    contract: createWorld(network, net).contract,
   };
 }
 
@@ -122,7 +140,8 @@ function createContext(network: Network, run: Run): ChaosContext {
 async function awaitFinalTransactions(network: Network, { print }: Run): Promise<Check> {
   const { finalityDepth, spacingMs } = presetOf(network.testnet.manifest).params;
   const limitMs = (finalityDepth + FIRST_FINAL_LIMIT_SPACINGS) * spacingMs;
-  const endMs = performance.now() + limitMs;
+  const { clock } = network;
+  const endMs = clock.nowMs() + limitMs;
 
   const isAnyFinal = async () => {
     const final = await network.watch().countFinal();
@@ -130,8 +149,10 @@ async function awaitFinalTransactions(network: Network, { print }: Run): Promise
   };
 
   if ((await isAnyFinal()).final === 0) print('Waiting for the first final transaction ...');
-  const givesUp = (): boolean => performance.now() > endMs;
+  const givesUp = (): boolean => clock.nowMs() > endMs;
+  clock.run();
   const { final } = await waitUntil(isAnyFinal, { signal: network.start.signal, pollMs: POLL_MS, givesUp });
+  await clock.stand();
 
   const detail = final > 0 ? `final transactions: ${final}` : `none within ${limitMs / 1000} s`;
   return checkThat(PREPARED, final > 0, detail);
@@ -149,7 +170,8 @@ async function playScenario(network: Network, run: Run): Promise<Check> {
   const { signal } = network.start;
 
   try {
-    await raceSignal(scenario.run(createHandle(network, options.seed), createContext(network, run)), signal);
+    const net = createHandle(network, options.seed);
+    await raceSignal(scenario.run(net, createContext(network, net, run)), signal);
     return checkThat(name, true, `${run.events.length} events`);
   } catch (error) {
     signal.throwIfAborted();
@@ -174,6 +196,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
 
   log(run, 'faults finished; checking convergence, finality and transaction outcomes');
   const verdict = await raceSignal(network.watch().judge(), network.start.signal);
+  for (const check of run.laterChecks) checks.push(await raceSignal(check(), network.start.signal));
 
   const { running, splits } = verdict.observation;
   const isBack = (name: string): boolean =>
@@ -183,7 +206,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
     seed: run.options.seed,
     dir: testnet.dir,
     durationMs: performance.now() - run.startMs,
-    observation: verdict.observation,
+    ...verdict,
     checks: [...checks, ...verdict.checks],
     violations: [...listViolations(checks.map(restoreReleasedName)), ...verdict.violations],
     bars: run.bars,
@@ -220,20 +243,62 @@ function catchStrayErrors({ name }: Scenario): { signal: AbortSignal; release():
   return { signal: controller.signal, release: () => void process.off('uncaughtException', abort) };
 }
 
+/** A plan describes a new testnet, unless the options do. A running one stays as it is. Throws USAGE. */
+function completeOptions(given: ChaosOptions, present: Testnet | null): ChaosOptions {
+  if (present === null) {
+    const {
+      plan,
+      miners = plan?.miners,
+      prosumers = plan?.prosumers,
+      clock = plan?.clock,
+      writes = true,
+    } = given;
+    return { ...given, miners, prosumers, clock, writes };
+  }
+
+  if ((given.miners ?? given.prosumers ?? given.clock) === undefined) return given;
+  throw usageError(
+    `the testnet in ${present.dir} is running, so its size and clock are fixed`,
+    'omit --miners, --prosumers, --paced and --single-process, or choose a new --dir',
+  );
+}
+
 /** Runs the scenario. However it ends, a testnet created for it is stopped, and any other is rid of its faults. */
 export async function runChaos(
   scenario: Scenario,
-  options: ChaosOptions,
+  given: ChaosOptions,
   print: Run['print'],
 ): Promise<ChaosResult> {
-  const { dir, seed } = options;
-  const present = findRunning(dir);
-  const description = { preset: undefined, dir, seed: String(seed), portBase: undefined, fresh: true };
+  const present = findRunning(given.dir);
+  const options = completeOptions(given, present);
+  const { dir, seed, miners, prosumers, plan, clock = 'real-time' } = options;
+
+  const pacing =
+    clock === 'real-time' ? null : { speed: Infinity, singleProcess: clock === 'single-process' };
+  const description = {
+    dir,
+    seed: String(seed),
+    miners,
+    prosumers,
+    ...pacing,
+    backdateMs: BACKDATE_MS,
+    fresh: true,
+  };
   const opened = present === null ? await openTestnet(description) : null;
   const testnet = present ?? opened!.testnet;
 
   const figures: Figures = { notBack: [], faults: {}, backAtTipMs: [], oneTipMs: [] };
-  const run: Run = { scenario, options, print, startMs: 0, events: [], figures, bars: [], checks: [] };
+  const run: Run = {
+    scenario,
+    options,
+    print,
+    startMs: 0,
+    events: [],
+    figures,
+    bars: [],
+    checks: [],
+    laterChecks: [],
+  };
   const strays = catchStrayErrors(scenario);
   const start: StartOptions = {
     ...options.start,
@@ -245,13 +310,18 @@ export async function runChaos(
     onNote: print,
   };
 
-  const network = ownNetwork(testnet, { start, onFault: (event) => noteFault(run, event) });
+  const network = ownNetwork(testnet, { start, pacing, onFault: (event) => noteFault(run, event) });
 
   try {
     if (opened !== null) {
       print(`Testnet of ${testnet.manifest.nodes.length} nodes in ${testnet.dir}`);
       await network.launch(opened);
     }
+    if (plan !== undefined)
+      checkNodes(
+        plan,
+        listRunning(testnet).map(({ name }) => name),
+      );
     return await observeScenario(network, run);
   } finally {
     const left = (await network.close().finally(strays.release))?.left ?? [];

@@ -2,10 +2,11 @@
 
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Rng } from '../../node/platform/util/rng.ts';
-import type { ScenarioNet } from '../kit/interface.ts';
+import type { Testnet as Kit, ScenarioNet } from '../kit/interface.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Condition } from '../network/observer.ts';
 import type { Watch } from '../network/verdict.ts';
+import type { Plan } from './storm/plan.ts';
 
 /** A timing target; inconclusive if missed on an overloaded machine. */
 export interface TimingTarget {
@@ -25,8 +26,17 @@ export interface Figures {
   oneTipMs: number[];
 }
 
+export interface StormOptions {
+  /** Played in place of a drawn one. */
+  plan?: Plan | undefined;
+  /** Default: real time. */
+  clock?: Plan['clock'] | undefined;
+  /** Whether clients send orders, cancels, contracts and payments. Default: only on a testnet of its own. */
+  writes?: boolean | undefined;
+}
+
 /** What the built-in scenarios need beside the test kit's interface: their options, random draws and measurements. */
-export interface ChaosContext {
+export interface ChaosContext extends StormOptions {
   readonly testnet: Testnet;
   readonly seed: bigint;
   readonly rng: Rng;
@@ -52,6 +62,9 @@ export interface ChaosContext {
   bar(bar: TimingTarget): void;
   /** Adds a check of the scenario's own. */
   conclude(name: string, findings: Findings): void;
+  /** Adds one that is judged after the verdict, when the network has recovered. */
+  concludeLater(name: string, find: () => Promise<Findings>): void;
+  contract: Kit['contract'];
 }
 
 export interface Scenario {

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { DAY_MS } from '../../node/platform/util/time.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { copyTestnet } from '../launcher/copy.ts';
 import { startBase } from '../launcher/start-base.ts';
 import { findTestnet, readClock, writeClock } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { advance } from '../network/advance.ts';
+import { BACKDATE_MS } from '../network/clock.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
 import { overrideSettings } from '../setup/node-settings.ts';
 import { createHandle, listNamedNodes, parseArgument } from './handle.ts';
@@ -20,9 +20,6 @@ import { nameLogs, watchFailures } from './logs.ts';
 import { findNode, type NamedNode } from './names.ts';
 import { checkTestnetOptions, loadDescription } from './options.ts';
 import { createWorld } from './world.ts';
-
-/** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
-const BACKDATE_MS = 7 * DAY_MS;
 
 function reopen(dir: string, singleProcess?: boolean): Promise<Opened> {
   return openTestnet({ dir, singleProcess, fresh: false });

@@ -5,8 +5,12 @@ import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faul
 import { listSlots } from '../../node/daemon/testnet-support/slots.ts';
 import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
+import { DAY_MS } from '../../node/platform/util/time.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
 import { faultsPath, type Testnet } from '../launcher/state.ts';
+
+/** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
+export const BACKDATE_MS = 7 * DAY_MS;
 
 export interface Pacing {
   /** The highest rate. */

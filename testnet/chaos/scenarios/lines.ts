@@ -7,7 +7,7 @@ import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { healToOneTip } from './links.ts';
 import { restartWith } from './steps.ts';
 
-const BACK_IN_SYNC_MS = 20_000;
+export const BACK_IN_SYNC_MS = 20_000;
 const LIMIT_MS = 120_000;
 /** A node that keeps 64 blocks prunes 64 at a time, so its first block may take 128 more to pass a given height. */
 const KEPT_BLOCKS = 64;

@@ -8,6 +8,7 @@ import { loadScenario, SCENARIOS } from './scenarios.ts';
 
 const world = vi.hoisted(() => ({ plant: '', height: 0, isHealed: false }));
 
+vi.mock('../../../node/platform/files/atomic-write.ts');
 vi.mock('./steps.ts', () => ({ restartWith: async () => {} }));
 vi.mock('../../../node/daemon/rpc/client-pool.ts', () => ({
   callOf: () => async () => ({ height: world.plant === 'no-blocks' ? world.height : world.height + 100 }),

@@ -1,120 +1,149 @@
-/** Random, overlapping faults, one every few seconds. */
-
-import { between } from '../../../node/platform/util/rng.ts';
+/** Plays a plan of faults and writes, which it draws from the seed unless it is given one. */
+import { join } from 'node:path';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { readBlocks } from '../../../node/outputs/reports/chain/collect.ts';
+import { writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
+import { createPatientCalls, ignoreSilence } from '../../checks/patient-call.ts';
 import type { ScenarioNet } from '../../kit/interface.ts';
-import { halves } from '../../network/faults.ts';
-import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
+import { askTips } from '../../network/observer.ts';
+import { listRunning } from '../../network/parts.ts';
+import type { ChaosContext, Scenario } from '../scenario.ts';
+import { type Client, compareAnswers, sendWrite } from '../storm/answers.ts';
+import { drawActions } from '../storm/draw.ts';
+import { type Action, formatPlan, isWrite, PLAN_FILE, type Plan, type Write } from '../storm/plan.ts';
+import { BACK_IN_SYNC_MS } from './lines.ts';
 import { healToOneTip } from './links.ts';
 
-const GAP_MS = [2000, 6000] as const;
-/** Nodes that are dead, paused or damaged at one time. */
-const MAX_DOWN = 4;
+const ANSWERS = 'every answer to a write agrees with the chain';
 
-/** An active fault and its scheduled end. */
-interface ActiveFault {
-  node: string | null;
-  untilMs: number;
-  end(): Promise<void>;
-}
+type Fault = Exclude<Action, Write | { do: 'wait' }>;
 
-interface Storm {
+interface Player {
   net: ScenarioNet;
-  context: ChaosContext;
-  active: ActiveFault[];
+  /** What brings each node back that is down or paused. */
+  absent: Map<string, 'start' | 'resume'>;
+  skewed: Set<string>;
 }
 
-function scheduleEnd(
-  { context, active }: Storm,
-  node: string | null,
-  rangeMs: readonly [number, number],
-  end: () => Promise<void>,
-): void {
-  active.push({ node, untilMs: performance.now() + between(context.rng, ...rangeMs), end });
+/** The plan as it is played here. */
+function preparePlan(context: ChaosContext): Plan {
+  const { testnet, names, rng, clock = 'real-time', writes, plan } = context;
+  const all = testnet.manifest.nodes;
+  const nodes = all.filter(({ name }) => names.includes(name));
+  const canPause = clock !== 'single-process';
+
+  const drawn = plan?.actions ?? drawActions({ rng, nodes, canPause }, context.minutes);
+  if (!writes && drawn.some(isWrite)) context.log('no writes: on a running testnet they need --writes');
+  if (!canPause && drawn.some((action) => action.do === 'pause'))
+    context.log('no pauses: the nodes share one process');
+
+  const miners = all.filter(({ roles }) => roles.includes('miner')).length;
+  return {
+    seed: String(context.seed),
+    miners,
+    prosumers: all.filter(({ member }) => member !== null).length - miners,
+    clock,
+    actions: drawn.filter((action) =>
+      isWrite(action) ? writes : canPause || !['pause', 'resume'].includes(action.do),
+    ),
+  };
 }
 
-const killOne = async (storm: Storm, name: string): Promise<void> => {
-  await storm.net.kill(name);
-  scheduleEnd(storm, name, [0, 8000], () => storm.net.start(name));
-};
-
-const pauseOne = async (storm: Storm, name: string): Promise<void> => {
-  await storm.net.pause(name);
-  scheduleEnd(storm, name, [2000, 15_000], () => storm.net.resume(name));
-};
-
-const slowOne = async ({ net, context }: Storm, name: string): Promise<void> => {
-  const { rng } = context;
-  const narrow = rng.below(3) === 0 && { kbitPerSecond: between(rng, 256, 2048) };
-  await net.slow(name, {
-    delayMs: between(rng, 20, 800),
-    jitterMs: between(rng, 0, 200),
-    ...narrow,
-  });
-};
-
-const skewOne = async (storm: Storm, name: string): Promise<void> => {
-  const { net, context } = storm;
-  await net.skew(name, between(context.rng, -9000, 9000));
-  scheduleEnd(storm, name, [5000, 20_000], () => net.skew(name, 0));
-};
-
-const corruptOne = async (storm: Storm, name: string): Promise<void> => {
-  await storm.net.corrupt(name, { bytes: 2 });
-  scheduleEnd(storm, name, [0, 3000], () => storm.net.start(name));
-};
-
-const cutLinks = async (storm: Storm): Promise<void> => {
-  const { net, context } = storm;
-  const { rng } = context;
-  const set =
-    rng.below(2) === 0 ? halves(context.testnet.manifest)[0]! : draw(rng, context.names, between(rng, 1, 4));
-
-  await net.partition([set], { oneWay: rng.below(3) === 0 });
-  scheduleEnd(storm, null, [5000, 20_000], () => net.heal());
-};
-
-const ON_NODES = [killOne, killOne, killOne, pauseOne, slowOne, skewOne, corruptOne] as const;
-
-async function injectFault(storm: Storm): Promise<void> {
-  const { context, active } = storm;
-  const { rng } = context;
-  const touched = new Set(active.flatMap(({ node }) => node ?? []));
-  const isCut = active.some(({ node }) => node === null);
-
-  const fault = rng.below(ON_NODES.length + 1);
-  if (fault === ON_NODES.length) return isCut ? undefined : cutLinks(storm);
-  if (touched.size >= MAX_DOWN) return;
-
-  const [name] = draw(
-    rng,
-    context.names.filter((candidate) => !touched.has(candidate)),
-    1,
-  );
-  await ON_NODES[fault]!(storm, name!);
+/** A shortened plan may start a node that runs, or act on one that does not. */
+function isApplicable({ absent }: Player, action: Action): boolean {
+  if (!('node' in action)) return true;
+  if (action.do === 'start' || action.do === 'resume') return absent.get(action.node) === action.do;
+  return !absent.has(action.node) && !(action.do === 'contract' && absent.has(action.buyer));
 }
 
-/** Ends the faults that are due; all of them if `nowMs` is infinite. */
-async function endDue({ active }: Storm, nowMs: number): Promise<void> {
-  const due = active.filter(({ untilMs }) => untilMs <= nowMs);
-  for (const entry of due) {
-    active.splice(active.indexOf(entry), 1);
-    await entry.end();
+function injectFault({ net, absent, skewed }: Player, fault: Fault): Promise<void> {
+  switch (fault.do) {
+    case 'kill':
+    case 'pause':
+      absent.set(fault.node, fault.do === 'kill' ? 'start' : 'resume');
+      return net[fault.do](fault.node);
+    case 'corrupt':
+      absent.set(fault.node, 'start');
+      return net.corrupt(fault.node, { bytes: 2 });
+    case 'start':
+    case 'resume':
+      absent.delete(fault.node);
+      return net[fault.do](fault.node);
+    case 'skew':
+      skewed[fault.offsetMs === 0 ? 'delete' : 'add'](fault.node);
+      return net.skew(fault.node, fault.offsetMs);
+    case 'partition':
+      return net.partition([fault.nodes], { oneWay: fault.oneWay });
+    case 'connect':
+      return net.connect(fault.links);
+    case 'blackHole':
+      return net.blackHole(fault.node);
+    case 'slow': {
+      const { node, delayMs, jitterMs, kbitPerSecond } = fault;
+      return net.slow(node, { delayMs, jitterMs, ...(kbitPerSecond !== null && { kbitPerSecond }) });
+    }
+    case 'throttle':
+      return net.throttle(fault.node, { kbitPerSecond: fault.kbitPerSecond });
+    case 'heal':
+      return net.heal();
   }
+}
+
+async function auditAnswers(
+  { testnet, signal }: ChaosContext,
+  { answers, fromHeight }: Client,
+): Promise<Findings> {
+  for (const { url, info } of await askTips(listRunning(testnet).filter(({ isLight }) => !isLight))) {
+    if (info.firstHeight > fromHeight) continue;
+
+    const blocks = await readBlocks(createPatientCalls({ signal })(url), fromHeight, info.height).catch(
+      ignoreSilence,
+    );
+    const mined = blocks?.flatMap(({ transactions }) =>
+      transactions.filter((each) => typeof each !== 'string'),
+    );
+    if (mined !== undefined) return compareAnswers(answers, mined);
+  }
+
+  return { unread: 'no full node returned the blocks since the storm began' };
 }
 
 /** Random faults of every kind every few seconds, for --minutes N (default 5). */
 export const storm: Scenario = {
   name: 'storm',
   async run(net, context) {
-    const state: Storm = { net, context, active: [] };
-    const endMs = performance.now() + context.minutes * 60_000;
-    while (performance.now() < endMs) {
-      await injectFault(state);
-      await net.advance({ seconds: between(context.rng, ...GAP_MS) / 1000 });
-      await endDue(state, performance.now());
+    const plan = preparePlan(context);
+    const path = join(context.testnet.dir, PLAN_FILE);
+    writeFileAtomic(path, formatPlan(plan));
+    context.log(`plan of ${plan.actions.length} actions: ${path}`);
+
+    const player: Player = { net, absent: new Map(), skewed: new Set() };
+    const client: Client = {
+      net,
+      contract: context.contract,
+      fromHeight: await context.topHeight(),
+      answers: [],
+    };
+    if (plan.actions.some(isWrite)) context.concludeLater(ANSWERS, () => auditAnswers(context, client));
+
+    // In real time the actions take time too, which the next waits make up for.
+    let dueMs = performance.now();
+    for (const action of plan.actions) {
+      if (action.do === 'wait') {
+        dueMs += 1000 * action.seconds;
+        const leftSeconds = Math.max(0, dueMs - performance.now()) / 1000;
+        await net.advance({ seconds: plan.clock === 'real-time' ? leftSeconds : action.seconds });
+      } else if (!isApplicable(player, action)) context.log(`skipped: ${JSON.stringify(action)}`);
+      else if (isWrite(action)) context.log(await sendWrite(client, action));
+      else await injectFault(player, action);
     }
 
-    await endDue(state, Number.POSITIVE_INFINITY);
-    await healToOneTip(context, () => net.heal());
+    for (const [node, remedy] of player.absent) await net[remedy](node);
+    for (const node of player.skewed) await net.skew(node, 0);
+    if (plan.clock !== 'real-time') return net.heal();
+
+    // The nodes must find and replace the dead connections of a black hole themselves.
+    const hadHole = plan.actions.some((action) => action.do === 'blackHole');
+    await healToOneTip(context, () => net.heal(), hadHole ? BACK_IN_SYNC_MS : undefined);
   },
 };

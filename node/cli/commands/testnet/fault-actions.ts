@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { healAndWait } from '../../../../testnet/chaos/heal.ts';
 import { describeOutcome } from '../../../../testnet/chaos/heal-outcome.ts';
 import { reportLines } from '../../../../testnet/chaos/report.ts';
-import { runChaos } from '../../../../testnet/chaos/run.ts';
+import { type ChaosOptions, runChaos } from '../../../../testnet/chaos/run.ts';
 import { loadScenario, SCENARIOS } from '../../../../testnet/chaos/scenarios/scenarios.ts';
+import { PLAN_FILE, readPlan } from '../../../../testnet/chaos/storm/plan.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
@@ -251,6 +252,29 @@ interface ChaosArguments {
   kills: number;
   quick: boolean;
   json: boolean;
+  plan: string | undefined;
+  writes: boolean | undefined;
+  miners: number | undefined;
+  prosumers: number | undefined;
+  paced: boolean | undefined;
+  'single-process': boolean | undefined;
+}
+
+const STORM_FLAGS = ['plan', 'writes', 'miners', 'prosumers', 'paced', 'single-process'] as const;
+
+/** Throws USAGE, SCENARIO_FILE. */
+function readStormOptions(args: ChaosArguments): Partial<ChaosOptions> {
+  const flag = STORM_FLAGS.find((name) => args[name] !== undefined);
+  if (flag !== undefined && args.scenario !== 'storm')
+    throw usageError(
+      `--${flag} is only for the scenario storm`,
+      'omit it, or run: wattmesh testnet chaos storm',
+    );
+
+  const { writes, miners, prosumers } = args;
+  const clock = (['single-process', 'paced'] as const).find((name) => args[name]);
+  const plan = args.plan === undefined ? undefined : readPlan(args.plan);
+  return { writes, miners, prosumers, clock, ...(plan && { plan, seed: BigInt(plan.seed) }) };
 }
 
 async function runScenario(args: ChaosArguments): Promise<void> {
@@ -271,6 +295,7 @@ async function runScenario(args: ChaosArguments): Promise<void> {
         minutes: args.minutes,
         kills: args.kills,
         quick: args.quick,
+        ...readStormOptions(args),
         start: startBase(signal),
       },
       print,
@@ -285,10 +310,12 @@ async function runScenario(args: ChaosArguments): Promise<void> {
       .filter(({ verdict }) => verdict === 'failed')
       .map(({ name, valueMs, limitMs }) => `${name}: ${Math.round(valueMs)} ms, limit ${limitMs} ms`),
   ];
+  const again =
+    args.scenario === 'storm' ? `--plan ${shellWord(join(report.dir, PLAN_FILE))}` : `--seed ${report.seed}`;
   throw new WattmeshError({
     code: 'CHECK_FAILED',
     message: reasons.join('; '),
-    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${shellWord(args.scenario)} --seed ${report.seed}`,
+    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${shellWord(args.scenario)} ${again}`,
     details: { logLines: report.logLines },
   });
 }

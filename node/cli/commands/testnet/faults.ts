@@ -168,6 +168,24 @@ function membershipCommands(y: Argv): Argv {
     );
 }
 
+const STORM_OPTIONS = {
+  plan: { type: 'string', describe: 'Storm: run this plan.json, with its seed and duration' },
+  writes: {
+    type: 'boolean',
+    describe: 'Storm: send orders, cancels, contracts and payments (default: only on a new testnet)',
+  },
+  miners: { type: 'number', describe: 'Storm: number of miners of a new testnet' },
+  prosumers: { type: 'number', describe: 'Storm: number of homes with a light node in a new testnet' },
+  paced: {
+    type: 'boolean',
+    describe: 'Storm: run as fast as the nodes keep up, and count --minutes in chain time',
+  },
+  'single-process': {
+    type: 'boolean',
+    describe: 'Storm: like --paced, with all nodes in one process and no pauses',
+  },
+} as const;
+
 function chaosCommand(y: Argv): Argv {
   return y.command(
     'chaos <scenario>',
@@ -202,9 +220,12 @@ function chaosCommand(y: Argv): Argv {
           default: false,
           describe: 'Shorten the timed faults, and run fewer attacks',
         })
+        .options(STORM_OPTIONS)
         .example('$0 testnet chaos split-5-5', 'Run on a temporary testnet')
         .example('$0 testnet chaos ./mine.mjs', 'Run your own scenario')
         .example('$0 testnet chaos kill-minority --kills 100', 'Kill nodes 100 times')
+        .example('$0 testnet chaos storm --miners 3 --single-process', 'Run a small, fast storm')
+        .example('$0 testnet chaos storm --plan plan.json', 'Run a storm again')
         .example('$0 testnet chaos storm --minutes 10 --dir ./net', 'Use the running testnet in ./net'),
     async (args) => (await load()).chaos(args),
   );

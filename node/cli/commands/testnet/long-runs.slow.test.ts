@@ -120,6 +120,10 @@ describe('chaos', () => {
   it.each([
     ['storm', { seed: 42n, minutes: 5, kills: 12, quick: false }],
     [
+      'storm --miners 3 --prosumers 1 --paced --no-writes',
+      { miners: 3, prosumers: 1, clock: 'paced', writes: false },
+    ],
+    [
       'kill-minority --seed 9 --minutes 0.5 --kills 1 --quick',
       { seed: 9n, minutes: 0.5, kills: 1, quick: true },
     ],
@@ -135,10 +139,19 @@ describe('chaos', () => {
   it.each([
     ['--json', { checks: [PASSED, FAILED] }, 7, 'error: second: broken ('],
     ['--json', { valueMs: 2001 }, 7, 'error: resync: 2001 ms, limit 2000 ms ('],
+    ['--json', { checks: [FAILED] }, 7, 'chaos storm --plan '],
+    ['--plan none.json', {}, 2, 'none.json is not a file'],
     ['--minutes 0', {}, 2, '--minutes'],
   ])('with %s and the result %j exits with %i', async (words, result, code, cause) => {
     endWith(result);
     expect(await type(`chaos storm ${words}`)).toMatchObject({ code, err: expect.stringContaining(cause) });
+  });
+
+  it.each([
+    ['split-5-5 --paced', '--paced is only for the scenario storm'],
+    ['storm --miners 3 --dir DIR', 'its size and clock are fixed'],
+  ])('refuses "%s"', async (words, cause) => {
+    expect(await type(`chaos ${words}`)).toMatchObject({ code: 2, err: expect.stringContaining(cause) });
   });
 
   it.each([

@@ -54,7 +54,7 @@ export const TOOLS_ERRORS = {
   RULE_INVARIANT: ['usage', 'The custom clearing rule violates an invariant.'],
   RUN_FILE_INVALID: ['usage', 'The run file is invalid.'],
   RUN_FILE_NOT_FOUND: ['notFound', 'The run file cannot be opened.'],
-  SCENARIO_FILE: ['usage', 'A scenario file cannot be loaded, or lacks `name` or `run`.'],
+  SCENARIO_FILE: ['usage', 'A scenario file or the plan of a storm cannot be loaded, or is invalid.'],
   SCENARIO_NOT_FOUND: ['notFound', 'Unknown chaos scenario.'],
   TESTNET_CLOSED: ['refused', 'The test kit was used after `close`.'],
   TESTNET_EXISTS: ['refused', 'The folder is already in use; choose another `--dir`.'],

@@ -1,0 +1,161 @@
+/** Sends a storm's writes as a client would, and compares each answer with the chain. */
+import { BID } from '../../../node/chain/market/clearing/interface.ts';
+import { accountName } from '../../../node/chain/protocol/accounts.ts';
+import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { countCauses } from '../../../node/outputs/reports/chain/lost.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { listNames } from '../../../node/platform/util/list-names.ts';
+import type { ScenarioNet, Testnet } from '../../kit/interface.ts';
+import type { Write } from './plan.ts';
+
+/** After these errors the write may have arrived. Any other says that it has not. */
+const IN_TRANSIT = ['RPC_TIMEOUT', 'NODE_UNREACHABLE'];
+/** No write deserves these. */
+const BREAKDOWNS = ['RPC_INTERNAL', 'RPC_BAD_RESPONSE'];
+
+type Mined = Exclude<Result<'chain_getBlock'>['transactions'][number], string>;
+
+interface Receipt {
+  id?: string | null;
+  step?: number;
+  sequence?: number;
+}
+
+interface Answer extends Receipt {
+  write: Write;
+  /** What was asked for, as `describeTerms` finds it in a block. A refused write has no id to look for. */
+  terms: string;
+  /** That of the error, if the call failed. */
+  code?: string;
+}
+
+export interface Client {
+  net: ScenarioNet;
+  contract: Testnet['contract'];
+  /** Keeps the payments' references apart from those of an earlier storm on the same testnet. */
+  fromHeight: number;
+  answers: Answer[];
+}
+
+/** Null for a cancel on a node that has acknowledged no order. */
+function prepareCall(client: Client, write: Write): { terms: string; send(): Promise<Receipt> } | null {
+  const { net, answers } = client;
+  const { call, member } = net.node(write.node);
+
+  switch (write.do) {
+    case 'order': {
+      const { side, energyWh, microEurPerKwh } = write;
+      return {
+        terms: `order of ${member} to ${side} ${energyWh} Wh at ${microEurPerKwh}`,
+        send: () => call('market_submitOrder', { side, energyWh, limitMicroEurPerKwh: microEurPerKwh }),
+      };
+    }
+    case 'cancel': {
+      const order = answers.findLast(
+        (each) => each.write.do === 'order' && each.write.node === write.node && each.id,
+      );
+      if (order === undefined) return null;
+
+      return {
+        terms: `cancel of ${member}'s order ${order.sequence} in step ${order.step}`,
+        send: () => call('market_cancelOrder', { id: order.id! }),
+      };
+    }
+    case 'contract': {
+      const { node: seller, buyer, energyWh, microEurPerKwh } = write;
+      return {
+        terms: `contract of ${member} with ${net.node(buyer).member} for ${energyWh} Wh at ${microEurPerKwh}`,
+        send: () => client.contract({ seller, buyer, energyWh, priceMicroEurPerKwh: microEurPerKwh }),
+      };
+    }
+    case 'pay': {
+      const [account, amountNanoEur] = [net.node(write.payer).member!, `${write.microEur}000`];
+      const reference = `storm-${client.fromHeight}-${answers.length}`;
+      const entries = [{ kind: 'payment' as const, account, amountNanoEur, reference }];
+      return {
+        terms: `payment of ${amountNanoEur} nanoEUR by ${account}`,
+        send: () => call('regulator_propose', { action: { kind: 'post', entries } }),
+      };
+    }
+  }
+}
+
+/** Records the answer, and returns a line for the log. */
+export async function sendWrite(client: Client, write: Write): Promise<string> {
+  const prepared = prepareCall(client, write);
+  if (prepared === null) return `${write.node} has no order to cancel`;
+
+  const { terms, send } = prepared;
+  try {
+    const receipt = await send();
+    client.answers.push({ ...receipt, write, terms });
+    return `${write.node} accepts the ${terms}`;
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    client.answers.push({ write, terms, code: error.code });
+    return `${write.node} answers the ${terms} with ${error.code}`;
+  }
+}
+
+function describeTerms({ kind, account, step, sequence, payload }: Mined): string {
+  if (kind === 'cancel') return `cancel of ${account}'s order ${sequence} in step ${step}`;
+
+  if (kind === 'post') {
+    const [entry] = payload.entries as { account: number; amountNanoEur: string }[];
+    return `payment of ${entry!.amountNanoEur} nanoEUR by ${accountName(Number(entry!.account))}`;
+  }
+
+  const trade = (kind === 'reveal' ? payload.order : payload) as Record<string, number>;
+  if (kind === 'contract')
+    return `contract of ${account} with ${accountName(trade.buyer!)} for ${trade.energyWh} Wh at ${trade.priceMicroEurPerKwh}`;
+  if (kind !== 'order' && kind !== 'reveal') return kind;
+
+  return `order of ${account} to ${trade.side === BID ? 'buy' : 'sell'} ${trade.energyWh} Wh at ${trade.limitMicroEurPerKwh}`;
+}
+
+function findContradiction(
+  answer: Answer,
+  answers: readonly Answer[],
+  chain: readonly (Mined & { terms: string })[],
+): string | false {
+  const { id, terms, step, code } = answer;
+  if (code !== undefined && BREAKDOWNS.includes(code)) return `failed with ${code}`;
+
+  // The terms of a sealed order are in its reveal.
+  const mined = chain.find((each) => each.id === id && each.kind !== 'sealedOrder');
+  if (mined && (mined.terms !== terms || mined.step !== (step ?? mined.step)))
+    return `is in the chain as the ${mined.terms}, for step ${mined.step}`;
+
+  const held = chain.filter((each) => each.terms === terms).length;
+  const allowed = answers.filter(
+    (each) => each.terms === terms && (each.id || IN_TRANSIT.includes(each.code!)),
+  );
+  return (
+    held > allowed.length && `was ${code ? `answered with ${code}` : 'accepted'}, and the chain holds ${held}`
+  );
+}
+
+/** Finds what the chain holds against an answer. Whether it lacks an accepted write is for the rule of delivery. */
+export function compareAnswers(answers: readonly Answer[], transactions: readonly Mined[]): Findings {
+  const chain = transactions.map((each) => ({ ...each, terms: describeTerms(each) }));
+  const wrong = answers.flatMap((answer) => {
+    const text = findContradiction(answer, answers, chain);
+    return text
+      ? { node: answer.write.node, text: `the ${answer.terms} on ${answer.write.node} ${text}` }
+      : [];
+  });
+
+  const errors = answers.flatMap(({ code }) => code ?? []);
+  const mined = answers.filter(({ id }) => chain.some((each) => each.id === id)).length;
+  return {
+    observed: answers.length,
+    evidence: `${answers.length - errors.length} accepted, ${mined} of them in blocks; errors: ${countCauses(errors) || 'none'}`,
+    failure: listNames(
+      wrong.map(({ text }) => text),
+      3,
+    ),
+    skip: 'no write was sent',
+    nodes: wrong.map(({ node }) => node),
+  };
+}
