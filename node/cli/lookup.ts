@@ -47,7 +47,7 @@ export function requireOne(found: Found, query: string, kind?: Kind): Match {
   );
   throw new WattmeshError({
     code: 'ID_AMBIGUOUS',
-    message: `several ids begin with "${query}"`,
+    message: `several ids match "${query}"`,
     remedy: ['type more digits:', ...candidates, ...(more ? ['  and others'] : [])].join('\n'),
   });
 }

@@ -58,8 +58,11 @@ function entryLines(statement: Statement, width: number): string[] {
     return whole.flatMap((line, i) => (parts[i - 1] ? [line, `      ${parts[i - 1]}`] : [line]));
   }
 
-  const annotated = rows.map((row, i) => row.with(-1, `${row.at(-1)} ${parts[i]}`.trim()));
-  return tableLines(titles, annotated, width);
+  // The amount takes the place of the time, so that it stays beside its entry if the table continues below.
+  const amount = titles.indexOf('>BLOCK') - 1;
+  const swapColumns = (row: string[]): string[] => row.with(1, row[amount]!).with(amount, row[1]!);
+  const annotated = rows.map((row, i) => row.with(-1, [row.at(-1), parts[i]].filter(Boolean).join('; ')));
+  return tableLines(swapColumns(titles), annotated.map(swapColumns), width);
 }
 
 /** The statement as lines of plain text. */
