@@ -1,7 +1,5 @@
 /** Validates a write against the tip, with its signer's waiting transactions applied. */
 
-import { checkSignatures } from '../../chain/consensus/apply-block.ts';
-import { nameSigners } from '../../chain/consensus/signers.ts';
 import { sketchContract } from '../../chain/core/light/own-orders.ts';
 import { ifStored } from '../../chain/core/light/proven-state.ts';
 import { isSignedBy } from '../../chain/core/light/scope.ts';
@@ -15,7 +13,7 @@ import { bodyRoot, kindOf } from '../../chain/protocol/codec.ts';
 import { isDecree } from '../../chain/protocol/kinds.ts';
 import type { TransactionBody } from '../../chain/protocol/types.ts';
 import { equalBytes } from '../../platform/util/bytes.ts';
-import { nextBlock } from '../store/chain/next-block.ts';
+import { nextBlock, recheckSignatures } from '../store/chain/next-block.ts';
 import { type NodeAccess, tipState } from './node-access.ts';
 
 /** A window that is not open yet would hide every other violation. */
@@ -103,18 +101,15 @@ export function tryDecrees(
 export function reviewDecrees(
   access: NodeAccess,
 ): { idHex: string; body: TransactionBody; broken: Violation | null }[] {
-  const { chain, mempool } = access.core;
-  const state = tipState(access);
-
-  // The regulator's keys may have changed since a decree was signed.
-  const decrees = mempool
+  const { core } = access;
+  const decrees = core.mempool
     .list()
     .filter(({ transaction }) => isDecree(kindOf(transaction.body)))
-    .map(({ transaction, idHex }) => {
-      const { body } = transaction;
-      const isVerified = mempool.isKnown(idHex, nameSigners(chain.rules.genesis, state, body));
-      return { idHex, body, broken: isVerified ? null : checkSignatures(chain.rules, state, transaction) };
-    });
+    .map((pending) => ({
+      idHex: pending.idHex,
+      body: pending.transaction.body,
+      broken: recheckSignatures(core, pending),
+    }));
 
   const failures = tryDecrees(
     access,

@@ -17,6 +17,7 @@ import { createReceiptWalk, type ReceiptWalk } from '../receipt-walk.ts';
 import { storeWrite } from '../submit.ts';
 import { refusalOf } from '../writes/refusals.ts';
 import { signBody } from '../writes/signing.ts';
+import { hasMissedWindow } from '../writes/windows.ts';
 import { waitingDecrees } from './decree-queue.ts';
 import { ownKey } from './decrees.ts';
 
@@ -130,7 +131,8 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
     if (taken.has(tipState(access).market().adminSequence)) return;
 
     for (const body of regulator.decrees(tipState(access), access.core.clockMs(), unconfirmed)) {
-      if (taken.has(body.sequence)) return;
+      // A later tip issues it again.
+      if (taken.has(body.sequence) || hasMissedWindow(access, body)) return;
       await storeWrite(access, signBody(access, signer, body), { explain: refusalOf });
     }
   };

@@ -50,17 +50,21 @@ function lacksOwnDecree({ core: { chain, outbox } }: NodeAccess): boolean {
   );
 }
 
+/** Whether this node is not in sync, and its own clock has closed a transaction's window. */
+export function hasMissedWindow(access: NodeAccess, body: TransactionBody): boolean {
+  return readOwnClockMs(access) >= windowOf(access.core.chain.rules, body).untilMs && mayBeBehind(access);
+}
+
 /** Throws NODE_NOT_IN_SYNC if the tip is too old to judge a transaction's window or number. */
 export function checkSync(access: NodeAccess, body: TransactionBody): void {
   const kind = kindOf(body);
   if (isUrgent({ body }) || REPAIRS.has(kind)) return;
 
-  const nowMs = readOwnClockMs(access);
-  const { fromMs, untilMs } = windowOf(access.core.chain.rules, body);
-  if (nowMs >= untilMs && mayBeBehind(access)) {
+  if (hasMissedWindow(access, body)) {
     throw createSyncError(access, `by its clock step ${body.step} has closed`);
   }
 
+  const { fromMs } = windowOf(access.core.chain.rules, body);
   const isBeyondTip = isDecree(kind)
     ? lacksOwnDecree(access)
     : fromMs > access.core.clockMs() + genesisOf(access).params.orderWindowMs;

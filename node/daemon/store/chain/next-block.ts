@@ -1,5 +1,8 @@
 /** Validates a transaction against the next block before it is included. */
+import { checkSignatures } from '../../../chain/consensus/apply-block.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { nameSigners } from '../../../chain/consensus/signers.ts';
+import type { PendingTransaction } from '../../../chain/core/mempool.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { type BlockContext, createBlockContext } from '../../../chain/market/context.ts';
 import { checkTransaction } from '../../../chain/market/transactions.ts';
@@ -19,6 +22,15 @@ export function checkNext(core: Core, body: TransactionBody): Violation | null {
   }
 
   return checkTransaction(next.context, body);
+}
+
+/** Checks a pending transaction against the tip's keys, which may have changed since it was signed. */
+export function recheckSignatures({ chain, mempool }: Core, pending: PendingTransaction): Violation | null {
+  const { transaction, idHex } = pending;
+  const { state } = chain.execution(chain.tip());
+
+  const isVerified = mempool.isKnown(idHex, nameSigners(chain.rules.genesis, state, transaction.body));
+  return isVerified ? null : checkSignatures(chain.rules, state, transaction);
 }
 
 /** The next block's context, on a copy of the tip's state. */
