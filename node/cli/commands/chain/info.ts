@@ -1,9 +1,11 @@
 /** `wattmesh chain info`. */
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson, printLine } from '../../output.ts';
@@ -16,6 +18,24 @@ function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'c
   return `${reorgs} (deepest ${maxReorgDepth}), ${stale}`;
 }
 
+/** A light node cannot answer until it has a state, and its sync status says why it has none. */
+async function readInfo(client: RpcClient): Promise<Result<'chain_getInfo'>> {
+  try {
+    return await client.call('chain_getInfo');
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || error.code !== 'LIGHT_DISABLED') throw error;
+
+    const { sync } = await client.call('node_health');
+    if (sync === undefined) throw error;
+
+    throw new WattmeshError({
+      code: error.code,
+      message: `this light node has no state yet, and is ${sync.detail}`,
+      remedy: sync.remedy ?? 'wait: wattmesh status shows its progress',
+    });
+  }
+}
+
 export function infoCommand(y: Argv): Argv {
   return y.command(
     'info',
@@ -23,7 +43,7 @@ export function infoCommand(y: Argv): Argv {
     (options) => withNodeOptions(options).example('$0 chain info --json', 'Print JSON'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const info = await client.call('chain_getInfo');
+      const info = await readInfo(client);
       if (args.json) return printJson(info);
 
       const [homes, { sync, warnings }] = await Promise.all([

@@ -95,6 +95,19 @@ describe('status', () => {
     expect(lines.slice(-2)).toEqual(['not ok sync: 3 % done', 'use a checkpoint']);
   });
 
+  it.each([
+    ['status', 'out'],
+    ['chain info', 'err'],
+  ])('%s gives the progress of a light node that has no state yet', async (typed, stream) => {
+    const sync = { state: 'catching-up', detail: '3 % done' };
+
+    const printed = await ask(typed, {
+      node_health: { sync, checks: [{ name: 'sync', ok: false, detail: sync.detail }] },
+      chain_getInfo: failWith('LIGHT_DISABLED'),
+    });
+    expect(printed[stream]).toContain('3 % done');
+  });
+
   it('prints its three answers as JSON', async () => {
     const [info, health, chain] = ['node_info', 'node_health', 'chain_getInfo'].map(readExample);
 

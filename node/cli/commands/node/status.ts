@@ -2,9 +2,11 @@
 
 import type { Argv } from 'yargs';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -61,6 +63,29 @@ function seedLines({ network }: Result<'node_health'>): string[] {
   });
 }
 
+/** Null on a light node that has no state yet, as during most of a sync. */
+async function readChainInfo(client: RpcClient): Promise<Result<'chain_getInfo'> | null> {
+  try {
+    return await client.call('chain_getInfo');
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return null;
+    throw error;
+  }
+}
+
+function describeTip(chain: Result<'chain_getInfo'>, { sync }: Result<'node_health'>): [string, string][] {
+  // A node that is behind cannot tell whether finality has stalled.
+  const { state = 'in-sync', cause } = sync ?? {};
+  const isBehind = state !== 'in-sync' && cause !== 'no-peers' && cause !== 'silent-peers';
+  const isStalled = !chain.finality.reached && !isBehind;
+
+  return [
+    ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
+    ['final', `${chain.finalHeight}${isStalled ? ' (no quorum: finality stalled)' : ''}`],
+    ['step', `${chain.step} ${chain.phase}`],
+  ];
+}
+
 export function statusCommand(y: Argv): Argv {
   return y.command(
     'status',
@@ -74,12 +99,8 @@ export function statusCommand(y: Argv): Argv {
       const [info, health, chain] = await Promise.all([
         client.call('node_info'),
         client.call('node_health'),
-        client.call('chain_getInfo'),
+        readChainInfo(client),
       ]);
-      // A node that is behind cannot tell whether finality has stalled.
-      const { state = 'in-sync', cause } = health.sync ?? {};
-      const isBehind = state !== 'in-sync' && cause !== 'no-peers' && cause !== 'silent-peers';
-      const isStalled = !chain.finality.reached && !isBehind;
 
       printResult(args.json, { info, health, chain }, () => [
         ...fieldLines([
@@ -93,9 +114,7 @@ export function statusCommand(y: Argv): Argv {
           ['member', info.member],
           ['chain', `${info.chainName} ${info.genesisHash.slice(0, 16)}`],
           ...protocolFields(info),
-          ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
-          ['final', `${chain.finalHeight}${isStalled ? ' (no quorum: finality stalled)' : ''}`],
-          ['step', `${chain.step} ${chain.phase}`],
+          ...(chain === null ? [] : describeTip(chain, health)),
           ...describeOutbox(info),
           ...describePrices(info),
           [
