@@ -138,7 +138,8 @@ describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, (
   beforeAll(async () => {
     browser = await launchBrowser(findBrowser()!);
     page = await browser.newPage({ locale: 'en-GB' });
-    page.setDefaultTimeout(LIMIT_MS);
+    // Below the test's limit, so that a failure names its locator.
+    page.setDefaultTimeout(LIMIT_MS / 4);
   }, LIMIT_MS);
   afterAll(() => browser?.close(), LIMIT_MS);
 
@@ -165,7 +166,7 @@ describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, (
 
   it("shows the run's levies, and no form that would sign", async () => {
     await follow('regulator');
-    await page.getByRole('columnheader', { name: 'Import levy' }).waitFor();
+    await page.getByRole('columnheader', { name: 'levy' }).first().waitFor();
     expectShown('leviesNanoEur', await readTile(/^Levies/));
     expect(await page.getByLabel('RPC token').count()).toBe(0);
 

@@ -1,6 +1,6 @@
 /** Detects a limit that loses money, or is in the wrong unit: the command line takes EUR/kWh and the dashboard ct/kWh. */
 import { valueNanoEur } from '../../chain/protocol/units.ts';
-import { type Params, type Result } from './schema/methods.ts';
+import type { Params, Result } from './schema/methods.ts';
 
 /** Keeps an ordinary limit from looking absurd in an hour of near-zero prices. */
 const LEAST_REFERENCE_MICRO_EUR_PER_KWH = 100_000;

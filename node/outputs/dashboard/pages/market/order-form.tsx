@@ -34,7 +34,7 @@ function useSubmission() {
 
 function Notice({ children }: { children: ReactNode }) {
   return (
-    <p role="status" className="notice" style={{ gridColumn: '1 / -1' }}>
+    <p role="status" className="notice">
       {children}
     </p>
   );

@@ -29,6 +29,7 @@ export function OwnOrders() {
 
   return (
     <>
+      <h3>{text.ownOrders}</h3>
       <Failure failure={failure} />
       {warnings.length > 0 && (
         <p role="status" className="notice">
