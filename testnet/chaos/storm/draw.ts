@@ -152,11 +152,12 @@ export function drawActions(given: Pick<Storm, 'rng' | 'nodes' | 'canPause'>, mi
     const target = pick(rng, listFree(storm, ['start', 'resume', 'skew']));
     const fault = target && drawFault(storm, target.name);
     if (fault && isPossible(storm, fault, target)) {
-      actions.push(fault.begin);
+      // A write just before the fault is still on its way.
+      actions.push(...drawWrite(storm, target), fault.begin);
       storm.active.push({ ...fault, untilSeconds: nowSeconds + between(rng, ...fault.seconds) });
     }
 
-    for (let writes = between(rng, 1, 3); writes > 0; writes--) actions.push(...drawWrite(storm, target));
+    for (let writes = between(rng, 1, 2); writes > 0; writes--) actions.push(...drawWrite(storm, target));
 
     const seconds = Math.min(between(rng, 2, 6), endSeconds - nowSeconds);
     actions.push({ do: 'wait', seconds });
