@@ -78,6 +78,13 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, animations: 'disabled' });
     }),
 
+  'indexer-fork.png': (_, path) =>
+    inBrowser(1280, 720, async (page) => {
+      await openPage(page, 'http://127.0.0.1:18647', 'network');
+      await page.locator('.followed.tone-2 > .block:not(.tone-5)').nth(1).waitFor();
+      await page.screenshot({ path, animations: 'disabled' });
+    }),
+
   'founded.png': ({ dir }, path) =>
     inBrowser(1280, 795, async (page) => {
       await openPage(page, readRunningFile(join(dir, 'rehearsal/home1'))!.url, 'network');
