@@ -19,6 +19,9 @@ export function useSize<T extends Element>(): { ref: RefObject<T | null>; size: 
     if (element === null) return;
     const measure = () => {
       const width = Math.round(element.getBoundingClientRect().width);
+      // A collapsed element would give the shapes negative sizes.
+      if (width === 0) return;
+
       const em = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
       setSize((known) => (known.width === width && known.em === em ? known : { width, em }));
     };

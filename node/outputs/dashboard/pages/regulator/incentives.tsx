@@ -68,6 +68,7 @@ function RateTable({
         columns={[
           {
             title: text.period,
+            wrap: true,
             cell: ({ fromMs, untilMs }) => (
               <span className="period">
                 <span>{calendar(fromMs)}</span> <span>{text.until(calendar(untilMs))}</span>

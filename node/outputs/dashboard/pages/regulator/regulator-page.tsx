@@ -24,11 +24,11 @@ export default function RegulatorPage() {
       <RangeHeading title={text.title} />
       <Policy />
       <div className="grid">
-        <Panel title={text.settledIncentives} wide={hasEnded}>
+        <Panel title={text.settledIncentives} wide>
           {range && <SettledIncentives range={range} />}
         </Panel>
         {!hasEnded && (
-          <Panel title={text.incentives}>
+          <Panel title={text.incentives} wide>
             <AnnouncedIncentives />
           </Panel>
         )}
