@@ -1,10 +1,11 @@
 /**
  * Pictures of every page of the dashboard from a real run, for docs/images.
  *
- * Usage: node scripts/screenshots.mjs [--steps 24] [--out docs/images]
+ * Usage: node scripts/screenshots.mjs [--steps 24] [--out docs/images] [--rpc URL]
  *
  * Starts a testnet, waits until some steps are settled and an auction had a match, opens each page in Chromium, and
  * ends the testnet. The picture of the Network page comes from `npm run tutorials`.
+ * With --rpc, it takes the pictures at once, from a node of a testnet that is already running.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -20,11 +21,12 @@ const BROWSERS = [process.env.WATTMESH_BROWSER, '/usr/bin/chromium', '/usr/bin/c
 const LIMIT_MS = 600_000;
 const WINDOW = { width: 1280, height: 860 };
 /** The top of the Live page, for the README. */
-const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 730 };
+const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 712 };
 
 const { values } = readArguments(import.meta.url, {
   options: {
     steps: { type: 'string', default: '24' },
+    rpc: { type: 'string' },
     out: { type: 'string', default: join(ROOT, 'docs/images') },
   },
 });
@@ -61,7 +63,7 @@ async function takePicture(page, path) {
   await page.setViewportSize(WINDOW);
   const height = await page.evaluate(() => document.documentElement.scrollHeight);
   await page.setViewportSize({ ...WINDOW, height });
-  await page.screenshot({ path });
+  await page.screenshot({ path, animations: 'disabled' });
 }
 
 async function takePictures(url, executablePath) {
@@ -98,8 +100,10 @@ async function main() {
     process.exitCode = 1;
     return;
   }
-  await ensureBuilt();
   mkdirSync(values.out, { recursive: true });
+  if (values.rpc !== undefined) return takePictures(values.rpc, executablePath);
+
+  await ensureBuilt();
   const home = mkdtempSync(join(tmpdir(), 'wattmesh-pictures-'));
   process.env.XDG_STATE_HOME = join(home, 'state');
   const dir = join(home, 'net');
