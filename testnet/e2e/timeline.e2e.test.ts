@@ -54,6 +54,40 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
     return (await follow()).trade?.clearing?.lines.length ? { id, step } : null;
   }
 
+  /** Submits a bid of 25 EUR/kWh, answers the page's question, and returns that question. */
+  async function bidAbsurdly(energyWh: number, answer: 'accept' | 'dismiss'): Promise<string> {
+    await openPage(page, running('n03').url, 'market');
+    await page.getByLabel('RPC token').first().fill(token('n03'));
+    await page.getByLabel('Energy (Wh)').fill(String(energyWh));
+    await page.getByLabel(/^Limit/).fill('2500');
+    await page.getByText('At worst').waitFor();
+
+    const asked = page.waitForEvent('dialog');
+    const clicked = page.getByRole('button', { name: 'Submit order' }).click();
+    const dialog = await asked;
+    await dialog[answer]();
+    await clicked;
+    return dialog.message();
+  }
+
+  /** False if the node refused the bid, or its step began before the cancellation was mined. */
+  async function bidAndCancel(): Promise<boolean> {
+    await bidAbsurdly(10, 'accept');
+    const link = page.locator('form [role="status"] a');
+    await link.or(page.locator('form [role="alert"]')).waitFor();
+    if (!(await link.isVisible())) return false;
+
+    const row = page
+      .getByRole('region', { name: 'Your latest orders' })
+      .locator('tr', { has: page.locator(`a[title="${await link.getAttribute('title')}"]`) });
+    await row.waitFor();
+    // The button disappears when the step begins, so a click must not wait for it.
+    await row.getByRole('button', { name: 'Cancel order' }).evaluateAll(([button]) => button?.click());
+
+    const outcome = row.locator('[data-label="State"]', { hasNotText: /^(pending|open|cancel requested)/ });
+    return (await outcome.innerText()).startsWith('cancelled');
+  }
+
   beforeAll(async () => {
     await up();
     browser = await launchBrowser(executable!);
@@ -91,6 +125,16 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
       .getByRole('region', { name: 'Statement' })
       .locator('tr', { has: page.locator(`a[title="${trade.id}"]`) });
     expect(await row.first().textContent()).toContain(amount);
+  });
+
+  it("asks before it submits a bid at over ten times the grid's price, and cancels it", async () => {
+    expect(await bidAbsurdly(20, 'dismiss')).toContain('At worst this order costs 0.50 €');
+    const { items } = await node('n03').call('market_listOrders', {});
+    expect(items.map((order) => order.limitMicroEurPerKwh)).not.toContain(25_000_000);
+
+    let isCancelled = false;
+    for (let attempt = 0; attempt < ATTEMPTS && !isCancelled; attempt++) isCancelled = await bidAndCancel();
+    expect(isCancelled).toBe(true);
   });
 
   it('finds a home by each of its names, and the final block', async () => {
