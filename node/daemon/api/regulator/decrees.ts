@@ -2,11 +2,11 @@
 
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
-import { orderWindow, stepsPerDay } from '../../../chain/market/windows.ts';
+import { openSteps, orderWindow, stepsPerDay } from '../../../chain/market/windows.ts';
 import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
-import { stateVersion } from '../../../chain/protocol/versions.ts';
+import { rulesOfState, stateVersion } from '../../../chain/protocol/versions.ts';
 import { LOCATION_GRID_MICRO_DEG } from '../../../inputs/config/node-config.ts';
 import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -289,6 +289,18 @@ function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFi
   return { transactions, answer, explain: refusalOf };
 }
 
+/** By how many steps to postpone a decree's expiry: a day, or as many as possible for co-signers. */
+function chooseLeadSteps(access: NodeAccess, draft: TransactionBody): number {
+  const genesis = genesisOf(access);
+
+  // A node that is behind drafts for a step beyond its tip, but the window must be open in a stalled chain's next block.
+  const stepsAhead = draft.step - (openSteps(genesis, access.core.clockMs()).end - 1);
+  const most = rulesOfState(tipState(access)).decreeLeadSteps - stepsAhead;
+
+  const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
+  return needsCosigners ? most : Math.min(most, Math.ceil(stepsPerDay(genesis)));
+}
+
 export function propose(access: NodeAccess, proposal: Proposal, after?: string): Write<Decree> {
   const own = ownKey(access);
   const previous = after === undefined ? undefined : decodeDecreeFile(after);
@@ -302,12 +314,7 @@ export function propose(access: NodeAccess, proposal: Proposal, after?: string):
   const schedule = scheduleBefore(access, sequence, earlier);
   const draft = buildBody(access, proposal, sequence, schedule);
 
-  const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
-  const body = withLatestExpiry(
-    access,
-    draft,
-    needsCosigners ? undefined : Math.ceil(stepsPerDay(genesisOf(access))),
-  );
+  const body = withLatestExpiry(access, draft, chooseLeadSteps(access, draft));
   const { bodies, basis } =
     kindOf(body) === 'policy' ? policyBodies(access, schedule, body) : { bodies: [body], basis: NO_BASIS };
   const transactions = bodies.map((unsigned) => ({ body: unsigned, signatures: [] }));

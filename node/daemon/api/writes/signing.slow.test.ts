@@ -1,7 +1,12 @@
 import { connect, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { mineBlock } from '../../../chain/consensus/testing/helpers.ts';
-import { accountSigner, createTestMember, decree } from '../../../chain/market/testing/helpers.ts';
+import {
+  accountSigner,
+  createTestMember,
+  decree,
+  regulatorSigner,
+} from '../../../chain/market/testing/helpers.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { createRpcClient } from '../../rpc/client.ts';
@@ -179,6 +184,19 @@ describe('a node that is cut off', () => {
 
     node.now.wallMs += 1;
     expect((await node.call('market_submitOrder', ORDER)).step).toBe(2);
+  });
+
+  it('dates a co-signed change of miners so that the next block of a stalled chain can include it', async () => {
+    const node = await startWritingNode({ regulators: 2, threshold: 2 });
+    node.now.wallMs += 3_600_000;
+    const { transaction } = await node.call('regulator_propose', {
+      action: { kind: 'changeMiner', add: 'p-0003' },
+    });
+
+    node.access.regulator = regulatorSigner(1);
+    const { id } = await node.call('regulator_cosign', { transaction });
+    await node.mine(1);
+    expect((await node.call('tx_get', { id })).status).toBe('included');
   });
 
   it('promises nothing for the past, but takes a cancel and a change of miners', async () => {
