@@ -115,7 +115,7 @@ export function explainUnknownOutcome(
     message: `${failure}; the write may have arrived`,
     remedy: hasIds
       ? 'repeat it with the same request id: the node submits it at most once'
-      : `once the node answers, look for it in ${listing}, and send it again only if it is missing; a write with --request-id (requestId) is always safe to repeat`,
+      : `once the node answers, look for it in ${listing}, and send it again only if it is missing; a write is safe to repeat if its first attempt had a --request-id (requestId)`,
     details: { ...error.details, mayHaveArrived: true },
     cause: error,
   });

@@ -19,7 +19,7 @@ export function abandonedReport(dir: string, nowMs: number, isRegulator: boolean
   const notices: Warning[] = [];
 
   for (const { folder, summary } of readSummaries(dir)) {
-    const remedy = `find the regulator's rows in ${folder}/transactions.csv and record those payments and changes again, then delete ${SUMMARY_FILE} there`;
+    const remedy = `find the regulator's dropped rows in ${folder}/transactions.csv and record those payments and changes again, then delete ${SUMMARY_FILE} there`;
     if (summary === null) {
       warnings.push({
         code: 'REGULATOR_TX_DROPPED',

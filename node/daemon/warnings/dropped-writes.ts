@@ -127,15 +127,17 @@ function advise(entry: OutboxEntry): string {
   const { body } = entry.transaction;
   if (!entry.isSettled) return 'may still take effect, so do not repeat yet';
   if (kindOf(body) === 'cancel') return 'the order stood, and "wattmesh market orders" shows its fill';
-  return `can no longer take effect, so ${isTrading(body) ? 'order again for an open step' : 'submit again'} if still wanted`;
+  return `can no longer take effect, so ${isTrading(body) ? 'order again for an open step' : 'submit again'} if still wanted, with a new request id if it had one`;
 }
 
 function listLosses(access: NodeAccess): Loss[] {
   const entries = access.core.outbox?.list() ?? [];
   const nowMs = access.nowMs();
-  const unmined = entries.filter(({ hasClient, status, isSettled, acceptedMs, transaction }) => {
+  const unmined = entries.filter(({ hasClient, status, isSettled, acceptedMs, droppedMs, transaction }) => {
     if (!hasClient || !['waiting', 'expired', 'invalid'].includes(status)) return false;
-    return !isSettled || nowMs < acceptedMs + (isTrading(transaction.body) ? DAY_MS : CLIENT_MEMORY_MS);
+
+    const shownMs = isTrading(transaction.body) ? DAY_MS : CLIENT_MEMORY_MS;
+    return !isSettled || nowMs < (droppedMs ?? acceptedMs) + shownMs;
   });
 
   const hasDecrees = unmined.some(({ transaction }) => isDecree(kindOf(transaction.body)));

@@ -31,6 +31,8 @@ export interface OutboxEntry {
   status: OutboxStatus;
   /** No reorganisation can change the status any more. */
   isSettled: boolean;
+  /** Wall time at which a client's write was settled as dropped. Its warning counts from then: the node may have been off. */
+  droppedMs?: number;
   /** The block that the status rests on. For a waiting entry: the one that included it before a reorganisation. */
   block: BlockPosition | null;
   /** The latest reason for which this node or a peer would not include it. */

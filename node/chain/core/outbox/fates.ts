@@ -11,7 +11,7 @@ import type { Transaction } from '../../protocol/types.ts';
 import type { Chain } from '../chain.ts';
 import type { Notice } from '../events.ts';
 import { ifReadable } from '../header-archive.ts';
-import type { BlockPosition } from './entry.ts';
+import { type BlockPosition, explainDrop } from './entry.ts';
 import { type Entry, type OutboxMachine, removeEntry, updateEntry } from './machine.ts';
 import { seesInclusion } from './offers.ts';
 import { repeatOffers } from './repeats.ts';
@@ -39,8 +39,9 @@ function onDropped(machine: OutboxMachine, transaction: Transaction, refusal: Vi
   const entry = machine.entries.get(transactionIdHex(transaction));
   if (entry?.status !== 'waiting' || refusal.code === 'TX_EXPIRED') return;
 
-  // A reveal has no replacement, and its deposit is at stake: it is tried until its window closes.
-  if (kindOf(transaction.body) === 'reveal') updateEntry(machine, entry, { refusal });
+  // A reveal has no replacement, and its deposit is at stake: it is tried until its window closes. After a gap, the
+  // rule may be broken only because an unread block has included this very transaction.
+  if (kindOf(transaction.body) === 'reveal' || entry.hasGap) updateEntry(machine, entry, { refusal });
   else updateEntry(machine, entry, { status: 'invalid', block: machine.core.chain.tip(), refusal });
 }
 
@@ -75,6 +76,9 @@ function displaceDecrees(machine: OutboxMachine, mined: Transaction, block: Head
     const { body } = entry.transaction;
     const isRival = isDecree(kindOf(body)) && body.sequence === mined.body.sequence;
     if (!isRival || entry.idHex === transactionIdHex(mined)) continue;
+
+    // A refusal that rests on no block must not come to rest on one, or a reorganisation would undo it.
+    if (entry.status === 'invalid' && entry.block === null) continue;
 
     // The same decree took effect with other regulators' signatures, so nobody must be told to repeat it.
     if (equalBytes(bodyRoot(body), bodyRoot(mined.body))) entry.hasClient = false;
@@ -213,8 +217,10 @@ function reviewEntry(machine: OutboxMachine, entry: Entry, clocks: { tipMs: numb
   }
 
   // Until the final chain has closed its window or used its number, any miner that holds it may still include it.
-  if (clocks.finalMs >= entry.closesAtMs || isNumberSpent(chain, entry))
-    updateEntry(machine, entry, { isSettled: true });
+  if (clocks.finalMs < entry.closesAtMs && !isNumberSpent(chain, entry)) return;
+
+  if (entry.hasClient && explainDrop(entry) !== null) entry.droppedMs = Math.floor(machine.now.wallMs);
+  updateEntry(machine, entry, { isSettled: true });
 }
 
 /** Whether a final block gave a decree's number to another. Other kinds have short windows, and wait for their end. */
@@ -233,7 +239,8 @@ function forgetOldest(machine: OutboxMachine): void {
 
     // A warning names a client's dropped write, and must also see the decree that repeated it.
     const isNews = (entry.hasClient && entry.status !== 'final') || isDecree(kindOf(entry.transaction.body));
-    const isKept = isNews && now.wallMs < entry.acceptedMs + limits.rememberMs && excess <= limits.remembered;
+    const isRecent = now.wallMs < (entry.droppedMs ?? entry.acceptedMs) + limits.rememberMs;
+    const isKept = isNews && isRecent && excess <= limits.remembered;
     if (!isKept) removeEntry(machine, entry);
     excess--;
   }

@@ -6,7 +6,7 @@ import { createMemoryStore } from '../../../platform/storage/testing/memory-stor
 import { createRng } from '../../../platform/util/rng.ts';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
-import { accountSigner, ask, cancel } from '../../market/testing/helpers.ts';
+import { accountSigner, ask, cancel, decree } from '../../market/testing/helpers.ts';
 import { orderWindow, revealWindow } from '../../market/windows.ts';
 import { announce, BlockAnnouncement } from '../../protocol/announcement.ts';
 import { createBody, decode, encode, transactionIdHex } from '../../protocol/codec.ts';
@@ -30,6 +30,11 @@ const NO_SPACE = { code: 'STORE_NO_SPACE', message: 'the disk is full' };
 const order = (sequence, energyWh = 100) =>
   signTransaction(rules, ask({ step: 0, account: MEMBER, sequence, energyWh, limit: 90_000 }));
 const cancellation = signTransaction(rules, cancel(0, MEMBER));
+const lift = (member) =>
+  signTransaction(
+    rules,
+    decree('suspend', { step: 0, sequence: 0 }, { member, untilStep: 0, evidence: new Uint8Array(32) }),
+  );
 
 function createBareCore(isLight) {
   const anchor = genesisAnchorOf(document);
@@ -52,9 +57,14 @@ function createBareCore(isLight) {
 }
 
 /** A node with an empty chain, whose disk and peers the test drives. */
-async function startNode({ isLight = false, records = new Map(), limits = {} } = {}) {
+async function startNode({
+  isLight = false,
+  records = new Map(),
+  limits = {},
+  bare = createBareCore(isLight),
+} = {}) {
   const store = await openOutboxStore(async () => createMemoryStore(records), rules.genesisRoot);
-  const core = attachOutbox(createBareCore(isLight), store, limits);
+  const core = attachOutbox(bare, store, limits);
   const seen = { answers: [], sent: [], requests: [], writes: [] };
   const now = { wallMs: GATE_MS + 600_000, monoMs: 0 };
   let submissions = 0;
@@ -201,6 +211,34 @@ describe('a full node', () => {
     expect(node.statusOf(order(1))).toBe('waiting');
     node.connect(mineBranch(4, { held: [order(1, 999)] }));
     expect(node.core.outbox.list()).toMatchObject([{ status: 'invalid', refusal: { code: 'TX_DUPLICATE' } }]);
+  });
+
+  it('never revives a decree that it refused, when the block that used its number is replaced', async () => {
+    const node = await startNode();
+    node.submit(lift(1));
+    await node.finishWrite(NO_SPACE);
+
+    node.connect(mineBranch(1, { held: [lift(2)] }));
+    node.connect(mineBranch(2, { author: 1 }));
+    expect([node.answers, node.statusOf(lift(1))]).toEqual([['STORE_NO_SPACE'], 'invalid']);
+  });
+
+  it('does not call a decree invalid that a block which it cannot read may include', async () => {
+    const core = createBareCore(false);
+    const notices = [];
+    const step = (event, now) => [...core.step(event, now), ...notices.splice(0)];
+    const node = await startNode({
+      bare: { ...core, step, chain: { ...core.chain, block: () => undefined } },
+    });
+    node.submit(lift(1));
+    await node.flush();
+    node.connect(mineBranch(1, { held: [lift(1)] }));
+    node.step({ type: 'blockLoaded', transactions: null });
+
+    const violation = { code: 'ADMIN_SEQUENCE', message: 'its number is used' };
+    notices.push({ type: 'notify', notice: { type: 'dropped', transaction: lift(1), violation } });
+    node.wait(1);
+    expect(node.core.outbox.list()).toMatchObject([{ status: 'waiting', refusal: violation }]);
   });
 
   it('offers a cancellation again as soon as a block includes its order', async () => {

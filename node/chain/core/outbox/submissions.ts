@@ -57,7 +57,8 @@ export function onSubmit(
     acceptedMs: Math.floor(now.wallMs),
     acceptedHeight: core.chain.tip().height,
     opensAtMs: findWindow(core.chain.rules, at.state, transaction.body).fromMs,
-    hasClient: client !== undefined,
+    // After a deep fork, the node itself resubmits what it had promised to a client.
+    hasClient: client !== undefined || known?.hasClient === true,
   };
   const fate = { status: 'waiting', isSettled: false, block: null, refusal: null } as const;
   const entry = addEntry(machine, { ...accepted, ...fate }, false);

@@ -87,3 +87,27 @@ it("announces a client's expired order for a day, but not the agent's", async ()
   node.now.wallMs += 86_400_000;
   expect(readWarning(node)).toBe('');
 });
+
+it('announces an order that expired while the node was off for days, also after a restart', async () => {
+  const node = await startWritingNode();
+  await node.call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
+
+  node.now.wallMs += 10 * 86_400_000;
+  await node.mine(26, []);
+  expect(readWarning(node)).toMatch(/order again.*new request id/);
+
+  const restarted = await startWritingNode({}, node.records);
+  restarted.now.wallMs = node.now.wallMs + 86_399_999;
+  expect(readWarning(restarted)).toMatch(/order again/);
+  restarted.now.wallMs += 1;
+  expect(readWarning(restarted)).toBe('');
+});
+
+it('keeps announcing a displaced payment that the node resubmits, as it does after a deep fork', async () => {
+  const node = await startWritingNode();
+  const { id } = await pay(node, 'a');
+  await node.mine(1, [lift(0)]);
+
+  await node.access.submit(node.access.core.outbox.get(id).transaction);
+  expect(readWarning(node)).toMatch(/payment .* became invalid/);
+});

@@ -19,11 +19,12 @@ const MAX_CODE_BYTES = 64;
 const MAX_MESSAGE_BYTES = 1024;
 
 /** A key is the genesis root, so that another chain's entries are ignored, and then the entry's number. */
-const ROOT_BYTES = 32;
 const NUMBER_BYTES = 8;
 
 /** Requests are stored under the genesis root, this byte and their id: above all entries, where no release looks for one. */
 const REQUEST_PREFIX = 0x72;
+/** Likewise an entry's `droppedMs`, under its number, because release 0.5.0 would delete a longer entry as corrupt. */
+const DROP_TIME_PREFIX = 0x64;
 
 /** Release 0.5.0 reads any flags but `SETTLED` alone as unsettled, and settles the entry again. */
 const SETTLED = 1;
@@ -65,8 +66,16 @@ function buildKey(genesisRoot: Uint8Array, number: number): Uint8Array {
   return concatBytes(genesisRoot, suffix);
 }
 
+function readNumber(key: Uint8Array): number {
+  return Number(new DataView(key.buffer, key.byteOffset).getBigUint64(key.length - NUMBER_BYTES));
+}
+
 function buildRequestKey(genesisRoot: Uint8Array, id: string): Uint8Array {
   return concatBytes(genesisRoot, Uint8Array.of(REQUEST_PREFIX), encoder.encode(id));
+}
+
+function buildDropTimeKey(genesisRoot: Uint8Array, number: number): Uint8Array {
+  return buildKey(concatBytes(genesisRoot, Uint8Array.of(DROP_TIME_PREFIX)), number);
 }
 
 function encodeEntry(entry: OutboxEntry): Uint8Array {
@@ -107,6 +116,26 @@ function decodeEntry(number: number, bytes: Uint8Array): OutboxEntry | null {
   };
 }
 
+/** Gives the entries their `droppedMs`. Returns the deletions of the times that are corrupt, or whose entry is gone. */
+async function loadDropTimes(
+  store: Store,
+  genesisRoot: Uint8Array,
+  entries: readonly OutboxEntry[],
+): Promise<StoreOp[]> {
+  const byNumber = new Map(entries.map((entry) => [entry.number, entry]));
+  const stale: StoreOp[] = [];
+
+  const end = buildDropTimeKey(genesisRoot, Number.MAX_SAFE_INTEGER);
+  for await (const record of store.range(buildDropTimeKey(genesisRoot, 0), end)) {
+    const entry = byNumber.get(readNumber(record.key));
+    const droppedMs = 'damaged' in record ? null : decode(Uint53, record.value);
+
+    if (entry === undefined || droppedMs === null) stale.push({ type: 'del', key: record.key });
+    else entry.droppedMs = droppedMs;
+  }
+  return stale;
+}
+
 async function loadEntries(store: Store, genesisRoot: Uint8Array) {
   const entries: OutboxEntry[] = [];
   const damaged: StoreOp[] = [];
@@ -115,7 +144,7 @@ async function loadEntries(store: Store, genesisRoot: Uint8Array) {
   const [from, to] = [buildKey(genesisRoot, 0), buildKey(genesisRoot, Number.MAX_SAFE_INTEGER)];
   for await (const record of store.range(from, to)) {
     const { key } = record;
-    const number = Number(new DataView(key.buffer, key.byteOffset).getBigUint64(ROOT_BYTES));
+    const number = readNumber(key);
     const entry = 'damaged' in record ? null : decodeEntry(number, record.value);
 
     if (entry === null) damaged.push({ type: 'del', key });
@@ -131,7 +160,8 @@ async function loadEntries(store: Store, genesisRoot: Uint8Array) {
   }
   requests.sort((a, b) => a.acceptedMs - b.acceptedMs);
 
-  await store.write(damaged, { sync: false });
+  const stale = await loadDropTimes(store, genesisRoot, entries);
+  await store.write([...damaged, ...stale], { sync: false });
   return { stored: { entries, nextNumber, requests }, lostRecords: damaged.length };
 }
 
@@ -156,6 +186,10 @@ export async function openOutboxStore(
       }));
       for (const entry of entries) {
         operations.push({ type: 'put', key: buildKey(genesisRoot, entry.number), value: encodeEntry(entry) });
+        if (entry.droppedMs === undefined) continue;
+
+        const key = buildDropTimeKey(genesisRoot, entry.number);
+        operations.push({ type: 'put', key, value: encode(Uint53, entry.droppedMs) });
       }
       for (const [id, request] of requests) {
         const key = buildRequestKey(genesisRoot, id);
