@@ -1,6 +1,6 @@
 /** Every set of figures, under the name that `npm run tutorials` takes. */
 import { engines, inverter, predictions, winterBattery } from './guides.ts';
-import { contracts, courseDay, objectives } from './policies.ts';
+import { contracts, effects } from './policies.ts';
 import { clearingRules, misreporting, negotiation, perfectForecasts } from './rules.ts';
 import { fullDay, months, oneDay } from './savings.ts';
 import type { FigureSet } from './set.ts';
@@ -16,7 +16,6 @@ export const QUICK_FIGURES: Record<string, FigureSet> = {
 export const ALL_FIGURES: Record<string, FigureSet> = {
   ...QUICK_FIGURES,
   predictions,
-  'course-day': courseDay,
   'clearing-rules': clearingRules,
   'perfect-forecasts': perfectForecasts,
   negotiation,
@@ -24,5 +23,5 @@ export const ALL_FIGURES: Record<string, FigureSet> = {
   ...months,
   'full-day': fullDay,
   contracts,
-  ...objectives,
+  ...effects,
 };

@@ -1,34 +1,129 @@
-/** The course day and the regulator's objectives in docs/market-figures.md. */
-import { mean } from '../../../node/platform/util/statistics.ts';
-import { compare, type Runs, simulate, WH_PER_KWH } from './runs.ts';
-import { defineFigures } from './set.ts';
+/** The placebos, the course day and the regulator's objectives in docs/market-figures.md. */
+import { fileURLToPath } from 'node:url';
+import { MEASURES, type Measure } from '../../../node/home/analytics/kpi/measures.ts';
+import { computeChange } from '../../../node/home/analytics/kpi/placebo.ts';
+import { mean, meanBy } from '../../../node/platform/util/statistics.ts';
+import { sumBy } from '../../../node/platform/util/sums.ts';
+import { DOCS } from '../follow.ts';
+import { NANO_PER_EUR, simulate, WH_PER_KWH } from './runs.ts';
+import { defineFigures, type Passages } from './set.ts';
+import { type Outcome, runTrials, type Trial } from './trials.ts';
 
 const page = 'market-figures.md';
 
-export const courseDay = defineFigures({
+const DATES = ['2025-01-15', '2025-04-15', '2025-08-15', '2025-10-15'] as const;
+const [JANUARY, , AUGUST] = DATES;
+
+const listSeeds = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
+const DEMO = { preset: 'demo', seeds: listSeeds(3001, 20), dates: DATES, days: 1 };
+const TURIN = { preset: 'turin-100', seeds: listSeeds(901, 5), dates: DATES, days: 1 };
+
+const POLICIES = {
+  placebo: { objective: 'none', policyFile: fileURLToPath(new URL('examples/placebo.mjs', DOCS)) },
+  p2p: { objective: 'maximise-p2p' },
+  renewables: { objective: 'maximise-renewables' },
+  profit: { objective: 'maximise-community-profit' },
+  chaos: { objective: 'maximum-chaos' },
+};
+
+const selectDate = (trials: Trial[], date: string) => trials.filter((trial) => trial.date === date);
+
+/** The means without and with the policy. */
+const averageSides = (trials: Trial[], key: keyof Outcome): [number, number] => [
+  meanBy(trials, ({ withoutPolicy }) => Number(withoutPolicy[key])),
+  meanBy(trials, ({ withPolicy }) => Number(withPolicy[key])),
+];
+
+function computeChangePercent(trials: Trial[], key: keyof Outcome): number {
+  const [without, withPolicy] = averageSides(trials, key);
+  return (100 * (withPolicy - without)) / Math.abs(without);
+}
+
+const listTradeChanges = (trials: Trial[]) =>
+  trials.map((trial) => computeChangePercent([trial], 'lastDayTradedWh'));
+
+const listSeasons = (trials: Trial[], key: keyof Outcome) =>
+  DATES.map((date) => computeChangePercent(selectDate(trials, date), key));
+
+const listCourseDays = (trials: Trial[], key: keyof Outcome, unit: number) =>
+  [AUGUST, JANUARY].flatMap((date) => averageSides(selectDate(trials, date), key)).map((value) => value / unit);
+
+/** The size of change, in hundredths, that this share of the trials stays within. */
+function findRange(trials: Trial[], measure: Measure, share: number): number {
+  const sizes = trials.map((trial) => Math.abs(computeChange(measure, trial)!)).sort((a, b) => a - b);
+  return 100 * sizes[Math.ceil(share * sizes.length) - 1]!;
+}
+
+function describeRegulator(trials: Trial[]): number[] {
+  const changes = listTradeChanges(trials);
+  const total = (key: keyof Outcome) => sumBy(trials, ({ withPolicy }) => Number(withPolicy[key]));
+
+  return [
+    mean(changes),
+    changes.filter((change) => change > 0).length,
+    trials.length,
+    Math.min(...changes),
+    -Math.min(...trials.map(({ withPolicy }) => withPolicy.leastSavingNanoEur)) / NANO_PER_EUR,
+    (100 * total('rewardsPaidNanoEur')) / total('rewardsDueNanoEur'),
+    (100 * total('bonusesPaidNanoEur')) / total('bonusesDueNanoEur'),
+  ];
+}
+
+const REGULATOR_CELLS = '# % | # of # | # % | # | # % | # % |';
+
+/** The rows that both presets have. */
+function listPresetRows(preset: string): Passages<Record<'placebo' | 'p2p', Trial[]>> {
+  const cells = '# | '.repeat(MEASURES.length).trim();
+  const listRanges = (trials: Trial[], share: number) => MEASURES.map((each) => findRange(trials, each, share));
+
+  return {
+    [`\`${preset}\`, threshold | ${cells}`]: ({ placebo }) => listRanges(placebo, 0.95),
+    [`\`${preset}\`, largest | ${cells}`]: ({ placebo }) => listRanges(placebo, 1),
+    [`\`${preset}\` | ${REGULATOR_CELLS}`]: ({ p2p }) => describeRegulator(p2p),
+  };
+}
+
+const demoEffects = defineFigures({
   page,
-  command:
-    'wattmesh simulate compare --rules kda --policies none,maximise-p2p --first-seed 901 --seeds 5 --date 2025-01-15 --out DIR',
-  async measure(shell, command) {
-    const days = [await compare(shell, command, { date: '2025-08-15' }), await compare(shell, command)];
-    return (key: string, unit: number) =>
-      days.flatMap((day) => ['kda', 'kda + maximise-p2p'].map((name) => day.estimate(name, key, unit)[0]));
+  command: 'npm run tutorials -- demo-effects',
+  measure: () => runTrials(DEMO, { placebo: POLICIES.placebo, p2p: POLICIES.p2p }),
+  passages: listPresetRows('demo'),
+});
+
+const fifthDay = defineFigures({
+  page,
+  command: 'npm run tutorials -- fifth-day',
+  measure() {
+    const dates = DATES.map((date) => date.replace(/15$/, '11'));
+    return runTrials({ ...DEMO, dates, days: 5 }, { p2p: POLICIES.p2p });
   },
+  passages: { 'fifth day of a run, the mean is # %': ({ p2p }) => [mean(listTradeChanges(p2p))] },
+});
+
+const turinEffects = defineFigures<Record<keyof typeof POLICIES, Trial[]>>({
+  page,
+  command: 'npm run tutorials -- turin-effects',
+  measure: () => runTrials(TURIN, POLICIES),
   passages: {
-    'Grid import, kWh | # | # | # | # |': (read) => read('gridImportWh', WH_PER_KWH),
-    'Local share | # % | # % | # % | # % |': (read) => read('meteredLocalShare', 0.01),
-    'worse off, of 100 | # | # | # | # |': (read) => read('membersWorseOffWithStores', 1),
+    ...listPresetRows('turin-100'),
+    'Grid import, kWh | # | # | # | # |': ({ p2p }) => listCourseDays(p2p, 'gridImportWh', WH_PER_KWH),
+    'Local share | # % | # % | # % | # % |': ({ p2p }) => listCourseDays(p2p, 'localShare', 0.01),
+    'worse off, of 100 | # | # | # | # |': ({ p2p }) => listCourseDays(p2p, 'membersWorseOff', 1),
+    '`maximise-p2p` | traded energy | # | # | # | # |': ({ p2p }) => listSeasons(p2p, 'tradedWh'),
+    'the worst seed | # | # | # | # |': ({ p2p }) =>
+      DATES.map((date) => Math.min(...listTradeChanges(selectDate(p2p, date)))),
+    'grid import | # | # | # | # |': ({ p2p }) => listSeasons(p2p, 'gridImportWh'),
+    'self-consumption | # | # | # | # |': ({ renewables }) => listSeasons(renewables, 'selfConsumptionShare'),
+    'cost, stores counted | # | # | # | # |': ({ profit }) => listSeasons(profit, 'costNanoEur'),
+    'local share | # | # | # | # |': ({ chaos }) => listSeasons(chaos, 'localShare'),
+    'placebo | traded energy | # | # | # | # |': ({ placebo }) => listSeasons(placebo, 'tradedWh'),
   },
   readme: {
-    '# % on an August day, and by # %': (read) => {
-      const [august, augustRegulated, january, januaryRegulated] = read('gridImportWh', 1);
-      return [
-        -computeChangePercent(august!, augustRegulated!),
-        -computeChangePercent(january!, januaryRegulated!),
-      ];
-    },
+    '# % on an August day': ({ p2p }) => [-computeChangePercent(selectDate(p2p, AUGUST), 'gridImportWh')],
   },
 });
+
+export const effects = { 'demo-effects': demoEffects, 'fifth-day': fifthDay, 'turin-effects': turinEffects };
 
 export const contracts = defineFigures({
   page,
@@ -39,59 +134,3 @@ export const contracts = defineFigures({
   },
   passages: { '# kWh a day by contract and # kWh by auction': (kwh) => kwh },
 });
-
-const computeChangePercent = (without: number, withPolicy: number) =>
-  (100 * (withPolicy - without)) / Math.abs(without);
-
-const readEffect = (runs: Runs, key: string) => ({
-  without: runs(`regulator.effect.withoutPolicy.${key}`),
-  withPolicy: runs(`regulator.effect.withPolicy.${key}`),
-});
-
-const selectMeanChange = (key: string) => (runs: Runs) => {
-  const { without, withPolicy } = readEffect(runs, key);
-  return computeChangePercent(mean(without), mean(withPolicy));
-};
-
-function findWorstTradeChange(runs: Runs): number {
-  const { without, withPolicy } = readEffect(runs, 'tradedWh');
-  return Math.min(...without.map((energyWh, i) => computeChangePercent(energyWh, withPolicy[i]!)));
-}
-
-/** `rows` gives each row's label and its figure for one month. */
-const defineObjective = (policy: string, rows: Record<string, (runs: Runs) => number>) =>
-  defineFigures({
-    page,
-    command:
-      'wattmesh simulate run --market-only --steps 72 --date 2025-01-15 --policy OBJECTIVE --no-optimum --seed N --out DIR',
-    async measure(shell, command) {
-      const months: Runs[] = [];
-      for (const date of ['2025-01-15', '2025-04-15', '2025-08-15', '2025-10-15'])
-        months.push(await simulate(shell, command, [42, 901, 902, 903, 904], { date, policy }));
-      return months;
-    },
-    passages: Object.fromEntries(
-      Object.entries(rows).map(([label, select]) => [
-        `${label} | # | # | # | # |`,
-        (months: Runs[]) => months.map(select),
-      ]),
-    ),
-  });
-
-export const objectives = {
-  'objective-p2p': defineObjective('maximise-p2p', {
-    '`maximise-p2p` | traded energy': selectMeanChange('tradedWh'),
-    'the worst seed': findWorstTradeChange,
-    'grid import': selectMeanChange('gridImportWh'),
-  }),
-  'objective-protected': defineObjective('maximise-p2p --protect-members', {
-    '`--protect-members` | traded energy': selectMeanChange('tradedWh'),
-  }),
-  'objective-renewables': defineObjective('maximise-renewables', {
-    'self-consumption': selectMeanChange('selfConsumptionShare'),
-  }),
-  'objective-profit': defineObjective('maximise-community-profit', {
-    'cost, stores counted': selectMeanChange('costNanoEur'),
-  }),
-  'objective-chaos': defineObjective('maximum-chaos', { 'local share': selectMeanChange('localShare') }),
-};
