@@ -48,11 +48,9 @@ const listSeasons = (trials: Trial[], key: keyof Outcome) =>
 const listCourseDays = (trials: Trial[], key: keyof Outcome, unit: number) =>
   [AUGUST, JANUARY].flatMap((date) => averageSides(selectDate(trials, date), key)).map((value) => value / unit);
 
-/** The size of change, in hundredths, that this share of the trials stays within. */
-function findRange(trials: Trial[], measure: Measure, share: number): number {
-  const sizes = trials.map((trial) => Math.abs(computeChange(measure, trial)!)).sort((a, b) => a - b);
-  return 100 * sizes[Math.ceil(share * sizes.length) - 1]!;
-}
+/** The largest change in either direction, in hundredths. */
+const findRange = (trials: Trial[], measure: Measure) =>
+  100 * Math.max(...trials.map((trial) => Math.abs(computeChange(measure, trial)!)));
 
 function describeRegulator(trials: Trial[]): number[] {
   const changes = listTradeChanges(trials);
@@ -74,11 +72,9 @@ const REGULATOR_CELLS = '# % | # of # | # % | # | # % | # % |';
 /** The rows that both presets have. */
 function listPresetRows(preset: string): Passages<Record<'placebo' | 'p2p', Trial[]>> {
   const cells = '# | '.repeat(MEASURES.length).trim();
-  const listRanges = (trials: Trial[], share: number) => MEASURES.map((each) => findRange(trials, each, share));
 
   return {
-    [`\`${preset}\`, threshold | ${cells}`]: ({ placebo }) => listRanges(placebo, 0.95),
-    [`\`${preset}\`, largest | ${cells}`]: ({ placebo }) => listRanges(placebo, 1),
+    [`\`${preset}\`, largest | ${cells}`]: ({ placebo }) => MEASURES.map((each) => findRange(placebo, each)),
     [`\`${preset}\` | ${REGULATOR_CELLS}`]: ({ p2p }) => describeRegulator(p2p),
   };
 }
