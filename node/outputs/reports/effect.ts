@@ -3,6 +3,7 @@ import { FIGURES as NAMED } from '../../chain/accounting/figures.ts';
 import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
 import { type EffectVerdict, judgeEffect } from '../../home/analytics/kpi/placebo.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
+import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
 import { shareText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
 import { formatMoney, kwhText } from './format.ts';
@@ -171,7 +172,7 @@ export function findOwnChange(source: EffectSource): OwnChange | null {
   if (effect === null || source.failure) return null;
 
   const change = compareFigure(FIGURES[measure], effect)?.at(-1);
-  const verdict = judgeEffect(source, effect);
+  const verdict = judgeEffect(source, effect, scaleOfCurrency(currency));
   if (change === undefined || verdict === null) return null;
 
   return {

@@ -4,7 +4,6 @@ import { MEASURES, type Measure } from '../../../node/home/analytics/kpi/measure
 import { computeChange } from '../../../node/home/analytics/kpi/placebo.ts';
 import { mean, meanBy } from '../../../node/platform/util/statistics.ts';
 import { sumBy } from '../../../node/platform/util/sums.ts';
-import { DOCS } from '../follow.ts';
 import { NANO_PER_EUR, simulate, WH_PER_KWH } from './runs.ts';
 import { defineFigures, type Passages } from './set.ts';
 import { type Outcome, runTrials, type Trial } from './trials.ts';
@@ -18,8 +17,9 @@ const listSeeds = (first: number, length: number) => Array.from({ length }, (_, 
 const DEMO = { preset: 'demo', seeds: listSeeds(3001, 20), dates: DATES, days: 1 };
 const TURIN = { preset: 'turin-100', seeds: listSeeds(901, 5), dates: DATES, days: 1 };
 
+const PLACEBO = new URL('../../../docs/examples/placebo.mjs', import.meta.url);
 const POLICIES = {
-  placebo: { objective: 'none', policyFile: fileURLToPath(new URL('examples/placebo.mjs', DOCS)) },
+  placebo: { objective: 'none', policyFile: fileURLToPath(PLACEBO) },
   p2p: { objective: 'maximise-p2p' },
   renewables: { objective: 'maximise-renewables' },
   profit: { objective: 'maximise-community-profit' },

@@ -27,7 +27,7 @@ const announce = (step, importLevyMicroEurPerKwh) =>
   propose({ kind: 'announce', entries: [{ step, importLevyMicroEurPerKwh }] });
 
 function start() {
-  const objective = createObjectiveRegulator(fixture.core.chain.rules.genesis);
+  const objective = createObjectiveRegulator(fixture.core.chain.rules.genesis, { protectMembers: false });
   follow = followChain({ ...fixture.access, regulator }, objective);
 }
 

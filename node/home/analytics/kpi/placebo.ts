@@ -39,14 +39,14 @@ const SCALES: Readonly<Record<Measure, Scale>> = {
 const SMALL_HOMES = 12;
 const LARGE_HOMES = 100;
 
-/** The change that a placebo stays within on 19 of 20 days, for 12 and for 100 homes. */
+/** The largest change that a placebo caused in a day, rounded up, for 12 and for 100 homes. */
 const THRESHOLDS: Readonly<Record<Measure, readonly [small: number, large: number]>> = {
-  'traded-energy': [0.1, 0.03],
-  'grid-import': [0.05, 0.02],
-  'local-share': [0.05, 0.02],
-  'self-consumption': [0.03, 0.01],
-  'peak-import': [0.1, 0.05],
-  cost: [0.005, 0.001],
+  'traded-energy': [0.07, 0.045],
+  'grid-import': [0.025, 0.015],
+  'local-share': [0.02, 0.015],
+  'self-consumption': [0.015, 0.01],
+  'peak-import': [0.23, 0.03],
+  cost: [0.004, 0.0003],
 };
 
 /** A measure's change on the scale of its threshold; null if either run lacks the measure. */
@@ -65,17 +65,22 @@ export function findPlaceboThreshold(measure: Measure, homes: number): number {
   return small * (large / small) ** position;
 }
 
-/** Judges a policy by its own measure, by default grid import; null if either run lacks that measure. */
+/**
+ * Judges a policy by its own measure, by default grid import; null if either run lacks that measure. `currencyScale` is
+ * roughly the units of the run's currency per EUR.
+ */
 export function judgeEffect(
   { policy, measure = 'grid-import' }: { readonly policy: string; readonly measure?: Measure | undefined },
   effect: Comparison,
+  currencyScale = 1,
 ): EffectVerdict | null {
   const change = computeChange(measure, effect);
   if (change === null) return null;
 
   // Earlier releases did not record the number of members.
   const { members = SMALL_HOMES } = effect.withoutPolicy;
-  if (Math.abs(change) <= findPlaceboThreshold(measure, members)) return 'unclear';
+  const threshold = findPlaceboThreshold(measure, members) * (measure === 'cost' ? currencyScale : 1);
+  if (Math.abs(change) <= threshold) return 'unclear';
 
   const isBetter = Math.sign(change) === SCALES[measure].better;
   const aimsAtBetter = policy !== 'maximum-chaos';
