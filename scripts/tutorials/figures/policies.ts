@@ -89,11 +89,17 @@ const demoEffects = defineFigures({
 const fifthDay = defineFigures({
   page,
   command: 'npm run tutorials -- fifth-day',
-  measure() {
+  async measure() {
+    const design = { ...DEMO, seeds: DEMO.seeds.slice(0, 2) };
     const dates = DATES.map((date) => date.replace(/15$/, '11'));
-    return runTrials({ ...DEMO, dates, days: 5 }, { p2p: POLICIES.p2p });
+    const { p2p } = POLICIES;
+
+    return [await runTrials(design, { p2p }), await runTrials({ ...design, dates, days: 5 }, { p2p })];
   },
-  passages: { 'fifth day of a run, the mean is # %': ({ p2p }) => [mean(listTradeChanges(p2p))] },
+  passages: {
+    "# % when these dates are a run's first day, and # %": (runs) =>
+      runs.map(({ p2p }) => mean(listTradeChanges(p2p))),
+  },
 });
 
 const turinEffects = defineFigures<Record<keyof typeof POLICIES, Trial[]>>({
