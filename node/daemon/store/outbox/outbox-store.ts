@@ -48,6 +48,8 @@ const StoredEntry = new ContainerType(
   { typeName: 'OutboxEntry' },
 );
 
+const DropTime = new ContainerType({ droppedMs: Uint53 }, { typeName: 'DropTime' });
+
 export interface OutboxStore {
   readonly stored: OutboxOptions['stored'];
   /** Records that were corrupt at the start. Their transactions are no longer offered. */
@@ -128,10 +130,10 @@ async function loadDropTimes(
   const end = buildDropTimeKey(genesisRoot, Number.MAX_SAFE_INTEGER);
   for await (const record of store.range(buildDropTimeKey(genesisRoot, 0), end)) {
     const entry = byNumber.get(readNumber(record.key));
-    const droppedMs = 'damaged' in record ? null : decode(Uint53, record.value);
+    const time = 'damaged' in record ? null : decode(DropTime, record.value);
 
-    if (entry === undefined || droppedMs === null) stale.push({ type: 'del', key: record.key });
-    else entry.droppedMs = droppedMs;
+    if (entry === undefined || time === null) stale.push({ type: 'del', key: record.key });
+    else entry.droppedMs = time.droppedMs;
   }
   return stale;
 }
@@ -189,7 +191,7 @@ export async function openOutboxStore(
         if (entry.droppedMs === undefined) continue;
 
         const key = buildDropTimeKey(genesisRoot, entry.number);
-        operations.push({ type: 'put', key, value: encode(Uint53, entry.droppedMs) });
+        operations.push({ type: 'put', key, value: encode(DropTime, { droppedMs: entry.droppedMs }) });
       }
       for (const [id, request] of requests) {
         const key = buildRequestKey(genesisRoot, id);
