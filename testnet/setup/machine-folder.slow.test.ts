@@ -293,16 +293,19 @@ describe('the data folder of a machine', () => {
     expect(readManifest(options.dataDir)).not.toHaveProperty('warmUpDays');
   });
 
-  it.each(['demo', 'turin-100'])('keeps the protection that earlier releases had on for %s', async (preset) => {
-    const options = optionsOf('0', { preset });
-    await writeMachineFolder(options);
-    const { protectMembers, ...earlier } = readManifest(options.dataDir)!;
-    expect(protectMembers).toBe(false);
-    writeFileSync(join(options.dataDir, 'manifest.json'), JSON.stringify(earlier));
+  it.each(['demo', 'turin-100'])(
+    'keeps the protection that earlier releases had on for %s',
+    async (preset) => {
+      const options = optionsOf('0', { preset });
+      await writeMachineFolder(options);
+      const { protectMembers, ...earlier } = readManifest(options.dataDir)!;
+      expect(protectMembers).toBe(false);
+      writeFileSync(join(options.dataDir, 'manifest.json'), JSON.stringify(earlier));
 
-    await writeMachineFolder(options);
-    expect(readManifest(options.dataDir)?.protectMembers).toBe(true);
-  });
+      await writeMachineFolder(options);
+      expect(readManifest(options.dataDir)?.protectMembers).toBe(true);
+    },
+  );
 
   it('starts on the given date, and refuses another one later', async () => {
     const options = optionsOf('0', { date: '2025-01-15' });

@@ -12,7 +12,11 @@ const RUN_FIGURES = {
     'saving',
     'What members saved against the same homes without a community. It counts the energy left in batteries, cars and water heaters, at the mean pool price.',
   ),
-  membersWorseOffWithStores: lower('count', 'members worse off', 'Members whose saving is negative, however their stored energy is valued.'),
+  membersWorseOffWithStores: lower(
+    'count',
+    'members worse off',
+    'Members whose saving is negative, however their stored energy is valued.',
+  ),
 };
 
 /** Any node can compute them from its receipts. */

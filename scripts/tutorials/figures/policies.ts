@@ -46,7 +46,9 @@ const listSeasons = (trials: Trial[], key: keyof Outcome) =>
   DATES.map((date) => computeChangePercent(selectDate(trials, date), key));
 
 const listCourseDays = (trials: Trial[], key: keyof Outcome, unit: number) =>
-  [AUGUST, JANUARY].flatMap((date) => averageSides(selectDate(trials, date), key)).map((value) => value / unit);
+  [AUGUST, JANUARY]
+    .flatMap((date) => averageSides(selectDate(trials, date), key))
+    .map((value) => value / unit);
 
 /** The largest change in either direction, in hundredths. */
 const findRange = (trials: Trial[], measure: Measure) =>
@@ -90,7 +92,7 @@ const fifthDay = defineFigures({
   page,
   command: 'npm run tutorials -- fifth-day',
   async measure() {
-    const design = { ...DEMO, seeds: DEMO.seeds.slice(0, 2) };
+    const design = { ...DEMO, seeds: DEMO.seeds.slice(0, 5) };
     const dates = DATES.map((date) => date.replace(/15$/, '11'));
     const { p2p } = POLICIES;
 

@@ -57,7 +57,9 @@ function summarise({ genesis, models }: StudiedCommunity, steps: readonly Settle
 
   const savings = bills
     .result()
-    .map(({ member, savingsNanoEur }) => Number(savingsNanoEur + stores.gain(member).storedDifferenceNanoEur));
+    .map(({ member, savingsNanoEur }) =>
+      Number(savingsNanoEur + stores.gain(member).storedDifferenceNanoEur),
+    );
   const rewardsDue = payments.rewardsNanoEur + sumBigints(steps, sumUnpaidRewards);
   const allDue = sumBigints(steps, (step) => step.bonusesDueNanoEur!);
 

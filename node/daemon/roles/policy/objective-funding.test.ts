@@ -5,7 +5,8 @@ import { createFundForecast } from './objective-funding.ts';
 /** In a day of four steps, each shares 100 Wh, which costs 2 x 100 x 5 = 1000. The second also exports `exportWh`. */
 function findFunded({ exportWh = 0, balanceNanoEur = 0, reserveNanoEur = 0, knownSteps = 4 }) {
   const forecast = createFundForecast(4);
-  for (let step = -knownSteps; step < 0; step++) forecast.learn(step, [100, -100, step === -3 ? -exportWh : 0]);
+  for (let step = -knownSteps; step < 0; step++)
+    forecast.learn(step, [100, -100, step === -3 ? -exportWh : 0]);
 
   const rates = { ...NO_RATES, exportLevyMicroEurPerKwh: 10, rewardCapMicroEurPerKwh: 5 };
   const planned = [0, 1, 2, 3, 4, 5].map((step) => ({ step, ...rates }));

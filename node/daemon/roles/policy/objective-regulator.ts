@@ -69,7 +69,9 @@ function withholdUnfunded(
     balanceNanoEur: Number(creditNanoEur - debitNanoEur),
     reserveNanoEur: Number(sharingTerms(genesis, state.policy().tariff).fundReserveNanoEur),
   });
-  return wanted.map((entry) => (funded.has(entry.step) ? entry : { ...entry, sharedRewardMicroEurPerKwh: 0 }));
+  return wanted.map((entry) =>
+    funded.has(entry.step) ? entry : { ...entry, sharedRewardMicroEurPerKwh: 0 },
+  );
 }
 
 function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOptions) {
@@ -148,10 +150,7 @@ function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map
 }
 
 /** Under `none`, and before protocol 7, it only withdraws an earlier objective's announcements. */
-export function createObjectiveRegulator(
-  genesis: Genesis,
-  options: ObjectiveOptions = {},
-): Regulator {
+export function createObjectiveRegulator(genesis: Genesis, options: ObjectiveOptions = {}): Regulator {
   const intervalSteps = Math.ceil(stepsPerDay(genesis) / ANNOUNCEMENTS_PER_DAY);
   const queue = createAnnouncementQueue();
   let planner: ReturnType<typeof createPlanner> | null = null;

@@ -3,7 +3,14 @@ import { expect, it } from 'vitest';
 import { MEASURES } from './measures.ts';
 import { findPlaceboThreshold, judgeEffect } from './placebo.ts';
 
-const BASE = { members: 12, tradedWh: 1000, sharedWh: 990, gridImportWh: 10, localShare: 0.5, costNanoEur: 0 };
+const BASE = {
+  members: 12,
+  tradedWh: 1000,
+  sharedWh: 990,
+  gridImportWh: 10,
+  localShare: 0.5,
+  costNanoEur: 0,
+};
 const compare = (change) => ({ withoutPolicy: BASE, withPolicy: { ...BASE, ...change } });
 
 it.each([

@@ -71,7 +71,8 @@ export function createStoreTally(genesis: Genesis, models: HomeModels = []) {
     gain(member: number): StoreGain {
       const { batteryWh = 0, devicesWh = 0 } = homes.get(member) ?? {};
       const storedDifferenceWh = batteryWh + devicesWh;
-      const valueAtMean = (sum: number) => valueNanoEur(storedDifferenceWh, Math.round(sum / Math.max(1, steps)));
+      const valueAtMean = (sum: number) =>
+        valueNanoEur(storedDifferenceWh, Math.round(sum / Math.max(1, steps)));
 
       const { pool, buy, sell } = priceSums;
       const favourable = storedDifferenceWh > 0 ? Math.max(pool, buy) : Math.min(pool, sell);

@@ -22,7 +22,11 @@ function warmUpDemo(seed, date, terms) {
 }
 
 async function measureDay(seed, date, terms) {
-  const effect = await measureEffect(await warmUpDemo(seed, date, terms), { ...terms, optimum: false }, signal);
+  const effect = await measureEffect(
+    await warmUpDemo(seed, date, terms),
+    { ...terms, optimum: false },
+    signal,
+  );
   return { effect, tradeChange: effect.withPolicy.tradedWh / effect.withoutPolicy.tradedWh - 1 };
 }
 
@@ -69,7 +73,9 @@ it('pays over two thirds of its rewards over the four seasons', async () => {
 
 it("hands what agents learnt in the warm-up to a node's file, and to the run", async () => {
   const community = await warmUpDemo('91007', '2025-08-15', {});
-  const stored = community.models.map(({ start }) => StoredModel.parse(JSON.parse(JSON.stringify({ start }))));
+  const stored = community.models.map(({ start }) =>
+    StoredModel.parse(JSON.parse(JSON.stringify({ start }))),
+  );
   const records = stored.map(({ start }) => start.record);
   expect(records.some(({ tiers }) => tiers.bonusPaid < tiers.bonusDue)).toBe(true);
   expect(records.some(({ salesShare }) => salesShare < 1)).toBe(true);

@@ -85,7 +85,11 @@ export async function warmUp(
   );
 
   const models = community.models.map((model, member) => {
-    const { stores, standAlone, uncontrolled, record } = { ...EMPTY_START, ...model.start, ...result.stores[member] };
+    const { stores, standAlone, uncontrolled, record } = {
+      ...EMPTY_START,
+      ...model.start,
+      ...result.stores[member],
+    };
     const start = {
       stores: keepStores(stores),
       standAlone: keepStores(standAlone),
