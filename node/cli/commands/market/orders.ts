@@ -2,7 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
-import { type RpcClient } from '../../../daemon/rpc/client.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { warnOfLimit, warnOfLoss } from '../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, withCurrency } from '../../../outputs/reports/format.ts';

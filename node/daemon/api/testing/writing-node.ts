@@ -4,15 +4,15 @@
  */
 
 import { createGenesisBlock } from '../../../chain/consensus/genesis.ts';
-import { type ChainRules } from '../../../chain/consensus/header.ts';
+import type { ChainRules } from '../../../chain/consensus/header.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../../chain/consensus/testing/helpers.ts';
-import { type CoreEvent } from '../../../chain/core/events.ts';
+import type { CoreEvent } from '../../../chain/core/events.ts';
 import { createCore } from '../../../chain/core/node.ts';
 import { flatTariff } from '../../../chain/market/sharing/testing/community.ts';
 import { accountSigner, regulatorSigner, type TestCommunity } from '../../../chain/market/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
 import { encode } from '../../../chain/protocol/codec.ts';
-import { type Transaction, type TransactionBody } from '../../../chain/protocol/types.ts';
+import type { Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { createRng } from '../../../platform/util/rng.ts';

@@ -1,7 +1,7 @@
 /** Follows a mined order or contract to its fills, its delivery and its statement lines. */
 
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { type Auction } from '../../../chain/market/clearing/auction.ts';
+import type { Auction } from '../../../chain/market/clearing/auction.ts';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
 import { isTradingClosed, mayTrade } from '../../../chain/market/order-book.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';

@@ -9,7 +9,9 @@ import {
   maxRateMicroEurPerKwh,
 } from '../../../chain/market/incentives.ts';
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
+import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
 import { openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
+import { FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import type { AnnouncedStep } from '../../../chain/protocol/incentives.ts';
 import type { SettlementLine } from '../../../chain/protocol/receipts.ts';
@@ -18,17 +20,15 @@ import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createOutlook } from '../../../home/agent/outlook.ts';
-import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
-import { FUND } from '../../../chain/protocol/accounts.ts';
 import type { WarmStart } from '../../../home/household/model.ts';
-import { createFundForecast, type FundForecast } from './objective-funding.ts';
-import { groupBy } from './settled-steps.ts';
 import { homesOf, publicViewOf } from '../member/market-events.ts';
 import { PRIORS } from '../member/priors.ts';
+import { createFundForecast, type FundForecast } from './objective-funding.ts';
 import { createUseHistory } from './objective-limit.ts';
 import { createAnnouncementQueue } from './objective-queue.ts';
 import { createLevyWeight, objectiveRates } from './objective-rates.ts';
 import type { Regulator } from './regulator.ts';
+import { groupBy } from './settled-steps.ts';
 
 /** Each announcement covers two days, so agents always know the day that they plan, even if one comes late. */
 const ANNOUNCEMENTS_PER_DAY = 2;

@@ -16,8 +16,8 @@ import { createKpiTally } from './kpi-tally.ts';
 import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
 import { communityStepOf, emptyTradeQuality, type SettledStep, type TradeQuality } from './settled-step.ts';
-import { communityStepFromOutcome } from './to-community-step.ts';
 import type { StoreGain } from './stores.ts';
+import { communityStepFromOutcome } from './to-community-step.ts';
 
 /** A scheme's outcome for one community. */
 export interface SchemeResult {

@@ -10,7 +10,7 @@ import { createBillTotals, type MemberBill } from '../../../home/analytics/kpi/b
 import type { CommunityStep } from '../../../home/analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { HomeBattery } from '../../../home/analytics/kpi/stand-alone.ts';
-import { createStoreTally, type StoreTally, type StoreGain } from '../../../home/analytics/kpi/stores.ts';
+import { createStoreTally, type StoreGain, type StoreTally } from '../../../home/analytics/kpi/stores.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { createOptimumSolver, type OptimumSolver } from '../optimum/optimum.ts';

@@ -176,7 +176,7 @@ function findHome({ step, line }: RowSource) {
 
 /** The keys must be in the order of the columns. Undefined is an empty cell. */
 function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number], CsvCell | undefined> {
-  const { step, line, trades, paid, prosumer, limit, wholesale, bidReference } = source;
+  const { line, trades, paid, prosumer, limit, wholesale, bidReference } = source;
   const { sharing } = line;
   const home = findHome(source);
   const energy = sumEnergyByTier(line, trades);
