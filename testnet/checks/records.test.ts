@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { listExpired, measurePropagationMs } from './records.ts';
+import { measurePropagationMs } from './records.ts';
+import { listSent } from './sent.ts';
 
 describe('records of a run', () => {
   it('give the block propagation delays', () => {
@@ -11,9 +12,15 @@ describe('records of a run', () => {
     expect(measurePropagationMs([saw({ a: 100 })])).toBeNull();
   });
 
-  it('list each expired transaction once', () => {
-    const one = (id: string) => ({ id, kind: 'contract', step: 3 });
-    const nodes = [{ expired: [one('x'), one('y')] }, { expired: [one('x')] }];
-    expect(listExpired(nodes)).toEqual([one('x'), one('y')]);
+  it('list each expired transaction once, as the first node had it', () => {
+    const one = (id, receivedMs) => ({ id, kind: 'contract', step: 3, receivedMs });
+    const nodes = [
+      { node: 'n01', activity: null, expired: [one('x', 20), one('y', 30)] },
+      { node: 'n02', activity: null, expired: [one('x', 10)] },
+    ];
+    expect(listSent({ nodes, absent: [], outboxes: { read: [] }, fromStep: 0 })).toMatchObject([
+      { id: 'x', sender: 'n02', acceptedMs: 10 },
+      { id: 'y', sender: 'n01', acceptedMs: 30 },
+    ]);
   });
 });
