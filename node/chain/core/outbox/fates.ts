@@ -72,10 +72,15 @@ function hastenCancel({ slots }: OutboxMachine, { body }: Transaction): void {
 
 /** All decrees share one series of numbers, whatever their kind and window. */
 function displaceDecrees(machine: OutboxMachine, mined: Transaction, block: HeaderNode): void {
+  const clockMs = readClockAfter(machine.core.chain, block.height - 1) ?? 0;
+
   for (const entry of [...machine.unsettled]) {
     const { body } = entry.transaction;
     const isRival = isDecree(kindOf(body)) && body.sequence === mined.body.sequence;
     if (!isRival || entry.idHex === transactionIdHex(mined)) continue;
+
+    // A decree whose window had closed has expired, whichever takes its number afterwards.
+    if (clockMs >= entry.closesAtMs) continue;
 
     // A refusal that rests on no block must not come to rest on one, or a reorganisation would undo it.
     if (entry.status === 'invalid' && entry.block === null) continue;
