@@ -96,8 +96,15 @@ function judge(run) {
 }
 
 it('finds lost transactions when the outbox is disabled', async () => {
-  const { broken } = judge(await runWithFaults(4n, { hasOutbox: false }));
-  expect(broken.filter((line) => line.startsWith('lost'))).not.toEqual([]);
+  // A loss needs a calm spell within the transaction's window, which not every run has.
+  const lost = [];
+  for (const seed of SEEDS) {
+    const { broken } = judge(await runWithFaults(seed, { hasOutbox: false }));
+    lost.push(...broken.filter((line) => line.startsWith('lost')));
+    if (lost.length > 0) break;
+  }
+
+  expect(lost).not.toEqual([]);
 });
 
 it('keeps every promise, for every kind of transaction, under cuts, kills and lost unsynced writes', async () => {
