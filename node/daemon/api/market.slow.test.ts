@@ -1,7 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { kindOf, payloadOf } from '../../chain/protocol/codec.ts';
 import type { Trade } from '../../chain/protocol/receipts.ts';
 import { TRADE_KINDS } from '../../chain/protocol/receipts.ts';
 import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
+import { readBlock } from './blocks.ts';
 import { createFixture, type Fixture, VERSIONS } from './testing/access.ts';
 
 describe.each(VERSIONS)('on protocol %i', (version) => {
@@ -191,7 +193,27 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       }
       const short = await fixture.call('market_getOrderBook', { step: book.step, depth: 1 });
       expect(short.bids).toEqual(book.bids.slice(0, 1));
-      expect((await fixture.call('market_getOrderBook', { step: 0 })).bids).toEqual([]);
+    });
+
+    it("gives a settled step's orders as its blocks hold them", async () => {
+      const bodies = [];
+      for (let height = 1; height <= fixture.core.chain.tip().height; height++) {
+        const { transactions } = await readBlock(fixture.access, fixture.core.chain.mainChainAt(height));
+        bodies.push(...transactions.map(({ body }) => body).filter(({ step }) => step === 0));
+      }
+      const orders = bodies.filter((body) => kindOf(body) === 'order').map((body) => payloadOf(body, 'order'));
+      expect(orders.length).toBeGreaterThan(0);
+      expect((await fixture.call('market_getStep', { step: 0 })).settled).toBe(true);
+
+      const expected = [{}, {}];
+      for (const { side, limitMicroEurPerKwh: price, energyWh } of orders)
+        expected[side][price] = (expected[side][price] ?? 0) + energyWh;
+
+      const { bids, asks } = await fixture.call('market_getOrderBook', { step: 0 });
+      const listed = [bids, asks].map((levels) =>
+        Object.fromEntries(levels.map((level) => [level.priceMicroEurPerKwh, level.energyWh])),
+      );
+      expect(listed).toEqual(expected);
     });
   });
 

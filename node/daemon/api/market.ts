@@ -2,6 +2,7 @@
 
 import { ASK, BID } from '../../chain/market/clearing/interface.ts';
 import type { OrderEntry } from '../../chain/protocol/state.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
@@ -28,6 +29,8 @@ type MarketHandlers = Pick<
 >;
 type Level = Result<'market_getOrderBook'>['bids'][number];
 
+const MISSING_HISTORY = ['HISTORY_NOT_KEPT', 'BLOCK_NOT_FOUND'];
+
 /** Orders of one side by price, best first: bids from the highest, asks from the lowest. */
 function groupByPrice(orders: readonly OrderEntry[], side: number): Level[] {
   const levels = new Map<number, Level>();
@@ -48,6 +51,23 @@ function groupByPrice(orders: readonly OrderEntry[], side: number): Level[] {
   return [...levels.values()].sort((a, b) => sign * (a.priceMicroEurPerKwh - b.priceMicroEurPerKwh));
 }
 
+/** A step's orders. If this node lacks its blocks there are none, and `unavailable` says why. */
+async function readOrders(
+  queries: Queries,
+  step: number,
+): Promise<{ orders: readonly OrderEntry[]; unavailable?: string }> {
+  // The state keeps a book until its step is settled; after gate closure it is the auction's input.
+  const state = tipState(queries.access);
+  if (step >= state.market().nextToSettle) return { orders: state.orders(step) };
+
+  try {
+    return { orders: (await stepBook(queries, step)).orders };
+  } catch (error) {
+    if (!(error instanceof WattmeshError && MISSING_HISTORY.includes(error.code))) throw error;
+    return { orders: [], unavailable: `${error.message}; ${error.remedy}` };
+  }
+}
+
 export function marketHandlers(queries: Queries): MarketHandlers {
   const { access } = queries;
   return {
@@ -56,15 +76,13 @@ export function marketHandlers(queries: Queries): MarketHandlers {
       return { ...state, asOf: asOf(access) };
     },
     async market_getOrderBook({ step, depth }) {
-      const state = tipState(access);
-      const wanted = step ?? state.market().nextToClear;
-      // The state keeps a book until its step is settled; after gate closure it is the auction's input.
-      const isSettled = wanted < state.market().nextToSettle;
-      const orders = isSettled ? (await stepBook(queries, wanted)).orders : state.orders(wanted);
+      const wanted = step ?? tipState(access).market().nextToClear;
+      const { orders, unavailable } = await readOrders(queries, wanted);
       return {
         step: wanted,
         bids: groupByPrice(orders, BID).slice(0, depth),
         asks: groupByPrice(orders, ASK).slice(0, depth),
+        unavailable,
         asOf: asOf(access),
       };
     },

@@ -11,7 +11,7 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { cancelCommand, orderCommand, ordersCommand } from './orders.ts';
 import { marketReplayCommand } from './replay.ts';
 
@@ -68,6 +68,8 @@ function bookCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const book = await client.call('market_getOrderBook', { step: args.step, depth: args.depth });
+      if (book.unavailable !== undefined) printNote(`warning: ${book.unavailable}`);
+
       const rows = (side: string, levels: typeof book.bids) =>
         levels.map((level) => [
           side,

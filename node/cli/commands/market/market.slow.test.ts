@@ -95,6 +95,11 @@ it.each([
   expect(calls.at(-1)[1].requestId).toBe('007');
 });
 
+it('says why the book of a pruned step is empty', async () => {
+  const book = { step: 7, asks: [], bids: [], unavailable: 'step 7 is unavailable' };
+  expect((await ask('market book 7', { market_getOrderBook: book })).err).toContain(book.unavailable);
+});
+
 it('prints the book from the dearest ask down to the lowest bid', async () => {
   const makeLevel = (n) => ({ priceMicroEurPerKwh: n * 100_000, energyWh: n * 1100, orders: n + 4 });
   const book = { step: 7, asks: [3, 4].map(makeLevel), bids: [2, 1].map(makeLevel) };

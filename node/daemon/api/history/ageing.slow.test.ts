@@ -262,6 +262,15 @@ describe('a node that has just joined', () => {
     expect(await first).toBe('newStep');
   });
 
+  it('answers with an empty book for an earlier step, and says why', async () => {
+    const { call } = await joinedAt(BASE);
+    expect(await call('market_getOrderBook', { step: 0 })).toMatchObject({
+      bids: [],
+      asks: [],
+      unavailable: expect.stringMatching(/^step 0 is unavailable.*archive node/),
+    });
+  });
+
   it('reports that it lacks an earlier departure', async () => {
     const { fail } = await joinedAt(BASE);
     const refused = await fail('regulator_priceFinalReading', {

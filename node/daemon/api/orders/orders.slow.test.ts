@@ -108,8 +108,25 @@ it('takes any open step that can accept the order, counting contracts and waitin
   await node.mine(10, [contract({ step: 1, seller: 3, buyer: 1, energyWh: 300, price: 180_000 })]);
 
   expect((await buy(node, { energyWh: 5001 })).step).toBe(0);
-  expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe('ORDER_ENERGY');
+  expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe('ORDER_BOTH_SIDES');
+  expect((await node.fail('market_submitOrder', { ...ORDER, step: 0 })).data.reason).toBe('ORDER_ENERGY');
   expect((await buy(node, { energyWh: 999 })).step).toBe(0);
+});
+
+it.each([
+  ['ORDER_BOTH_SIDES', ['contract', 'contract']],
+  ['ORDER_BOTH_SIDES', ['contract', 'order']],
+  ['ORDER_WINDOW_CLOSED', ['order', 'order']],
+])('answers %s if the member sells in the open steps by %j', async (code, kinds) => {
+  const node = await startWritingNode();
+  const sales = kinds.map((kind, step) =>
+    kind === 'order'
+      ? ask({ step, account: 3, energyWh: 300, limit: 180_000 })
+      : contract({ step, seller: 3, buyer: 1, energyWh: 300, price: 180_000 }),
+  );
+  await node.mine(10, sales);
+
+  expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe(code);
 });
 
 it("refuses a peer's impossible or late order at once, and names the open steps", async () => {

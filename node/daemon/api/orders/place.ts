@@ -7,7 +7,7 @@ import { stepPrices } from '../../../chain/market/tariff.ts';
 import { type Violation, violation } from '../../../chain/market/violation.ts';
 import { sendWindow } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
-import { createBody, kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { KINDS } from '../../../chain/protocol/kinds.ts';
 import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
@@ -31,7 +31,7 @@ const REMEDIES: Partial<Record<ErrorCode, string>> = {
   TX_WINDOW_NOT_OPEN: NAME_OPEN_STEP,
   TX_OVER_QUOTA: 'place the order in another step',
   TX_SUSPENDED: 'order once the suspension has ended: wattmesh member status',
-  ORDER_BOTH_SIDES: `choose another step, or ${FREE_ROOM}`,
+  ORDER_BOTH_SIDES: `choose another step or wait for the next; unless a contract is in the way, you can also ${FREE_ROOM}`,
   ORDER_ENERGY: `order less, or ${FREE_ROOM}`,
   ORDER_WINDOW_CLOSED: `retry in the next step, or ${FREE_ROOM}`,
 };
@@ -98,7 +98,26 @@ function tryStep(
   return ifStored(() => precheckReveal(core, sealed, order, applyWaiting(access, sent))) ?? order;
 }
 
-/** Tries the latest open step first, because its window closes last. */
+/** Counts mined, waiting and sealed orders, but no contracts. */
+function hasOppositeOrder(access: NodeAccess, account: number, step: number, side: number): boolean {
+  const { core, sealed } = access;
+  const mined = tipState(access)
+    .orders(step)
+    .filter((order) => order.account === account);
+  const waiting = core.mempool
+    .list()
+    .map(({ transaction }) => transaction.body)
+    .filter((body) => kindOf(body) === 'order' && body.step === step && body.account === account)
+    .map((body) => payloadOf(body, 'order'));
+  const hidden = (sealed?.committed(core, account, step) ?? []).flatMap(({ order }) => order ?? []);
+
+  return [...mined, ...waiting, ...hidden].some((order) => order.side !== side && order.energyWh > 0);
+}
+
+/**
+ * Tries the latest open step first, because its window closes last. If all refuse, the reason is that of the latest one
+ * in which the member has no order on the other side.
+ */
 function tryOpenSteps(
   access: NodeAccess,
   account: number,
@@ -111,7 +130,7 @@ function tryOpenSteps(
   for (const step of steps) {
     const outcome = tryStep(access, account, step, payload);
     if (!('code' in outcome)) return outcome;
-    if (outcome.code !== 'ORDER_BOTH_SIDES') refusal ??= outcome;
+    if (!hasOppositeOrder(access, account, step, payload.side)) refusal ??= outcome;
   }
 
   const open = describeOpenSteps(steps.at(-1)!, steps[0]!);

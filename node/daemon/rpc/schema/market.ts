@@ -127,7 +127,17 @@ export const marketMethods = {
         step: uint32().optional(),
         depth: limitParam().describe('price levels per side, best first'),
       }),
-    result: () => z.strictObject({ step: uint32(), bids: levels(), asks: levels(), asOf: asOf() }),
+    result: () =>
+      z.strictObject({
+        step: uint32(),
+        bids: levels(),
+        asks: levels(),
+        unavailable: z
+          .string()
+          .optional()
+          .describe("cause and remedy, if the book is empty because this node lacks the step's blocks"),
+        asOf: asOf(),
+      }),
     example: () => ({
       params: { step: 4 },
       result: {
