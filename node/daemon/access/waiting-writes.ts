@@ -100,7 +100,7 @@ export function tryDecrees(
 /** The mempool's decrees, each with the rule that it breaks by now. Only a miner drops those from its mempool. */
 export function reviewDecrees(
   access: NodeAccess,
-): { idHex: string; body: TransactionBody; broken: Violation | null }[] {
+): { idHex: string; body: TransactionBody; broken: Violation | null; isBehindGap: boolean }[] {
   const { core } = access;
   const decrees = core.mempool
     .list()
@@ -115,5 +115,14 @@ export function reviewDecrees(
     access,
     decrees.filter(({ broken }) => broken === null).map(({ body }) => body),
   );
-  return decrees.map((decree) => ({ ...decree, broken: failures.get(decree.body) ?? decree.broken }));
+  const valid = decrees.filter(({ body, broken }) => broken === null && !failures.has(body));
+  const turns = new Set(valid.map(({ body }) => queuePosition(access, body.sequence)));
+  let gap = 0;
+  while (turns.has(gap)) gap++;
+
+  return decrees.map((decree) => ({
+    ...decree,
+    broken: failures.get(decree.body) ?? decree.broken,
+    isBehindGap: queuePosition(access, decree.body.sequence) > gap,
+  }));
 }

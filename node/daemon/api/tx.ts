@@ -105,13 +105,14 @@ export function txHandlers(queries: Queries): TxHandlers {
         .list()
         .filter(({ transaction }) => sender === undefined || senderNameOf(transaction.body) === sender);
       const decrees = access.store.isLight ? [] : reviewDecrees(access);
-      const broken = new Map(decrees.map((decree) => [decree.idHex, decree.broken?.code]));
+      const reviews = new Map(decrees.map((decree) => [decree.idHex, decree]));
 
       return {
         items: entries.slice(0, limit).map(({ transaction, idHex, receivedMs }) => ({
           ...transactionOf(transaction),
           receivedMs: Math.floor(receivedMs),
-          invalid: broken.get(idHex),
+          invalid: reviews.get(idHex)?.broken?.code,
+          behindGap: reviews.get(idHex)?.isBehindGap,
         })),
         count: entries.length,
         bytes: entries.reduce((sum, entry) => sum + entry.bytes, 0),

@@ -13,7 +13,7 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { type NodeAccess, tipState } from '../access/node-access.ts';
-import { queuePosition, reviewDecrees } from '../access/waiting-writes.ts';
+import { reviewDecrees } from '../access/waiting-writes.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 interface Loss {
@@ -61,17 +61,10 @@ function nameWrite(access: NodeAccess, entry: OutboxEntry): string {
 
 /** Why waiting decrees cannot be included, by id. */
 function findBlockedDecrees(access: NodeAccess): Map<string, string> {
-  const decrees = reviewDecrees(access);
-  const turns = new Set(
-    decrees.filter(({ broken }) => broken === null).map(({ body }) => queuePosition(access, body.sequence)),
-  );
-  let gap = 0;
-  while (turns.has(gap)) gap++;
-
   const causes = new Map<string, string>();
-  for (const { idHex, body, broken } of decrees) {
+  for (const { idHex, broken, isBehindGap } of reviewDecrees(access)) {
     if (broken !== null) causes.set(idHex, `became invalid (${broken.message})`);
-    else if (queuePosition(access, body.sequence) > gap) {
+    else if (isBehindGap) {
       causes.set(idHex, "waits behind a gap in the regulator's numbers, which its next action fills");
     }
   }

@@ -87,8 +87,13 @@ async function clearLedger(
     printNote(`wattmesh billing cosign FILE --community ${shellWord(args.community)}`);
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
+
+    const remedy =
+      error.code === 'BILLING_PENDING'
+        ? `To clear it, ${error.remedy}`
+        : "Repeat this command at a regulator's node";
     printNote(
-      `warning: the invoices stand, but the ledger is not cleared, so ${month} still uses the members' credit: ${error.message}. Repeat this command at a regulator's node`,
+      `warning: the invoices stand, but the ledger is not cleared, so ${month} still uses the members' credit: ${error.message}. ${remedy}`,
     );
   }
 }

@@ -71,7 +71,19 @@ export function requireBookable(
 /** Rejects pending postings, because a settlement does not deduct those still in the mempool. */
 export async function requireNoPendingPostings(client: Client): Promise<void> {
   const { items } = await client.call('tx_getPending', { limit: MAX_LIMIT });
-  if (!items.some(({ kind, invalid }) => kind === 'post' && invalid === undefined)) return;
+  const postings = items.filter(({ kind, invalid }) => kind === 'post' && invalid === undefined);
+  if (postings.length === 0) return;
+
+  // These count too: a new booking would fill the gap, and both would take effect.
+  if (postings.some(({ behindGap }) => behindGap)) {
+    throw new WattmeshError({
+      code: 'BILLING_PENDING',
+      message: "earlier postings wait behind a gap in the regulator's numbers; nothing was booked",
+      remedy:
+        'finish a partly signed action with "wattmesh regulator cosign FILE", or fill the gap with any action: "wattmesh regulator lift MEMBER" changes nothing for a member who faces no suspension or expulsion. Repeat the command after the next block',
+    });
+  }
+
   throw new WattmeshError({
     code: 'BILLING_PENDING',
     message: 'earlier postings are waiting for a block; nothing was booked',
