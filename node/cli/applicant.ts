@@ -1,16 +1,33 @@
 /** `member register` and `member status` for a folder that awaits admission, and so has no RPC server. */
 import { resolve } from 'node:path';
 import { accountName } from '../chain/protocol/accounts.ts';
-import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
+import { awaitsAdmission, type DataFolder, dataFolder } from '../inputs/config/data-folder.ts';
 import type { NodeOptions } from './options.ts';
 import { defaultDataDir } from './paths.ts';
 
-/** Null if the options select an ordinary node. Results have the RPC methods' fields, without chain data. */
-export async function findApplicant(options: NodeOptions) {
-  const folder = dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
+/** Null if the options select a node in another way. */
+function selectFolder(options: NodeOptions): DataFolder | null {
   const selectsOther =
     options.rpc || (process.env.WATTMESH_RPC && !options['data-dir']) || options.node || options.dir;
-  if (selectsOther || !awaitsAdmission(folder)) return null;
+  return selectsOther ? null : dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
+}
+
+/** Null if the node must be asked. It does not know a request id from before its admission. */
+export async function registerApplicant(options: NodeOptions, requestId: string | undefined) {
+  const applicant = await findApplicant(options);
+  if (applicant !== null) return applicant.register(requestId);
+
+  const { findApplication } = await import('../daemon/setup/admission/application-file.ts');
+  const folder = selectFolder(options);
+  const earlier = folder && findApplication(folder, requestId);
+  return earlier && { ...earlier.answer, asOf: null };
+}
+
+/** Null if the options select an ordinary node. Results have the RPC methods' fields, without chain data. */
+export async function findApplicant(options: NodeOptions) {
+  const folder = selectFolder(options);
+  if (folder === null || !awaitsAdmission(folder)) return null;
+
   const { readNodeConfig } = await import('../inputs/config/layers.ts');
   const { publicKeyHex, readNodeKeys } = await import('../daemon/setup/keys/keys-file.ts');
   const { applicationStatus, submitApplication } = await import('../daemon/setup/admission/applicant.ts');
@@ -18,7 +35,9 @@ export async function findApplicant(options: NodeOptions) {
   const keys = await readNodeKeys(folder, config);
   const applicant = { folder, config, keys };
   return {
-    register: async () => ({ ...(await submitApplication(applicant)), asOf: null }),
+    async register(requestId: string | undefined) {
+      return { ...(await submitApplication(applicant, requestId)), asOf: null };
+    },
     async status() {
       const { member, openStep: _, ...status } = await applicationStatus(applicant);
       return {

@@ -129,7 +129,9 @@ test('an applicant waits, registers and starts once admitted', async () => {
   await run('joiner', 'init', '--join', nodes.hub!.address, '--dev');
   const started = start('joiner', 'metering.port=0');
   await until('a hint', () => logOf('joiner').includes('wattmesh member register'));
-  const { registration } = await run('joiner', 'member', 'register');
+  const register = () => run('joiner', 'member', 'register', '--request-id', 'first');
+  const { registration } = await register();
+  expect(await register()).toMatchObject({ registration });
   await untilChain(nodes.hub!, 'a block', () =>
     logOf('joiner').includes(`wattmesh regulator admit ${registration}`),
   );
@@ -137,6 +139,7 @@ test('an applicant waits, registers and starts once admitted', async () => {
   expect(readdirSync(folderOf('joiner').root)).not.toContain('genesis.json');
   await run('hub', 'regulator', 'admit', registration);
   const joiner = await started;
+  expect(await register()).toMatchObject({ registration });
   await untilChain(
     nodes.hub!,
     'membership',

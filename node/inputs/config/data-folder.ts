@@ -8,6 +8,8 @@ export interface DataFolder {
   readonly genesis: string;
   /** Public terms of a members-only chain, which an applicant holds instead of the genesis. */
   readonly terms: string;
+  /** An applicant's latest registration that had a request id. */
+  readonly application: string;
   readonly config: string;
   /** Secrets, mode 0600. */
   readonly keys: string;
@@ -76,6 +78,7 @@ export function dataFolder(root: string): DataFolder {
     root,
     genesis: join(root, 'genesis.json'),
     terms: join(root, 'terms.json'),
+    application: join(root, 'application.json'),
     config: join(root, 'node.json'),
     keys: join(root, 'keys.json'),
     chain: join(root, 'chain'),

@@ -42,7 +42,7 @@ export interface OutboxEntry {
 /** A signing call that carried a `requestId`. */
 export interface ClientRequest {
   readonly id: string;
-  /** Hash of the method and its parameters. */
+  /** Hash of the method and its parameters, or the client's `inputHash`. */
   readonly digest: string;
   /** The result, as JSON. */
   readonly answer: string;

@@ -154,6 +154,9 @@ function payCommand(y: Argv): Argv {
         ),
     async ({ community, ...args }) => {
       if (community !== undefined) {
+        if (args.requestId !== undefined)
+          throw usageError('--request-id is for payments on a chain', 'leave it out with --community');
+
         noteFiles(args, 'payments go into the books');
         return (await import('./payments.ts')).pay({ ...args, community });
       }

@@ -22,8 +22,9 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
+import { findRepeat } from '../regulator/repeats.ts';
 import { printDecree, transactionHex } from '../regulator/transactions.ts';
-import { billingDirOf, type OfficialOptions, readOfficialFiles } from './official-input.ts';
+import { billingDirOf, listOfficialInputs, type OfficialOptions, readOfficialFiles } from './official-input.ts';
 import { openChain } from './open-chain.ts';
 import { keepRecords, reportOf, writeChecks } from './reconcile.ts';
 import { findRegister } from './register.ts';
@@ -106,6 +107,13 @@ export async function runCosign(args: Options & { requestId?: string | undefined
   const transaction = await transactionHex(args.transaction);
   const proposed = postingsIn(transaction, args.transaction);
   const node = await findBillingNode(args);
+
+  const cosign = (file: string): string =>
+    `wattmesh billing cosign ${file} ..., with the same files and options`;
+  const inputs = listOfficialInputs(args, ['cosign', transaction, args.update]);
+  const { answer, inputHash } = await findRepeat(node.client, args.requestId, inputs);
+  if (answer !== null) return printDecree({ ...args, cosign }, answer);
+
   // Refuses an expired or booked transaction before the month is computed.
   await node.client.call('regulator_review', { transaction });
   await requireNoPendingPostings(node.client);
@@ -114,10 +122,9 @@ export async function runCosign(args: Options & { requestId?: string | undefined
     ? checkSettlement(args, node, proposed)
     : checkClearing(args, node, cleared, proposed));
   if (!args.json && proposed.some(isCorrection)) printLine('This node computes the same corrections.');
-  const cosign = (file: string): string =>
-    `wattmesh billing cosign ${file} ..., with the same files and options`;
+
   await printDecree(
     { ...args, cosign },
-    await node.client.call('regulator_cosign', { transaction, requestId: args.requestId }),
+    await node.client.call('regulator_cosign', { transaction, inputHash, requestId: args.requestId }),
   );
 }

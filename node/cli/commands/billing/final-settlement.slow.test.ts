@@ -33,6 +33,13 @@ beforeAll(async () => {
     { regulators: 2, threshold: 2, params: { calendarStartMs: Date.parse('2027-10-31T20:00+01:00') } },
   );
   chain.access.core.chain.persisted(0);
+  const requests = new Map();
+  chain.access.core.outbox = { get() {}, list: () => [], findRequest: (id) => requests.get(id) };
+  chain.access.saveRequest = async (request) => {
+    requests.set(request.id, request);
+    return { violation: null };
+  };
+
   servers = await Promise.all(
     [0, 1].map((n) =>
       serve(callersOf({ ...chain.access, regulator: regulatorSigner(n), dataDir: at(`home${n}`) })),
@@ -131,8 +138,12 @@ it('stops the close for a member without data', async () => {
   );
 });
 
+const bookOctober = (kwh, out) =>
+  billing(0, 'reconcile', ...flatFile(kwh), '--book', '--out', at(out), '--request-id=book');
+const cosignOctober = (kwh) => billing(1, 'cosign', at('october.tx'), ...flatFile(kwh), '--request-id=sign');
+
 it('books once a co-signer has computed the same from its own files', async () => {
-  const proposed = await billing(0, 'reconcile', ...flatFile(1), '--book', '--out', at('october.tx'));
+  const proposed = await bookOctober(1, 'october.tx');
   expect(proposed.out).toContain('wattmesh billing cosign FILE');
   expect((await billing(1, 'cosign', at('october.tx'), ...flatFile(2))).err).toMatch(
     /0\.2000 for p-0001.*BILLING_MISMATCH/,
@@ -141,10 +152,25 @@ it('books once a co-signer has computed the same from its own files', async () =
   expect(balances()).toEqual([0.8, -0.8, 0]);
   const warnings = async () => (await billing(0, 'reconcile', '--month=2027-10')).err;
   expect(await warnings()).toContain('not on the chain yet');
-  expect(await billing(1, 'cosign', at('october.tx'), ...flatFile(1))).toMatchObject({ code: 0 });
+  expect(await cosignOctober(1)).toMatchObject({ code: 0 });
   expect(await warnings()).not.toContain('not on the chain yet');
   expect(balances()).toEqual([0.8, -1, -1]);
   expect((await billing(1, 'reconcile', '--month=2027-10', '--book')).out).toContain('Nothing to book');
+});
+
+it('repeats the first answers for their request ids, and refuses the ids with other readings', async () => {
+  await bookOctober(1, 'again.tx');
+  expect(readFileSync(at('again.tx'), 'utf8')).toBe(readFileSync(at('october.tx'), 'utf8'));
+  expect((await cosignOctober(1)).out).toContain('post: submitted');
+
+  expect((await bookOctober(2, 'other.tx')).err).toContain('REQUEST_ID_CONFLICT');
+  expect((await cosignOctober(2)).err).toContain('REQUEST_ID_CONFLICT');
+  expect(balances()).toEqual([0.8, -1, -1]);
+});
+
+it('refuses a request id where nothing is signed', async () => {
+  expect((await billing(0, 'reconcile', '--month=2027-10', '--request-id=a')).err).toContain('needs --book');
+  expect((await run('billing', 'pay', community(), '--request-id=a')).err).toContain('payments on a chain');
 });
 
 it("stops the close if the files lack a PV home's export", async () => {

@@ -25,6 +25,7 @@ import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
 import type { Target } from '../../target.ts';
+import type { CommandInputs } from '../regulator/repeats.ts';
 import { warnOfLayouts } from './confirm-layouts.ts';
 import { openChain } from './open-chain.ts';
 import { findRegister } from './register.ts';
@@ -43,6 +44,17 @@ export type OfficialOptions = ProfileReadOptions &
 
 export const billingDirOf = (given: string | undefined, { dataDir }: Target): string | null =>
   given === undefined ? dataDir && dataFolder(dataDir).billing : resolve(given);
+
+/** What a repetition with the same request id must share. `own` holds the command's name and its other options. */
+export function listOfficialInputs(args: OfficialOptions, own: readonly unknown[]): CommandInputs {
+  const { month, member, direction, timeZone, supersede, recalculate } = args;
+  const readOptions = [profileReadOptions(args), priceReadOptions(args)];
+
+  return {
+    values: [...own, month, member, direction, timeZone, supersede, recalculate, ...readOptions],
+    paths: [args.prices, args.community, args.register, ...(args.files ?? [])],
+  };
+}
 
 /** The register, with the meter ids that the community file gives for its names. */
 function registerOf(args: OfficialOptions, { dataDir }: Target): Register {

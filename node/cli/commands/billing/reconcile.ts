@@ -28,13 +28,14 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
-import { propose } from '../regulator/transactions.ts';
-import { type OfficialOptions, readOfficialFiles } from './official-input.ts';
+import { findRepeat } from '../regulator/repeats.ts';
+import { printDecree, propose } from '../regulator/transactions.ts';
+import { listOfficialInputs, type OfficialOptions, readOfficialFiles } from './official-input.ts';
 import { findBillingNode } from './source.ts';
 
 type Options = NodeOptions &
   OfficialOptions &
-  Record<'out' | 'after', string | undefined> & { book: boolean };
+  Record<'out' | 'after', string | undefined> & { book: boolean; requestId?: string | undefined };
 
 /** Prints the warnings. Returns the JSON result and its lines. */
 export function reportOf(settlement: Settlement) {
@@ -121,7 +122,16 @@ function warnOfWaitingSettlement({ months }: Settlement): void {
 export async function runReconcile(args: Options): Promise<void> {
   if (args.out !== undefined && !args.book)
     throw usageError('--out needs --book', 'use --json to save the differences');
+  if (args.requestId !== undefined && !args.book)
+    throw usageError('--request-id needs --book', 'leave it out to see the differences');
+
   const node = await findBillingNode(args);
+  const cosign = (file: string): string =>
+    `wattmesh billing cosign ${file} EXPORTS..., with the same options and release`;
+  const inputs = listOfficialInputs(args, ['reconcile', args.after]);
+  const { answer, inputHash } = await findRepeat(node.client, args.requestId, inputs);
+  if (answer !== null) return printDecree({ ...args, cosign }, answer);
+
   if (args.book) await requireNoPendingPostings(node.client);
 
   const settle = await readOfficialFiles(args, node);
@@ -144,14 +154,12 @@ export async function runReconcile(args: Options): Promise<void> {
   }
 
   if (!args.json) lines.forEach(printLine);
-  const cosign = (file: string): string =>
-    `wattmesh billing cosign ${file} EXPORTS..., with the same options and release`;
   await propose(
-    { ...args, cosign, cosignWarnings: () => upgradeWarnings(settlement.months) },
+    { ...args, inputHash, cosign, cosignWarnings: () => upgradeWarnings(settlement.months) },
     { kind: 'post', entries: entries.slice(0, MAX_POSTINGS_AT_ONCE) },
   );
   if (entries.length > MAX_POSTINGS_AT_ONCE)
     printNote(
-      `warning: ${entries.length - MAX_POSTINGS_AT_ONCE} corrections remain; repeat the command once these are booked`,
+      `warning: ${entries.length - MAX_POSTINGS_AT_ONCE} corrections remain; repeat the command once these are booked${args.requestId === undefined ? '' : ', with a new request id'}`,
     );
 }

@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { findApplicant } from '../../applicant.ts';
+import { findApplicant, registerApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { dataDirOption, JSON_OPTION, withNodeOptions, withSigningOptions } from '../../options.ts';
@@ -24,9 +24,10 @@ function registerCommand(y: Argv): Argv {
         'Register the household created by "wattmesh init --join"',
       ),
     async (args) => {
-      const applicant = await findApplicant(args);
-      const sent = await (applicant?.register() ??
-        (await connectToNode(args)).client.call('member_register', { requestId: args.requestId }));
+      const { requestId } = args;
+      const sent =
+        (await registerApplicant(args, requestId)) ??
+        (await (await connectToNode(args)).client.call('member_register', { requestId }));
       printResult(args.json, sent, () => [
         `registration ${sent.registration}: submitted`,
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,

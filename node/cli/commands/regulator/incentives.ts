@@ -6,7 +6,8 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { propose, withDecreeOptions } from './transactions.ts';
+import { findRepeat } from './repeats.ts';
+import { printDecree, propose, withDecreeOptions } from './transactions.ts';
 
 type Listed = Result<'regulator_listIncentives'>;
 
@@ -103,13 +104,20 @@ function announceCommand(y: Argv): Argv {
         );
       }
       const { client } = await connectToNode(args);
+      const { hours, date, fromStep, untilStep } = args;
+      const { answer, inputHash } = await findRepeat(client, args.requestId, {
+        values: ['announce', hours, date, fromStep, untilStep, importLevy, exportLevy, sharedReward],
+        paths: [args.after],
+      });
+      if (answer !== null) return printDecree(args, answer);
+
       const entries = selectSteps(args, await client.call('regulator_listIncentives')).map((step) => ({
         step,
         importLevyMicroEurPerKwh: importLevy ?? 0,
         exportLevyMicroEurPerKwh: exportLevy ?? 0,
         sharedRewardMicroEurPerKwh: sharedReward ?? 0,
       }));
-      await propose(args, { kind: 'announce', entries });
+      await propose({ ...args, inputHash }, { kind: 'announce', entries });
     },
   );
 }

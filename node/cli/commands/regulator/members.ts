@@ -7,7 +7,8 @@ import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
 import { withRegisterOptions } from '../member/meter.ts';
-import { MEMBER, propose, withDecreeOptions } from './transactions.ts';
+import { findRepeat } from './repeats.ts';
+import { MEMBER, printDecree, propose, withDecreeOptions } from './transactions.ts';
 
 function registerHomeCommand(y: Argv): Argv {
   return y.command(
@@ -99,6 +100,12 @@ function finalReadingCommand(y: Argv): Argv {
         ),
     async ({ importKwh: importWh, exportKwh: exportWh, ...args }) => {
       const { client } = await connectToNode(args);
+      const { answer, inputHash } = await findRepeat(client, args.requestId, {
+        values: ['final-reading', args.member, importWh, exportWh],
+        paths: [args.after],
+      });
+      if (answer !== null) return printDecree(args, answer);
+
       const priced = await client.call('regulator_priceFinalReading', {
         member: args.member,
         closing: { importWh, exportWh },
@@ -113,7 +120,7 @@ function finalReadingCommand(y: Argv): Argv {
         reference: `final reading ${member}`,
         ...period,
       } as const;
-      return propose(args, { kind: 'post', entries: [entry] });
+      return propose({ ...args, inputHash }, { kind: 'post', entries: [entry] });
     },
   );
 }

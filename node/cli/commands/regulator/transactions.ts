@@ -33,6 +33,8 @@ type Decree = Result<'regulator_propose'>;
 type DecreeOptions = NodeOptions & {
   out?: string | undefined;
   requestId?: string | undefined;
+  /** From `findRepeat`. */
+  inputHash?: string | undefined;
   after?: string | undefined;
   /** The next signer's command, if not `regulator cosign`. */
   cosign?: (transaction: string) => string;
@@ -90,10 +92,8 @@ export async function transactionHex(given: string): Promise<string> {
 export async function propose(args: DecreeOptions, action: Proposal): Promise<void> {
   const after = args.after === undefined ? undefined : await transactionHex(args.after);
   const { client } = await connectToNode(args);
-  await printDecree(
-    args,
-    await client.call('regulator_propose', { action, after, requestId: args.requestId }),
-  );
+  const { inputHash, requestId } = args;
+  await printDecree(args, await client.call('regulator_propose', { action, after, inputHash, requestId }));
 }
 
 function admitCommand(y: Argv): Argv {

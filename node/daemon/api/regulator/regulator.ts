@@ -14,7 +14,7 @@ import { tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';
 import { effectivePolicyRow } from '../policy-json.ts';
 import { asOf, type Queries } from '../queries.ts';
-import { handleSigning } from '../writes/signing.ts';
+import { findAnswer, handleSigning } from '../writes/signing.ts';
 import { cosign, propose, review } from './decrees.ts';
 import { createActionList } from './regulator-actions.ts';
 
@@ -27,6 +27,7 @@ type RegulatorHandlers = Pick<
   | 'regulator_propose'
   | 'regulator_review'
   | 'regulator_cosign'
+  | 'regulator_getAnswer'
 >;
 
 /** Registrations that the regulator may still admit, oldest first. */
@@ -87,5 +88,9 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
     regulator_cosign: handleSigning(access, 'regulator_cosign', ({ transaction }) =>
       cosign(access, transaction),
     ),
+    async regulator_getAnswer({ id, inputHash }) {
+      const answer = await findAnswer<Result<'regulator_propose'>>(access, { id, digest: inputHash });
+      return { answer: answer ?? null, asOf: asOf(access) };
+    },
   };
 }

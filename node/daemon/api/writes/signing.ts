@@ -98,6 +98,20 @@ function hashCall(method: SigningMethod, params: object): string {
     .digest('hex');
 }
 
+/** The answer to the first call with this id; undefined if the id is free. Throws REQUEST_ID_CONFLICT. */
+export function findAnswer<Answer>(access: NodeAccess, { id, digest }: CallKey): Promise<Answer> | undefined {
+  const first = running.get(access)?.get(id) ?? access.core.outbox?.findRequest(id);
+  if (first === undefined) return undefined;
+
+  if (first.digest === digest)
+    return Promise.resolve(typeof first.answer === 'string' ? JSON.parse(first.answer) : first.answer);
+  throw new WattmeshError({
+    code: 'REQUEST_ID_CONFLICT',
+    message: `request id ${JSON.stringify(id)} was already used with another method or other parameters`,
+    remedy: 'nothing was submitted; repeat the first call unchanged, or give a new write a new id',
+  });
+}
+
 /** Builds the handler of a signing method from the function that prepares its write. */
 export function handleSigning<M extends SigningMethod>(
   access: NodeAccess,
@@ -112,23 +126,15 @@ export function handleSigning<M extends SigningMethod>(
   };
 
   return async (params) => {
-    const id = (params as { requestId?: string }).requestId;
+    const { requestId: id, inputHash } = params as { requestId?: string; inputHash?: string };
     if (id === undefined) return run(params);
 
-    const digest = hashCall(method, params);
-    const first = calls.get(id) ?? access.core.outbox?.findRequest(id);
-    if (first === undefined) {
-      const answer = run(params, { id, digest }).finally(() => calls.delete(id));
-      calls.set(id, { digest, answer });
-      return answer;
-    }
+    const digest = inputHash ?? hashCall(method, params);
+    const first = findAnswer<Result<M>>(access, { id, digest });
+    if (first !== undefined) return first;
 
-    if (first.digest === digest)
-      return typeof first.answer === 'string' ? JSON.parse(first.answer) : first.answer;
-    throw new WattmeshError({
-      code: 'REQUEST_ID_CONFLICT',
-      message: `request id ${JSON.stringify(id)} was already used with another method or other parameters`,
-      remedy: 'nothing was submitted; repeat the first call unchanged, or give a new write a new id',
-    });
+    const answer = run(params, { id, digest }).finally(() => calls.delete(id));
+    calls.set(id, { digest, answer });
+    return answer;
   };
 }

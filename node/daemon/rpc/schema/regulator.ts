@@ -322,6 +322,7 @@ export const regulatorMethods = {
       z.strictObject({
         action: proposal(),
         after: decreeParam().optional().describe('a partly signed action to queue this one behind'),
+        inputHash: inputHashParam().optional(),
       }),
     result: decree,
     example: () => ({
@@ -341,11 +342,29 @@ export const regulatorMethods = {
     summary: "Co-sign another regulator's action; submit it once fully signed",
     access: 'regulator',
     light: false,
-    params: () => z.strictObject({ transaction: decreeParam() }),
+    params: () => z.strictObject({ transaction: decreeParam(), inputHash: inputHashParam().optional() }),
     result: decree,
     example: () => ({ params: { transaction: '0800' }, result: SAMPLE_DECREE }),
   }),
+  regulator_getAnswer: method({
+    summary: 'Get the first answer to an action that was signed with a request id and an input hash',
+    access: 'regulator',
+    light: false,
+    params: () => z.strictObject({ id: text(128).describe('its requestId'), inputHash: inputHashParam() }),
+    result: () =>
+      z.strictObject({ answer: decree().nullable().describe('null: the id is free'), asOf: asOf() }),
+    example: () => ({
+      params: { id: 'march', inputHash: SAMPLE_ID },
+      result: { answer: null, asOf: SAMPLE_AS_OF },
+    }),
+  }),
 };
+
+function inputHashParam() {
+  return hashParam().describe(
+    'hash of what the client computed the action from; a repeated requestId compares it instead of the parameters',
+  );
+}
 
 function decreeParam() {
   return z

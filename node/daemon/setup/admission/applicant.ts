@@ -14,6 +14,7 @@ import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { checkFetchedGenesis, requireAccepted } from '../join.ts';
+import { findApplication, saveApplication } from './application-file.ts';
 import { ApplicantStatus, decodeMessage, encodeMessage, PublicTerms } from './messages.ts';
 import { householdOf, registrationBody } from './registration.ts';
 import { membershipSigners } from './signers.ts';
@@ -80,8 +81,11 @@ export async function applicationStatus(applicant: Applicant) {
 }
 
 /** Throws TX_DUPLICATE, TX_WINDOW_NOT_OPEN and the codes of `householdOf` and `applicationStatus`. */
-export async function submitApplication(applicant: Applicant) {
-  const { config, keys } = applicant;
+export async function submitApplication(applicant: Applicant, requestId?: string) {
+  const { folder, config, keys } = applicant;
+  const earlier = findApplication(folder, requestId);
+  if (earlier?.isAccepted) return earlier.answer;
+
   const signerOf = (seed: string | null) => (seed === null ? null : signerFromSeed(fromHex(seed)!));
   const { signer, member } = householdOf({
     config,
@@ -89,8 +93,11 @@ export async function submitApplication(applicant: Applicant) {
     meterKey: signerOf(keys.meter)?.publicKey,
   });
 
-  const { status, openStep } = await applicationStatus(applicant);
+  const { status, openStep, registration } = await applicationStatus(applicant);
   if (status !== 'unknown') {
+    const hasArrived = registration === null || registration === earlier?.answer.registration;
+    if (earlier !== null && hasArrived) return earlier.answer;
+
     throw new WattmeshError({
       code: 'TX_DUPLICATE',
       message: `this key is already ${status}`,
@@ -109,11 +116,14 @@ export async function submitApplication(applicant: Applicant) {
   const body = registrationBody(member, openStep);
   const message = transactionMessage(fromHex(termsOf(applicant).genesisRoot)!, body);
   const transaction = { body, signatures: [signer.sign(message)] };
+  const answer = { id: transactionIdHex(transaction), step: openStep, registration: toHex(bodyRoot(body)) };
 
+  if (requestId !== undefined) saveApplication(folder, { requestId, answer, isAccepted: false });
   readStatus(
     await askSeeds(applicant, { type: 'register', transaction: toHex(encode(Transaction, transaction)) }),
   );
-  return { id: transactionIdHex(transaction), step: openStep, registration: toHex(bodyRoot(body)) };
+  if (requestId !== undefined) saveApplication(folder, { requestId, answer, isAccepted: true });
+  return answer;
 }
 
 /** Saves the genesis if the applicant is admitted; otherwise returns the reason for waiting. */
