@@ -7,7 +7,6 @@ import {
   createNode,
   getBlock,
   identify,
-  state,
   toCalendarMs,
   toClockMs,
   toNanoEur,
