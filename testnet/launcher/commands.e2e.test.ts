@@ -240,7 +240,7 @@ describe('down', () => {
 describe('run', () => {
   function skipTrading() {
     vi.spyOn(results, 'awaitRecovery').mockResolvedValue({});
-    vi.spyOn(results, 'judge').mockResolvedValue({ outcome: null, checks: [] });
+    vi.spyOn(results, 'judge').mockResolvedValue({ preset: 'demo', nodes: [], outcome: null, checks: [] });
     return vi.spyOn(watch, 'watchUntilFinal').mockResolvedValue({});
   }
 
