@@ -47,6 +47,7 @@ const CONTENT = [
     "the main meter's register per step, and its faults",
     'the last 104 recorded steps at most',
   ],
+  ['application', "request id and transaction id of an applicant's registration", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {
