@@ -201,7 +201,9 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
         const { transactions } = await readBlock(fixture.access, fixture.core.chain.mainChainAt(height));
         bodies.push(...transactions.map(({ body }) => body).filter(({ step }) => step === 0));
       }
-      const orders = bodies.filter((body) => kindOf(body) === 'order').map((body) => payloadOf(body, 'order'));
+      const orders = bodies
+        .filter((body) => kindOf(body) === 'order')
+        .map((body) => payloadOf(body, 'order'));
       expect(orders.length).toBeGreaterThan(0);
       expect((await fixture.call('market_getStep', { step: 0 })).settled).toBe(true);
 

@@ -24,7 +24,12 @@ import { printLine, printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
 import { findRepeat } from '../regulator/repeats.ts';
 import { printDecree, transactionHex } from '../regulator/transactions.ts';
-import { billingDirOf, listOfficialInputs, type OfficialOptions, readOfficialFiles } from './official-input.ts';
+import {
+  billingDirOf,
+  listOfficialInputs,
+  type OfficialOptions,
+  readOfficialFiles,
+} from './official-input.ts';
 import { openChain } from './open-chain.ts';
 import { keepRecords, reportOf, writeChecks } from './reconcile.ts';
 import { findRegister } from './register.ts';

@@ -157,7 +157,10 @@ export const txMethods = {
           transaction().extend({
             receivedMs: ms().optional(),
             invalid: z.string().optional().describe('the code of the rule that a decree breaks by now'),
-            behindGap: z.boolean().optional().describe('a decree waits for a missing one with a lower number'),
+            behindGap: z
+              .boolean()
+              .optional()
+              .describe('a decree waits for a missing one with a lower number'),
           }),
         ),
         count: uint32().describe('total pending, regardless of the limit'),
