@@ -41,6 +41,7 @@ async function renderSite(scratch: string): Promise<boolean> {
     highlightLanguages: [
       'bash',
       'csv',
+      'diff',
       'ini',
       'javascript',
       'json',
