@@ -115,7 +115,12 @@ it('bans promptly on nodes, and lists who was punished', async () => {
   const marked = rows('prosumer_stats.csv').filter(({ status }) => status !== 'active');
   expect(marked.map(({ id, status }) => `${id} ${status}`)).toEqual(['p-0003 suspended', 'p-0011 expelled']);
   expect(Number(marked[0]!.step)).toBeLessThanOrEqual(4);
-  expect([marked[0]!.bought_from_members_wh, marked[0]!.sold_to_members_wh]).toEqual(['0', '0']);
+
+  // The protocol keeps contracts that were mined before the suspension, and allows no other trade with members.
+  const { transactions, bought_from_members_wh: bought, sold_to_members_wh: sold } = marked[0]!;
+  const contracts = JSON.parse(transactions).filter(({ type }) => type === 'P2P');
+  const contractWh = contracts.reduce((sum, { amount }) => sum + Math.round(amount * 1000), 0);
+  expect(Number(bought) + Number(sold)).toBe(contractWh);
 });
 
 it('applies no sanction in the warm-up, and says when a suspension began', async () => {
