@@ -4,9 +4,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { SEMI_SPACE_MB } from '../platform/util/runtime-settings.ts';
 
-/** A step's objects outlive the default 16 MB, so collecting them took a fifth of the CPU time. */
-const FLAGS = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
+const FLAGS = [
+  `--min-semi-space-size=${SEMI_SPACE_MB.study}`,
+  `--max-semi-space-size=${SEMI_SPACE_MB.study}`,
+];
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Whoever sizes the heap, debugs or profiles means this process. */

@@ -8,9 +8,7 @@ import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { Pacer } from './pacer.ts';
 import { type ProcessRecord, type SpawnedProcess, spawnProcess, stopProcesses } from './processes.ts';
 import { writeNodeProcess } from './state.ts';
-
-const YOUNG_HEAP_MB = 32;
-const FLAGS = ['--no-memory-reducer', '--no-flush-bytecode', '--initial-old-space-size=256'];
+import { SINGLE_PROCESS_TUNING } from './tuning.ts';
 
 export interface SingleProcess {
   /** Asks for a start, and stores its record. The first call starts the process. */
@@ -40,8 +38,7 @@ export function createSingleProcess(dir: string, nodeScript: string, pacer: Pace
       outputPath: join(dir, 'output.log'),
       bound: true,
       pacer,
-      youngHeapMb: YOUNG_HEAP_MB,
-      flags: FLAGS,
+      tuning: SINGLE_PROCESS_TUNING,
     });
   };
 

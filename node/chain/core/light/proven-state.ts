@@ -103,8 +103,8 @@ export function createProvenState(
   const state: StateStore = createPartialState({
     genesisRoot,
     fork: () => forkBooks(state, given.ownContracts),
-    tree: () => parts.tree,
-    root: () => parts.tree.root,
+    tree: parts.buildTree,
+    root: () => parts.root,
     market: () => parts.get('market')!,
     memberCount: () => parts.members.members.length,
     member: (index) => parts.members.members[index]!,

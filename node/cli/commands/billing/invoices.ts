@@ -1,5 +1,6 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
+import { setFlagsFromString } from 'node:v8';
 import { checkMonth } from '../../../inputs/tariffs/periods.ts';
 import {
   appendEntry,
@@ -45,12 +46,12 @@ import {
 } from '../../../outputs/billing/review/review.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
-import { reduceInlining } from '../simulate/engine-flags.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { describeSuspense, suspenseLines, uploadLines } from './payment-output.ts';
 import { chooseReplacement } from './replace-orders.ts';
@@ -229,7 +230,7 @@ function selectInvoices(
 }
 
 export async function previewInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<void> {
-  reduceInlining();
+  setFlagsFromString(LESS_INLINING);
   const request = openRequest(args);
   const month = monthOf(args, request.books);
   const data = await readMonth(request, month);
@@ -322,7 +323,7 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   if ((change || args.replaceOrders) && !args.revise)
     throw usageError(`--${change ?? 'replace-orders'} changes a closed month`, 'add --revise');
 
-  reduceInlining();
+  setFlagsFromString(LESS_INLINING);
   const request = openRequest(args);
   const { books } = request;
   const month = monthOf(args, books);

@@ -1,11 +1,13 @@
 /** Implements `wattmesh community plan`. */
+
+import { setFlagsFromString } from 'node:v8';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { runPlan } from '../../../lab/studies/plan/files.ts';
 import { planLines } from '../../../lab/studies/plan/text.ts';
+import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-import { reduceInlining } from '../simulate/engine-flags.ts';
 import { withProgress } from '../simulate/progress.ts';
 
 interface PlanArguments {
@@ -25,7 +27,7 @@ export async function printPlan({
   json,
 }: PlanArguments): Promise<void> {
   if (Array.isArray(sweep)) throw usageError('--sweep is given more than once', 'join its keys with commas');
-  reduceInlining();
+  setFlagsFromString(LESS_INLINING);
   const plan = await withInterrupt((signal) =>
     withProgress(
       (show) =>

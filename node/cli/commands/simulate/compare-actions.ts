@@ -1,5 +1,6 @@
 /** Implements `simulate compare`; loaded on demand. */
 
+import { setFlagsFromString } from 'node:v8';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { compareFigures } from '../../../lab/studies/compare/figures.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
@@ -24,12 +25,12 @@ import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { PRINTED } from './arguments.ts';
 import type { CompareArguments } from './compare-options.ts';
-import { reduceInlining } from './engine-flags.ts';
 
 const MOST_SEEDS = 10_000;
 
@@ -100,7 +101,7 @@ export async function compare(args: CompareArguments): Promise<void> {
   const choice = await choiceOf(args);
   const folder = makeOutFolder(args.out);
   await installHasher();
-  reduceInlining();
+  setFlagsFromString(LESS_INLINING);
 
   let done = 0;
   const customPolicies: SchemePolicyReport[] = [];

@@ -18,6 +18,7 @@ import { policyLines } from '../../../outputs/reports/policy.ts';
 import { regulatorLines } from '../../../outputs/reports/regulator.ts';
 import { describeTrades, periodText } from '../../../outputs/reports/run-sentences.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { HEAP_GROWTH, LESS_INLINING, SERIAL_SCAVENGE } from '../../../platform/util/runtime-settings.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { describeIdleController } from '../../controller-actions.ts';
@@ -27,7 +28,6 @@ import { printPolicyWarnings } from '../../policy-actions.ts';
 import { printEnding } from '../../run-ending.ts';
 import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { limitHeapGrowth, reduceInlining } from './engine-flags.ts';
 import { withProgress } from './progress.ts';
 
 /** A longer study gains more from fully optimised code than it spends on compiling it. */
@@ -96,14 +96,12 @@ function describeMarket({ preset, trades, refused, replayedBlocks }: MarketOnlyS
 
 /** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function runMarketOnly(args: SimulateArguments): Promise<void> {
-  // By default V8 lets garbage grow to several times the live heap, which only long runs reach.
-  setFlagsFromString('--heap-growing-percent=40');
-  // Little survives a scavenge, so helper threads cost more CPU time than they save.
-  setFlagsFromString('--no-parallel-scavenge');
+  setFlagsFromString(HEAP_GROWTH.moderate);
+  setFlagsFromString(SERIAL_SCAVENGE);
   const input = await loadStudyInput(args, PRINTED);
   const steps = args.steps ?? defaultSteps(input.community, Number.POSITIVE_INFINITY);
-  if (steps === undefined || steps <= MAX_SHORT_STEPS) reduceInlining();
-  else limitHeapGrowth();
+  if (steps === undefined || steps <= MAX_SHORT_STEPS) setFlagsFromString(LESS_INLINING);
+  else setFlagsFromString(HEAP_GROWTH.tight);
 
   const isPreset = input.community === null;
   const startedMs = performance.now();

@@ -14,6 +14,7 @@ import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
+import { LESS_INLINING, SERIAL_SCAVENGE } from '../../../platform/util/runtime-settings.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -22,7 +23,6 @@ import { printPolicyWarnings } from '../../policy-actions.ts';
 import { printEnding } from '../../run-ending.ts';
 import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { reduceInlining } from './engine-flags.ts';
 import { withProgress } from './progress.ts';
 
 /** Mining a whole year of a community file would take hours. */
@@ -30,9 +30,8 @@ const MAX_DEFAULT_STEPS = 192;
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateArguments): Promise<void> {
-  reduceInlining();
-  // Little survives a scavenge, so helper threads cost more CPU time than they save.
-  setFlagsFromString('--no-parallel-scavenge');
+  setFlagsFromString(LESS_INLINING);
+  setFlagsFromString(SERIAL_SCAVENGE);
   const input = await loadStudyInput(args, PRINTED);
   const { community } = input;
   const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);

@@ -8,6 +8,7 @@ import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.
 import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simulation/swarm/swarm.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { listLateOptimisationFlags } from '../../../platform/util/runtime-settings.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote, printVerbatim } from '../../output.ts';
 import type { ReplayArguments, SwarmArguments } from './swarm-options.ts';
@@ -17,21 +18,8 @@ function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-/**
- * Raises V8's optimisation thresholds: each seed takes different code paths, and optimising for each took as much CPU
- * time as the simulation. V8 12 (Node 22) counts calls, not bytes.
- */
-const OPTIMISE_LATER =
-  Number.parseInt(process.versions.v8, 10) < 12
-    ? ['--interrupt-budget=2000000']
-    : [
-        '--invocation-count-for-maglev=2000',
-        '--invocation-count-for-turbofan=30000',
-        '--minimum-invocations-after-ic-update=3000',
-      ];
-
 export async function swarm(args: SwarmArguments): Promise<void> {
-  for (const flag of OPTIMISE_LATER) setFlagsFromString(flag);
+  for (const flag of listLateOptimisationFlags(process.versions.v8)) setFlagsFromString(flag);
   await installHasher();
   const failed: SeedResult[] = [];
   const report = await withInterrupt((signal) =>

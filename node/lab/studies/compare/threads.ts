@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { locateProgram } from '../../../platform/util/program-url.ts';
+import { SEMI_SPACE_MB } from '../../../platform/util/runtime-settings.ts';
 
 export interface SeedThreads {
   /** Workers besides this thread. */
@@ -19,8 +20,7 @@ export type SeedReply<T> = { results: T } | { error: ConstructorParameters<typeo
 const MIN_SEEDS_PER_THREAD = 3;
 const MAX_THREADS = 4;
 
-/** Three semi-spaces of 64 MB, so that a step's objects die young. */
-const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 3 * SEMI_SPACE_MB.study };
 
 export function planThreads(seeds: number): SeedThreads {
   const threads = Math.min(availableParallelism(), MAX_THREADS, Math.floor(seeds / MIN_SEEDS_PER_THREAD));

@@ -1,0 +1,58 @@
+/**
+ * Every setting of V8 and of the allocators, with its reason. They change CPU time and memory, never a result.
+ * docs/adr/0010-bundles.md gives their measured gains.
+ */
+
+/**
+ * Optimising a thousand hot functions takes up to a third of a short run's CPU time. Less inlining (default: 920 bytes)
+ * halves that, and makes the optimised code up to a tenth slower.
+ */
+export const LESS_INLINING = '--max-inlined-bytecode-size-cumulative=100';
+
+/** Little survives a scavenge, so helper threads cost more CPU time than they save. */
+export const SERIAL_SCAVENGE = '--no-parallel-scavenge';
+
+/** With a dozen processes on one machine, more of V8's worker threads only compete for the CPU. */
+export const ONE_WORKER_THREAD = '--v8-pool-size=1';
+
+/** By default a heap grows to four times its live size before it is collected. A limit saves memory for CPU time. */
+export const HEAP_GROWTH = {
+  tight: '--heap-growing-percent=30',
+  moderate: '--heap-growing-percent=40',
+};
+
+/** A paced run is short and bound by the CPU, so it spends memory to collect garbage less often. */
+export function listPacedFlags(firstCollectionMb: number): string[] {
+  return ['--no-memory-reducer', '--no-flush-bytecode', `--initial-old-space-size=${firstCollectionMb}`];
+}
+
+/** Each seed of a swarm takes different code paths, and optimising for each costs as much as the simulation. */
+export function listLateOptimisationFlags(v8Version: string): string[] {
+  // From version 12 (Node 22), V8 counts calls instead of bytes.
+  if (Number.parseInt(v8Version, 10) < 12) return ['--interrupt-budget=2000000'];
+
+  return [
+    '--invocation-count-for-maglev=2000',
+    '--invocation-count-for-turbofan=30000',
+    '--minimum-invocations-after-ic-update=3000',
+  ];
+}
+
+/** The young generation takes three semi-spaces. If objects outlive one, collecting takes a fifth of the CPU time. */
+export const SEMI_SPACE_MB = {
+  /** A node in real time allocates little, so a quarter of the default is enough. */
+  node: 4,
+  pacedNode: 8,
+  /** Enough for 50 light nodes. */
+  leanShared: 16,
+  /** Many nodes handle each block at once. */
+  shared: 32,
+  /** Holds the objects of a whole step. */
+  study: 64,
+};
+
+/** Makes glibc keep one pool for all threads, and return large buffers to the system. Other systems ignore it. */
+export const LEAN_MALLOC = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
+
+/** A hash that is cut from Node's buffer pool keeps the whole pool alive, which is 8 KiB by default. */
+export const BUFFER_POOL_BYTES = 1024;

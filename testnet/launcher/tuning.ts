@@ -1,0 +1,56 @@
+/** Chooses the runtime settings of a testnet's processes. */
+import {
+  HEAP_GROWTH,
+  LEAN_MALLOC,
+  LESS_INLINING,
+  listPacedFlags,
+  ONE_WORKER_THREAD,
+  SEMI_SPACE_MB,
+  SERIAL_SCAVENGE,
+} from '../../node/platform/util/runtime-settings.ts';
+
+/** From this many nodes, processes save memory at the cost of CPU time. Smaller networks fit a laptop without that. */
+export const LARGE_NETWORK_NODES = 30;
+const MAX_LEAN_SHARED_NODES = 50;
+/** A little above what the process holds once it has started. */
+const FIRST_COLLECTION_MB = { node: 96, singleProcess: 256 };
+
+export interface Tuning {
+  /** Options of Node.js. */
+  readonly flags: readonly string[];
+  /** Environment variables; the user's own take precedence. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+interface Load {
+  readonly nodesInNetwork: number;
+  readonly nodesInProcess: number;
+  readonly isPaced: boolean;
+}
+
+function listBaseFlags(semiSpaceMb: number): string[] {
+  return [`--max-semi-space-size=${semiSpaceMb}`, ONE_WORKER_THREAD];
+}
+
+export const DEFAULT_TUNING: Tuning = { flags: listBaseFlags(SEMI_SPACE_MB.node) };
+
+export const SINGLE_PROCESS_TUNING: Tuning = {
+  flags: [...listBaseFlags(SEMI_SPACE_MB.shared), ...listPacedFlags(FIRST_COLLECTION_MB.singleProcess)],
+};
+
+function chooseSemiSpaceMb({ nodesInProcess, isPaced }: Load, isLarge: boolean): number {
+  if (nodesInProcess === 1) return isPaced ? SEMI_SPACE_MB.pacedNode : SEMI_SPACE_MB.node;
+  return isLarge && nodesInProcess <= MAX_LEAN_SHARED_NODES ? SEMI_SPACE_MB.leanShared : SEMI_SPACE_MB.shared;
+}
+
+export function tuneNodeProcess(load: Load): Tuning {
+  const isLarge = load.nodesInNetwork >= LARGE_NETWORK_NODES;
+  const flags = [
+    ...listBaseFlags(chooseSemiSpaceMb(load, isLarge)),
+    LESS_INLINING,
+    SERIAL_SCAVENGE,
+    ...(load.isPaced ? listPacedFlags(FIRST_COLLECTION_MB.node) : []),
+  ];
+
+  return isLarge ? { flags: [...flags, HEAP_GROWTH.tight], env: LEAN_MALLOC } : { flags };
+}
