@@ -1,4 +1,4 @@
-/** What every script here does with its command line: `--help` prints the comment that the script begins with. */
+/** Reads the command line of a script. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -11,19 +11,20 @@ export function describe(source) {
   return comment.replaceAll(/^ \* ?/gm, '');
 }
 
-/**
- * `parseArgs` of Node for the script at `url`; ends the process after `--help`, and with 2 at an option that the script
- * does not know.
- */
-export function readArguments(url, { options, ...others }) {
-  const text = describe(readFileSync(fileURLToPath(url), 'utf8'));
+/** `parseArguments` for the script at `url`, whose opening comment is its usage. */
+export function readArguments(url, config) {
+  return parseArguments(describe(readFileSync(fileURLToPath(url), 'utf8')), config);
+}
+
+/** Node's `parseArgs`. It prints the usage and exits after `--help`, or with code 2 after an unknown option. */
+export function parseArguments(usage, { options, ...others }) {
   try {
     const parsed = parseArgs({ ...others, options: { ...options, help: { type: 'boolean', short: 'h' } } });
     if (!parsed.values.help) return parsed;
-    process.stdout.write(`${text}\n`);
+    process.stdout.write(`${usage}\n`);
     process.exit(0);
   } catch (error) {
-    process.stderr.write(`error: ${error.message}\n\n${text}\n`);
+    process.stderr.write(`error: ${error.message}\n\n${usage}\n`);
     process.exit(USAGE);
   }
 }

@@ -1,7 +1,14 @@
-/** Measures the built-in negotiation strategies in their test market, over many seeds. */
 import { NEGOTIATION_STRATEGIES } from '../node/home/agent/negotiation/strategies.ts';
 import { runMarket, STANDARD } from '../node/home/agent/negotiation/testing/market.ts';
 import { summarise } from '../node/home/analytics/kpi/statistics.ts';
+import { parseArguments } from './arguments.mjs';
+
+const USAGE = `Measures the built-in negotiation strategies in their test market.
+
+Usage: node scripts/negotiation.mjs [OPTIONS]
+
+  --seeds N    Average over seeds 1 to N
+  --members N  Size of the market`;
 
 function interval(values: readonly number[]): string {
   const { mean, ci95Low, ci95High } = summarise(values);
@@ -9,7 +16,7 @@ function interval(values: readonly number[]): string {
 }
 
 /** One line per strategy: means over the seeds with their 95 % intervals. */
-export function* measure({ seeds, members }: { seeds: number; members: number }): Generator<string> {
+function* measure({ seeds, members }: { seeds: number; members: number }): Generator<string> {
   for (const [name, strategy] of Object.entries(NEGOTIATION_STRATEGIES)) {
     const outcomes = Array.from({ length: seeds }, (_, i) =>
       runMarket({ ...STANDARD, members, strategy, seed: BigInt(i + 1) }),
@@ -20,5 +27,15 @@ export function* measure({ seeds, members }: { seeds: number; members: number })
       `with the auction ${interval(outcomes.map(({ withAuction }) => withAuction))}`,
       `messages per member ${interval(outcomes.map(({ meanMessages }) => meanMessages))}, at most ${most}`,
     ].join('; ');
+  }
+}
+
+export function main(): void {
+  const { values } = parseArguments(USAGE, {
+    options: { seeds: { type: 'string', default: '30' }, members: { type: 'string', default: '100' } },
+  });
+
+  for (const line of measure({ seeds: Number(values.seeds), members: Number(values.members) })) {
+    process.stdout.write(`${line}\n`);
   }
 }

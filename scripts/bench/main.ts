@@ -2,6 +2,7 @@
 
 import { cpus } from 'node:os';
 import { installHasher } from '../../node/platform/crypto/hasher.ts';
+import { parseArguments } from '../arguments.mjs';
 import { benchAgeing } from './ageing.ts';
 import { benchApplyBlock } from './apply-block.ts';
 import { benchBilling } from './billing.ts';
@@ -19,6 +20,48 @@ import { benchSimulation } from './simulation.ts';
 import { benchThroughput } from './throughput.ts';
 import { benchYear } from './year.ts';
 
+const USAGE = `Runs the benchmarks of docs/benchmarks.md.
+
+Usage: npm run bench -- [OPTIONS]
+
+  --only TEXT       Run those whose name contains TEXT; ageing, five-years and savings run only if named
+  --blocks N        Length of the chain to catch up with, or of the old chain of ageing
+  --minutes N       How long transactions are sent
+  --months N        five-years: the duration
+  --step-minutes N  five-years: the length of a step
+  --unpaid          five-years: members pay no bills
+  --presets A,B     savings: the communities
+  --seeds A,B       savings: their seeds
+  --json            Print the results as JSON`;
+
+function readOptions() {
+  const { values } = parseArguments(USAGE, {
+    options: {
+      only: { type: 'string', default: '' },
+      blocks: { type: 'string', default: '10000' },
+      minutes: { type: 'string', default: '1' },
+      months: { type: 'string', default: '60' },
+      'step-minutes': { type: 'string', default: '15' },
+      unpaid: { type: 'boolean', default: false },
+      presets: { type: 'string', default: 'demo' },
+      seeds: { type: 'string', default: '42' },
+      json: { type: 'boolean', default: false },
+    },
+  });
+
+  return {
+    ...values,
+    blocks: Number(values.blocks),
+    minutes: Number(values.minutes),
+    years: {
+      months: Number(values.months),
+      stepMinutes: Number(values['step-minutes']),
+      isPaying: !values.unpaid,
+    },
+    communities: { presets: values.presets.split(','), seeds: values.seeds.split(',') },
+  };
+}
+
 function table(benchmarks: readonly Benchmark[]): string {
   const rows = benchmarks.map(
     ({ name, value, unit, yardstick, ratio }) =>
@@ -27,23 +70,9 @@ function table(benchmarks: readonly Benchmark[]): string {
   return `${rows.join('\n')}\n`;
 }
 
-/** Runs the benchmarks whose name contains `only`, and prints them. */
-export async function main(options: {
-  json: boolean;
-  only: string;
-  wattmesh: string;
-  node: string;
-  gateway: string;
-  dist: string;
-  /** Length of the chain that a node catches up with, or of the old chain of `ageing`. */
-  blocks: number;
-  /** How long transactions are sent. */
-  minutes: number;
-  /** Duration and step length of `five-years`, and whether members pay their bills. */
-  years: { months: number; stepMinutes: number; isPaying: boolean };
-  /** Communities of the savings benchmark. */
-  communities: { presets: string[]; seeds: string[] };
-}): Promise<void> {
+/** Runs the benchmarks that the command line selects on the built programs, and prints them. */
+export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist', string>): Promise<void> {
+  const options = { ...paths, ...readOptions() };
   const calibration = calibrate();
   if (!options.json) {
     const { signatureChecksPerSecond, library } = calibration;

@@ -2,6 +2,7 @@
 import '../../node/platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { parseArguments } from '../arguments.mjs';
 import { readCorpus, readInput } from './corpus.ts';
 import { createFuzzer } from './engine.ts';
 import type { Finding, FindingKind, Target } from './interface.ts';
@@ -18,21 +19,41 @@ import { storeFinding, work } from './worker.ts';
 
 const WATCH_MS = 500;
 
-export interface FuzzOptions {
-  target: string;
-  minutes: string;
-  seed: string;
-  input: string;
-  property: string;
-  json: boolean;
-  keep: boolean;
-  list: boolean;
-  corpus: string;
-  /** An input that runs this long counts as a hang. */
-  hangSeconds: string;
-  /** The thread's heap limit; an input that exceeds it is a finding. */
-  heapMb: string;
+const USAGE = `Fuzzes the code that reads untrusted input. Exits with 7 after a finding.
+
+Usage: npm run fuzz -- [OPTIONS]
+
+  --list            List the targets
+  --target NAME     Select targets (default: all)
+  --minutes N       Time for all selected targets together
+  --seed N          Seed of the inputs (default: from the clock)
+  --input FILE      Repeat one input of a target
+  --property SEED   Repeat one property check of a target
+  --keep            Add inputs with new outcomes to the corpus
+  --corpus DIR      Use another corpus
+  --hang-seconds N  An input that runs this long is a finding
+  --heap-mb N       An input that needs a larger heap is a finding
+  --json            Print the results as JSON`;
+
+function readOptions(defaultCorpus: string) {
+  return parseArguments(USAGE, {
+    options: {
+      list: { type: 'boolean', default: false },
+      target: { type: 'string', default: '' },
+      minutes: { type: 'string', default: '1' },
+      seed: { type: 'string', default: '' },
+      input: { type: 'string', default: '' },
+      property: { type: 'string', default: '' },
+      keep: { type: 'boolean', default: false },
+      corpus: { type: 'string', default: defaultCorpus },
+      'hang-seconds': { type: 'string', default: '60' },
+      'heap-mb': { type: 'string', default: '1536' },
+      json: { type: 'boolean', default: false },
+    },
+  }).values;
 }
+
+type FuzzOptions = ReturnType<typeof readOptions>;
 
 interface Result {
   seed: string;
@@ -124,7 +145,8 @@ async function repeat(target: Target, options: FuzzOptions): Promise<number> {
 }
 
 /** Returns the exit code: 0 on success, 7 with findings, 2 for invalid options. */
-export async function main(options: FuzzOptions): Promise<number> {
+export async function main(defaultCorpus: string): Promise<number> {
+  const options = readOptions(defaultCorpus);
   const targets = findTargets(options.target);
   const minutes = Number(options.minutes);
   if (targets.length === 0 || !(minutes > 0) || !/^\d*$/.test(options.seed)) {
@@ -143,8 +165,8 @@ export async function main(options: FuzzOptions): Promise<number> {
   const watching = {
     result,
     print,
-    hangMs: 1000 * Number(options.hangSeconds),
-    heapMb: Number(options.heapMb),
+    hangMs: 1000 * Number(options['hang-seconds']),
+    heapMb: Number(options['heap-mb']),
   };
   const millisPerTarget = (minutes * 60_000) / targets.length;
   let left = targets.map(({ name }) => name);

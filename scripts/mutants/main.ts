@@ -4,23 +4,39 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import type { Protocol } from '../../node/lab/simulation/swarm/draw-plan.ts';
+import { parseArguments } from '../arguments.mjs';
 import { hunt } from './hunt.ts';
 import type { Mutant, MutantResult, SeedResult } from './interface.ts';
 import { MUTANTS } from './mutants.ts';
 import { bundleRunner } from './plant.ts';
 
-export interface MutantsOptions {
+const USAGE = `Tests the simulation's checkers: plants bugs one by one, and says which checker and seed find each.
+Exits with 1 if a mutant survives, or if the unchanged code shows a violation on the same seeds.
+
+Usage: npm run mutants -- [OPTIONS]
+
+  --only NAME  Plant only this mutant; may be repeated
+  --seeds N    Try seeds 1 to N
+  --nodes N    Size of the network; 0 draws it from each seed
+  --json       Print the results as JSON`;
+
+export function readOptions() {
+  const { values } = parseArguments(USAGE, {
+    options: {
+      only: { type: 'string', multiple: true, default: [] },
+      seeds: { type: 'string', default: '200' },
+      nodes: { type: 'string', default: '5' },
+      json: { type: 'boolean', default: false },
+    },
+  });
+  return { ...values, seeds: Number(values.seeds), nodes: Number(values.nodes) };
+}
+
+export interface MutantsOptions extends ReturnType<typeof readOptions> {
   readonly root: string;
   readonly bundleOptions: BuildOptions;
   /** Output folder for the bundles. */
   readonly outdir: string;
-  /** Names of the mutants to run; empty for all. */
-  readonly only: readonly string[];
-  readonly seeds: number;
-  /** 0: drawn from each seed. */
-  readonly nodes: number;
-  readonly json: boolean;
-  readonly write: (text: string) => void;
 }
 
 const LIMIT_MS = 300_000;
@@ -33,7 +49,7 @@ export async function main(options: MutantsOptions): Promise<number> {
   const chosen = MUTANTS.filter(({ name }) => options.only.length === 0 || options.only.includes(name));
   const unknown = options.only.find((name) => MUTANTS.every((mutant) => mutant.name !== name));
   if (unknown !== undefined) {
-    options.write(`error: unknown mutant ${unknown}; see scripts/mutants/*.ts\n`);
+    process.stdout.write(`error: unknown mutant ${unknown}; see scripts/mutants/*.ts\n`);
     return 2;
   }
   mkdirSync(options.outdir, { recursive: true });
@@ -44,16 +60,16 @@ export async function main(options: MutantsOptions): Promise<number> {
     const result = await huntMutant(options, mutant, protocol);
     seedsUsed.set(protocol, Math.max(seedsUsed.get(protocol) ?? 0, result.seeds));
     results.push(result);
-    if (!options.json) options.write(row(result));
+    if (!options.json) process.stdout.write(row(result));
   }
   const used = Math.max(0, ...results.map(({ seeds }) => seeds));
   const baseline = await runBaseline(options, seedsUsed);
   const wrong = baseline.filter(({ violations }) => violations.length > 0);
   if (options.json) {
     const sound = { seeds: used, violations: wrong };
-    options.write(`${JSON.stringify({ mutants: results, baseline: sound })}\n`);
+    process.stdout.write(`${JSON.stringify({ mutants: results, baseline: sound })}\n`);
   } else {
-    options.write(summary(results, used, wrong));
+    process.stdout.write(summary(results, used, wrong));
   }
   return exitCode(results, wrong);
 }
