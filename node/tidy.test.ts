@@ -235,7 +235,7 @@ describe('tidy', () => {
     expect(eager).toEqual(
       expect.arrayContaining(['node/daemon/api/dev-gate.ts', 'node/platform/p2p/network.ts']),
     );
-    expect(eager.filter((path) => /\/(api\/dev\/|p2p\/faulty-transport)/.test(path))).toEqual([]);
+    expect(eager.filter((path) => /\/(api\/dev\/|p2p\/faults\/faulty-transport)/.test(path))).toEqual([]);
   });
 
   it('imports computed paths only where code is not cached', () => {

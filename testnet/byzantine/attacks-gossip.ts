@@ -4,7 +4,7 @@ import { encode, transactionId } from '../../node/chain/protocol/codec.ts';
 import type { Transaction } from '../../node/chain/protocol/types.ts';
 import { TransactionBatch } from '../../node/chain/protocol/wire.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
-import { hashMessage } from '../../node/platform/p2p/gossip.ts';
+import { hashMessage } from '../../node/platform/p2p/gossip/gossip.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';

@@ -1,7 +1,10 @@
 /** Identity attacks: Sybils, peers of another chain and forged addresses. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from '../../node/platform/p2p/address-frame.ts';
+import {
+  encodeAddresses,
+  MAX_ADVERTISED_ADDRESSES,
+} from '../../node/platform/p2p/addresses/address-frame.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { createNames } from '../../node/platform/p2p/names.ts';
 import { type PortRange, reservePorts } from '../setup/ports.ts';

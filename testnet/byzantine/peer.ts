@@ -8,10 +8,10 @@ import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { PROTOCOLS } from '../../node/chain/protocol/wire.ts';
-import { asError, frameStream } from '../../node/platform/p2p/frames.ts';
 import { decodePrivateKey, identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import type { Names } from '../../node/platform/p2p/names.ts';
-import { sendRequest } from '../../node/platform/p2p/streams.ts';
+import { sendRequest } from '../../node/platform/p2p/requests/streams.ts';
+import { asError, frameStream } from '../../node/platform/p2p/transport/frames.ts';
 
 const GOSSIP_PROTOCOLS = ['/meshsub/1.2.0', '/meshsub/1.1.0'];
 const MAX_REQUEST_BYTES = 65_536;

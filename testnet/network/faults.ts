@@ -14,7 +14,7 @@ import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testn
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
-import { ANY_PEER, type LinkRule } from '../../node/platform/p2p/link-rules.ts';
+import { ANY_PEER, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { adminCall, notRunning, sharersOf } from '../launcher/control.ts';

@@ -14,7 +14,7 @@ import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { testnetHomes } from '../../node/lab/simulation/meters/testnet.ts';
-import { parseAddress } from '../../node/platform/p2p/addresses.ts';
+import { parseAddress } from '../../node/platform/p2p/addresses/addresses.ts';
 import { composeFiles } from '../../scripts/deploy/files.ts';
 import { openTestnet } from '../launcher/up.ts';
 import { writeDataFolders } from './folders.ts';

@@ -3,7 +3,7 @@ import { createTestMember, testSigner } from '../../chain/market/testing/helpers
 import { createBody, encode } from '../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../chain/protocol/signing.ts';
 import { Transaction, type TransactionBody } from '../../chain/protocol/types.ts';
-import { KeyProofs, proveKeys } from '../../platform/p2p/credentials.ts';
+import { KeyProofs, proveKeys } from '../../platform/p2p/membership/credentials.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { type ApplicantServer, answerApplicant } from '../setup/admission/applicant-server.ts';
 import { encodeMessage } from '../setup/admission/messages.ts';

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
+import { type LinkRule, policyOf } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
-import { type LinkRule, policyOf } from '../../platform/p2p/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';

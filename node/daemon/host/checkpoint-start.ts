@@ -1,8 +1,8 @@
 /** Downloads a checkpoint before the node is assembled, over an outbound-only network of its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { addressOptions } from '../../platform/p2p/addresses/listen-address.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
-import { addressOptions } from '../../platform/p2p/listen-address.ts';
 import { createNetwork } from '../../platform/p2p/network.ts';
 import { fromHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { waitUntilRecorded } from '../../platform/files/launch-gate.ts';
 import { asPathError } from '../../platform/files/path-errors.ts';
-import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
+import { isEndedLink } from '../../platform/p2p/transport/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { locateAsset, locateProgram } from '../../platform/util/program-url.ts';

@@ -5,7 +5,7 @@ import { connect } from '../../home/metering/connection.ts';
 import { brokerPassword } from '../../home/metering/credentials.ts';
 import { silentLog as log } from '../../home/metering/testing/helpers.ts';
 import { listenHost } from '../../inputs/config/fields.ts';
-import { listenAddress } from '../../platform/p2p/listen-address.ts';
+import { listenAddress } from '../../platform/p2p/addresses/listen-address.ts';
 import { createTestCluster } from '../../platform/p2p/testing/nodes.ts';
 import { listenerUrl } from '../../platform/util/hosts.ts';
 import { until } from '../../platform/util/testing/until.ts';

@@ -2,7 +2,7 @@
 
 import type { Core } from '../../chain/core/node.ts';
 import { deliveryStartMs, stepAt } from '../../chain/market/windows.ts';
-import { isCutting, type LinkRule } from '../../platform/p2p/link-rules.ts';
+import { isCutting, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import { chainClock, repeatEvery } from '../../platform/time/clock.ts';
 import { reportMeterDelay } from '../../platform/time/launcher-link.ts';
 import type { Metering } from '../roles/metering/metering.ts';

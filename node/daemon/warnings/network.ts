@@ -1,7 +1,7 @@
 /** Warnings about a node that is cut off, or that others cannot reach. */
 
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
-import { DIAL_RESULTS } from '../../platform/p2p/dial-results.ts';
+import { DIAL_RESULTS } from '../../platform/p2p/addresses/dial-results.ts';
 import type { NetworkDiagnosis } from '../../platform/p2p/interface.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';

@@ -1,6 +1,6 @@
 /** A partition that was injected into this node's links, as the cause of other warnings. */
 
-import type { LinkRule } from '../../platform/p2p/link-rules.ts';
+import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 

@@ -3,9 +3,9 @@ import { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import { until } from '../util/testing/until.ts';
-import { hashMessage } from './gossip.ts';
-import { flushWrites } from './muxer.ts';
+import { hashMessage } from './gossip/gossip.ts';
 import { bytesOf, createTestCluster, type TestNode, type TestOptions } from './testing/nodes.ts';
+import { flushWrites } from './transport/muxer.ts';
 
 const cluster = createTestCluster();
 afterEach(async () => {

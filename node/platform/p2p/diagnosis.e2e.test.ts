@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../util/testing/until.ts';
-import { classifyDialError } from './dial-results.ts';
-import { withDeadline } from './frames.ts';
-import { isPrivateAddress } from './private-address.ts';
+import { classifyDialError } from './addresses/dial-results.ts';
+import { isPrivateAddress } from './addresses/private-address.ts';
 import { testMembership } from './testing/membership.ts';
 import { createTestCluster } from './testing/nodes.ts';
+import { withDeadline } from './transport/frames.ts';
 
 const cluster = createTestCluster();
 afterEach(async () => {

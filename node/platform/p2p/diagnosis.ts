@@ -1,13 +1,13 @@
 /** The state of a node's links, as far as a user may need to act on it. */
-import type { AddressBook, BookEntry } from './address-book.ts';
-import { parseAddress } from './addresses.ts';
-import type { Admission } from './admission.ts';
-import type { DialResult, SeedStatus } from './dial-results.ts';
-import type { Gate } from './gate.ts';
+import type { AddressBook, BookEntry } from './addresses/address-book.ts';
+import { parseAddress } from './addresses/addresses.ts';
+import type { DialResult, SeedStatus } from './addresses/dial-results.ts';
+import type { RelayClient } from './dialling/relay.ts';
 import type { NetworkDiagnosis } from './interface.ts';
-import type { Links } from './links.ts';
+import type { Admission } from './membership/admission.ts';
 import type { Node } from './node.ts';
-import type { RelayClient } from './relay.ts';
+import type { Gate } from './peers/gate.ts';
+import type { Links } from './peers/links.ts';
 import type { Settings } from './settings.ts';
 import type { PortMapping } from './upnp/port-mapping.ts';
 

@@ -1,5 +1,5 @@
 import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
-import type { SeedStatus } from './dial-results.ts';
+import type { SeedStatus } from './addresses/dial-results.ts';
 
 /** The host's validation result for a gossip message: forward, drop silently, or drop and penalise the sender. */
 export type GossipVerdict = 'accept' | 'ignore' | 'reject';

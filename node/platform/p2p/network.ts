@@ -1,15 +1,14 @@
 import '../util/polyfill.ts';
 import { setMaxListeners } from 'node:events';
 import { WattmeshError } from '../util/errors.ts';
-import type { AddressBook } from './address-book.ts';
-import { createAddressBook } from './address-book.ts';
-import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from './address-frame.ts';
-import { type Admission, createAdmission, OPEN_ADMISSION } from './admission.ts';
+import type { AddressBook } from './addresses/address-book.ts';
+import { createAddressBook } from './addresses/address-book.ts';
+import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from './addresses/address-frame.ts';
 import { diagnoseNetwork } from './diagnosis.ts';
-import { createDialer, type Dialer } from './dialer.ts';
-import type { Gate } from './gate.ts';
-import { createGate } from './gate.ts';
-import { GENESIS_LIMITS, GENESIS_PROTOCOL_ID } from './genesis-protocol.ts';
+import { createDialer, type Dialer } from './dialling/dialer.ts';
+import { reach } from './dialling/reach.ts';
+import type { RelayClient } from './dialling/relay.ts';
+import { createMessages, type Messages } from './gossip/messages.ts';
 import { identityFromBytes } from './identity.ts';
 import type {
   Network,
@@ -18,23 +17,24 @@ import type {
   ProtocolLimits,
   RequestOptions,
 } from './interface.ts';
-import type { LinkParts, Links } from './links.ts';
-import { createLinks } from './links.ts';
-import { type Liveness, watchLiveness } from './liveness.ts';
-import { createMessages, type Messages } from './messages.ts';
+import { type Admission, createAdmission, OPEN_ADMISSION } from './membership/admission.ts';
+import { GENESIS_LIMITS, GENESIS_PROTOCOL_ID } from './membership/genesis-protocol.ts';
+import { guardStreams } from './membership/stream-guard.ts';
 import type { Names } from './names.ts';
 import { createNames } from './names.ts';
 import type { Node } from './node.ts';
 import { createNode } from './node.ts';
+import type { Gate } from './peers/gate.ts';
+import { createGate } from './peers/gate.ts';
+import type { LinkParts, Links } from './peers/links.ts';
+import { createLinks } from './peers/links.ts';
+import { type Liveness, watchLiveness } from './peers/liveness.ts';
 import { createPenalties } from './penalties.ts';
-import { reach } from './reach.ts';
-import type { RelayClient } from './relay.ts';
-import { createRequests, type Requests } from './requests.ts';
+import { createRequests, type Requests } from './requests/requests.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
-import { guardStreams } from './stream-guard.ts';
+import { createWire } from './transport/wire.ts';
 import type { PortMapping } from './upnp/port-mapping.ts';
-import { createWire } from './wire.ts';
 
 interface Parts {
   settings: Settings;
@@ -53,11 +53,11 @@ interface Parts {
 }
 
 /** Only development nodes load the fault injector. */
-const loadFaults = () => import('./faulty-transport.ts');
+const loadFaults = () => import('./faults/faulty-transport.ts');
 
 async function loadRelay(settings: Settings) {
   const isNeeded = settings.servesRelay || settings.usesRelays || settings.membership !== null;
-  return isNeeded ? (await import('./relay.ts')).createRelay(settings) : null;
+  return isNeeded ? (await import('./dialling/relay.ts')).createRelay(settings) : null;
 }
 
 async function loadPortMapping(settings: Settings): Promise<PortMapping | null> {
@@ -134,7 +134,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     settings,
     names,
     node,
-    admission,
+    isMember: (connection) => admission.standing(connection) === 'member',
     links,
     stopping: stopping.signal,
   });

@@ -9,15 +9,15 @@ import { ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { gossipService } from './gossip.ts';
-import { loadIdentityKey, noiseCrypto } from './handshake.ts';
+import { gossipService } from './gossip/gossip.ts';
 import type { GossipRouter } from './internals/gossip-router.ts';
 import { skipUnreadPeerData } from './internals/peer-store.ts';
-import { createMuxerFactory } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
 import { MAX_DIALS, type Settings } from './settings.ts';
-import type { Wire } from './wire.ts';
+import { loadIdentityKey, noiseCrypto } from './transport/handshake.ts';
+import { createMuxerFactory } from './transport/muxer.ts';
+import type { Wire } from './transport/wire.ts';
 
 /** Components that libp2p hands only to services. */
 interface Components {

@@ -1,6 +1,6 @@
 import { WattmeshError } from '../util/errors.ts';
-import { MAX_GENESIS_BYTES } from './genesis-protocol.ts';
 import type { NetworkOptions } from './interface.ts';
+import { MAX_GENESIS_BYTES } from './membership/genesis-protocol.ts';
 
 /** The options with every default filled in. */
 export type Settings = Required<NetworkOptions>;

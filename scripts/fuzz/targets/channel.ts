@@ -1,5 +1,9 @@
 /** The frames of a request channel, split anywhere, against a parser that sees all bytes at once. */
-import { createFrameReader, encodeFrame, FRAME_KINDS } from '../../../node/platform/p2p/channel-frames.ts';
+import {
+  createFrameReader,
+  encodeFrame,
+  FRAME_KINDS,
+} from '../../../node/platform/p2p/requests/channel-frames.ts';
 import { concatBytes, toHex } from '../../../node/platform/util/bytes.ts';
 import { invariant, type Target } from '../interface.ts';
 

@@ -2,14 +2,14 @@
 
 import type { Stream } from '@libp2p/interface';
 import fc from 'fast-check';
-import { createAddressBook } from '../../../node/platform/p2p/address-book.ts';
+import { createAddressBook } from '../../../node/platform/p2p/addresses/address-book.ts';
 import {
   decodeAddresses,
   encodeAddresses,
   MAX_ADVERTISED_ADDRESSES,
-} from '../../../node/platform/p2p/address-frame.ts';
-import { parseAddress, parseAdvertisedAddress } from '../../../node/platform/p2p/addresses.ts';
-import { encodeLength, faultOf, frameStream } from '../../../node/platform/p2p/frames.ts';
+} from '../../../node/platform/p2p/addresses/address-frame.ts';
+import { parseAddress, parseAdvertisedAddress } from '../../../node/platform/p2p/addresses/addresses.ts';
+import { encodeLength, faultOf, frameStream } from '../../../node/platform/p2p/transport/frames.ts';
 import { concatBytes, equalBytes } from '../../../node/platform/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';

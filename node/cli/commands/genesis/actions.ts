@@ -12,7 +12,7 @@ import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { unusedKeyWarnings } from '../../../inputs/community/file/unused-keys.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { isPrivateAddress } from '../../../platform/p2p/private-address.ts';
+import { isPrivateAddress } from '../../../platform/p2p/addresses/private-address.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { LinkRule } from '../../../platform/p2p/link-rules.ts';
+import type { LinkRule } from '../../../platform/p2p/faults/link-rules.ts';
 import type { DevControls } from '../../access/node-access.ts';
 import { createFixture, type Fixture } from '../testing/access.ts';
 

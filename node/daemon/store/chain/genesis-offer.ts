@@ -7,7 +7,7 @@ import {
 } from '../../../chain/protocol/genesis-file.ts';
 import { PROTOCOL_VERSION } from '../../../chain/protocol/types.ts';
 import { genesisVersion, isKnownVersion } from '../../../chain/protocol/versions.ts';
-import { MAX_GENESIS_BYTES } from '../../../platform/p2p/genesis-protocol.ts';
+import { MAX_GENESIS_BYTES } from '../../../platform/p2p/membership/genesis-protocol.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /** Encodes the document with its protocol version. Null if it exceeds the size that peers accept. */

@@ -4,10 +4,9 @@
  */
 import type { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import type { PeerId } from '@libp2p/interface';
-import { asError } from '../frames.ts';
 import type { Log } from '../interface.ts';
-import type { Links } from '../links.ts';
 import { POINTS } from '../penalties.ts';
+import { asError } from '../transport/frames.ts';
 import type { GossipRouter } from './gossip-router.ts';
 
 interface Frame {
@@ -27,6 +26,11 @@ interface FrameReader {
   handlePeerReadStreamError(error: Error, peerId: PeerId, stream: InboundStream): void;
 }
 
+interface Sanctions {
+  penalise(peerId: string, points: number, reason: string): void;
+  cut(peerId: string, reason: string): void;
+}
+
 /** Not penalised: the same library can exceed our limits on a busy node. */
 const LIMIT_ERRORS = new Set(['MaxLengthError', 'MaxSizeError']);
 /** Errors that make the stream unreadable: a frame's length prefix is invalid or over the limit. */
@@ -39,7 +43,7 @@ const LENGTH_ERRORS = new Set([
 /** Penalises undecodable frames and disconnects senders of oversized ones. Call once, before the node starts. */
 export function watchGossipFrames(
   router: GossipRouter,
-  links: Pick<Links, 'penalise' | 'cut'>,
+  links: Sanctions,
   log: Log,
   onFrame: (from: string, rpc: RPC) => void,
 ): void {

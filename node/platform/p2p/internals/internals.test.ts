@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import { yamux } from '@libp2p/yamux';
 import { expect, test } from 'vitest';
-import { gossipService } from '../gossip.ts';
+import { gossipService } from '../gossip/gossip.ts';
 import { createNames } from '../names.ts';
 import { watchGossipFrames } from './gossip-frames.ts';
 import { getClientStore } from './relay-stores.ts';

@@ -2,7 +2,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, expect, test, vi } from 'vitest';
-import { createRelay } from '../relay.ts';
+import { createRelay } from '../dialling/relay.ts';
 
 const MINUTE_MS = 60_000;
 

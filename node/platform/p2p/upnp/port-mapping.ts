@@ -1,10 +1,10 @@
 /** Asks the home's router, by UPnP, to forward the announced ports to this node. Loaded only for `p2p.upnp`. */
 import { isIPv4 } from 'node:net';
 import { multiaddr } from '@multiformats/multiaddr';
-import { asError } from '../frames.ts';
+import { isPrivateAddress } from '../addresses/private-address.ts';
 import type { PortMappingFailure } from '../interface.ts';
-import { isPrivateAddress } from '../private-address.ts';
 import type { Settings } from '../settings.ts';
+import { asError } from '../transport/frames.ts';
 import { readField } from './documents.ts';
 import { ActionRefused, callAction, type Gateway, openGateway, searchGateway } from './gateway.ts';
 

@@ -1,0 +1,46 @@
+import type { ConnectionGater } from '@libp2p/interface';
+import type { LinkDirection, LinkPolicy, LinkShape } from '../interface.ts';
+import type { Penalties } from '../penalties.ts';
+import { type InboundOptions, limitInbound } from './inbound-limits.ts';
+
+/** Allows or denies links. Checks in order: link policy, admission, bans, connection limit. */
+export interface Gate {
+  /** Not admitted, banned, or denied by the link policy. */
+  denies(peerId: string, direction: LinkDirection): boolean;
+  /** Traffic shaping that the link policy applies to a peer. */
+  shape(peerId: string): LinkShape | null;
+  setPolicy(policy: LinkPolicy): void;
+  readonly gater: ConnectionGater;
+}
+
+export function createGate(
+  options: InboundOptions & {
+    penalties: Penalties;
+    policy: LinkPolicy;
+    admits: (peerId: string) => boolean;
+  },
+): Gate {
+  const { penalties, admits, log } = options;
+  let policy = options.policy;
+  const denies = (peerId: string, direction: LinkDirection): boolean =>
+    policy.denies(peerId, direction) || !admits(peerId) || penalties.isBanned(peerId);
+  const refuses = (peerId: string, direction: LinkDirection): boolean => {
+    if (!denies(peerId, direction)) return false;
+    log('debug', 'link refused', { peerId, direction });
+    return true;
+  };
+
+  return {
+    denies,
+    shape: (peerId) => policy.shape?.(peerId) ?? null,
+    setPolicy: (next) => {
+      policy = next;
+    },
+    gater: {
+      ...limitInbound(options),
+      denyDialPeer: (peer) => refuses(peer.toString(), 'outbound'),
+      denyInboundEncryptedConnection: (peer) => refuses(peer.toString(), 'inbound'),
+      denyOutboundEncryptedConnection: (peer) => refuses(peer.toString(), 'outbound'),
+    },
+  };
+}
