@@ -1,6 +1,6 @@
 import { parse } from 'csv-parse/sync';
 import { expect, it } from 'vitest';
-import type { FigureData } from '../../outputs/reports/html/data.ts';
+import type { ChartData } from '../../outputs/reports/html/data.ts';
 import { installHasher } from '../../platform/crypto/hasher.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { studyCommunity } from './market/community.ts';
@@ -21,7 +21,7 @@ it.each([5, 6])('streams rows that balance and add up to the outcome under proto
     new AbortController().signal,
   );
   const pieces = files.get('prosumer_stats.csv')!;
-  const figures: FigureData = JSON.parse(files.get('figures.json')!.join(''));
+  const figures: ChartData = JSON.parse(files.get('figures.json')!.join(''));
   expect(figures.steps).toHaveLength(24);
   expect(pieces).toHaveLength(1 + 24);
   const rows = parse<Record<string, number>>(pieces.join(''), { columns: true, cast: true });

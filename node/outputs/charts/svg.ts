@@ -1,8 +1,8 @@
-/** Renders a figure to a standalone SVG document without a browser. */
+/** Renders a chart to a standalone SVG document without a browser. */
 
 import { init, setPlatformAPI } from 'echarts/core';
 import { escapeMarkup } from '../../platform/util/text.ts';
-import { figureLayout } from './figure-option.ts';
+import { layOutChart } from './report-option.ts';
 import type { ChartSpec } from './spec.ts';
 
 // ECharts' built-in estimate is too narrow for fonts such as DejaVu Sans, so labels would overlap.
@@ -12,7 +12,7 @@ setPlatformAPI({
 
 /** Deterministic. `id` prefixes element IDs and must be unique within a page. */
 export function renderSvg(id: string, title: string, spec: ChartSpec): string {
-  const { option, size } = figureLayout(title, spec);
+  const { option, size } = layOutChart(title, spec);
   const chart = init(null, null, { renderer: 'svg', ssr: true, ...size });
   try {
     chart.setOption({ ...option, dataZoom: [] });

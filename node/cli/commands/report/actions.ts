@@ -18,13 +18,13 @@ export function writeReport(
   args: { folder: string; out?: string | undefined; language?: Language | undefined },
   readViewer = bundledViewer,
 ): string {
-  const { html, figures } = renderReport(readReportInput(args.folder), readViewer(), args.language);
+  const { html, charts } = renderReport(readReportInput(args.folder), readViewer(), args.language);
   const path = resolve(args.out ?? join(args.folder, 'report.html'));
-  const charts = args.out === undefined ? figures.map(({ name, svg }) => [`figures/${name}.svg`, svg]) : [];
+  const chartFiles = args.out === undefined ? charts.map(({ name, svg }) => [`figures/${name}.svg`, svg]) : [];
 
   const [written] = writeOutFiles(makeOutFolder(dirname(path)), {
     [basename(path)]: html,
-    ...Object.fromEntries(charts),
+    ...Object.fromEntries(chartFiles),
   });
   return written!;
 }

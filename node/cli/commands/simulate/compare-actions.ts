@@ -2,7 +2,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
-import { compareFigures } from '../../../lab/studies/compare/figures.ts';
+import { drawComparison } from '../../../lab/studies/compare/charts.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
 import {
   type CompareChoice,
@@ -20,7 +20,7 @@ import { planThreads } from '../../../lab/studies/compare/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
-import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
+import { drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -120,13 +120,13 @@ export async function compare(args: CompareArguments): Promise<void> {
     ...compareDocument(choice, comparison),
     ...(customPolicies.length > 0 && { customPolicies }),
   };
-  const figures = [...compareFigures(document), ...notebookFigures(comparison.figures)];
+  const charts = [...drawComparison(document), ...drawNotebookCharts(comparison.figures)];
   const paths = writeOutFiles(folder, {
     'compare.csv': compareCsv(document),
     'compare.json': jsonText(document),
     'compare.md': compareMarkdown(document),
     'figures.json': jsonText(comparison.figures),
-    ...Object.fromEntries(figures.map(({ name, svg }) => [`figures/${name}.svg`, svg])),
+    ...Object.fromEntries(charts.map(({ name, svg }) => [`figures/${name}.svg`, svg])),
   });
   const print = args.json ? printNote : printLine;
   for (const line of [
@@ -135,7 +135,7 @@ export async function compare(args: CompareArguments): Promise<void> {
     'Savings and members worse off count the energy in stores at both ends of the run.',
     `For a policy's effect, see "Difference from ${document.reference}" in compare.md, which pairs the seeds.`,
     ...paths.slice(0, 4),
-    `${figures.length} figures in ${folder}/figures`,
+    `${charts.length} figures in ${folder}/figures`,
   ]) {
     print(line);
   }

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findPreset } from '../../../chain/protocol/presets/presets.ts';
 import { BASELINES } from '../../../home/analytics/baselines/baselines.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
-import { compareFigures } from '../../../lab/studies/compare/figures.ts';
+import { drawComparison } from '../../../lab/studies/compare/charts.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
 import { type CompareChoice, runComparison } from '../../../lab/studies/compare/run.ts';
 import { compareCsv, compareDocument, compareMarkdown } from '../../../lab/studies/compare/table.ts';
@@ -13,7 +13,7 @@ import { knowledgeOf } from '../../../lab/studies/market/community.ts';
 import { jsonText } from '../../../lab/studies/market/files.ts';
 import { readReportInput } from '../../../lab/studies/report/read.ts';
 import { parseCsv } from '../../../outputs/reports/html/chain.ts';
-import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
+import { drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { report } from '../report/actions.ts';
 
@@ -111,7 +111,7 @@ describe('simulate compare', () => {
   it('draws every figure of the notebook from sums that add up', async () => {
     const { comparison, document } = await compared();
     const { figures } = comparison;
-    const drawn = notebookFigures(figures).map(({ name }) => name.slice(0, 2));
+    const drawn = drawNotebookCharts(figures).map(({ name }) => name.slice(0, 2));
     expect(drawn.slice(0, 2)).toEqual(['00', '00']);
     expect(drawn.slice(2)).toEqual(Array.from({ length: 15 }, (_, i) => String(i + 1).padStart(2, '0')));
     const local = figures.steps.reduce((sum, { localWh }) => sum + localWh, 0);
@@ -119,7 +119,7 @@ describe('simulate compare', () => {
     expect(figures.betweenWh.flat().reduce((sum, wh) => sum + wh, 0)).toBe(local);
     expect(figures.members.reduce((sum, { localBoughtWh }) => sum + localBoughtWh, 0)).toBe(local);
     for (const block of figures.blocks) expect(block.leadingZerosHex).toBeGreaterThanOrEqual(3);
-    for (const { svg } of [...notebookFigures(figures), ...compareFigures(document)]) {
+    for (const { svg } of [...drawNotebookCharts(figures), ...drawComparison(document)]) {
       expect(svg).toMatch(/^<svg [^>]+>/);
       expect(svg).not.toMatch(/NaN|undefined|<script/);
     }
@@ -197,7 +197,7 @@ describe('report', () => {
     expect(page.replace('<script>viewer()</script>', '')).not.toMatch(
       /<script|https?:|src=|@import|url\((?!#)/,
     );
-    expect(page.match(/<figure>/g)).toHaveLength(17 + compareFigures(document).length);
+    expect(page.match(/<figure>/g)).toHaveLength(17 + drawComparison(document).length);
     expect(page).toContain('mid-market-rate + maximise-p2p: members saved');
     expect(page).toContain('Market studies do not mine');
     expect(page).not.toContain('figures are unavailable');

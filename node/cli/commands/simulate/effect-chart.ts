@@ -9,7 +9,7 @@ export async function writeEffectChart(
   { customPolicy, regulator }: Pick<Summary, 'customPolicy' | 'regulator'>,
 ): Promise<string[]> {
   if (customPolicy === undefined || regulator?.effect == null) return [];
-  const { effectFigures } = await import('../../../lab/studies/objectives/figure.ts');
-  const files = effectFigures(regulator).map(({ name, svg }) => [`${name}.svg`, svg]);
+  const { drawPolicyEffect } = await import('../../../lab/studies/objectives/chart.ts');
+  const files = drawPolicyEffect(regulator).map(({ name, svg }) => [`${name}.svg`, svg]);
   return writeOutFiles(makeOutFolder(folder), Object.fromEntries(files));
 }

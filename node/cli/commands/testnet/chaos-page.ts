@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChaosReport, figureRows } from '../../../../testnet/chaos/report.ts';
 import type { Timeline } from '../../../../testnet/chaos/run.ts';
-import { figureHtml, tableHtml } from '../../../lab/studies/report/elements.ts';
+import { chartHtml, tableHtml } from '../../../lab/studies/report/elements.ts';
 import { paragraphs, reportDocument } from '../../../lab/studies/report/first-page/html.ts';
-import { colourAt, figure } from '../../../outputs/reports/html/figures.ts';
+import { colourAt, drawChart } from '../../../outputs/reports/html/charts.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { bundledViewer } from '../report/actions.ts';
 
@@ -32,8 +32,8 @@ function drawHeights({ samples, events }: Timeline): string {
   }));
 
   const caption = `Nodes on one chain share a line, and a gap means that the node did not answer. ${marks.length > MAX_MARKS ? '' : 'The numbers are those of the events below.'}`;
-  return figureHtml(
-    figure('heights', 'Height of each node', caption, {
+  return chartHtml(
+    drawChart('heights', 'Height of each node', caption, {
       kind: 'xy',
       x: { name: 'seconds' },
       y: { name: 'height', integer: true },

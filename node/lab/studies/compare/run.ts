@@ -16,7 +16,7 @@ import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts'
 import { createStoreTally } from '../../../home/analytics/kpi/stores.ts';
 import { policyChoiceOf } from '../../../inputs/community/policy-choice.ts';
 import { formatStartDate } from '../../../inputs/community/run-start.ts';
-import type { FigureData } from '../../../outputs/reports/html/data.ts';
+import type { ChartData } from '../../../outputs/reports/html/data.ts';
 import type { PolicyReport } from '../../../outputs/reports/policy.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
@@ -31,7 +31,7 @@ import {
   type StudiedCommunity,
 } from '../market/community.ts';
 import type { CommunityOptions } from '../market/drawn-community.ts';
-import { figureDataOf } from '../market/figures.ts';
+import { collectChartData } from '../market/chart-data.ts';
 import { createPredictionTracker } from '../market/prediction-accuracy.ts';
 import { schemeOfRule } from '../market/replica.ts';
 import { runStudy, type SettledStep } from '../market/run.ts';
@@ -85,8 +85,8 @@ export interface SchemeRuns {
 
 export interface Comparison {
   readonly schemes: readonly SchemeRuns[];
-  /** Figure data from the reference run of the first seed. */
-  readonly figures: FigureData;
+  /** Chart data from the reference run of the first seed. */
+  readonly figures: ChartData;
   readonly date: string;
   readonly steps: number;
   readonly members: number;
@@ -271,7 +271,7 @@ export async function runComparison(
   const title = `${community.preset.name}, seed ${community.seed}, ${REFERENCE_RULE} without a policy`;
   return {
     schemes,
-    figures: figureDataOf({ genesis, preset: community.preset, seed: community.seed }, steps, title),
+    figures: collectChartData({ genesis, preset: community.preset, seed: community.seed }, steps, title),
     date: formatStartDate(genesis),
     steps: community.exogenous.steps,
     members: genesis.members.length,

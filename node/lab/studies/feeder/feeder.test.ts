@@ -10,7 +10,7 @@ import { STREET_TABLES, writePandapower } from '../../../inputs/feeder/testing/p
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
 import { createFeederEvaluation } from './evaluate.ts';
-import { drawFeeder } from './figures.ts';
+import { drawFeeder } from './charts.ts';
 import { createPowerFlow } from './power-flow.ts';
 
 const cable = (from, to, metres, ohmPerKm, reactanceOhmPerKm, maxAmperes) => ({

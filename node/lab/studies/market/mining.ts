@@ -7,7 +7,7 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { drawHashPowers } from '../../../inputs/community/community.ts';
 import { FLOOR_HEX_ZEROS } from '../../../inputs/config/seed-config-keys.ts';
-import type { FigureBlock } from '../../../outputs/reports/html/data.ts';
+import type { ChartBlock } from '../../../outputs/reports/html/data.ts';
 import type { SettledStep } from '../market/run.ts';
 
 interface Found {
@@ -37,7 +37,7 @@ export function raceForBlocks(
   steps: readonly SettledStep[],
   seed: bigint,
   zeros = FLOOR_HEX_ZEROS,
-): FigureBlock[] {
+): ChartBlock[] {
   const powers = drawHashPowers(genesis.miners.length, seed);
   const names = genesis.miners.map(({ member }) => accountName(member));
   const declared = Object.fromEntries(names.map((name, i) => [name, powers[i]!]));

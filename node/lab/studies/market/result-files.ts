@@ -1,4 +1,4 @@
-/** The CSV and figure files of a market-only study, written as its steps settle. */
+/** The CSV and chart files of a market-only study, written as its steps settle. */
 
 import { calendarMs, openSteps } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
@@ -11,12 +11,12 @@ import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import { memberNames } from '../../../inputs/community/file/plan.ts';
 import { createProsumerRows, PROSUMER_HEADER } from '../../../outputs/reports/chain/csv.ts';
-import type { FigureMember, FigureStep } from '../../../outputs/reports/html/data.ts';
+import type { ChartMember, ChartStep } from '../../../outputs/reports/html/data.ts';
 import { listForecasts } from '../../../outputs/reports/html/data.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
 import type { StudiedCommunity } from './community.ts';
-import { createFigureCollector } from './figures.ts';
+import { createChartCollector } from './chart-data.ts';
 import type { WriteResult } from './files.ts';
 import type { SettledStep } from './run.ts';
 
@@ -65,7 +65,7 @@ const STEP_COLUMNS = [
   'shared_wh',
 ] as const;
 
-function memberRow(bill: MemberBill, member: FigureMember, part: SavingParts): CsvCell[] {
+function memberRow(bill: MemberBill, member: ChartMember, part: SavingParts): CsvCell[] {
   const { neighbourhood, pvWp, batteryWh, localBoughtWh, gridBoughtWh, gridSoldWh } = member;
   const { costNanoEur, gridOnlyNanoEur, savingsNanoEur, withoutBatteryNanoEur } = bill;
   const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = part;
@@ -96,7 +96,7 @@ function memberRow(bill: MemberBill, member: FigureMember, part: SavingParts): C
   ];
 }
 
-function stepRow(at: FigureStep): CsvCell[] {
+function stepRow(at: ChartStep): CsvCell[] {
   return [
     at.step,
     new Date(at.startMs).toISOString(),
@@ -125,7 +125,7 @@ export function createResultFiles(
   const { genesis, preset, seed, exogenous, source } = community;
   const names = memberNames(source?.plan);
   const breakdown = createSavingsTracker(genesis.members.length);
-  const figures = createFigureCollector(community);
+  const collector = createChartCollector(community);
 
   const calendar = {
     startMs: calendarMs(genesis, 0),
@@ -150,16 +150,16 @@ export function createResultFiles(
       bidReferences.set(step, referenceOf(view, step));
     },
     add(settled: SettledStep, step: CommunityStep): void {
-      const figure = figures.add(settled, step);
+      const chartStep = collector.add(settled, step);
       breakdown.add(settled);
 
       write('prosumer_stats.csv', rowsOf(settled, sanctions));
       bidReferences.delete(settled.step);
-      write('steps.csv', csvText(STEP_COLUMNS, [stepRow(figure)], { header: false }));
-      write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(figure)}`);
+      write('steps.csv', csvText(STEP_COLUMNS, [stepRow(chartStep)], { header: false }));
+      write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(chartStep)}`);
     },
     finish(bills: readonly MemberBill[], pairs: readonly PricePair[]): void {
-      const data = figures.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`);
+      const data = collector.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`);
       write('figures.json', `\n],${JSON.stringify({ ...data, forecasts: listForecasts(pairs) }).slice(1)}\n`);
 
       const rows = bills.map((bill) => [

@@ -100,7 +100,7 @@ export async function runPlan(
 
   const { report, today } = plan;
   const { sweep, currency } = report;
-  const figures = sweep === null ? [] : (await import('./sweep-figures.ts')).sweepFigures(sweep, currency);
+  const charts = sweep === null ? [] : (await import('./sweep-charts.ts')).drawSweep(sweep, currency);
   const language = options.language ?? today.community.plan.file.billing?.language ?? 'en';
 
   for (const name of SWEEP_FILES) rmSync(join(folder, name), { force: true });
@@ -109,8 +109,8 @@ export async function runPlan(
     'variants.csv': csvOf(variantRows(report)),
     'members.csv': csvOf(memberRows(report)),
     ...(sweep && { 'sweep.csv': csvOf(sweepRows(sweep)) }),
-    ...Object.fromEntries(figures.map(({ name, svg }) => [`${name}.svg`, svg])),
-    'report.html': planPage(plan, figures, language),
+    ...Object.fromEntries(charts.map(({ name, svg }) => [`${name}.svg`, svg])),
+    'report.html': planPage(plan, charts, language),
   });
   return { ...plan, paths };
 }

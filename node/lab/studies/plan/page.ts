@@ -2,9 +2,9 @@
 
 import { CLIMATE_CREDIT } from '../../../inputs/community/climate/normals.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
-import type { Figure } from '../../../outputs/reports/html/figures.ts';
+import type { ReportChart } from '../../../outputs/reports/html/charts.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
-import { figureHtml, tableHtml } from '../report/elements.ts';
+import { chartHtml, tableHtml } from '../report/elements.ts';
 import { list, paragraphs, reportDocument } from '../report/first-page/html.ts';
 import type { FirstPage, FirstPageVariant, SupplierPrices } from '../savings/first-page-types.ts';
 import { equipmentOf } from '../savings/members.ts';
@@ -111,7 +111,7 @@ function variantHtml(report: PlanReport, variant: ComparedVariant): string[] {
   ];
 }
 
-function appendixOf(report: PlanReport, figures: readonly Figure[]): string[] {
+function appendixOf(report: PlanReport, charts: readonly ReportChart[]): string[] {
   const { sweep, warnings, currency } = report;
   const today = report.variants[0]!;
   const compared = comparedVariants(report);
@@ -131,7 +131,7 @@ function appendixOf(report: PlanReport, figures: readonly Figure[]): string[] {
       : [
           heading(3, 'Sizes'),
           paragraphs(sweepSentences(sweep, currency)),
-          ...figures.map(figureHtml),
+          ...charts.map(chartHtml),
           tableHtml(sweepTable(sweep, today)),
         ]),
     heading(3, `Costs and energy from ${report.from} to ${report.to}`),
@@ -148,7 +148,7 @@ function appendixOf(report: PlanReport, figures: readonly Figure[]): string[] {
   ];
 }
 
-export function planPage(plan: Plan, figures: readonly Figure[], language: Language): string {
+export function planPage(plan: Plan, charts: readonly ReportChart[], language: Language): string {
   const { report, basis, options } = plan;
   const usesTable = [basis.today, ...options.map((option) => option.basis)].some(
     ({ climates }) => climates.length > 0,
@@ -159,6 +159,6 @@ export function planPage(plan: Plan, figures: readonly Figure[], language: Langu
     firstPage: buildFirstPage(plan),
     language,
     title: `Plan for ${report.name}`,
-    appendixHtml: [...appendixOf(report, figures), credit].join('\n'),
+    appendixHtml: [...appendixOf(report, charts), credit].join('\n'),
   });
 }

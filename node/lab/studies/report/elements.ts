@@ -1,8 +1,8 @@
-/** Tables and figures of a report's appendix. */
+/** Tables and charts of a report's appendix. */
 
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { chartTable } from '../../../outputs/charts/text.ts';
-import type { Figure } from '../../../outputs/reports/html/figures.ts';
+import type { ReportChart } from '../../../outputs/reports/html/charts.ts';
 import { row, table } from '../../../outputs/reports/statement/markup.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { paragraphs } from './first-page/html.ts';
@@ -12,7 +12,7 @@ export function tableHtml({ columns, rows }: Table): string {
   return `<div class="wide" tabindex="0">${table(columns.map(escapeMarkup), body)}</div>`;
 }
 
-export function figureHtml({ title, caption, chart, svg }: Figure): string {
+export function chartHtml({ title, caption, chart, svg }: ReportChart): string {
   const values = tableHtml(chartTable(chart));
   const inline = svg.replace(/ xmlns(:xlink)?="[^"]*"/g, '');
   const plot = `<div data-chart="${escapeMarkup(JSON.stringify({ title, chart }))}">${inline}</div>

@@ -5,7 +5,7 @@ import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { computeLocalShare, includeExpelled } from '../../../outputs/reports/effect.ts';
 import { kwhText, smallAmountText } from '../../../outputs/reports/format.ts';
-import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import { type ChartData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import { countStores, type RunResult } from '../../../outputs/reports/run-sentences.ts';
 import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
@@ -41,7 +41,7 @@ const LABELS = {
 
 const LOCALES = { en: 'en-GB', de: 'de-DE', it: 'it-IT' };
 
-function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: FigureData, language: Language): string {
+function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: ChartData, language: Language): string {
   const format = new Intl.DateTimeFormat(LOCALES[language], {
     dateStyle: 'medium',
     timeStyle: 'short',
@@ -51,7 +51,7 @@ function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: FigureData, la
 }
 
 /** Summaries of earlier releases have no `figures`. */
-function readGridFigures({ figures, regulator }: RunResult, data: FigureData) {
+function readGridFigures({ figures, regulator }: RunResult, data: ChartData) {
   if (figures) return figures;
 
   const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
@@ -59,7 +59,7 @@ function readGridFigures({ figures, regulator }: RunResult, data: FigureData) {
 }
 
 /** Empty for a run without an outcome. */
-export function keyFiguresHtml(result: RunResult, data: FigureData, language: Language): string {
+export function keyFiguresHtml(result: RunResult, data: ChartData, language: Language): string {
   const { outcome, regulator } = result;
   if (!outcome || data.steps.length === 0) return '';
 

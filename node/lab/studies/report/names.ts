@@ -1,7 +1,7 @@
 /** The names under which a report shows homes. */
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { displayName } from '../../../chain/protocol/home-names.ts';
-import type { FigureData } from '../../../outputs/reports/html/data.ts';
+import type { ChartData } from '../../../outputs/reports/html/data.ts';
 import type { ReportInput } from './read.ts';
 
 export type NameOf = (id: string) => string;
@@ -22,7 +22,7 @@ export function createNamer(input: Exclude<ReportInput, { kind: 'compare' }>): N
 }
 
 /** Labels members and miners by name. */
-export function withNames(data: FigureData, nameOf: NameOf): FigureData {
+export function withNames(data: ChartData, nameOf: NameOf): ChartData {
   const renameKeys = (byId: Record<string, number>) =>
     Object.fromEntries(Object.entries(byId).map(([id, value]) => [nameOf(id), value]));
 

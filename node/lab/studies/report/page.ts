@@ -1,4 +1,4 @@
-/** The HTML report: one offline file with a summary, figures and metrics. Figures also display without script. */
+/** The HTML report: one offline file with a summary, charts and figures. Charts also display without script. */
 
 import { FIGURES, findFigure } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
@@ -12,15 +12,15 @@ import { describeController, tabulateController } from '../../../outputs/reports
 import { needsMoreSeeds, tabulateEffect } from '../../../outputs/reports/effect.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
-import { currencyOf, type FigureData } from '../../../outputs/reports/html/data.ts';
-import { type Figure, notebookFigures } from '../../../outputs/reports/html/figures.ts';
+import { currencyOf, type ChartData } from '../../../outputs/reports/html/data.ts';
+import { type ReportChart, drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
 import {
   drawBatteries,
   drawMap,
   drawMiners,
   drawPrices,
   drawTiers,
-} from '../../../outputs/reports/html/run-figures.ts';
+} from '../../../outputs/reports/html/run-charts.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
 import {
@@ -35,7 +35,7 @@ import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
-import { compareFigures } from '../compare/figures.ts';
+import { drawComparison } from '../compare/charts.ts';
 import {
   type CompareDocument,
   emptyNotes,
@@ -44,32 +44,32 @@ import {
   type SchemeTable,
   summaryText,
 } from '../compare/table.ts';
-import { drawFeeder } from '../feeder/figures.ts';
-import { effectFigures } from '../objectives/figure.ts';
+import { drawFeeder } from '../feeder/charts.ts';
+import { drawPolicyEffect } from '../objectives/chart.ts';
 import { energyTables } from '../savings/balance.ts';
-import { sharedEnergyFigures } from '../savings/figures.ts';
+import { drawSharedEnergy } from '../savings/charts.ts';
 import { firstPageOf } from '../savings/first-page.ts';
 import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { figureHtml, foldHtml, notesHtml, tableHtml } from './elements.ts';
+import { chartHtml, foldHtml, notesHtml, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import { keyFiguresHtml } from './key-figures.ts';
 import { createNamer, type NameOf, withNames } from './names.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 
-const money = (nanoEur: number, data: FigureData): string =>
+const money = (nanoEur: number, data: ChartData): string =>
   withCurrency(String(Math.round(nanoEur)), currencyOf(data));
-const unitText = (unit: string, data: FigureData): string => readable(unit, currencyOf(data)).unit;
+const unitText = (unit: string, data: ChartData): string => readable(unit, currencyOf(data)).unit;
 const percent = (part: number, whole: number): string =>
   whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
 
 const HOMES_UNKNOWN =
   'Load, PV and battery figures are unavailable: behind-the-meter data is not on the chain. Use wattmesh simulate run to include them.';
 
-/** Summary derived from the figure data. */
-function energySentences(data: FigureData, withTotals = true): string[] {
+/** Summary derived from the chart data. */
+function energySentences(data: ChartData, withTotals = true): string[] {
   const { steps, members, blocks, areBlocksRaced } = data;
-  const sum = (of: (step: FigureData['steps'][number]) => number) => sumBy(steps, of);
+  const sum = (of: (step: ChartData['steps'][number]) => number) => sumBy(steps, of);
   const localWh = sum(({ localWh: wh }) => wh);
   const nettedWh = sum((step) => step.nettedWh ?? 0);
   const insideWh = localWh + nettedWh;
@@ -127,7 +127,7 @@ function measureOf({ measures }: SchemeTable, key: string) {
   return measures.find((measure) => measure.key === key)!;
 }
 
-function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument, data: FigureData): string {
+function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument, data: ChartData): string {
   const text = (key: string) => {
     const { summary, unit } = measureOf(scheme, key);
     return `${summaryText(summary, unit)} ${unitText(unit, data)}`;
@@ -150,7 +150,7 @@ function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument
   return `${scheme.name}: ${saved}; costs including the fund exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
 }
 
-function compareSentences(document: CompareDocument, data: FigureData): string[] {
+function compareSentences(document: CompareDocument, data: ChartData): string[] {
   const { preset, seeds, members, schemes, forecast, sizing, pricing } = document;
   return [
     `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${periodText(document)}; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
@@ -159,10 +159,10 @@ function compareSentences(document: CompareDocument, data: FigureData): string[]
 }
 
 /** A figure's name and unit. An earlier release may have written one that the table no longer has. */
-const labelKpi = (kpi: string, unit: string, data: FigureData): string =>
+const labelKpi = (kpi: string, unit: string, data: ChartData): string =>
   `${findFigure(kpi)?.name ?? kpi} (${unitText(unit, data)})`;
 
-function compareTable(document: CompareDocument, data: FigureData): string {
+function compareTable(document: CompareDocument, data: ChartData): string {
   const { schemes } = document;
   const columns = ['metric', ...schemes.map(({ name }) => name)];
   const rows = schemes[0]!.measures.map(({ key, unit }) => [
@@ -228,7 +228,7 @@ function energyHtml(savings: SavingsReport): string {
 }
 
 /** Returns the markup of charts, and notes them for saving. */
-type Show = (figures: readonly Figure[]) => string;
+type Show = (charts: readonly ReportChart[]) => string;
 type RunInput = Exclude<ReportInput, { kind: 'compare' }>;
 
 function savingsHtml(savings: SavingsReport): string {
@@ -242,7 +242,7 @@ const MORE_SEEDS =
 
 function regulatorHtml(
   regulator: RegulatorReport | undefined,
-  { steps, locale = DEFAULT_LOCALE }: FigureData,
+  { steps, locale = DEFAULT_LOCALE }: ChartData,
   show: Show,
 ): string {
   if (regulator === undefined) return '';
@@ -261,7 +261,7 @@ function regulatorHtml(
 ${paragraphs(result)}
 ${table ? tableHtml(table) : ''}
 ${notesHtml('Payments and notes', notes)}</section>
-${show(effectFigures(regulator, firstHour))}`;
+${show(drawPolicyEffect(regulator, firstHour))}`;
 }
 
 function peaksHtml({ summary }: RunInput): string {
@@ -302,7 +302,7 @@ ${notesHtml('How the saving is counted', notes)}`;
 }
 
 /** Gives the charts the savings of the first row of figures. */
-function countStoresInFigures({ summary, figures }: RunInput): FigureData {
+function countStoresInCharts({ summary, figures }: RunInput): ChartData {
   const savings = summary.outcome?.withUnusedEnergy?.memberSavingsNanoEur;
   if (savings === undefined) return figures;
 
@@ -341,7 +341,7 @@ function feederHtml({ summary, feeder }: RunInput, show: Show): string {
 function composeRun(input: RunInput, show: Show, language: Language | undefined) {
   const { savings, regulator } = input.summary;
   const nameOf = createNamer(input);
-  const counted = countStoresInFigures(input);
+  const counted = countStoresInCharts(input);
 
   // The savings leave out members without a household, and so do the charts.
   const homes = counted.members.filter(
@@ -367,10 +367,10 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     feederHtml(input, show),
     '<h2>Market and chain</h2>',
     show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
-    savings && isStudy ? show(sharedEnergyFigures(savings)) : '',
+    savings && isStudy ? show(drawSharedEnergy(savings)) : '',
     savings?.warnings.length ? `<h2>Notes on the input</h2>${paragraphs(savings.warnings)}` : '',
     foldHtml('The outcome in detail', outcomeHtml(input, data)),
-    foldHtml('More charts', show(notebookFigures(data))),
+    foldHtml('More charts', show(drawNotebookCharts(data))),
     foldHtml('Checks', checksTable(input)),
     savings ? foldHtml(savingsTitle(savings), savingsHtml(savings)) : '',
     foldHtml('All metrics', kpisTable(input)),
@@ -384,7 +384,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
   };
 }
 
-function outcomeHtml(input: RunInput, data: FigureData): string {
+function outcomeHtml(input: RunInput, data: ChartData): string {
   const { savings } = input.summary;
   const energy = savings ? energyHtml(savings) : '';
   return `${paragraphs([...runSentences(input), ...energySentences(data, energy === '')])}
@@ -395,10 +395,10 @@ function composeComparison(input: Extract<ReportInput, { kind: 'compare' }>, sho
   const { document, figures } = input;
   const sections = [
     paragraphs(runSentences(input)),
-    show(compareFigures(document)),
+    show(drawComparison(document)),
     `<h2>Sample run: ${escapeMarkup(figures.title)}</h2>`,
     paragraphs(energySentences(figures)),
-    show(notebookFigures(figures)),
+    show(drawNotebookCharts(figures)),
     compareTable(document, figures),
   ];
   return { title: `Comparison: ${document.preset}`, appendixHtml: sections.join('\n') };
@@ -412,14 +412,14 @@ export function renderReport(
   input: ReportInput,
   viewer: string,
   language?: Language,
-): { html: string; figures: Figure[] } {
-  const figures: Figure[] = [];
+): { html: string; charts: ReportChart[] } {
+  const charts: ReportChart[] = [];
   const show: Show = (shown) => {
-    figures.push(...shown);
-    return shown.map(figureHtml).join('\n');
+    charts.push(...shown);
+    return shown.map(chartHtml).join('\n');
   };
 
   const content =
     input.kind === 'compare' ? composeComparison(input, show) : composeRun(input, show, language);
-  return { html: reportDocument({ ...content, viewer }), figures };
+  return { html: reportDocument({ ...content, viewer }), charts };
 }

@@ -6,8 +6,8 @@ import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
-import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
-import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import { parseChartData, parseCsv } from '../../../outputs/reports/html/chain.ts';
+import { damaged, type ChartData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import type { RunOutcome } from '../../../outputs/reports/outcome.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
@@ -37,8 +37,8 @@ export interface RunSummary {
   seed: string;
   steps: number;
   warmUpDays?: number;
-  priceForecasts?: FigureData['forecasts'];
-  blocksPerMiner?: FigureData['blocksPerMiner'];
+  priceForecasts?: ChartData['forecasts'];
+  blocksPerMiner?: ChartData['blocksPerMiner'];
   nodes?: { name: string }[];
   checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
@@ -55,17 +55,17 @@ export type ReportInput =
   | {
       kind: 'run';
       summary: RunSummary;
-      figures: FigureData;
+      figures: ChartData;
       kpis: KpiRow[];
       feeder?: FeederDrawing | undefined;
     }
   | {
       kind: 'market-only';
       summary: MarketOnlySummary;
-      figures: FigureData;
+      figures: ChartData;
       feeder?: FeederDrawing | undefined;
     }
-  | { kind: 'compare'; document: CompareDocument; figures: FigureData };
+  | { kind: 'compare'; document: CompareDocument; figures: ChartData };
 
 function readText(folder: string, name: string): string {
   const path = join(folder, name);
@@ -112,7 +112,7 @@ export function readReportInput(path: string): ReportInput {
     return { kind: 'market-only', summary, feeder, figures: readJson(folder, 'figures.json') };
   if (!Array.isArray(summary.checks))
     throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
-  const figures = chainFigures({
+  const figures = parseChartData({
     title: `${summary.preset}, seed ${summary.seed}`,
     prosumers: { path: join(folder, 'prosumer_stats.csv'), text: readText(folder, 'prosumer_stats.csv') },
     blocks: { path: join(folder, 'blockchain_stats.csv'), text: readText(folder, 'blockchain_stats.csv') },

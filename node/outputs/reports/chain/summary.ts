@@ -14,7 +14,7 @@ import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
 import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
-import { type FigureForecast, listForecasts } from '../html/data.ts';
+import { type ChartForecast, listForecasts } from '../html/data.ts';
 import { outcomeLines, type RunOutcome, type RunOverview } from '../outcome.ts';
 import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
@@ -83,7 +83,7 @@ export interface Summary {
   tiers: Record<TradeKind, TierSummary>;
   netted: { energyWh: number; valueNanoEur: string };
   priceByStep: StepSummary[];
-  priceForecasts: FigureForecast[];
+  priceForecasts: ChartForecast[];
   blocks: number;
   blocksPerMiner: Record<string, number>;
   blocksMined: number;

@@ -1,4 +1,4 @@
-/** Builds figure data from prosumer_stats.csv and blockchain_stats.csv. */
+/** Builds chart data from prosumer_stats.csv and blockchain_stats.csv. */
 import { parse } from 'csv-parse/sync';
 import { unescapeFormula } from '../../../platform/files/csv-output.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
@@ -8,11 +8,11 @@ import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import {
   damaged,
   describeStores,
-  type FigureBlock,
-  type FigureData,
-  type FigureLink,
-  type FigureMember,
-  type FigureStep,
+  type ChartBlock,
+  type ChartData,
+  type ChartLink,
+  type ChartMember,
+  type ChartStep,
   rankLinks,
 } from './data.ts';
 
@@ -132,7 +132,7 @@ function gridPrice(readings: readonly Reading[], type: 'GRID_buy' | 'GRID_sell')
   return trade === undefined ? null : Math.round(trade.price_per_kWh * 1e6);
 }
 
-function balanceOf(rows: readonly Row[]): NonNullable<FigureStep['balance']> {
+function balanceOf(rows: readonly Row[]): NonNullable<ChartStep['balance']> {
   const netWh = (row: Row) => numberOf(row.import_wh) - numberOf(row.export_wh);
   const isExact = (row: Row) => row.reading_substituted !== '1' && row.metering !== 'catch-up';
   const sideWh = (sign: number) => sumBy(rows.filter(isExact), (row) => Math.max(0, sign * netWh(row)));
@@ -155,7 +155,7 @@ function ownUseWh({ row }: Reading): number {
   return Math.max(0, numberOf(row.load_wh) - importWh);
 }
 
-function stepOf(step: number, readings: readonly Reading[]): FigureStep {
+function stepOf(step: number, readings: readonly Reading[]): ChartStep {
   const sum = (of: (reading: Reading) => number) => sumBy(readings, of);
   const bought = ({ row, trades }: Reading, kinds: readonly string[]) =>
     wattHours(trades, ({ type, receiver }) => kinds.includes(type) && receiver === row.id);
@@ -193,11 +193,11 @@ function stepOf(step: number, readings: readonly Reading[]): FigureStep {
   };
 }
 
-function membersOf(readings: readonly Reading[]): FigureMember[] {
-  const members = new Map<string, FigureMember>();
+function membersOf(readings: readonly Reading[]): ChartMember[] {
+  const members = new Map<string, ChartMember>();
   for (const { row, trades } of readings) {
     const id = row.id!;
-    const member: FigureMember = members.get(id) ?? {
+    const member: ChartMember = members.get(id) ?? {
       id,
       neighbourhood: row.neighbourhood!,
       ...(row.latitude &&
@@ -225,7 +225,7 @@ function membersOf(readings: readonly Reading[]): FigureMember[] {
   return [...members.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-function between(readings: readonly Reading[], members: readonly FigureMember[], names: readonly string[]) {
+function between(readings: readonly Reading[], members: readonly ChartMember[], names: readonly string[]) {
   const rowOf = new Map(members.map(({ id, neighbourhood }) => [id, names.indexOf(neighbourhood)]));
   const matrix = names.map(() => names.map(() => 0));
   for (const { members: parties, energyWh } of readings.flatMap(listPurchases)) {
@@ -236,7 +236,7 @@ function between(readings: readonly Reading[], members: readonly FigureMember[],
 }
 
 /** Every trade appears in both parties' rows, so only the buyer's counts. */
-function listPurchases({ row, trades }: Reading): FigureLink[] {
+function listPurchases({ row, trades }: Reading): ChartLink[] {
   return trades
     .filter(({ type, receiver }) => BETWEEN_MEMBERS.includes(type) && receiver === row.id)
     .map(({ sender, receiver, amount }) => ({
@@ -245,7 +245,7 @@ function listPurchases({ row, trades }: Reading): FigureLink[] {
     }));
 }
 
-function blockOf(path: string, row: Row): FigureBlock {
+function blockOf(path: string, row: Row): ChartBlock {
   const miners = json<string[]>(path, row.all_competitors!);
   const powers = json<(number | null)[]>(path, row.all_powers!);
   return {
@@ -258,7 +258,7 @@ function blockOf(path: string, row: Row): FigureBlock {
 }
 
 /** Throws REPORT_INPUT if a file lacks a required column. */
-export function chainFigures(given: { title: string; prosumers: CsvFile; blocks: CsvFile }): FigureData {
+export function parseChartData(given: { title: string; prosumers: CsvFile; blocks: CsvFile }): ChartData {
   const { title, prosumers, blocks } = given;
   const readings = readingsOf(prosumers, checked(prosumers.path, parseCsv(prosumers, PROSUMER)));
   const bySteps = new Map<number, Reading[]>();

@@ -1,4 +1,4 @@
-/** Source-independent input of the figures. It is only for display, so money is a float in nanoEUR. */
+/** Source-independent input of the charts. It is only for display, so money is a float in nanoEUR. */
 
 import { DEFAULT_LOCALE, type Locale } from '../../../chain/protocol/locale.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
@@ -8,7 +8,7 @@ import { mean } from '../../../platform/util/statistics.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
 
 /** One market step of the whole community. Values that the source lacks are null. */
-export interface FigureStep {
+export interface ChartStep {
   step: number;
   /** Start of delivery in the calendar, UTC. */
   startMs: number;
@@ -44,13 +44,13 @@ export interface FigureStep {
 }
 
 /** The spread of the homes' stored energy. */
-export function describeStores(storedWh: readonly number[]): NonNullable<FigureStep['storedWh']> {
+export function describeStores(storedWh: readonly number[]): NonNullable<ChartStep['storedWh']> {
   const meanWh = mean(storedWh);
   const variance = mean(storedWh.map((wh) => (wh - meanWh) ** 2));
   return { mean: meanWh, deviation: Math.sqrt(variance), total: sum(storedWh) };
 }
 
-export interface FigureMember {
+export interface ChartMember {
   id: string;
   neighbourhood: string;
   /** In degrees. */
@@ -71,7 +71,7 @@ export interface FigureMember {
 }
 
 /** The competing miners and the winner of a block. */
-export interface FigureBlock {
+export interface ChartBlock {
   step: number;
   /** Hash power by miner, 0.1 to 1. */
   powers: Record<string, number>;
@@ -81,7 +81,7 @@ export interface FigureBlock {
 }
 
 /** Energy traded between two members, in either direction. */
-export interface FigureLink {
+export interface ChartLink {
   members: [string, string];
   energyWh: number;
 }
@@ -90,8 +90,8 @@ export interface FigureLink {
 const MAX_LINKS = 120;
 
 /** The pairs of members that traded most, largest first. */
-export function rankLinks(trades: readonly FigureLink[]): FigureLink[] {
-  const links = new Map<string, FigureLink>();
+export function rankLinks(trades: readonly ChartLink[]): ChartLink[] {
+  const links = new Map<string, ChartLink>();
   for (const { members, energyWh } of trades) {
     getOrInsert(links, members.toSorted().join(), () => ({ members, energyWh: 0 })).energyWh += energyWh;
   }
@@ -100,13 +100,13 @@ export function rankLinks(trades: readonly FigureLink[]): FigureLink[] {
 }
 
 /** The mean price that members paid in a step, and the chain's forecast of it one step ahead. */
-export interface FigureForecast {
+export interface ChartForecast {
   step: number;
   paidMicroEurPerKwh: number;
   forecastMicroEurPerKwh: number;
 }
 
-export function listForecasts(pairs: readonly PricePair[]): FigureForecast[] {
+export function listForecasts(pairs: readonly PricePair[]): ChartForecast[] {
   return pairs
     .flatMap(({ step, realisedMicroEurPerKwh, forecastMicroEurPerKwh }) =>
       step === undefined ? [] : { step, paidMicroEurPerKwh: realisedMicroEurPerKwh, forecastMicroEurPerKwh },
@@ -114,33 +114,33 @@ export function listForecasts(pairs: readonly PricePair[]): FigureForecast[] {
     .sort((a, b) => a.step - b.step);
 }
 
-export interface FigureData {
+export interface ChartData {
   /** Description of the run. */
   title: string;
   /** Missing in files of release 0.1.0. */
   locale?: Locale | undefined;
   stepMs: number;
-  steps: FigureStep[];
-  members: FigureMember[];
+  steps: ChartStep[];
+  members: ChartMember[];
   /** Neighbourhoods, and energy from the row's sellers to the column's buyers, Wh. */
   neighbourhoods: string[];
   betweenWh: number[][];
   /** Of the first 24 hours. */
-  links?: FigureLink[] | undefined;
-  forecasts?: FigureForecast[] | undefined;
+  links?: ChartLink[] | undefined;
+  forecasts?: ChartForecast[] | undefined;
   /** All final blocks of a run on nodes; `blocks` has only those that settled a step. */
   blocksPerMiner?: Record<string, number> | undefined;
-  blocks: FigureBlock[];
-  /** True for a study, which does not mine: the blocks come from a separate race held only for the figures. */
+  blocks: ChartBlock[];
+  /** True for a study, which does not mine: the blocks come from a separate race held only for the charts. */
   areBlocksRaced: boolean;
   /** The members' savings include the energy in their stores at both ends. */
   countsStores?: boolean;
 }
 
-export const currencyOf = ({ locale = DEFAULT_LOCALE }: FigureData): string => locale.currency;
+export const currencyOf = ({ locale = DEFAULT_LOCALE }: ChartData): string => locale.currency;
 
 /** The run's metered totals. */
-export function sumFlows({ steps }: FigureData): { sharedWh: number; gridImportWh: number } {
+export function sumFlows({ steps }: ChartData): { sharedWh: number; gridImportWh: number } {
   const balances = steps.flatMap(({ balance }) => balance ?? []);
   return {
     sharedWh: sumBy(balances, ({ sharedWh }) => sharedWh),
@@ -152,17 +152,17 @@ export function sumFlows({ steps }: FigureData): { sharedWh: number; gridImportW
 const FOLD_ABOVE_STEPS = 96;
 
 /** The steps aggregated under one axis label. */
-export interface FigureSlot {
+export interface ChartSlot {
   label: string;
-  steps: FigureStep[];
+  steps: ChartStep[];
 }
 
 /** One slot per step or, for runs longer than 96 steps, one per hour of the day. */
-export function slotsOf(data: FigureData, hourOf: (utcMs: number) => number): FigureSlot[] {
+export function slotsOf(data: ChartData, hourOf: (utcMs: number) => number): ChartSlot[] {
   if (data.steps.length <= FOLD_ABOVE_STEPS) {
     return data.steps.map((step) => ({ label: labelOf(step.startMs, hourOf), steps: [step] }));
   }
-  const slots = Array.from({ length: 24 }, (_, hour): FigureSlot => ({ label: `${hour}:00`, steps: [] }));
+  const slots = Array.from({ length: 24 }, (_, hour): ChartSlot => ({ label: `${hour}:00`, steps: [] }));
   for (const step of data.steps) slots[hourOf(step.startMs)]!.steps.push(step);
   return slots.filter(({ steps }) => steps.length > 0);
 }
@@ -174,18 +174,18 @@ function labelOf(startMs: number, hourOf: (utcMs: number) => number): string {
 }
 
 /** Axis title for the slots of `slotsOf`. */
-export function slotAxis(data: FigureData): string {
+export function slotAxis(data: ChartData): string {
   return data.steps.length <= FOLD_ABOVE_STEPS
     ? 'local time'
     : `local time (${data.steps.length} steps grouped by hour)`;
 }
 
-export function sumOf(slot: FigureSlot, of: (step: FigureStep) => number | null): number {
+export function sumOf(slot: ChartSlot, of: (step: ChartStep) => number | null): number {
   return sumBy(slot.steps, (step) => of(step) ?? 0);
 }
 
 /** Mean of the slot's non-null values; null if there are none. */
-export function meanOf(slot: FigureSlot, of: (step: FigureStep) => number | null): number | null {
+export function meanOf(slot: ChartSlot, of: (step: ChartStep) => number | null): number | null {
   const values = slot.steps.map(of).filter((value) => value !== null);
   return values.length === 0 ? null : mean(values);
 }

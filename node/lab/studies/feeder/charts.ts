@@ -2,7 +2,7 @@
 import { COLOURS } from '../../../outputs/charts/palette.ts';
 import type { Series, TreeChart, XyChart } from '../../../outputs/charts/spec.ts';
 import { voltageText } from '../../../outputs/reports/feeder.ts';
-import { colourAt, type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { colourAt, type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
 import { shareText } from '../../../platform/util/text.ts';
 import type { DrawnBus, DrawnPeriod, FeederDrawing } from './drawing-data.ts';
 import { rateVoltage, VOLTAGE_BAND_PU } from './limits.ts';
@@ -98,7 +98,7 @@ function drawOverTime(
   };
 }
 
-export function drawFeeder(drawing: FeederDrawing): Figure[] {
+export function drawFeeder(drawing: FeederDrawing): ReportChart[] {
   const { worst, metered } = drawing;
   if (worst === null) return [];
 
@@ -115,19 +115,19 @@ export function drawFeeder(drawing: FeederDrawing): Figure[] {
   ]);
 
   return [
-    figure(
+    drawChart(
       'feeder',
       `The feeder at its worst: step ${worst.step}, ${worst.time}`,
       'The step that comes closest to a limit, or exceeds it most. Lines are coloured by their current against the rated current, and buses by their voltage against the band of 10 %.',
       drawTree(worst.buses),
     ),
-    figure(
+    drawChart(
       'feeder-loading',
       'Loading of the feeder',
       `The highest loading of each ${period}.${dashes}`,
       loading,
     ),
-    figure(
+    drawChart(
       'feeder-voltage',
       'Voltage on the feeder',
       `The extremes of all buses in each ${period}.${dashes}`,

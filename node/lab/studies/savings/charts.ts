@@ -1,22 +1,22 @@
 /** Charts of the savings report. */
 import { COLOURS } from '../../../outputs/charts/palette.ts';
-import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
 import type { SavingsReport } from './types.ts';
 
-export function sharedEnergyFigures({ sharedEnergy, timeZone }: SavingsReport): Figure[] {
+export function drawSharedEnergy({ sharedEnergy, timeZone }: SavingsReport): ReportChart[] {
   const months = sharedEnergy.map(({ month }) => month);
   const values = sharedEnergy.map(({ byHourWh }) => byHourWh.map((wh) => wh / 1000));
   const points = values.map((hours, x) => ({ x, y: hours.reduce((sum, kwh) => sum + kwh, 0) }));
   const darkest = Math.max(0, ...values.flat()).toFixed(1);
   return [
-    figure('shared-by-month', 'Shared energy by month', 'The first and last month may be incomplete.', {
+    drawChart('shared-by-month', 'Shared energy by month', 'The first and last month may be incomplete.', {
       kind: 'xy',
       x: { name: 'month', categories: months },
       y: { name: 'kWh' },
       series: [{ name: 'shared', shape: 'bar', colour: COLOURS.shared, points }],
       zero: true,
     }),
-    figure(
+    drawChart(
       'shared-by-hour',
       'Shared energy by month and hour',
       `White is none; the darkest cell is ${darkest} kWh.`,

@@ -5,8 +5,8 @@ import { DAY_MS } from '../../../platform/util/time.ts';
 import { COLOURS } from '../../charts/palette.ts';
 import type { Series } from '../../charts/spec.ts';
 import { splitDemand } from '../../charts/tiers.ts';
-import { currencyOf, type FigureData, type FigureForecast, type FigureStep } from './data.ts';
-import { colourAt, type Figure, figure, timeline } from './figures.ts';
+import { currencyOf, type ChartData, type ChartForecast, type ChartStep } from './data.ts';
+import { colourAt, type ReportChart, drawChart, timeline } from './charts.ts';
 
 const KWH = 1000;
 const MICRO = 1e6;
@@ -20,10 +20,10 @@ function plot(
   return values.some(Boolean) ? [{ name, ...style, points: values.map((y, x) => ({ x, y })) }] : [];
 }
 
-const splitStep = ({ balance, tiers }: FigureStep) =>
+const splitStep = ({ balance, tiers }: ChartStep) =>
   splitDemand({ ownWh: 0, p2pWh: 0, sharedWh: 0, gridWh: 0, ...balance, ...tiers });
 
-export function drawTiers(data: FigureData): Figure[] {
+export function drawTiers(data: ChartData): ReportChart[] {
   if (data.steps.every(({ tiers }) => tiers === undefined)) return [];
 
   const { x, means } = timeline(data);
@@ -46,7 +46,7 @@ export function drawTiers(data: FigureData): Figure[] {
     data.areBlocksRaced && p2p.length === 0 ? 'P2P trades (none in a market-only study)' : 'P2P trades';
   const caption = `Read each bar upwards: homes use their own sun and battery (self-balancing), then ${second}, then the local market, whose aggregator imports the rest; bars below zero are the surplus that it exports.`;
   return [
-    figure('energy-by-tier', 'Energy by hour and tier', caption, {
+    drawChart('energy-by-tier', 'Energy by hour and tier', caption, {
       kind: 'xy',
       x,
       y: { name: 'kWh per step' },
@@ -56,7 +56,7 @@ export function drawTiers(data: FigureData): Figure[] {
   ];
 }
 
-export function drawMap({ members, neighbourhoods, links = [], steps, stepMs }: FigureData): Figure[] {
+export function drawMap({ members, neighbourhoods, links = [], steps, stepMs }: ChartData): ReportChart[] {
   const homes = members.flatMap(({ place, ...member }) => (place ? { ...member, ...place } : []));
   const middle = (degrees: number[]) => (Math.min(...degrees) + Math.max(...degrees)) / 2;
   const north = middle(homes.map(({ latitude }) => latitude));
@@ -87,7 +87,7 @@ export function drawMap({ members, neighbourhoods, links = [], steps, stepMs }: 
       : `lines join the ${lines.length} pairs that traded most${when}, the thickest ${lines[0]!.value.toFixed(1)} kWh`;
   const caption = `Each dot is a home, larger with more solar panels; ${trades}.`;
   return [
-    figure('map', 'Homes and their trades', caption, {
+    drawChart('map', 'Homes and their trades', caption, {
       kind: 'map',
       groups,
       places,
@@ -97,10 +97,10 @@ export function drawMap({ members, neighbourhoods, links = [], steps, stepMs }: 
   ];
 }
 
-export function drawPrices(data: FigureData): Figure[] {
+export function drawPrices(data: ChartData): ReportChart[] {
   const { x, means } = timeline(data);
   const forecasts = new Map(data.forecasts?.map((entry) => [entry.step, entry]));
-  const predicted = (key: keyof FigureForecast) =>
+  const predicted = (key: keyof ChartForecast) =>
     means(({ step }) => forecasts.get(step)?.[key] ?? null, MICRO);
   const series = [
     ...plot('forecast', predicted('forecastMicroEurPerKwh'), { colour: COLOURS.forecast, dashed: true }),
@@ -123,7 +123,7 @@ export function drawPrices(data: FigureData): Figure[] {
       : "the dashed line is the chain's forecast of the mean price that members paid, and starts once the first step has settled";
   const caption = `Members gain by trading between the grid's two prices; ${forecast}.`;
   return [
-    figure('price-forecast', 'Prices and their forecast', caption, {
+    drawChart('price-forecast', 'Prices and their forecast', caption, {
       kind: 'xy',
       x,
       y: { name: `${currencyOf(data)}/kWh` },
@@ -132,7 +132,7 @@ export function drawPrices(data: FigureData): Figure[] {
   ];
 }
 
-export function drawBatteries(data: FigureData): Figure[] {
+export function drawBatteries(data: ChartData): ReportChart[] {
   const { members, steps } = data;
   const capacityWh = sumBy(members, ({ batteryWh }) => batteryWh);
   if (capacityWh === 0 || steps.every(({ storedWh }) => storedWh?.total === undefined)) return [];
@@ -151,11 +151,11 @@ export function drawBatteries(data: FigureData): Figure[] {
   const caption =
     'Each bar is the energy in all batteries at the end of its step; the gap to the dashed line is room for more surplus.';
   return [
-    figure('batteries', 'Batteries', caption, { kind: 'xy', x, y: { name: 'kWh' }, series, zero: true }),
+    drawChart('batteries', 'Batteries', caption, { kind: 'xy', x, y: { name: 'kWh' }, series, zero: true }),
   ];
 }
 
-export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: FigureData): Figure[] {
+export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: ChartData): ReportChart[] {
   const powers = blocks[0]?.powers;
   if (powers === undefined) return [];
 
@@ -176,7 +176,7 @@ export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: FigureDat
     : 'final blocks';
   const caption = `The bars count the ${total} ${which}; a bar above its dot is a lucky miner.`;
   return [
-    figure('blocks-by-miner', 'Blocks by miner', caption, {
+    drawChart('blocks-by-miner', 'Blocks by miner', caption, {
       kind: 'xy',
       x: { name: 'miner', categories: miners },
       y: { name: 'blocks', integer: true },

@@ -2,11 +2,11 @@
 import type { CommunityFlows } from '../../../home/analytics/kpi/regulation.ts';
 import { COLOURS } from '../../../outputs/charts/palette.ts';
 import { confirmEffect, isEstimate } from '../../../outputs/reports/effect.ts';
-import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 
 /** The hours run from `firstHour`. Empty if the effect was not measured, or the run contradicts it. */
-export function effectFigures(report: RegulatorReport | undefined, firstHour = 0): Figure[] {
+export function drawPolicyEffect(report: RegulatorReport | undefined, firstHour = 0): ReportChart[] {
   const effect = confirmEffect(report);
   if (report === undefined || effect === null) return [];
 
@@ -21,7 +21,7 @@ export function effectFigures(report: RegulatorReport | undefined, firstHour = 0
   const runs = effect.baseline === 'full' ? 'runs' : 'market-only studies';
   const caption = `Above zero the community imports and below it exports, so the gap between these two ${runs} of the same homes is the energy that the policy moved.`;
   return [
-    figure('policy-effect', title, caption, {
+    drawChart('policy-effect', title, caption, {
       kind: 'xy',
       x: { name: 'local time', categories: hours.map((hour) => `${hour}:00`) },
       y: { name: 'kWh per step' },

@@ -1,8 +1,8 @@
-/** Figures of a comparison: intervals of the main measures, and how savings are spread over the members. */
+/** Charts of a comparison: intervals of the main measures, and how savings are spread over the members. */
 
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { IntervalRow } from '../../../outputs/charts/spec.ts';
-import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
 import { type CompareDocument, readable, type SchemeTable } from './table.ts';
 
 const PLOTTED: readonly { key: string; title: string }[] = [
@@ -39,7 +39,7 @@ function quantile({ measures }: SchemeTable, key: string): number | null {
   return mean === null ? null : mean / 1e9;
 }
 
-function spreadFigure(document: CompareDocument): Figure {
+function drawSpread(document: CompareDocument): ReportChart {
   const title = 'Distribution of member savings';
   const rows = document.schemes.map((scheme): IntervalRow => {
     const [low, quarter, middle, threeQuarters, high] = [
@@ -55,7 +55,7 @@ function spreadFigure(document: CompareDocument): Figure {
   });
   const caption =
     'Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
-  return figure('compare-savings-spread', title, caption, {
+  return drawChart('compare-savings-spread', title, caption, {
     kind: 'intervals',
     unit: currencyOf(document),
     rows,
@@ -66,12 +66,12 @@ function kebab(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-export function compareFigures(document: CompareDocument): Figure[] {
+export function drawComparison(document: CompareDocument): ReportChart[] {
   // A comparison from an earlier release has fewer measures.
   const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
-  const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): Figure => {
+  const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): ReportChart => {
     const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
-    return figure(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
+    return drawChart(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
   });
-  return [...plotted, spreadFigure(document)];
+  return [...plotted, drawSpread(document)];
 }

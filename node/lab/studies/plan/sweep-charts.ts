@@ -1,12 +1,12 @@
 /** Charts of a sweep: value against size. */
 import type { Series } from '../../../outputs/charts/spec.ts';
-import { colourAt, type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { colourAt, type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
 import type { PlanCases, PlanSweep, SweepPoint } from './types.ts';
 
 /** Lines beyond this number cannot be told apart. */
 const MAX_LINES = 6;
 
-function figureOf(
+function drawBySize(
   { points }: PlanSweep,
   name: string,
   title: string,
@@ -42,7 +42,7 @@ function figureOf(
 
   const caption = `One colour for each size of the ${other === 'batteryKwh' ? 'battery' : 'plant'}. A dashed line is the netted case, where it differs from the optimum.`;
   const axis = x === 'pvKwp' ? 'added PV, kWp' : 'added battery, kWh';
-  return figure(name, title, caption, {
+  return drawChart(name, title, caption, {
     kind: 'xy',
     x: { name: axis },
     y: { name: unit },
@@ -51,8 +51,8 @@ function figureOf(
   });
 }
 
-export function sweepFigures(sweep: PlanSweep, currency: string): Figure[] {
-  const gain = figureOf(
+export function drawSweep(sweep: PlanSweep, currency: string): ReportChart[] {
+  const gain = drawBySize(
     sweep,
     'sweep-gain',
     'Gain against today',
@@ -61,7 +61,7 @@ export function sweepFigures(sweep: PlanSweep, currency: string): Figure[] {
   );
   if (sweep.points[0]!.netPresentValue === null) return [gain];
   return [
-    figureOf(
+    drawBySize(
       sweep,
       'sweep-value',
       'Net present value for all members together',

@@ -1,4 +1,4 @@
-/** ECharts options for report figures: fixed size, title, legend, and the chart types only reports use. */
+/** ECharts options for report charts: fixed size, title, legend, and the chart types only reports use. */
 
 import { BarChart, HeatmapChart } from 'echarts/charts';
 import {
@@ -56,7 +56,7 @@ function intervalOption(chart: IntervalChart, theme: Theme): EChartsCoreOption {
   };
 }
 
-/** A column of a heat map needs this much of the figure's width to show its value. */
+/** A column of a heat map needs this much of the chart's width to show its value. */
 const LABELLED_COLUMN_WIDTH = 53;
 
 function heatMapOption({ x, y, names, columns = names, values }: HeatMap, theme: Theme): EChartsCoreOption {
@@ -125,8 +125,8 @@ function plotOption(chart: ChartSpec, theme: Theme): EChartsCoreOption {
   return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart, theme);
 }
 
-/** The option and pixel size of a figure. Charts with long row labels keep their full width in a narrower `room`. */
-export function figureLayout(title: string, chart: ChartSpec, room = WIDTH, theme = LIGHT) {
+/** The option and pixel size of a chart. Charts with long row labels keep their full width in a narrower `room`. */
+export function layOutChart(title: string, chart: ChartSpec, room = WIDTH, theme = LIGHT) {
   const width = 'rows' in chart ? WIDTH : Math.min(WIDTH, Math.max(MIN_WIDTH, room));
   const entries = chart.kind === 'xy' ? chart.series : 'groups' in chart ? chart.groups : [];
   const names = entries.length > 1 ? entries.map(({ name }) => name) : [];

@@ -1,4 +1,4 @@
-/** Figures of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
+/** Charts of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
@@ -6,10 +6,10 @@ import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { COLOURS } from '../../charts/palette.ts';
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
-import type { FigureData, FigureMember, FigureStep } from './data.ts';
+import type { ChartData, ChartMember, ChartStep } from './data.ts';
 import { currencyOf, meanOf, slotAxis, slotsOf, sumOf } from './data.ts';
 
-export interface Figure {
+export interface ReportChart {
   /** File name without extension. */
   name: string;
   title: string;
@@ -59,7 +59,7 @@ const SERIES_COLOURS: Readonly<Record<string, string>> = {
   reference: COLOURS.forecast,
 };
 
-export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
+export function drawChart(name: string, title: string, caption: string, chart: ChartSpec): ReportChart {
   return { name, title, caption, chart, svg: renderSvg(name, title, chart) };
 }
 
@@ -82,10 +82,10 @@ function categoryChart(
 }
 
 /** The time axis of a run, with sums and means per time slot. */
-export function timeline(data: FigureData) {
+export function timeline(data: ChartData) {
   const { timeZone } = data.locale ?? DEFAULT_LOCALE;
   const slots = slotsOf(data, (utcMs) => localTimeAt(utcMs, timeZone).hour);
-  type Field = (step: FigureStep) => number | null;
+  type Field = (step: ChartStep) => number | null;
   return {
     x: { name: slotAxis(data), categories: slots.map(({ label }) => label) },
     sums: (field: Field, divisor: number) => slots.map((slot) => sumOf(slot, field) / divisor),
@@ -94,10 +94,10 @@ export function timeline(data: FigureData) {
   };
 }
 
-function dayFigure(data: FigureData): Figure[] {
+function drawDay(data: ChartData): ReportChart[] {
   if (data.steps.every(({ balance }) => balance === undefined)) return [];
   const { x, means } = timeline(data);
-  const kwh = (key: keyof NonNullable<FigureStep['balance']>) =>
+  const kwh = (key: keyof NonNullable<ChartStep['balance']>) =>
     means((step) => step.balance?.[key] ?? null, KWH);
   const chart = categoryChart('line', x, 'kWh per step', {
     load: kwh('loadWh'),
@@ -108,10 +108,10 @@ function dayFigure(data: FigureData): Figure[] {
   });
   const caption =
     'Community totals; load, PV and battery cover members with household data. Battery is positive when discharging, grid when importing. Shared energy is exported by one member and imported by another in the same step.';
-  return [figure('00-day', 'Energy over the day', caption, chart)];
+  return [drawChart('00-day', 'Energy over the day', caption, chart)];
 }
 
-function savingsFigure(data: FigureData): Figure[] {
+function drawSavings(data: ChartData): ReportChart[] {
   const savings = data.members
     .flatMap(({ id, savingNanoEur }) => (savingNanoEur === undefined ? [] : { id, eur: savingNanoEur / EUR }))
     .sort((a, b) => a.eur - b.eur);
@@ -127,10 +127,10 @@ function savingsFigure(data: FigureData): Figure[] {
   const caption = data.countsStores
     ? 'Stand-alone cost minus actual cost, counting the energy in stores at both ends. A bar below zero is a loss.'
     : 'Stand-alone cost minus actual cost. Members below zero paid more in this run; energy in their stores is not counted.';
-  return [figure('00-savings', 'Saving per member', caption, chart)];
+  return [drawChart('00-savings', 'Saving per member', caption, chart)];
 }
 
-function energyFigures(data: FigureData): Figure[] {
+function drawEnergy(data: ChartData): ReportChart[] {
   const { x, sums, means } = timeline(data);
   const localKwh = sums((step) => step.localWh, KWH);
   const localEur = sums((step) => step.localValueNanoEur, EUR);
@@ -149,13 +149,13 @@ function energyFigures(data: FigureData): Figure[] {
     pool: means((step) => step.poolMicroEurPerKwh ?? null, MICRO),
   });
   return [
-    figure(
+    drawChart(
       '01-energy-per-hour',
       'Energy traded',
       'Each trade is counted once. Grid trades are trades with the aggregator.',
       energy,
     ),
-    figure(
+    drawChart(
       '02-prices',
       'Local price and grid tariffs',
       'The local price is the energy-weighted price received by sellers. Gaps are periods without contracts or auction fills. Netted energy has the pool price.',
@@ -164,9 +164,9 @@ function energyFigures(data: FigureData): Figure[] {
   ];
 }
 
-function balanceFigure(data: FigureData): Figure {
+function drawBalance(data: ChartData): ReportChart {
   const { members, neighbourhoods } = data;
-  const zoneOf = (member: FigureMember) => neighbourhoods.indexOf(member.neighbourhood);
+  const zoneOf = (member: ChartMember) => neighbourhoods.indexOf(member.neighbourhood);
   const ordered = [...members].sort((a, b) => zoneOf(a) - zoneOf(b) || (a.id < b.id ? -1 : 1));
   const points = ordered.map((member, x) => ({
     x,
@@ -174,7 +174,7 @@ function balanceFigure(data: FigureData): Figure {
     colour: colourAt(zoneOf(member)),
   }));
   const legend = neighbourhoods.map((name, i) => `${name} (${PALETTE[i % PALETTE.length]![0]})`).join(', ');
-  return figure(
+  return drawChart(
     '03-balances',
     'Final balance per member',
     `Income minus payments. Neighbourhoods: ${legend}.`,
@@ -188,8 +188,8 @@ function balanceFigure(data: FigureData): Figure {
   );
 }
 
-/** Behind-the-meter data is not on the chain, so only runs that simulate households have these figures. */
-function householdFigures(data: FigureData): Figure[] {
+/** Behind-the-meter data is not on the chain, so only runs that simulate households have these charts. */
+function drawHouseholds(data: ChartData): ReportChart[] {
   if (data.steps.every(({ loadMeanWh }) => loadMeanWh === null)) return [];
   const { x, means } = timeline(data);
   const line = (name: string, mean: (number | null)[]) => categoryChart('line', x, 'kWh', { [name]: mean });
@@ -202,7 +202,7 @@ function householdFigures(data: FigureData): Figure[] {
   const load = means((step) => step.loadMeanWh, KWH);
   const caption = 'Mean per step over members with household data.';
   return [
-    figure(
+    drawChart(
       '04-battery-charge',
       'Battery charge',
       `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members, cut off at zero.`,
@@ -211,12 +211,12 @@ function householdFigures(data: FigureData): Figure[] {
         bands: [{ name: '±1 standard deviation', colour: COLOURS.battery, points }],
       },
     ),
-    figure('05-pv', 'PV generation', caption, line('PV', pv)),
-    figure('06-load', 'Load', caption, line('load', load)),
+    drawChart('05-pv', 'PV generation', caption, line('PV', pv)),
+    drawChart('06-load', 'Load', caption, line('load', load)),
   ];
 }
 
-function regulatorFigure(data: FigureData): Figure[] {
+function drawRegulator(data: ChartData): ReportChart[] {
   if (data.steps.every(({ bonusNanoEur }) => bonusNanoEur === null)) return [];
   const { x, sums } = timeline(data);
   const chart = categoryChart('bar', x, currencyOf(data), {
@@ -225,7 +225,7 @@ function regulatorFigure(data: FigureData): Figure[] {
     refunds: sums((step) => step.refundNanoEur ?? 0, EUR),
   });
   return [
-    figure(
+    drawChart(
       '07-regulator',
       'Payments by and to the fund',
       'The community fund collects levies and penalties, and pays the rest.',
@@ -234,19 +234,19 @@ function regulatorFigure(data: FigureData): Figure[] {
   ];
 }
 
-function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: FigureData): Figure[] {
+function drawNeighbourhoods({ neighbourhoods: names, members, betweenWh }: ChartData): ReportChart[] {
   const x = { name: 'neighbourhood', categories: names };
-  const kilo = (field: (member: FigureMember) => number) =>
+  const kilo = (field: (member: ChartMember) => number) =>
     names.map((name) => sumBy(members, (each) => (each.neighbourhood === name ? field(each) : 0)) / KWH);
   const values = betweenWh.map((row) => row.map((wh) => wh / KWH));
   return [
-    figure(
+    drawChart(
       '08-between-neighbourhoods',
       'Energy traded between neighbourhoods (kWh)',
       'Rows are sellers and columns are buyers. The diagonal is trade within a neighbourhood.',
       { kind: 'heat-map', x: 'buyers', y: 'sellers', names, values },
     ),
-    figure(
+    drawChart(
       '09-capacity',
       'Installed capacity by neighbourhood',
       'As registered by the members.',
@@ -255,7 +255,7 @@ function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: Fig
         'batteries (kWh)': kilo((member) => member.batteryWh),
       }),
     ),
-    figure(
+    drawChart(
       '10-exchange-by-neighbourhood',
       'Energy exchanged by neighbourhood',
       "Trades between members are attributed to the buyer's neighbourhood.",
@@ -269,7 +269,7 @@ function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: Fig
   ];
 }
 
-function blocksFigure({ blocks, areBlocksRaced, title }: FigureData): Figure {
+function drawBlocks({ blocks, areBlocksRaced, title }: ChartData): ReportChart {
   const note = areBlocksRaced
     ? ' Market studies do not mine; the mining figures come from a separate proof-of-work race.'
     : '';
@@ -278,14 +278,14 @@ function blocksFigure({ blocks, areBlocksRaced, title }: FigureData): Figure {
     [step, winner, powers[winner] ?? '-', pending, leadingZerosHex].map(String),
   );
   const heading = areBlocksRaced ? 'Mining race for the first day' : 'Settlement blocks';
-  return figure('11-blocks', heading, `${title}: one block per step.${note}`, {
+  return drawChart('11-blocks', heading, `${title}: one block per step.${note}`, {
     kind: 'table',
     columns,
     rows,
   });
 }
 
-function miningFigures(data: FigureData): Figure[] {
+function drawMining(data: ChartData): ReportChart[] {
   const { blocks } = data;
   if (blocks.length === 0) return [];
   const x = { name: 'step', categories: blocks.map(({ step }) => String(step)) };
@@ -301,20 +301,20 @@ function miningFigures(data: FigureData): Figure[] {
     .sort((a, b) => a - b)
     .map((x) => ({ x, y: x }));
   return [
-    blocksFigure(data),
-    figure(
+    drawBlocks(data),
+    drawChart(
       '12-hash-power',
       'Hash power shares',
       "Each miner's share of the total declared hash power.",
       categoryChart('area', x, 'share', Object.fromEntries(miners.map((name) => [name, shares(name)]))),
     ),
-    figure(
+    drawChart(
       '13-blocks-by-miner',
       'Settlement blocks by miner',
       'Counts the blocks listed above, including miners with none.',
       categoryChart('bar', { name: 'miner', categories: miners }, 'blocks', { blocks: wins }),
     ),
-    figure(
+    drawChart(
       '14-mining-fairness',
       'Block share versus hash power share',
       'The line is the expected share. Small samples scatter around it.',
@@ -325,7 +325,7 @@ function miningFigures(data: FigureData): Figure[] {
         series: [...dots, { name: 'expected', colour: COLOURS.reference, dashed: true, points: diagonal }],
       },
     ),
-    figure(
+    drawChart(
       '15-pending',
       'Transactions per step',
       'Transactions included in the blocks of each step.',
@@ -334,16 +334,16 @@ function miningFigures(data: FigureData): Figure[] {
   ];
 }
 
-/** All figures for which the run has data. */
-export function notebookFigures(data: FigureData): Figure[] {
+/** All charts for which the run has data. */
+export function drawNotebookCharts(data: ChartData): ReportChart[] {
   return [
-    ...dayFigure(data),
-    ...savingsFigure(data),
-    ...energyFigures(data),
-    balanceFigure(data),
-    ...householdFigures(data),
-    ...regulatorFigure(data),
-    ...neighbourhoodFigures(data),
-    ...miningFigures(data),
+    ...drawDay(data),
+    ...drawSavings(data),
+    ...drawEnergy(data),
+    drawBalance(data),
+    ...drawHouseholds(data),
+    ...drawRegulator(data),
+    ...drawNeighbourhoods(data),
+    ...drawMining(data),
   ];
 }

@@ -1,4 +1,4 @@
-/** Aggregates the settled steps of a study for the figures of a report. */
+/** Aggregates the settled steps of a study for the charts of a report. */
 
 import { levyNanoEur, rewardsNanoEur, sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { calendarMs, stepsPerDay } from '../../../chain/market/windows.ts';
@@ -13,10 +13,10 @@ import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { communityStepOf, isBetweenMembers } from '../../../home/analytics/kpi/settled-step.ts';
 import {
   describeStores,
-  type FigureData,
-  type FigureLink,
-  type FigureMember,
-  type FigureStep,
+  type ChartData,
+  type ChartLink,
+  type ChartMember,
+  type ChartStep,
   rankLinks,
 } from '../../../outputs/reports/html/data.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
@@ -24,19 +24,19 @@ import { sumBy } from '../../../platform/util/sums.ts';
 import { raceForBlocks } from './mining.ts';
 import type { SettledStep } from './run.ts';
 
-export interface FigureCollector {
-  add(settled: SettledStep, community: CommunityStep): FigureStep;
-  data(title: string): Omit<FigureData, 'steps'>;
+export interface ChartCollector {
+  add(settled: SettledStep, community: CommunityStep): ChartStep;
+  data(title: string): Omit<ChartData, 'steps'>;
 }
 
 /** The community, and the seed that it was drawn from. */
-export interface FigureSource {
+export interface ChartSource {
   readonly genesis: Genesis;
   readonly preset: Preset;
   readonly seed: string;
 }
 
-export function createFigureCollector({ genesis, preset, seed }: FigureSource): FigureCollector {
+export function createChartCollector({ genesis, preset, seed }: ChartSource): ChartCollector {
   const numbers = [...new Set(genesis.members.map(({ neighbourhood }) => neighbourhood))].sort(
     (a, b) => a - b,
   );
@@ -48,7 +48,7 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
   const bills = createBillTotals();
 
   const members = genesis.members.map(
-    ({ neighbourhood, pvWp, batteryWh, latitudeMicroDeg, longitudeMicroDeg }, account): FigureMember => ({
+    ({ neighbourhood, pvWp, batteryWh, latitudeMicroDeg, longitudeMicroDeg }, account): ChartMember => ({
       id: accountName(account),
       neighbourhood: nameOf(neighbourhood),
       place: { latitude: latitudeMicroDeg / 1e6, longitude: longitudeMicroDeg / 1e6 },
@@ -73,10 +73,10 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
         if (isBetweenMembers(trade)) betweenWh[rowOf(trade.seller)]![rowOf(trade.buyer)]! += trade.energyWh;
       }
 
-      const figure = stepOf(settled, community, calendarMs(genesis, settled.step));
+      const step = stepOf(settled, community, calendarMs(genesis, settled.step));
       const ownWh = sumBy(community.members, ({ loadWh, importWh }) => Math.max(0, loadWh - importWh));
       // A study has no negotiation.
-      return { ...figure, tiers: { ownWh, p2pWh: usesSeedLabels(preset.name) ? figure.localWh : 0 } };
+      return { ...step, tiers: { ownWh, p2pWh: usesSeedLabels(preset.name) ? step.localWh : 0 } };
     },
     data: (title) => ({
       title,
@@ -92,18 +92,18 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
   };
 }
 
-function listTrades({ trades }: SettledStep): FigureLink[] {
+function listTrades({ trades }: SettledStep): ChartLink[] {
   return trades
     .filter(isBetweenMembers)
     .map(({ seller, buyer, energyWh }) => ({ members: [accountName(seller), accountName(buyer)], energyWh }));
 }
 
-function withSavings(members: readonly FigureMember[], bills: readonly MemberBill[]): FigureMember[] {
+function withSavings(members: readonly ChartMember[], bills: readonly MemberBill[]): ChartMember[] {
   const savings = new Map(bills.map(({ member, savingsNanoEur }) => [member, Number(savingsNanoEur)]));
   return members.map((member, account) => ({ ...member, savingNanoEur: savings.get(account) ?? 0 }));
 }
 
-function addMember(member: FigureMember, line: MemberStep, community: CommunityStep): void {
+function addMember(member: ChartMember, line: MemberStep, community: CommunityStep): void {
   const netWh = line.importWh - line.exportWh;
   const price = netWh > 0 ? community.gridBuyMicroEurPerKwh : community.gridSellMicroEurPerKwh;
   member.balanceNanoEur -= Number(line.costNanoEur);
@@ -114,7 +114,7 @@ function addMember(member: FigureMember, line: MemberStep, community: CommunityS
   member.gridSoldWh += line.soldGridWh;
 }
 
-function stepOf(settled: SettledStep, community: CommunityStep, startMs: number): FigureStep {
+function stepOf(settled: SettledStep, community: CommunityStep, startMs: number): ChartStep {
   const { step, clearing, prices, trades, flows, lines } = settled;
   const sharings = lines.flatMap(({ sharing }) => sharing ?? []);
   const local = trades.filter(isBetweenMembers);
@@ -153,8 +153,8 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
 }
 
 /** Aggregates settled steps that are already in memory. */
-export function figureDataOf(source: FigureSource, steps: readonly SettledStep[], title: string): FigureData {
-  const book = createFigureCollector(source);
+export function collectChartData(source: ChartSource, steps: readonly SettledStep[], title: string): ChartData {
+  const book = createChartCollector(source);
   const added = steps.map((settled) => book.add(settled, communityStepOf(settled)));
   return { ...book.data(title), steps: added };
 }
