@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { addTotals, digestReceipts, residualWh, zeroTotals } from '../../chain/accounting/digest.ts';
-import type { Receipts, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
+import { type Receipts, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { receiptsOf } from './blocks.ts';
 import { clockOf, firstHeightAt } from './history/branch.ts';
 import { createReceiptWalk } from './receipt-walk.ts';
 import { createFixture } from './testing/access.ts';
@@ -92,7 +94,28 @@ describe('digest', () => {
   });
 });
 
+it('gives every number of a settlement line under its own name', () => {
+  const names = Object.keys(SettlementLine.defaultValue());
+  const line = Object.fromEntries(names.map((name, i) => [name, 100 + i]));
+  const { member, flags, reasons, ...numbers } = line;
+
+  const { settlements } = receiptsOf({ ...EMPTY, settlements: [{ ...line, flags: 1, reasons: 0 }] }, []);
+
+  expect(settlements).toEqual([{ ...numbers, member: 'p-0101', substituted: true, reasons: [] }]);
+});
+
 describe('receipt walk', () => {
+  it.each([0, 1, 2, 5])('gives the roots of %i trades as their ids, alone and together', async (length) => {
+    const trades = Array.from({ length }, (_, sequence) => ({ ...TRADE, sequence }));
+    const roots = trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
+    const walk = createReceiptWalk({}, { receipts: async () => ({ ...EMPTY, trades }) });
+
+    const { tradeId, tradeIds } = await walk.receipts({ height: 1, idHex: '01' });
+
+    expect(trades.map((_, index) => tradeId(index))).toEqual(roots);
+    expect(tradeIds()).toEqual(roots);
+  });
+
   it('finds the first block at a market clock, and reads each block from disk once', async () => {
     const fixture = await createFixture(6);
     await fixture.run(60_000);

@@ -81,8 +81,8 @@ function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
 /** Everything in a block that has an id. An action has two: its transaction's body and its receipt. */
 async function listContents({ access, walk }: Queries, node: HeaderNode): Promise<Match[]> {
   const { transactions } = await readBlock(access, node);
-  const { receipts, tradeId } = await walk.receipts(node);
-  const { trades, actions } = receiptsOf(receipts, tradeId);
+  const { receipts, tradeIds } = await walk.receipts(node);
+  const { trades, actions } = receiptsOf(receipts, tradeIds());
   const blockHeight = node.height;
   const place = { blockHeight, blockHash: node.idHex, final: isFinal(access, node) };
 

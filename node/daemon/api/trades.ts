@@ -128,7 +128,7 @@ export async function findTrade(
 ): Promise<{ node: HeaderNode; index: number; entry: BlockReceipts } | null> {
   for (const node of await lookUp(queries.access, TERMS.id(fromHex(id)!))) {
     const entry = await queries.walk.receipts(node);
-    const index = entry.receipts.trades.findIndex((_, i) => entry.tradeId(i) === id);
+    const index = entry.tradeIds().indexOf(id);
     if (index >= 0) return { node, index, entry };
   }
 

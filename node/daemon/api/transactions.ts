@@ -2,7 +2,7 @@
 
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { senderNameOf } from '../../chain/market/sender-name.ts';
-import { encode, kindOf, transactionId } from '../../chain/protocol/codec.ts';
+import { kindOf, transactionId } from '../../chain/protocol/codec.ts';
 import { Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
 import { fromHex, toHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -28,7 +28,7 @@ export function transactionOf(transaction: TransactionValue): TransactionRow {
     sequence: body.sequence,
     payload: jsonOf(body.payload.value) as TransactionRow['payload'],
     signatures: signatures.map((signature) => toHex(signature)),
-    sizeBytes: encode(Transaction, transaction).length,
+    sizeBytes: Transaction.value_serializedSize(transaction),
   };
 }
 

@@ -67,6 +67,37 @@ it('measures plain values exactly', () => {
   expect(minJsonBytes(value, 1000)).toBe(JSON.stringify(value).length);
 });
 
+it('measures numbers on both sides of every power of ten', () => {
+  const edges = Array.from({ length: 23 }, (_, power) => [10 ** power - 1, 10 ** power]).flat();
+  const sizes = [...edges, Number.MAX_SAFE_INTEGER, 2 ** 53, 0.5, 1e-7, Number.NaN, Number.POSITIVE_INFINITY];
+
+  for (const value of sizes.flatMap((size) => [size, -size]))
+    expect(minJsonBytes(value, 1000), String(value)).toBe(JSON.stringify(value).length);
+});
+
+it.each(['7', 'null', '"€€€"', '"\\n"', '12345678901234567890123'])(
+  'reserves exactly the bytes of the refusal of a later call with the id %s',
+  async (id) => {
+    const answerWithin = (maxResponseBytes) => {
+      const dispatcher = createDispatcher({
+        handlers: exampleHandlers({ web3_clientVersion: () => 'x'.repeat(1000) }),
+        limits: { ...DEFAULT_LIMITS, maxResponseBytes },
+        log() {},
+        checkResults: false,
+      });
+      const calls = ['0', id].map((each) => `{"jsonrpc":"2.0","id":${each},"method":"web3_clientVersion"}`);
+      return dispatcher.handle(`[${calls}]`, { access: 'read', subscriptions: null });
+    };
+    const listAnswered = (text) => JSON.parse(text).map((answer) => 'result' in answer);
+
+    // One result and one refusal. The reserve is for `"executed":false`, a byte longer than the `true` sent here.
+    const neededBytes = Buffer.byteLength(await answerWithin(2000)) + 1;
+
+    expect(listAnswered(await answerWithin(neededBytes))).toEqual([true, false]);
+    expect(listAnswered(await answerWithin(neededBytes - 1))).toEqual([false, false]);
+  },
+);
+
 it("starts a batch's consecutive submissions together, and the next call after them", async () => {
   const events: string[] = [];
   const handlers = exampleHandlers({

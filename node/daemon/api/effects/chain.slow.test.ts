@@ -240,7 +240,7 @@ it('the receipts of a block keep every amount and flag in its own field', () => 
     emptyRanges: [{ first: 3, end: 8 }],
   };
 
-  expect(receiptsOf(receipts, (index) => `trade ${index}`)).toMatchObject({
+  expect(receiptsOf(receipts, ['trade 0'])).toMatchObject({
     trades: [
       {
         ...trade,
