@@ -3,6 +3,16 @@ import { followsWholesale, retailMicroEurPerKwh, stepPrices } from '../market/ta
 import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
 
+/** Parts of an amount under a tariff with bands. */
+export const TARIFF_PARTS = [
+  'energyNanoEur',
+  'networkNanoEur',
+  'leviesNanoEur',
+  'vatNanoEur',
+  'roundingNanoEur',
+  'surchargeNanoEur',
+] as const;
+
 /** Parts of a payment in nanoEUR; they sum to it exactly. */
 export interface TariffParts {
   energyNanoEur: bigint;

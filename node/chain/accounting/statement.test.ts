@@ -1,12 +1,12 @@
-/** Prices and VAT as members are shown them. */
+/** Prices, VAT and balances as members are shown them. */
 import { expect, it } from 'vitest';
-import { totalsOf } from '../../daemon/api/statements/statement-rows.ts';
 import { plannedChain } from '../../daemon/api/testing/planned-chain.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { flatTariff } from '../market/sharing/testing/community.ts';
 import { createTestGenesis } from '../market/testing/helpers.ts';
 import { AGGREGATOR } from '../protocol/accounts.ts';
 import { SettlementLine, TRADE_KINDS, Trade, type TradeKind } from '../protocol/receipts.ts';
+import { buildStatement, sumLines } from './statement.ts';
 import { buildTradeLines } from './statement-lines.ts';
 
 it("counts netted energy and its charges in a member's settled price", async () => {
@@ -55,7 +55,22 @@ it('deducts the VAT of a refund whose estimates had two prices', () => {
   };
   const rules = { genesis, member: 0, policyAtClearing: () => genesis.policy, policies: [genesis.policy] };
   const lines = buildTradeLines({ author: 1, receipts, tradeId: String }, rules);
-  expect(Number(totalsOf(lines).tariff!.vatNanoEur) / 1e9).toBeCloseTo(-5.93, 2);
+  expect(Number(sumLines(lines).tariff!.vatNanoEur) / 1e9).toBeCloseTo(-5.93, 2);
   for (const { tariff, amountNanoEur } of lines)
     expect(Object.values(tariff!).reduce((sum, part) => sum + part)).toBe(amountNanoEur);
+});
+
+it('sorts the lines of a statement, and reveals a missing one in the residual', () => {
+  const first = { step: 1, blockHeight: 4, amountNanoEur: '-30' };
+  const second = { step: 1, blockHeight: 9, amountNanoEur: '5' };
+  const third = { step: 2, blockHeight: 6, amountNanoEur: '-7' };
+  const balances = { openingNanoEur: '100', laterNanoEur: '12', balanceNanoEur: '80' };
+
+  expect(buildStatement({ ...balances, lines: [third, second, first] })).toEqual({
+    ...balances,
+    lines: [first, second, third],
+    closingNanoEur: '68',
+    residualNanoEur: '0',
+  });
+  expect(buildStatement({ ...balances, lines: [first, second] }).residualNanoEur).toBe('-7');
 });

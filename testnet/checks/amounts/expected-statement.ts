@@ -1,10 +1,10 @@
 /** Compares one statement with the lines that the reference model computed for its member. */
 import { LINE_KINDS, POSTED_KINDS } from '../../../node/chain/accounting/statement-kinds.ts';
+import { TARIFF_PARTS } from '../../../node/chain/accounting/statement-tariff.ts';
 import { accountName, NOBODY } from '../../../node/chain/protocol/accounts.ts';
 import { METERINGS, type SettlementLine } from '../../../node/chain/protocol/receipts.ts';
 import type { Params } from '../../../node/chain/protocol/types.ts';
 import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
-import { TARIFF_PARTS } from '../../../node/daemon/rpc/schema/statement.ts';
 import {
   type ReferenceLine,
   type ReferenceParts,

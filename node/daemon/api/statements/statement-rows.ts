@@ -1,6 +1,6 @@
 /** Statement lines, readings and totals in their RPC form. */
 
-import { LINE_KINDS } from '../../../chain/accounting/statement-kinds.ts';
+import { sumLines } from '../../../chain/accounting/statement.ts';
 import type { Line } from '../../../chain/accounting/statement-lines.ts';
 import type { TariffParts } from '../../../chain/accounting/statement-tariff.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
@@ -8,7 +8,6 @@ import { reasonNames } from '../../../chain/market/policies/decisions.ts';
 import { type SettlementLine, SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
 import { incentivesField, sharingOf } from '../blocks.ts';
 import { isFinal, nameOf, type Queries } from '../queries.ts';
 
@@ -70,26 +69,15 @@ export function readingOf(
 }
 
 export function totalsOf(lines: readonly Line[]): Statement['totals'] {
-  const sum = (field: 'valueNanoEur' | 'feeNanoEur' | 'bonusNanoEur' | 'penaltyNanoEur' | 'amountNanoEur') =>
-    moneyToJson(lines.reduce((total, line) => total + line[field], 0n));
-  const split = lines.flatMap(({ tariff }) => (tariff === null ? [] : [tariff]));
-  const parts = Object.fromEntries(
-    TARIFF_PARTS.map((part) => [part, split.reduce((total, tariff) => total + tariff[part], 0n)]),
-  ) as unknown as TariffParts;
+  const totals = sumLines(lines);
 
   return {
-    valueNanoEur: sum('valueNanoEur'),
-    feeNanoEur: sum('feeNanoEur'),
-    bonusNanoEur: sum('bonusNanoEur'),
-    penaltyNanoEur: sum('penaltyNanoEur'),
-    amountNanoEur: sum('amountNanoEur'),
-    kinds: LINE_KINDS.flatMap((kind) => {
-      const own = lines.filter((line) => line.kind === kind);
-      if (own.length === 0) return [];
-      const energyWh = own.reduce((total, line) => total + line.energyWh, 0);
-      const amount = own.reduce((total, line) => total + line.amountNanoEur, 0n);
-      return [{ kind, lines: own.length, energyWh, amountNanoEur: moneyToJson(amount) }];
-    }),
-    tariff: split.length === 0 ? null : partsToJson(parts),
+    valueNanoEur: moneyToJson(totals.valueNanoEur),
+    feeNanoEur: moneyToJson(totals.feeNanoEur),
+    bonusNanoEur: moneyToJson(totals.bonusNanoEur),
+    penaltyNanoEur: moneyToJson(totals.penaltyNanoEur),
+    amountNanoEur: moneyToJson(totals.amountNanoEur),
+    kinds: totals.kinds.map((kind) => ({ ...kind, amountNanoEur: moneyToJson(kind.amountNanoEur) })),
+    tariff: totals.tariff === null ? null : partsToJson(totals.tariff),
   };
 }

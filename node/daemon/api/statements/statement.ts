@@ -1,12 +1,12 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
 
+import { buildStatement } from '../../../chain/accounting/statement.ts';
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { declaredLocale } from '../../access/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { buildStatement } from '../../rpc/schema/statement.ts';
 import { memberBlocks } from '../history/member-blocks.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import { memberOf, readEntries } from '../history/statement-entries.ts';

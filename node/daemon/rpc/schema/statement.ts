@@ -1,4 +1,4 @@
-/** `prosumer_getStatement`, and the one function that builds its result. */
+/** The schema of `prosumer_getStatement`. */
 
 import * as z from 'zod';
 import { LINE_KINDS } from '../../../chain/accounting/statement-kinds.ts';
@@ -21,16 +21,6 @@ import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
 import { sharing } from './shared.ts';
-
-/** Parts of an amount under a tariff with bands. */
-export const TARIFF_PARTS = [
-  'energyNanoEur',
-  'networkNanoEur',
-  'leviesNanoEur',
-  'vatNanoEur',
-  'roundingNanoEur',
-  'surchargeNanoEur',
-] as const;
 
 function tariffParts() {
   return z
@@ -149,22 +139,6 @@ export function statement() {
     }),
     asOf: asOf(),
   });
-}
-
-type Statement = z.infer<ReturnType<typeof statement>>;
-
-/**
- * Completes a statement, whether a node read its steps or a client read its month in pages. Compute a new field here
- * from the lines and readings, and both have it.
- */
-export function buildStatement(parts: Omit<Statement, 'closingNanoEur' | 'residualNanoEur'>): Statement {
-  const lines = parts.lines.toSorted((a, b) => a.step - b.step || a.blockHeight - b.blockHeight);
-  const summed = lines.reduce((sum, line) => sum + BigInt(line.amountNanoEur), BigInt(parts.openingNanoEur));
-
-  // The closing balance comes from the ledger, so that the residual reveals a missing line.
-  const closing = BigInt(parts.balanceNanoEur) - BigInt(parts.laterNanoEur);
-
-  return { ...parts, lines, closingNanoEur: String(closing), residualNanoEur: String(closing - summed) };
 }
 
 const SAMPLE_LINE = {

@@ -1,6 +1,6 @@
 /** `prosumer statement --month`. */
 
-import { buildStatement } from '../../../daemon/rpc/schema/statement.ts';
+import { buildStatement } from '../../../chain/accounting/statement.ts';
 import type { Statement } from '../../reports/statement/rows.ts';
 import { balancesOf, type Caller, readActivity } from '../activity.ts';
 import { finalSteps, type Period } from '../period.ts';

@@ -1,7 +1,7 @@
 /** A statement as text and as comma-separated values. */
 
+import { TARIFF_PARTS } from '../../../chain/accounting/statement-tariff.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
-import { TARIFF_PARTS } from '../../../daemon/rpc/schema/statement.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { measureText, terminalWidth } from '../terminal/paragraph.ts';
