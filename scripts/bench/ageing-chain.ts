@@ -2,6 +2,10 @@
  * Writes a valid chain straight to LevelDB in constant memory: real signatures, execution and work, but no network.
  * Miners take turns at the exact spacing, which keeps the difficulty at its minimum.
  */
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { createFolder } from './ageing-node.ts';
 import { buildBody } from '../../node/chain/consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../node/chain/consensus/conflicts.ts';
 import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
@@ -9,7 +13,7 @@ import { CLOCK_WINDOW, linkHeader } from '../../node/chain/consensus/header-chai
 import type { PersistBatch } from '../../node/chain/core/events.ts';
 import { SNAPSHOT_INTERVAL } from '../../node/chain/core/snapshots.ts';
 import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
-import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts';
+import { type GenesisDocument, genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import { headerMessage } from '../../node/chain/protocol/signing.ts';
 import type { Transaction } from '../../node/chain/protocol/types.ts';
 import { createChainStore } from '../../node/daemon/store/chain/chain-store.ts';
@@ -17,7 +21,7 @@ import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
 import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
 import { openLevelStore } from '../../node/platform/storage/level-store.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
-import { createTraffic, MINERS, signersOf } from './ageing-community.ts';
+import { createTraffic, createSigners, foundCommunity, MINERS } from './ageing-community.ts';
 import { fastWork } from './long-chain.ts';
 
 /** A block this deep is final when the miners take turns. */
@@ -27,8 +31,8 @@ const PROGRESS_BLOCKS = 50_000;
 async function* mine(document: GenesisDocument, length: number) {
   const { genesis } = document;
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
-  const traffic = createTraffic(rules.genesisRoot);
-  const [signers, work, rng] = [signersOf('account'), await fastWork(), createRng(1n)];
+  const traffic = createTraffic(rules.genesisRoot, genesis.members.length);
+  const [signers, work, rng] = [createSigners('account', MINERS), await fastWork(), createRng(1n)];
   const timeOf = (height: number) => genesis.timeMs + height * genesis.params.spacingMs;
   const beginning = genesisAnchorOf(document);
   let { state } = beginning;
@@ -61,7 +65,7 @@ async function* mine(document: GenesisDocument, length: number) {
   }
 }
 
-export async function writeChain(dir: string, document: GenesisDocument, length: number): Promise<void> {
+async function writeChain(dir: string, document: GenesisDocument, length: number): Promise<void> {
   const log = { info() {}, warn: (_: object, message: string) => process.stderr.write(`${message}\n`) };
   const store = createChainStore(await openLevelStore(dir, { log }), 0n);
   store.index.enable();
@@ -87,4 +91,26 @@ export async function writeChain(dir: string, document: GenesisDocument, length:
     kept = [...kept.filter((snapshot) => snapshot.height >= snapshotHeight), ...snapshots];
   }
   await store.raw.close();
+}
+
+/**
+ * Returns the text of a founded community's genesis, and a data folder with its chain, which is generated once and kept
+ * in `dist`. The folder belongs to the first member that does not mine.
+ */
+export async function loadFoundedChain(
+  dist: string,
+  { members, blocks }: { members: number; blocks: number },
+): Promise<{ root: string; genesis: string }> {
+  const { genesisText: genesis, genesisHash } = foundCommunity(members);
+  const root = join(dist, `ageing-${blocks}-${genesisHash.slice(-8)}`);
+
+  if (!existsSync(root)) {
+    const partial = `${root}.new`;
+    rmSync(partial, { recursive: true, force: true });
+    createFolder(partial, genesis, { member: MINERS });
+    await writeChain(dataFolder(partial).chain, genesisFromJson(genesis), blocks);
+    renameSync(partial, root);
+  }
+
+  return { root, genesis };
 }

@@ -1,4 +1,4 @@
-/** Thirty members with a founded community's defaults, and their transactions per step. */
+/** Members with a founded community's defaults, and their transactions per step. */
 
 import { createHash } from 'node:crypto';
 import { ask, bid, observation, reading } from '../../node/chain/market/testing/helpers.ts';
@@ -17,7 +17,7 @@ import { HOUR_MS } from '../../node/platform/util/time.ts';
 
 export const MINERS = 10;
 export const STEPS_PER_DAY = 96;
-const MEMBERS = Array.from({ length: 30 }, (_, member) => member);
+export const BLOCKS_PER_DAY = 2880;
 const ORACLES = [3, 4, 5];
 /** Early enough for five years of blocks to lie in the past. */
 const START_MS = Date.UTC(2020, 0, 1);
@@ -33,17 +33,17 @@ export function seedsOf(member: number) {
   };
 }
 
-export const signersOf = (key: 'account' | 'meter' | 'oracle'): Signer[] =>
-  MEMBERS.map((member) => signerFromSeed(fromHex(seedsOf(member)[key])!));
+export const createSigners = (key: 'account' | 'meter' | 'oracle', members: number): Signer[] =>
+  Array.from({ length: members }, (_, member) => signerFromSeed(fromHex(seedsOf(member)[key])!));
 
-export function foundCommunity(): Founding {
+export function foundCommunity(members: number): Founding {
   const file = CommunityFile.parse({
     name: 'ageing',
     timeZone: 'Europe/Dublin',
     location: { latitude: 53.35, longitude: -6.26 },
     stepMinutes: 15,
     tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
-    members: MEMBERS.map((member) => ({ name: `Home ${member}` })),
+    members: Array.from({ length: members }, (_, member) => ({ name: `Home ${member}` })),
   });
   const terms = Terms.parse(file);
   const requests = file.members.map(({ name }, member) =>
@@ -65,9 +65,12 @@ export function foundCommunity(): Founding {
 }
 
 /** All members trade in every step. Buyers and sellers swap daily, so that none reaches the credit limit. */
-export function createTraffic(genesisRoot: Uint8Array) {
-  const [accounts, meters, oracles] = [signersOf('account'), signersOf('meter'), signersOf('oracle')];
-  const registers = MEMBERS.map(() => ({ importWh: 0, exportWh: 0 }));
+export function createTraffic(genesisRoot: Uint8Array, members: number) {
+  const accounts = createSigners('account', members);
+  const meters = createSigners('meter', members);
+  const oracles = createSigners('oracle', members);
+
+  const registers = meters.map(() => ({ importWh: 0, exportWh: 0 }));
   const rng = createRng(1n);
   const buys = (step: number, member: number) => (member + Math.floor(step / STEPS_PER_DAY)) % 2 === 0;
   const plannedWh = (step: number, member: number) => 60 + ((7 * step + 13 * member) % 41);
@@ -78,13 +81,13 @@ export function createTraffic(genesisRoot: Uint8Array) {
   return {
     orders: (step: number): Transaction[] => [
       ...ORACLES.map((member, oracle) => signed(observation(step, oracle, 100_000), oracles[member]!)),
-      ...MEMBERS.map((account) => {
+      ...accounts.map((signer, account) => {
         const order = { step, account, energyWh: plannedWh(step, account) };
         const margin = rng.below(40_000);
         const body = buys(step, account)
           ? bid({ ...order, limit: 280_000 - margin })
           : ask({ ...order, limit: 110_000 + margin });
-        return signed(body, accounts[account]!);
+        return signed(body, signer);
       }),
     ],
     /** Call once per step, in order. */

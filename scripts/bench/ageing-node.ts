@@ -1,4 +1,4 @@
-/** Node processes of the ageing benchmark. They belong to members, but neither trade nor mine. */
+/** Node processes on a generated chain. They belong to members, but neither trade nor mine. */
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
@@ -20,6 +20,7 @@ export interface Target {
 
 export interface Running {
   pid: number;
+  url: string;
   addresses: readonly string[];
   client: ReturnType<typeof clientOf>;
   /** Time from process start until the node reported the target height. */
@@ -81,7 +82,8 @@ export async function withNode<T>(
       if (running !== null && running.pid === child.pid) {
         const client = clientOf({ url: running.url, timeoutMs: LIMIT_MS });
         if (await hasReached(client, height)) {
-          return await use({ pid: running.pid, addresses: running.p2p, client, readyMs: elapsedMs() });
+          const { pid, url, p2p: addresses } = running;
+          return await use({ pid, url, addresses, client, readyMs: elapsedMs() });
         }
       }
       // Poll at a resolution of 2 % of the elapsed time.

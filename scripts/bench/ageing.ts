@@ -1,22 +1,22 @@
 /** Real nodes on a chain of N blocks against one of 10,000. Generated chains are kept for later runs. */
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { writeChain } from './ageing-chain.ts';
-import { foundCommunity, STEPS_PER_DAY } from './ageing-community.ts';
+import { loadFoundedChain } from './ageing-chain.ts';
+import { BLOCKS_PER_DAY, STEPS_PER_DAY } from './ageing-community.ts';
 import { createFolder, type Running, type Settings, type Target, withNode } from './ageing-node.ts';
 import { bytesIn } from './catch-up.ts';
 import { type Benchmark, median, round } from './interface.ts';
 import { rssMbOf } from './process.ts';
 
+const MEMBERS = 30;
 const YOUNG_BLOCKS = 10_000;
 /** A little more than a day. */
 const MIN_BLOCKS = 4000;
-const MONTH_BLOCKS = 31 * 2880;
+const MONTH_BLOCKS = 31 * BLOCKS_PER_DAY;
 const REPEATS = 3;
-const MEMBER = { archive: 10, light: 11, pruned: 12, firstJoiner: 13 };
+const MEMBER = { light: 11, pruned: 12, firstJoiner: 13 };
 
 const UNITS = {
   'ageing-rss': 'MB',
@@ -51,15 +51,7 @@ async function timeStatement({ client }: Running): Promise<number> {
 }
 
 async function prepare(node: string, dist: string, height: number): Promise<Subject> {
-  const { genesisText: genesis, genesisHash } = foundCommunity();
-  const root = join(dist, `ageing-${height}-${genesisHash.slice(-8)}`);
-  if (!existsSync(root)) {
-    const partial = `${root}.new`;
-    rmSync(partial, { recursive: true, force: true });
-    createFolder(partial, genesis, { member: MEMBER.archive });
-    await writeChain(dataFolder(partial).chain, genesisFromJson(genesis), height);
-    renameSync(partial, root);
-  }
+  const { root, genesis } = await loadFoundedChain(dist, { members: MEMBERS, blocks: height });
   const subject = { node, root, height, genesis, samples: [] };
   // The first start builds the header archive and the running totals, as a node does while it follows the chain.
   await withNode(subject, timeStatement);

@@ -11,7 +11,10 @@ import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
-import { longChain } from './long-chain.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { loadFoundedChain } from './ageing-chain.ts';
+import { BLOCKS_PER_DAY } from './ageing-community.ts';
+import { type LongChain, longChain } from './long-chain.ts';
 import { type Peers, startPeers } from './peers.ts';
 import { cpuMsOf } from './process.ts';
 
@@ -19,6 +22,8 @@ const POLL_MS = 50;
 /** Startup is short, and polling for its file puts no load on the node. */
 const START_POLL_MS = 5;
 const LIMIT_MS = 1_800_000;
+/** The first day pays for the start and for compiling, so the second shows what each further day costs. */
+const FOUNDED = { members: 100, blocks: 2 * BLOCKS_PER_DAY };
 
 interface Spent {
   wallMs: number;
@@ -47,7 +52,12 @@ function prepare(
 }
 
 /** Runs the node until it reaches the height. Returns the time spent since process start. */
-async function runTo(node: string, root: string, height: number): Promise<Spent> {
+async function runTo(
+  node: string,
+  root: string,
+  height: number,
+  onProgress?: (height: number, cpuMs: number) => void,
+): Promise<Spent> {
   const fromMs = performance.now();
   const child = spawn(process.execPath, [node, 'start', '--data-dir', root], { stdio: 'ignore' });
   const ended = new Promise((resolve) => child.once('exit', resolve));
@@ -59,7 +69,9 @@ async function runTo(node: string, root: string, height: number): Promise<Spent>
       const isUp = running?.pid === child.pid;
       if (isUp) {
         const info = await clientOf({ url: running!.url, timeoutMs: 60_000 }).call('chain_getInfo');
-        if (info.height >= height) return { wallMs: performance.now() - fromMs, cpuMs: cpuMsOf(child.pid!) };
+        const cpuMs = cpuMsOf(child.pid!);
+        if (info.height >= height) return { wallMs: performance.now() - fromMs, cpuMs };
+        onProgress?.(info.height, cpuMs);
       }
       await delay(isUp ? POLL_MS : START_POLL_MS);
     }
@@ -75,8 +87,10 @@ export function bytesIn(folder: string): number {
     .reduce((sum, stat) => sum + (stat.isFile() ? stat.size : 0), 0);
 }
 
-/** Times `count` sequential signature verifications: the lower bound for a fully validating node. */
-function verifying(count: number): Spent {
+/** Estimates the time to verify a chain's signatures: the lower bound for a fully validating node. */
+async function timeSignatures(peers: Peers): Promise<{ name: string; spent: Spent }> {
+  const count = await peers.signatures();
+
   const signer = signerFromSeed(new Uint8Array(32).fill(1));
   const message = new Uint8Array(32).fill(2);
   const signature = signer.sign(message);
@@ -84,22 +98,39 @@ function verifying(count: number): Spent {
   const sample = 5000;
   const from = { wallMs: performance.now(), cpuMs: cpuTimeMs() };
   for (let i = 0; i < sample; i++) verifier.verify(signer.publicKey, message, signature);
-  return {
+
+  const spent = {
     wallMs: ((performance.now() - from.wallMs) / sample) * count,
     cpuMs: ((cpuTimeMs() - from.cpuMs) / sample) * count,
   };
+  return { name: `verifying its ${count} signatures`, spent };
 }
 
 export async function benchCatchUp(
   { node, dist, blocks }: { node: string; dist: string; blocks: number },
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
-  if (!wanted('cold-sync', 'bad-peers', 'snapshot-sync', 'restart', 'disk-bytes')) return [];
-  const long = await longChain(dist, blocks);
+  const benchmarks: Benchmark[] = [];
+
+  if (wanted('cold-sync', 'bad-peers', 'snapshot-sync', 'restart', 'disk-bytes')) {
+    const long = await longChain(dist, blocks);
+    benchmarks.push(...(await withPeers(node, long, (setup) => measure(setup, wanted))));
+  }
+
+  if (wanted('cold-sync-100')) {
+    const folder = dataFolder((await loadFoundedChain(dist, FOUNDED)).root);
+    benchmarks.push(await withPeers(node, { genesis: folder.genesis, store: folder.chain }, measureFounded));
+  }
+
+  return benchmarks;
+}
+
+/** Serves a chain from ten peers while `use` runs. */
+async function withPeers<T>(node: string, long: LongChain, use: (setup: Setup) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-sync-'));
   const peers = await startPeers(long, dir);
   try {
-    return await measure({ node, dir, genesis: long.genesis, peers }, wanted);
+    return await use({ node, dir, genesis: long.genesis, peers });
   } finally {
     await peers.stop();
     rmSync(dir, { recursive: true, force: true });
@@ -111,6 +142,21 @@ interface Setup {
   dir: string;
   genesis: string;
   peers: Peers;
+}
+
+/** Times the sync of a founded community's chain, and states what a block costs once the node is warm. */
+async function measureFounded({ node, dir, genesis, peers }: Setup): Promise<Benchmark> {
+  const root = join(dir, 'whole');
+  prepare(root, { genesis, seeds: peers.addresses, start: 'genesis' });
+
+  let firstDay = { height: 0, cpuMs: 0 };
+  const spent = await runTo(node, root, peers.height, (height, cpuMs) => {
+    if (height <= BLOCKS_PER_DAY) firstDay = { height, cpuMs };
+  });
+  const blockMs = (spent.cpuMs - firstDay.cpuMs) / (peers.height - firstDay.height);
+
+  const what = `${peers.height} blocks of ${FOUNDED.members} homes, ${round(blockMs, 2)} CPU ms a block after the first day`;
+  return timed('cold-sync-100', spent, what, await timeSignatures(peers));
 }
 
 const PAIRS = 3;
@@ -144,13 +190,8 @@ async function measure(
   const [whole, short] = [join(dir, 'whole'), join(dir, 'short')];
   prepare(whole, { genesis, seeds, start: 'genesis' });
   const cold = await runTo(node, whole, height);
-  const signatures = await peers.signatures();
-  const benchmarks = [
-    timed('cold-sync', cold, `${height} blocks, 3 of 10 peers stalling or lying`, {
-      name: `verifying its ${signatures} signatures`,
-      spent: verifying(signatures),
-    }),
-  ];
+  const what = `${height} blocks, 3 of 10 peers stalling or lying`;
+  const benchmarks = [timed('cold-sync', cold, what, await timeSignatures(peers))];
   if (wanted('bad-peers')) benchmarks.push(await badPeers({ node, dir, genesis, peers }));
   if (wanted('snapshot-sync')) {
     prepare(short, { genesis, seeds, start: 'snapshot' });

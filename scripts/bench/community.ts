@@ -1,19 +1,14 @@
-/** Measures block and transaction propagation on a real testnet, and the effect of external requests. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+/** Measures block and transaction propagation on a real testnet. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
 import { type Benchmark, round } from './interface.ts';
-import { load } from './load.ts';
 import { type BenchNode, withTestnet } from './testnet.ts';
 
 const MEASURE_MS = 40_000;
 const POLL_MS = 100;
-const CONNECTIONS = 64;
-const RPC_MS = 10_000;
 
 /** Delays in ms from the first node that adopted a block to each other node, for blocks since `fromMs`. */
 function propagation(nodes: readonly BenchNode[], fromMs: number): number[] {
@@ -90,45 +85,9 @@ async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> 
   ];
 }
 
-/** Baseline: the same load on a Node.js server with a constant response. */
-async function emptyServerPerSecond(): Promise<number> {
-  const program =
-    "const s=require('http').createServer((q,r)=>{q.resume();r.end('{}')}).listen(0,'127.0.0.1',()=>console.log(s.address().port))";
-  const child = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'ignore'] });
-  const ended = once(child, 'exit');
-  const [port] = (await once(child.stdout, 'data')) as [Buffer];
-  const url = `http://127.0.0.1:${String(port).trim()}`;
-  try {
-    const given = { url, method: 'none', connections: CONNECTIONS, durationMs: RPC_MS / 2 };
-    return (await load(given)).perSecond;
-  } finally {
-    child.kill();
-    await ended;
-  }
-}
-
-async function measureRequests(nodes: readonly BenchNode[]): Promise<Benchmark> {
-  const { rpc: url } = nodes[0]!;
-  const given = { url, method: 'chain_getInfo', connections: CONNECTIONS, durationMs: RPC_MS };
-  const { perSecond, p99Ms } = await load(given);
-  const empty = await emptyServerPerSecond();
-  return {
-    name: 'rpc-requests',
-    value: round(perSecond),
-    unit: `chain_getInfo calls per second over ${CONNECTIONS} connections while mining; p99 ${round(p99Ms)} ms`,
-    yardstick: { name: 'an empty Node.js HTTP server', value: round(empty), unit: 'responses per second' },
-    ratio: round(perSecond / empty),
-  };
-}
-
 export async function benchCommunity(
   wattmesh: string,
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
-  if (!wanted('propagation-12', 'inclusion-12', 'rpc-requests')) return [];
-  return withTestnet(wattmesh, async (nodes) => {
-    const benchmarks = wanted('propagation-12', 'inclusion-12') ? await measureTravel(nodes) : [];
-    if (wanted('rpc-requests')) benchmarks.push(await measureRequests(nodes));
-    return benchmarks;
-  });
+  return wanted('propagation-12', 'inclusion-12') ? withTestnet(wattmesh, measureTravel) : [];
 }

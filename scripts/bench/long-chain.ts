@@ -23,7 +23,7 @@ const REPEAT_ONE_IN = 1_000_000;
 const SILENT = { info: () => {}, warn: () => {} };
 
 export interface LongChain {
-  /** Contents of its `genesis.json`. */
+  /** Path of its `genesis.json`. */
   genesis: string;
   /** LevelDB folder. Copy it; never open it in place. */
   store: string;

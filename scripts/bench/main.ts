@@ -15,6 +15,7 @@ import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { benchMetering } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
+import { benchRpc } from './rpc.ts';
 import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchThroughput } from './throughput.ts';
@@ -103,6 +104,7 @@ export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));
   report(...(await benchCommunity(options.wattmesh, wanted)));
+  report(...(await benchRpc(options, wanted)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));
   if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));
