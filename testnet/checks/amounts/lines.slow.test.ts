@@ -169,7 +169,9 @@ it('the model reads every transaction, and expects the receipts and statements t
     const chain = drawChain(version, seed);
     for (const { transactions, receipts } of chain.blocks) {
       expect(parseTransactions({ transactions: transactions.map(transactionOf) })).toEqual(transactions);
-      expect(findDifference(receiptsOf(receipts, String), expectReceipts(receipts))).toBeNull();
+      expect(
+        findDifference(receiptsOf(receipts, Object.keys(receipts.trades)), expectReceipts(receipts)),
+      ).toBeNull();
     }
     return compareMembers(chain);
   });
