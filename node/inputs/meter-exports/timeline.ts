@@ -132,11 +132,13 @@ function buildTimeline(
 ): Timeline {
   const table = withClosingMidnights(source, columns);
   const stamp = given.stamp ?? usual.stamp;
+  const doubts: string[] = [];
   const axis = readTimeAxis(
     table,
     stamp === undefined ? columns : { ...columns, marksEnd: stamp === 'end' },
     given,
     usual,
+    (message) => doubts.push(message),
   );
   const invalid = new Map<number, TableError>();
   const all = table.rows.flatMap(({ line }, index): RowPeriod[] => {
@@ -175,7 +177,7 @@ function buildTimeline(
     invalid,
     timeZone: axis.timeZone,
     marks: axis.marks,
-    notices: axis.notices,
+    notices: [...doubts, ...axis.notices],
     offsetsMs: [offsetAt(periods[0]), offsetAt(periods.at(-1))],
     totals: [...totals],
   };

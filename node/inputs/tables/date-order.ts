@@ -11,6 +11,8 @@ interface DateColumn {
   readonly column: number;
   readonly name: string;
   readonly dates: readonly DateReadings[];
+  /** Tells the user of a doubtful order. Without it, such a column is refused. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 /** The orders in which all dates exist. Cells that are no date in any order are ignored. */
@@ -113,26 +115,30 @@ function conventionalOrder(
   return /\b(?:data|datum|fecha|giorno|jour|dato)\b/i.test(name) ? 'dmy' : usual;
 }
 
-/** Dots usually put the day first. Throws TableError if only dates without dots suggest otherwise. */
-function checkDottedDates({ rows, column, name, dates }: DateColumn): void {
+function areConsecutive(dates: readonly DateReadings[], order: DateOrder): boolean {
+  const days = [...new Set(dates.map((date) => date[order]))].sort((a, b) => a - b);
+  return days.at(-1)! - days[0]! === (days.length - 1) * DAY_MS;
+}
+
+/** Questions dotted dates that are read month first only because the column's other dates are. Throws TableError. */
+function checkDottedDates({ rows, column, name, dates, warn }: DateColumn): void {
   const dotted = [...dates.keys()].filter((i) => isDotted(textAt(rows[i]!, column)));
   if (/mm\Wdd/i.test(name) || dotted.some((i) => Number.isNaN(dates[i]!.dmy))) return;
 
   const row = rows[dotted.find((i) => dates[i]!.dmy !== dates[i]!.mdy) ?? -1];
-  if (row === undefined) return;
+  if (row === undefined || areConsecutive(dates, 'mdy')) return;
 
-  throw new TableError(
-    row.line,
-    `"${textAt(row, column)}" seems to put the day first, but other dates put the month first`,
-    'write all dates in the same format',
-  );
+  const problem = `"${textAt(row, column)}" seems to put the day first, but other dates put the month first`;
+  const remedy = 'write all dates in the same format';
+  if (warn === undefined) throw new TableError(row.line, problem, `${remedy}, or choose mdy`, 'dateOrder');
+  warn(`line ${row.line}: ${problem}. All are read month first; if that is wrong, ${remedy}`);
 }
 
 /**
  * In turn: the user's choice, the only order in which all dates exist, the convention of the heading or the format
  * (`usual`), the only order that gives consecutive days. Throws TableError if none of these decides.
  */
-export function detectDateOrder(
+function chooseOrder(
   { rows, column, name, dates }: DateColumn,
   given?: DateOrder,
   usual?: DateOrder,
@@ -150,17 +156,13 @@ export function detectDateOrder(
       throw new TableError(row.line, problem, `correct the date, or choose ${proven}`, 'dateOrder');
     throw new TableError(row.line, problem, 'correct the date, and write all dates in the same order');
   }
-  if (given === undefined && valid[0] === 'mdy') checkDottedDates({ rows, column, name, dates });
 
   const ambiguous = rows[dates.findIndex((date) => valid.some((order) => date[order] !== date[valid[0]!]))];
   if (ambiguous === undefined) return valid[0]!;
   const sample = textAt(ambiguous, column);
   const conventional = conventionalOrder(name, sample, usual);
   if (conventional !== undefined && valid.includes(conventional)) return conventional;
-  const consecutive = valid.filter((order) => {
-    const days = [...new Set(dates.map((date) => date[order]))].sort((a, b) => a - b);
-    return days.at(-1)! - days[0]! === (days.length - 1) * DAY_MS;
-  });
+  const consecutive = valid.filter((order) => areConsecutive(dates, order));
   if (consecutive.length === 1) return consecutive[0]!;
   throw new TableError(
     ambiguous.line,
@@ -168,4 +170,11 @@ export function detectDateOrder(
     `choose ${valid.join(' or ')}`,
     'dateOrder',
   );
+}
+
+/** Chooses a column's date order, and questions it if the column mixes formats. Throws TableError. */
+export function detectDateOrder(column: DateColumn, given?: DateOrder, usual?: DateOrder): DateOrder {
+  const order = chooseOrder(column, given, usual);
+  if (given === undefined && order === 'mdy') checkDottedDates(column);
+  return order;
 }

@@ -176,3 +176,10 @@ describe('period lengths', () => {
     },
   );
 });
+
+it('reads dotted dates month first among others only if the days then follow each other', () => {
+  const read = (first) => periods('time', [`${first} 23:00`, '04/13/2026 00:00'], 'UTC');
+
+  expect(read('04.12.2026')).toEqual(run('2026-04-12T23:00Z', 2, 60));
+  expect(() => read('12.04.2026')).toThrow('"12.04.2026 23:00" seems to put the day first');
+});

@@ -237,6 +237,7 @@ export function readTimeAxis(
   columns: TimeColumns,
   given: TimeOptions = {},
   usual: TimeOptions = {},
+  warnOfOrder?: (message: string) => void,
 ): TimeAxis {
   checkTimeZone(given);
 
@@ -255,7 +256,7 @@ export function readTimeAxis(
   }
   const dates = cells.map(({ start }) => start.date!);
   const order = detectDateOrder(
-    { rows, column: columns.date, name: table.names[columns.date]!, dates },
+    { rows, column: columns.date, name: table.names[columns.date]!, dates, warn: warnOfOrder },
     given.dateOrder,
     usual.dateOrder,
   );

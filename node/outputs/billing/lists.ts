@@ -246,7 +246,7 @@ export function parsePayments(grid: Grid, currency: string) {
 }
 
 /** The days in a column, by row; an empty cell has none. */
-function readDates(all: readonly Row[], column: number, dateOrder?: DateOrder): Map<Row, string> {
+function readDates(all: readonly Row[], column: number, warn: (message: string) => void, dateOrder?: DateOrder): Map<Row, string> {
   const rows = all.filter((row) => textAt(row, column) !== '');
   if (rows.length === 0) return new Map();
 
@@ -255,7 +255,7 @@ function readDates(all: readonly Row[], column: number, dateOrder?: DateOrder): 
     if (date !== undefined) return date;
     throw new TableError(row.line, `"${textAt(row, column)}" is not a date`, 'write it as 2027-04-15');
   });
-  const order = detectDateOrder({ rows, column, name: 'date', dates }, dateOrder);
+  const order = detectDateOrder({ rows, column, name: 'date', dates, warn }, dateOrder);
 
   return new Map(rows.map((row, i) => [row, new Date(dates[i]![order]).toISOString().slice(0, 10)]));
 }
@@ -265,12 +265,15 @@ export function parseHandPayments(grid: Grid, currency: string, dateOrder?: Date
   const rows = readPaymentRows(grid, currency, (_, text) => text);
   const column = columnsOf(grid).headings.indexOf('date');
   const paid = rows.map(({ row }) => row);
-  const dates = readDates(paid, column, dateOrder ?? createOrderProver(grid.rows, column)(paid));
+  const order = dateOrder ?? createOrderProver(grid.rows, column)(paid);
+  const warnings: string[] = [];
+  const dates = readDates(paid, column, (message) => warnings.push(message), order);
 
-  return rows.map(({ row, account, ...payment }) => ({
+  const list = rows.map(({ row, account, ...payment }) => ({
     ...payment,
     member: account,
     date: dates.get(row),
     ...(isCovered(row, column) && { isDateMerged: true }),
   }));
+  return { list, ...(warnings.length > 0 && { warnings }) };
 }

@@ -77,6 +77,7 @@ async function bookFile(draft: Draft, path: string, args: PaymentOptions): Promi
     return entries;
   }
 
+  draft.warnings.push(...(content.warnings ?? []));
   bookList(draft, content.list, args.date);
   return [];
 }

@@ -121,8 +121,9 @@ function findParts({ below, columns }: BankTable): Map<Row, Row[]> {
 function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string, options: BankOptions) {
   const { header, columns } = table;
   const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
+  const warnings: string[] = [];
   const order = detectDateOrder(
-    { rows, column: columns.date, name: textAt(header, columns.date), dates },
+    { rows, column: columns.date, name: textAt(header, columns.date), dates, warn: (text) => warnings.push(text) },
     options.dateOrder ?? createOrderProver(table.below, columns.date)(rows),
   );
   const tableCurrency = currencyInHeading(
@@ -139,7 +140,8 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
   });
   const isOrderShown =
     /^\d\d?[/-]/.test(textAt(rows[0] ?? header, columns.date)) && dates.some(({ dmy, mdy }) => dmy !== mdy);
-  return { entries, dateOrder: isOrderShown ? order : undefined };
+  // A saved order would silence the warning for later files.
+  return { entries, warnings, dateOrder: isOrderShown && warnings.length === 0 ? order : undefined };
 }
 
 function listTransactions(
@@ -252,7 +254,7 @@ export function parseCsvStatement(
 
   const direction = findDirectionColumn(found, [...rows], options);
   const table = { ...found, columns: { ...found.columns, direction } };
-  const { entries: all, dateOrder } = readRows(table, [...rows], usualCurrency, options);
+  const { entries: all, dateOrder, warnings: ofDates } = readRows(table, [...rows], usualCurrency, options);
   const others = booked.filter((row) => !rows.has(row));
   const { entries, warnings: ofParts } = dropCollectiveParts(table, all, (some) =>
     options.checkBalance === false
@@ -266,7 +268,7 @@ export function parseCsvStatement(
     ...(dateOrder && { dateOrder }),
     ...(isSigned && direction < 0 && { creditSign: 'positive' }),
   };
-  const warning = [table.warning ?? [], ofStatus, ofParts, warnings].flat().join('; ');
+  const warning = [table.warning ?? [], ofStatus, ofDates, ofParts, warnings].flat().join('; ');
   return {
     layout: table.layout,
     accounts: findOwnAccounts(table),

@@ -148,11 +148,19 @@ it.each([
   expect(list ?? statement.transactions).toMatchObject([{ date: DAY }]);
 });
 
-it('reads dotted dates month first only if one of them shows it', () => {
-  const read = (other) => readPaymentFile(write(`Date,Amount\n04.01.2026,36\n${other},5`), 'EUR');
+it.each([
+  ['04/15/2026', {}, expect.stringContaining('line 3: "04.01.2026" seems to put the day first')],
+  ['04/15/2026', { dateOrder: 'mdy' }, undefined],
+  ['04.15.2026', {}, undefined],
+])('reads a dotted date month first beside %s with %j, and warns if in doubt', (other, options, warning) => {
+  const read = (text) => readPaymentFile(write(text), 'EUR', options);
 
-  expect(() => read('04/15/2026')).toThrow('"04.01.2026" seems to put the day first');
-  expect(read('04.15.2026').statement.transactions[0].date).toBe(DAY);
+  const { statement, guess } = read(`Date,Amount\n${other},5\n04.01.2026,36`);
+  expect([statement.transactions[1].date, statement.warning]).toEqual([DAY, warning]);
+  expect(guess?.choice.dateOrder).toBeOneOf([undefined, options.dateOrder]);
+
+  const { list, warnings } = read(`Date,Member,Amount,Reference\n${other},Shop,5,a\n04.01.2026,Flat,36,b`);
+  expect([list[1].date, warnings?.[0]]).toEqual([DAY, warning]);
 });
 
 it.each([

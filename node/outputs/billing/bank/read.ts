@@ -54,7 +54,7 @@ function readContent(path: string, options: Parameters<typeof readDataFile>[1]) 
 
 type PaymentFile =
   | { statement: BankStatement; guess?: GuessedLayout }
-  | { list: ReturnType<typeof parseHandPayments> };
+  | ReturnType<typeof parseHandPayments>;
 
 /** Options replace the saved ones. A new amount column also replaces saved credit and debit columns, and the reverse. */
 function mergeOptions({ layout: _, ...saved }: BankChoice, given: BankOptions): BankOptions {
@@ -80,7 +80,7 @@ function readTable(
   const isList = grid.rows
     .slice(0, 5)
     .some(({ cells }) => cells.some((cell) => wordsOf(String(cell)) === 'member'));
-  if (isList) return { list: parseHandPayments(grid, currency, options.dateOrder) };
+  if (isList) return parseHandPayments(grid, currency, options.dateOrder);
 
   const { reading, ...statement } = parseCsvStatement(grid, currency, options);
   // One filtered download must not switch the check off for all later ones.
