@@ -10,7 +10,7 @@ import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { proofRules } from '../../../outputs/proofs/verify.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
@@ -73,6 +73,25 @@ export function bundleLines(checked: CheckedBundle): string[] {
   ];
 }
 
+/** Fails a sound bundle that belongs to another community than the trusted one. */
+function checkCommunity(checked: CheckedBundle, trusted: Uint8Array | null): CheckedBundle {
+  const { ok, genesisRoot } = checked;
+  if (!ok || trusted === null || genesisRoot === null || equalBytes(trusted, genesisRoot)) return checked;
+
+  const failure: BundleFailure = {
+    check: 'genesis',
+    where: 'genesis',
+    message: `root ${toHex(genesisRoot)} belongs to another community`,
+    receipt: null,
+    member: null,
+    field: null,
+    byte: null,
+    expected: toHex(trusted),
+    found: toHex(genesisRoot),
+  };
+  return { ...checked, ok: false, finality: null, failures: [failure] };
+}
+
 /** Verifies a file offline. Throws AUDIT_INVALID, FILE_NOT_FOUND, USAGE. */
 export async function verifyBundleFile(
   path: string,
@@ -82,17 +101,14 @@ export async function verifyBundleFile(
 ): Promise<void> {
   await installHasher();
   const trusted = genesis === undefined ? null : genesisRootFrom(genesis);
-  const checked = checkBundle(readText(path), proofRules(checkpoints));
+  const checked = checkCommunity(checkBundle(readText(path), proofRules(checkpoints)), trusted);
   printResult(json, bundleJson(checked), () => bundleLines(checked));
+
   const [first] = checked.failures;
-  const invalid = (message: string) =>
-    new WattmeshError({
-      code: 'AUDIT_INVALID',
-      message,
-      remedy: 'do not rely on this file; export it again from a node that you trust',
-    });
-  if (first !== undefined) throw invalid(`${first.where} ${first.message}`);
-  if (trusted === null || checked.genesisRoot === null || toHex(trusted) === toHex(checked.genesisRoot))
-    return;
-  throw invalid(`genesis root ${toHex(checked.genesisRoot)} belongs to another community`);
+  if (first === undefined) return;
+  throw new WattmeshError({
+    code: 'AUDIT_INVALID',
+    message: `${first.where} ${first.message}`,
+    remedy: 'do not rely on this file; export it again from a node that you trust',
+  });
 }
