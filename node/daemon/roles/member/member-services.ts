@@ -295,6 +295,7 @@ function openMeter(
     exportLimitW: options.model?.exportLimitW,
     sharedConnectionW: config.metering?.sharedConnectionW,
     trading: shouldTrade ? battery : undefined,
+    isManual: config.household!.trading === false,
     isBatteryAssumed: !isFounded && batteryPowerW === undefined,
     setPointIntervalMs: seconds === undefined ? undefined : seconds * 1000,
     report,

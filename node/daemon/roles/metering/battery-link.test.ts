@@ -30,3 +30,21 @@ it.each([
     cause === null ? [] : [expect.stringContaining(cause)],
   );
 });
+
+it.each([
+  [false, 'check the peers'],
+  [true, 'set household.trading to true'],
+])('gives the remedy for a missing plan when manual trading is %s', (isManual, remedy) => {
+  let nowMs = calendarMs(genesis, 0);
+  const link = createBatteryLink({
+    genesis,
+    home: { batteryWh: 5000, pvWp: 0 },
+    agent: { batteryObstacles: () => [{ cause: 'unplanned' }] },
+    metering: { meterId: 'main', nowMs: () => nowMs },
+    trading: 'look-ahead',
+    isManual,
+  });
+
+  nowMs = calendarMs(genesis, 5);
+  expect(link.warnings()[0].remedy).toContain(remedy);
+});

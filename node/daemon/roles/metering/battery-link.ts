@@ -27,6 +27,8 @@ export interface BatteryLinkOptions {
   readonly findConnectionW?: ((member: number) => number) | undefined;
   /** The battery's strategy, if the settings ask it to trade. */
   readonly trading?: 'look-ahead' | 'greedy' | undefined;
+  /** The settings leave all orders to the user. */
+  readonly isManual?: boolean;
   /** The registered battery may be a simulation's invention, so nothing is missed until the home has reported. */
   readonly isBatteryAssumed?: boolean | undefined;
   /** Number of cars and water heaters that the agent plans; default 0. */
@@ -100,6 +102,7 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       obstacles: agent.batteryObstacles?.(step) ?? [],
       reportMs: report?.atMs ?? null,
       pvMissingSinceMs,
+      isManual: options.isManual ?? false,
       isMeterSilent: guidance.isMeterSilent(),
       mainMeterWarnings: main?.warnings() ?? [],
       conflict: trading === 'greedy' ? trading : registration,

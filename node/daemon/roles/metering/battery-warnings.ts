@@ -18,6 +18,8 @@ export interface BatteryFacts {
   readonly reportMs: number | null;
   /** Since when the reports of a home with panels have lacked `pvWh`; null: they have it. */
   readonly pvMissingSinceMs: number | null;
+  /** `household.trading` is false, so the agent makes no plans. */
+  readonly isManual: boolean;
   readonly isMeterSilent: boolean;
   readonly mainMeterWarnings?: readonly Warning[];
   /** A setting that keeps the battery from trading although trading is on. */
@@ -47,7 +49,14 @@ const CONFLICTS = {
   ),
 };
 
-function describeObstacle({ genesis, meterId, reportMs }: BatteryFacts, obstacle: BatteryObstacle): Warning {
+const MANUAL: Warning = {
+  code: 'BATTERY_NOT_STEERED',
+  message: 'the battery has no plan and follows only your own trades, because household.trading is false',
+  remedy: 'set household.trading to true for a plan, or batteryTrading to false for no set-points, and restart the node',
+};
+
+function describeObstacle(facts: BatteryFacts, obstacle: BatteryObstacle): Warning {
+  const { genesis, meterId, reportMs } = facts;
   if (obstacle.cause === 'ignored') {
     const isCharging = obstacle.side === 'bid';
     const retry = formatTime(calendarMs(genesis, obstacle.retryStep));
@@ -61,6 +70,7 @@ function describeObstacle({ genesis, meterId, reportMs }: BatteryFacts, obstacle
   }
 
   if (obstacle.cause === 'unplanned') {
+    if (facts.isManual) return MANUAL;
     return notSteered(
       'the node plans with each new block, and has no plan for this step',
       'check the peers and the latest block with wattmesh status',
