@@ -26,13 +26,13 @@ export function readText(path: string, maxBytes = MAX_BYTES.records): string {
 }
 
 /** Writes text to a file, or to stdout if no path is given. Throws FILE_UNWRITABLE. */
-export function writeText(path: string | undefined, text: string): void {
+export function writeText(path: string | undefined, text: string, options: { mode?: number } = {}): void {
   if (path === undefined) {
     process.stdout.write(process.stdout.isTTY ? escapeControls(text) : text);
     return;
   }
   try {
-    writeFileAtomic(path, text);
+    writeFileAtomic(path, text, options);
   } catch (cause) {
     throw new WattmeshError({
       code: 'FILE_UNWRITABLE',

@@ -41,6 +41,10 @@ export function findLongString(text: string): number | undefined {
   return undefined;
 }
 
+export function hasComments(text: string): boolean {
+  return (text.match(TOKENS) ?? []).some((token) => token.startsWith('/'));
+}
+
 const keyOf = (token: string): string => (/^["']/.test(token) ? (JSON5.parse(token) as string) : token);
 
 /** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. Throws JsonTextError beyond `maxDepth`. */

@@ -1,5 +1,6 @@
 /** What a member's commands print, and what they change in `node.json`. */
 
+import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import * as applicant from '../../../daemon/setup/admission/applicant.ts';
 import { ask, failWith, NODE_URL, runWithNodes } from '../../testing/fake-node.ts';
@@ -79,10 +80,12 @@ describe('member replace-meter', () => {
     );
   });
 
-  it('reads settings with comments, as the node does', async () => {
-    writeFiles({ 'node.json': `// Our home\n${JSON.stringify(withMeter(OLD))}` });
+  it('keeps a copy of settings with comments, and says so', async () => {
+    const text = `// Our home\n${JSON.stringify(withMeter(OLD))}`;
+    writeFiles({ 'node.json': text });
 
-    expect(await replace('--meter-id new')).toMatchObject({ code: 0, err: '' });
+    expect(await replace('--meter-id new')).toMatchObject({ code: 0, err: expect.stringContaining('without its comments') });
+    expect(readFileSync('node.json.commented', 'utf8')).toBe(text);
     expect(readJson('node.json').metering.meters[0].id).toBe('new');
   });
 

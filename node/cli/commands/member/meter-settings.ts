@@ -1,10 +1,11 @@
 /** Puts a replacement meter into `node.json`. */
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { writeSettings } from './write-settings.ts';
 import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { readText, writeText } from '../../document-files.ts';
+import { readText } from '../../document-files.ts';
 
 /** Validates the change and returns the function that writes it; null: nothing changes. Throws USAGE, CONFIG_*. */
 export function prepareMeterSettings(
@@ -39,6 +40,5 @@ export function prepareMeterSettings(
       'use an unused id of letters, digits, - and _, and a key of 64 hex digits',
     );
   }
-  return () =>
-    writeText(path, `${JSON.stringify({ ...file, metering: { ...file.metering, meters } }, null, 2)}\n`);
+  return () => writeSettings(path, { metering: { ...file.metering, meters } });
 }

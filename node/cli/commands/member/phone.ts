@@ -1,27 +1,20 @@
 /** `wattmesh member phone`: turns the page "My home" on or off for the home network. */
 import { rmSync } from 'node:fs';
+import { writeSettings } from './write-settings.ts';
 import { networkInterfaces } from 'node:os';
 import { createPassword } from '../../../daemon/rpc/home/login.ts';
 import { isLocalAddress } from '../../../daemon/rpc/home/server.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { HomePageConfig } from '../../../inputs/config/node-config.ts';
 import { hostAndPort } from '../../../platform/util/hosts.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { readText, writeText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 
 interface Options {
   port: number | undefined;
   off: boolean;
   json: boolean;
-}
-
-/** Changes `homePage` in `node.json`; undefined removes it. */
-function writeSetting(path: string, homePage: HomePageConfig | undefined): void {
-  const file = readJsonText(readText(path)).value as object;
-  writeText(path, `${JSON.stringify({ ...file, homePage }, null, 2)}\n`);
 }
 
 function urlsOf({ host, port }: HomePageConfig): string[] {
@@ -39,7 +32,7 @@ export function setUpPhone(dataDir: string, { port, off, json }: Options): void 
   const before = readNodeConfig({ path: folder.config, env: {}, settings: [] }).config.homePage;
   if (off) {
     rmSync(folder.homePassword, { force: true });
-    if (before !== undefined) writeSetting(folder.config, undefined);
+    if (before !== undefined) writeSettings(folder.config, { homePage: undefined });
     printResult(json, { urls: [], password: null }, () => [
       'The password is deleted and every phone is logged out. The port closes when the node restarts.',
     ]);
@@ -50,7 +43,7 @@ export function setUpPhone(dataDir: string, { port, off, json }: Options): void 
   }
   const homePage = HomePageConfig.parse({ ...before, port: port ?? before?.port });
   const isChanged = homePage.port !== before?.port;
-  if (isChanged) writeSetting(folder.config, homePage);
+  if (isChanged) writeSettings(folder.config, { homePage });
   const password = createPassword(folder.homePassword);
   const urls = urlsOf(homePage);
   printResult(json, { urls, password }, () => [
