@@ -22,7 +22,8 @@ import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
-import { ignoreSilence, listSome, mapNodes, raceSignal } from './patient-call.ts';
+import { ignoreSilence, mapNodes, raceSignal } from './patient-call.ts';
+import { listSome } from '../../node/outputs/reports/chain/check.ts';
 
 export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
   node: ManifestNode;

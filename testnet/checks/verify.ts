@@ -2,9 +2,9 @@
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import type { NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
-import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { createPatientCalls, listSome, mapNodes, type Patience } from './patient-call.ts';
+import { checkAgreement, type NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
+import { createPatientCalls, mapNodes, type Patience } from './patient-call.ts';
+import { listSome } from '../../node/outputs/reports/chain/check.ts';
 
 /** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 600_000;
@@ -119,26 +119,6 @@ function listProblems(nodes: readonly NodeVerdict[]): string {
   );
 }
 
-function checkAgreement(name: string, { nodes, height }: Verification, key: 'hash' | 'stateRoot'): Check {
-  const unknown = nodes.filter((node) => node[key] === null);
-  const values = new Map<string, string[]>();
-  for (const node of nodes) if (node[key] !== null) getOrInsert(values, node[key], () => []).push(node.name);
-
-  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
-  const sides = [...values.values()].sort((a, b) => b.length - a.length);
-  // Without a single largest group, any group may be wrong.
-  const wrong = sides.slice(sides[0]?.length === sides[1]?.length ? 0 : 1);
-
-  return concludeCheck(name, {
-    observed: nodes.length,
-    evidence: `${nodes[0]?.[key]}`,
-    failure: values.size > 1 && groups.join('; '),
-    unread: unknown.length > 0 && `not read from ${listSome(listNodes(unknown))}`,
-    nodes: wrong.flat(),
-    heights: [height],
-  });
-}
-
 function checkExecution({ nodes, height }: Verification): Check {
   const broken = nodes.filter(({ isRead, verified }) => isRead && !verified);
   const light = nodes.filter(({ isLight }) => isLight).length;
@@ -193,8 +173,7 @@ export function judgeVerification(verification: Verification, stopped: readonly 
       heights: [0],
     }),
     checkExecution(verification),
-    checkAgreement('same final block', verification, 'hash'),
-    checkAgreement('same state root', verification, 'stateRoot'),
+    ...checkAgreement(nodes),
     checkLedger(verification),
   ];
 }

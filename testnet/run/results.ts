@@ -38,13 +38,8 @@ import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import {
-  type CallAt,
-  createPatientCalls,
-  ignoreSilence,
-  listSome,
-  mapNodes,
-} from '../checks/patient-call.ts';
+import { type CallAt, createPatientCalls, ignoreSilence, mapNodes } from '../checks/patient-call.ts';
+import { listSome } from '../../node/outputs/reports/chain/check.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';

@@ -1,16 +1,7 @@
 /** Built-in mappings: the topic, JSON path and unit of each value that a kind of device publishes. */
 
-export const PAYLOAD_MAPS = [
-  'wattmesh',
-  'tasmota',
-  'shelly-gen1',
-  'shelly-gen2',
-  'dsmr',
-  'zigbee2mqtt',
-  'esphome',
-  'ams',
-  'custom',
-] as const;
+import type { PAYLOAD_MAPS } from '../../platform/util/payload-maps.ts';
+
 export type PayloadMap = (typeof PAYLOAD_MAPS)[number];
 
 /** Keys joined by dots, or a list of keys. `*` matches any key; the empty path is the payload itself. */

@@ -1,5 +1,6 @@
 /** The `metering` section of `node.json`. */
 import * as z from 'zod';
+import { PAYLOAD_MAPS } from '../../platform/util/payload-maps.ts';
 import { listenHost, port, uint32, withoutUser } from './fields.ts';
 
 const meterName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/);
@@ -65,17 +66,7 @@ export const MeterConfig = z
       description: 'Meter id, used in its topic energy/meters/ID and as its user name.',
     }),
     payload: z
-      .enum([
-        'wattmesh',
-        'tasmota',
-        'shelly-gen1',
-        'shelly-gen2',
-        'dsmr',
-        'zigbee2mqtt',
-        'esphome',
-        'ams',
-        'custom',
-      ])
+      .enum(PAYLOAD_MAPS)
       .default('wattmesh')
       .meta({ description: 'Payload format.' }),
     device: topicText(100).nullable().default(null).meta({

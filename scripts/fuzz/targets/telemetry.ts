@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { type CapturedMessage, parseCapture } from '../../../node/home/metering/capture.ts';
 import { DEFAULT_MAX_POWER_W } from '../../../node/home/metering/counter.ts';
-import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/home/metering/devices.ts';
+import { type PayloadMap } from '../../../node/home/metering/devices.ts';
+import { PAYLOAD_MAPS } from '../../../node/platform/util/payload-maps.ts';
 import { isPower, mappingOf, readMessage } from '../../../node/home/metering/mappings.ts';
 import { openRegisters, updateRegisters } from '../../../node/home/metering/registers.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';

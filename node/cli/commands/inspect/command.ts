@@ -1,6 +1,6 @@
 /** `wattmesh inspect`: shows how an input file is read, without a node. */
 import type { Argv } from 'yargs';
-import { PAYLOAD_MAPS } from '../../../home/metering/devices.ts';
+import { PAYLOAD_MAPS } from '../../../platform/util/payload-maps.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { METER_FORMAT_FLAGS, PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION } from '../../options.ts';

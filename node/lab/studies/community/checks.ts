@@ -3,7 +3,7 @@
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../../inputs/community/configured.ts';
 import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
-import type { NodeVerdict } from '../../../outputs/reports/chain/verdict.ts';
+import { checkAgreement, type NodeVerdict } from '../../../outputs/reports/chain/verdict.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { StudyProgress } from '../savings/types.ts';
@@ -112,13 +112,9 @@ export async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]
   );
 }
 
-function isAgreed(verdicts: readonly NodeVerdict[], key: 'hash' | 'stateRoot'): boolean {
-  return verdicts.every((verdict) => verdict[key] !== null && verdict[key] === verdicts[0]![key]);
-}
-
 export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): Check[] {
   const [first] = verdicts;
-  const { height, hash, stateRoot, verified, problem, name } = first!;
+  const { height, verified, problem, name } = first!;
   const bans = run.simulation.machines.flatMap((machine) => machine.bans);
   return [
     checkThat('some block is final', height > 0, `final on every node: block ${height}`),
@@ -127,8 +123,7 @@ export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): C
       verified,
       verified ? `${height + 1} blocks on ${name}` : `${name}: ${problem}`,
     ),
-    checkThat('same final block', isAgreed(verdicts, 'hash'), `${hash}`),
-    checkThat('same state root', isAgreed(verdicts, 'stateRoot'), `${stateRoot}`),
+    ...checkAgreement(verdicts),
     checkThat('no node bans another', bans.length === 0, `${bans.length} bans`),
   ];
 }

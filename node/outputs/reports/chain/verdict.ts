@@ -1,6 +1,7 @@
 /** Results of the checks that end a testnet or simulation run. */
 
-import { type Check, concludeCheck } from './check.ts';
+import { type Check, concludeCheck, listSome } from './check.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { ChainData } from './collect.ts';
 
 export interface NodeVerdict {
@@ -44,4 +45,29 @@ export function settlementCheck(data: ChainData, steps: number): Check {
     evidence: `${steps} steps`,
     failure: open.length > 0 && `unsettled: ${open.join(' ')}`,
   });
+}
+
+function checkSame(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 'stateRoot'): Check {
+  const unknown = nodes.filter((node) => node[key] === null);
+  const values = new Map<string, string[]>();
+  for (const node of nodes) if (node[key] !== null) getOrInsert(values, node[key], () => []).push(node.name);
+
+  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
+  const sides = [...values.values()].sort((a, b) => b.length - a.length);
+  // Without a single largest group, any group may be wrong.
+  const wrong = sides.slice(sides[0]?.length === sides[1]?.length ? 0 : 1);
+
+  return concludeCheck(name, {
+    observed: nodes.length,
+    evidence: `${nodes[0]?.[key]}`,
+    failure: values.size > 1 && groups.join('; '),
+    unread: unknown.length > 0 && `not read from ${listSome(unknown.map((node) => node.name))}`,
+    nodes: wrong.flat(),
+    heights: nodes.map(({ height }) => height),
+  });
+}
+
+/** Checks that the nodes have the same block and state at their common final height, and names the dissenters. */
+export function checkAgreement(nodes: readonly NodeVerdict[]): Check[] {
+  return [checkSame('same final block', nodes, 'hash'), checkSame('same state root', nodes, 'stateRoot')];
 }
