@@ -1,6 +1,6 @@
 /** Measures author spacing against an insider with nearly all hash power, failed miners, and secret branches. */
 import { computeAdmittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
-import { fixedFinality } from '../../node/chain/consensus/finality.ts';
+import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { workOf } from '../../node/chain/consensus/target.ts';

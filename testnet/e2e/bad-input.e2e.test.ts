@@ -17,7 +17,7 @@ import {
   TransactionBatch,
 } from '../../node/chain/protocol/wire.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { generateIdentity } from '../../node/platform/p2p/identity.ts';
+import { generateIdentity } from '../../node/platform/p2p/testing/identity.ts';
 import type { Network } from '../../node/platform/p2p/interface.ts';
 import { createNetwork } from '../../node/platform/p2p/network.ts';
 import { until } from '../../node/platform/util/testing/until.ts';

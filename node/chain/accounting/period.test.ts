@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SHARING, SEED_POLICY } from '../protocol/presets/seed-policy.ts';
-import { owedNanoEur, settlePeriod, supplierPartNanoEur } from './period.ts';
+import { owedNanoEur, supplierPartNanoEur } from './period.ts';
+import { settlePeriod } from './testing/settle-period.ts';
 import type { PeriodStep } from './period-types.ts';
 
 const CENT = 10_000_000n;

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOTE_WINDOW } from './conflicts.ts';
-import { fixedFinality, quorumOf } from './finality.ts';
+import { quorumOf } from './finality.ts';
+import { fixedFinality } from './testing/fixed-finality.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
 import { cycle, heights, playMiners } from './testing/play-miners.ts';
 

@@ -5,8 +5,6 @@
  * block never helps to finalise two conflicting blocks (docs/adr/0014-finality-by-two-quorums.md).
  */
 
-import { getOrInsert } from '../../platform/util/maps.ts';
-import { NO_KEY } from '../protocol/authorities.ts';
 import type { Genesis, Miner } from '../protocol/types.ts';
 import { VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
@@ -60,18 +58,6 @@ export function finalityOf(genesis: Genesis): Finality {
     byGenesis.set(genesis, finality);
   }
   return finality;
-}
-
-const fixed = new Map<string, Finality>();
-
-/** For models with a fixed number of miners and no keys. */
-export function fixedFinality({ depth, minerCount }: { depth: number; minerCount: number }): Finality {
-  return getOrInsert(fixed, `${depth}/${minerCount}`, () =>
-    createFinality({
-      depth,
-      miners: Array.from({ length: minerCount }, (_, member) => ({ member, key: NO_KEY })),
-    }),
-  );
 }
 
 export function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {

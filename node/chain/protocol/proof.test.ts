@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockId, createBody, transactionId } from './codec.ts';
-import { proveTrade, proveTransaction, subjectAt, verifyBranch } from './proof.ts';
+import { proveTrade, proveTransaction, placeAt, verifyBranch } from './proof.ts';
 import { Receipts, Trade } from './receipts.ts';
 import { Header, type Header as HeaderValue, Transactions } from './types.ts';
 
@@ -47,7 +47,7 @@ describe('proofs', () => {
       const proof = proveTrade(header, receipts, index);
       expect(proof.leaf).toEqual(Trade.hashTreeRoot(trade));
       expect(proof.branch.reduce((bytes, node) => bytes + node.length, 0)).toBe(704);
-      expect(subjectAt(proof.gindex)).toBe('trade');
+      expect(placeAt(proof.gindex)?.subject).toBe('trade');
       expect(verifyBranch({ ...proof, root })).toBe(true);
     }
   });
@@ -57,7 +57,7 @@ describe('proofs', () => {
       const proof = proveTransaction(header, transactions, index);
       expect(proof.leaf).toEqual(transactionId(transaction));
       expect(proof.branch.reduce((bytes, node) => bytes + node.length, 0)).toBe(544);
-      expect(subjectAt(proof.gindex)).toBe('transaction');
+      expect(placeAt(proof.gindex)?.subject).toBe('transaction');
       expect(verifyBranch({ ...proof, root })).toBe(true);
     }
   });
@@ -98,13 +98,13 @@ describe('proofs', () => {
 
   it('identify the subject at an index, and none outside the lists', () => {
     const first = proveTrade(header, receipts, 0).gindex;
-    expect(subjectAt(first - 1n)).toBeNull();
-    expect(subjectAt(first + 8191n)).toBe('trade');
-    expect(subjectAt(first + 8192n)).toBeNull();
+    expect(placeAt(first - 1n)).toBeNull();
+    expect(placeAt(first + 8191n)?.subject).toBe('trade');
+    expect(placeAt(first + 8192n)).toBeNull();
     const transaction = proveTransaction(header, transactions, 0).gindex;
-    expect(subjectAt(transaction - 1n)).toBeNull();
-    expect(subjectAt(transaction + 2047n)).toBe('transaction');
-    expect(subjectAt(transaction + 2048n)).toBeNull();
-    expect(subjectAt(1n)).toBeNull();
+    expect(placeAt(transaction - 1n)).toBeNull();
+    expect(placeAt(transaction + 2047n)?.subject).toBe('transaction');
+    expect(placeAt(transaction + 2048n)).toBeNull();
+    expect(placeAt(1n)).toBeNull();
   });
 });

@@ -114,11 +114,6 @@ export function placeAt(gindex: bigint): { subject: ProofSubject; index: number 
   return null;
 }
 
-/** The subject at a generalised index; null if there is none, in which case a proof for that index is meaningless. */
-export function subjectAt(gindex: bigint): ProofSubject | null {
-  return placeAt(gindex)?.subject ?? null;
-}
-
 /** Proofs of several receipts of one block, whose tree is built once. */
 export function proveReceipts(
   header: HeaderValue,

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
-import { generateIdentity } from '../../platform/p2p/identity.ts';
+import { generateIdentity } from '../../platform/p2p/testing/identity.ts';
 import { createTestCluster } from '../../platform/p2p/testing/nodes.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import { admissionOf } from './admission.ts';

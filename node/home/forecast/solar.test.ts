@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { upperRankQuantile } from '../../platform/util/statistics.ts';
 import { dataFile } from '../../platform/util/testing/data-file.ts';
-import { clearSkyPvW, clearSkyPvWh, solarPosition } from './solar.ts';
+import { clearSkyPvW, solarPosition } from './solar.ts';
+import { clearSkyPvWh } from './testing/clear-sky.ts';
 
 const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 const PV_FILE = dataFile('pv-turin.csv.gz');

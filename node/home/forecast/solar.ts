@@ -1,5 +1,4 @@
 import { utcTime } from '../../platform/util/calendar.ts';
-import { HOUR_MS } from '../../platform/util/time.ts';
 
 /** A roof's location; north and east are positive. */
 export interface Place {
@@ -36,7 +35,6 @@ export const SYSTEM_EFFICIENCY = 0.86;
 const POWER_PER_KELVIN = -0.004;
 /** (NOCT - 20 C) / 800 W/m2 with NOCT = 45 C (Ross 1980). */
 const CELL_KELVIN_PER_W_M2 = 25 / 800;
-const INTEGRATION_STEP_MS = 300_000;
 
 /** Location-independent solar parameters of an instant; compute them once for many roofs. */
 export interface SunInstant {
@@ -223,7 +221,7 @@ export function panelShare(sky: ClearSky, panel: Panel): number {
   return Math.max(0, (irradiance * efficiency) / 1000);
 }
 
-function clearSkyWatts(utcMs: number, system: PvSystem, instant?: SunInstant): number {
+export function clearSkyWatts(utcMs: number, system: PvSystem, instant?: SunInstant): number {
   if (system.pvWp <= 0) return 0;
   const sky = clearSkyAt(utcMs, system, instant);
   return sky === null ? 0 : system.pvWp * panelShare(sky, system);
@@ -238,13 +236,3 @@ export function clearSkyPvW(system: PvSystem & { readonly utcMs: number }, insta
   return Math.round(clearSkyWatts(system.utcMs, system, instant));
 }
 
-/** Energy of a roof under a cloudless sky over `[startMs, startMs + durationMs)`: integer Wh, midpoint rule in steps of at most 5 minutes. */
-export function clearSkyPvWh(
-  system: PvSystem & { readonly startMs: number; readonly durationMs: number },
-): number {
-  const steps = Math.max(1, Math.ceil(system.durationMs / INTEGRATION_STEP_MS));
-  const stepMs = system.durationMs / steps;
-  let sumW = 0;
-  for (let i = 0; i < steps; i++) sumW += clearSkyWatts(system.startMs + (i + 0.5) * stepMs, system);
-  return Math.round((sumW * stepMs) / HOUR_MS);
-}

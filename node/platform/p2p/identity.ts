@@ -1,6 +1,5 @@
 import '../util/polyfill.ts';
 import {
-  generateKeyPair,
   privateKeyFromProtobuf,
   privateKeyFromRaw,
   privateKeyToProtobuf,
@@ -18,11 +17,6 @@ export interface Identity {
 
 function toIdentity(key: Ed25519PrivateKey): Identity {
   return { privateKey: privateKeyToProtobuf(key), peerId: peerIdFromPrivateKey(key).toString() };
-}
-
-/** A new random identity. */
-export async function generateIdentity(): Promise<Identity> {
-  return toIdentity(await generateKeyPair('Ed25519'));
 }
 
 /** The identity of a 32-byte seed: the same seed gives the same peer id. Errors: `P2P_BAD_KEY`. */

@@ -5,7 +5,7 @@ import {
   type BranchProof,
   proveTrade,
   proveTransaction,
-  subjectAt,
+  placeAt,
   verifyBranch,
 } from '../../../node/chain/protocol/proof.ts';
 import type { ProofSubject } from '../../../node/chain/protocol/proof-subjects.ts';
@@ -90,7 +90,7 @@ async function openProof(): Promise<OpenTarget> {
         const root = proofRoot({ leaf: toHex(claim.leaf), gindex: claim.gindex.toString(), branch });
         invariant((root === toHex(claim.root)) === verified, 'the command line and the protocol disagree');
       }
-      const subject = subjectAt(claim.gindex);
+      const subject = placeAt(claim.gindex)?.subject ?? null;
       if (!verified || subject === null)
         return `${verified ? 'verified' : 'refused'}-${subject ?? 'nothing'}`;
       const expected = trueProof(claim, subject);

@@ -1,4 +1,4 @@
-import { fixedFinality } from '../finality.ts';
+import { fixedFinality } from './fixed-finality.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode } from '../header-chain.ts';
 import { fakeNode } from './helpers.ts';
 

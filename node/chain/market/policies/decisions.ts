@@ -11,16 +11,6 @@ import {
 } from './interface.ts';
 import { tierFactorBps } from './tiers.ts';
 
-/** A member's standing before anything was counted. */
-export const INITIAL_STANDING: Standing = {
-  rewardCount: 0,
-  penaltyCount: 0,
-  bonusBps: BPS_ONE,
-  penaltyBps: BPS_ONE,
-  brokenSteps: 0,
-  suspendedUntilStep: 0,
-};
-
 /** The names in a decision's bit set, in the order of `REASONS`. */
 export function reasonNames(reasons: number): Reason[] {
   return REASONS.filter((_, bit) => (reasons & (1 << bit)) !== 0);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
-import { INITIAL_STANDING } from './decisions.ts';
+import { INITIAL_STANDING } from '../testing/standing.ts';
 import type { AuditedMember, AuditedStep, PolicyDecision, Standing } from './interface.ts';
 import { auditStep, OBJECTIVE_RULES } from './objectives.ts';
 import { tierFactorBps } from './tiers.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { dataFile } from '../../../platform/util/testing/data-file.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
-import { clearSkyPvWh } from '../solar.ts';
+import { clearSkyPvWh } from '../testing/clear-sky.ts';
 import { createPvForecaster, type PvForecaster } from './forecaster.ts';
 
 const SYSTEM = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900, pvWp: 5000 };

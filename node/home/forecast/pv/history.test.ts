@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
-import { clearSkyPvWh } from '../solar.ts';
+import { clearSkyPvWh } from '../testing/clear-sky.ts';
 import { clearSkyShares, sunHeights } from './history.ts';
 
 const SITE = {

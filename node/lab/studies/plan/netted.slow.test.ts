@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { owedNanoEur, settlePeriod } from '../../../chain/accounting/period.ts';
+import { owedNanoEur } from '../../../chain/accounting/period.ts';
+import { settlePeriod } from '../../../chain/accounting/testing/settle-period.ts';
 import { between, createRng } from '../../../platform/util/rng.ts';
 import { settleNetted } from './netted.ts';
 import { planPeriod } from './prices.ts';

@@ -1,0 +1,16 @@
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { NO_KEY } from '../../protocol/authorities.ts';
+import { createFinality, type Finality } from '../finality.ts';
+
+const fixed = new Map<string, Finality>();
+
+/** For models with a fixed number of miners and no keys. */
+export function fixedFinality({ depth, minerCount }: { depth: number; minerCount: number }): Finality {
+  return getOrInsert(fixed, `${depth}/${minerCount}`, () =>
+    createFinality({
+      depth,
+      miners: Array.from({ length: minerCount }, (_, member) => ({ member, key: NO_KEY })),
+    }),
+  );
+}
+
