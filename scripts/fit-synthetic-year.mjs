@@ -1,3 +1,8 @@
+/**
+ * Fits the synthetic year of wholesale prices to a price file.
+ *
+ * Usage: node scripts/fit-synthetic-year.mjs FILE [--from DATE] [--to DATE] [--json]
+ */
 import { readArguments } from './arguments.mjs';
 import { importSource } from './import-source.mjs';
 

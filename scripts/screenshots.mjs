@@ -12,13 +12,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
 import { readArguments } from './arguments.mjs';
 import { ensureBuilt, ROOT } from './build.mjs';
+import { importSource } from './import-source.mjs';
 
 const BROWSERS = [process.env.WATTMESH_BROWSER, '/usr/bin/chromium', '/usr/bin/chromium-browser'];
-const LIMIT_MS = 600_000;
+const WAIT = { timeoutMs: 600_000, pauseMs: 1000 };
 const WINDOW = { width: 1280, height: 860 };
 /** The top of the Live page, for the README. */
 const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 712 };
@@ -42,14 +42,6 @@ async function call(url, method, params = {}) {
     body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
   });
   return (await response.json()).result;
-}
-
-async function until(what, holds) {
-  const endMs = performance.now() + LIMIT_MS;
-  while (!(await holds())) {
-    if (performance.now() > endMs) throw new Error(`${what}: not in ${LIMIT_MS} ms`);
-    await delay(1000);
-  }
 }
 
 /** The newest step whose auction had a match; null: none had yet. */
@@ -110,10 +102,11 @@ async function main() {
   try {
     wattmesh('testnet', 'up', '--dir', dir);
     const { url } = JSON.parse(readFileSync(join(dir, 'nodes/n01/running.json'), 'utf8'));
+    const { until } = await importSource('until', ['node/platform/util/testing/until.ts']);
     await until(`${values.steps} settled steps`, async () => {
       return (await call(url, 'community_getKpis')).settledSteps >= Number(values.steps);
-    });
-    await until('a match in the auction', async () => (await matchedStep(url)) !== null);
+    }, WAIT);
+    await until('a match in the auction', async () => (await matchedStep(url)) !== null, WAIT);
     await takePictures(url, executablePath);
   } finally {
     wattmesh('testnet', 'down', '--dir', dir);
