@@ -103,9 +103,13 @@ async function main() {
     wattmesh('testnet', 'up', '--dir', dir);
     const { url } = JSON.parse(readFileSync(join(dir, 'nodes/n01/running.json'), 'utf8'));
     const { until } = await importSource('until', ['node/platform/util/testing/until.ts']);
-    await until(`${values.steps} settled steps`, async () => {
-      return (await call(url, 'community_getKpis')).settledSteps >= Number(values.steps);
-    }, WAIT);
+    await until(
+      `${values.steps} settled steps`,
+      async () => {
+        return (await call(url, 'community_getKpis')).settledSteps >= Number(values.steps);
+      },
+      WAIT,
+    );
     await until('a match in the auction', async () => (await matchedStep(url)) !== null, WAIT);
     await takePictures(url, executablePath);
   } finally {

@@ -1,7 +1,7 @@
 /** Attacks on finality: shifting partitions, miners that go offline and return, and equivocating miners. */
 
-import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { ancestorAt, type HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { mean } from '../../node/platform/util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import { overSeeds, rngOf } from './statistics.ts';

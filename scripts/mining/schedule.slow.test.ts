@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { ancestorAt } from '../../node/chain/consensus/header-chain.ts';
+import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { equilibriumTarget } from './difficulty-cells.ts';
 import { createWorld } from './world.ts';
 

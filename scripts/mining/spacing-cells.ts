@@ -1,9 +1,9 @@
 /** Measures author spacing against an insider with nearly all hash power, failed miners, and secret branches. */
 import { computeAdmittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
-import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { workOf } from '../../node/chain/consensus/target.ts';
+import { fixedFinality } from '../../node/chain/consensus/testing/fixed-finality.ts';
 import { meanBy } from '../../node/platform/util/statistics.ts';
 import { HOUR_MS } from '../../node/platform/util/time.ts';
 import { communityRate, equilibriumTarget, steadyBranch } from './difficulty-cells.ts';

@@ -80,4 +80,3 @@ export async function mapNodes<N, R>(
   });
   return answers;
 }
-

@@ -17,9 +17,9 @@ import {
   TransactionBatch,
 } from '../../node/chain/protocol/wire.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { generateIdentity } from '../../node/platform/p2p/testing/identity.ts';
 import type { Network } from '../../node/platform/p2p/interface.ts';
 import { createNetwork } from '../../node/platform/p2p/network.ts';
+import { generateIdentity } from '../../node/platform/p2p/testing/identity.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { type MadeChain, makeChain, writeChainFolder } from '../testing/chain-folder.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, wattmesh } from '../testing/daemon.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SHARING, SEED_POLICY } from '../protocol/presets/seed-policy.ts';
 import { owedNanoEur, supplierPartNanoEur } from './period.ts';
-import { settlePeriod } from './testing/settle-period.ts';
 import type { PeriodStep } from './period-types.ts';
+import { settlePeriod } from './testing/settle-period.ts';
 
 const CENT = 10_000_000n;
 const prices = { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 100_000 };

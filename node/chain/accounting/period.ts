@@ -354,4 +354,3 @@ export function createPeriodSettlement(
     members: () => [...totals.values()].sort((a, b) => a.member - b.member),
   };
 }
-

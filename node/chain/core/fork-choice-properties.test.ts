@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
-import { fixedFinality } from '../consensus/testing/fixed-finality.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
+import { fixedFinality } from '../consensus/testing/fixed-finality.ts';
 import { fakeNode } from '../consensus/testing/helpers.ts';
 import type { Block } from '../protocol/types.ts';
 import {

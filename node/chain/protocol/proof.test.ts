@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockId, createBody, transactionId } from './codec.ts';
-import { proveTrade, proveTransaction, placeAt, verifyBranch } from './proof.ts';
+import { placeAt, proveTrade, proveTransaction, verifyBranch } from './proof.ts';
 import { Receipts, Trade } from './receipts.ts';
 import { Header, type Header as HeaderValue, Transactions } from './types.ts';
 

@@ -235,4 +235,3 @@ export function clearSkyWatts(utcMs: number, system: PvSystem, instant?: SunInst
 export function clearSkyPvW(system: PvSystem & { readonly utcMs: number }, instant?: SunInstant): number {
   return Math.round(clearSkyWatts(system.utcMs, system, instant));
 }
-

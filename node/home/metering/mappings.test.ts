@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type PayloadMap } from './devices.ts';
 import { PAYLOAD_MAPS } from '../../platform/util/payload-maps.ts';
+import type { PayloadMap } from './devices.ts';
 import { mappingOf, readMessage } from './mappings.ts';
 
 const topicsOf = (map: PayloadMap, meterId: string, device: string | null) =>

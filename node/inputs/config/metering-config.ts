@@ -65,10 +65,7 @@ export const MeterConfig = z
     id: meterName.meta({
       description: 'Meter id, used in its topic energy/meters/ID and as its user name.',
     }),
-    payload: z
-      .enum(PAYLOAD_MAPS)
-      .default('wattmesh')
-      .meta({ description: 'Payload format.' }),
+    payload: z.enum(PAYLOAD_MAPS).default('wattmesh').meta({ description: 'Payload format.' }),
     device: topicText(100).nullable().default(null).meta({
       description:
         'Device name in its topics, or the whole topic for DSMR and AMS; null: the id, or dsmr/json.',

@@ -246,7 +246,12 @@ export function parsePayments(grid: Grid, currency: string) {
 }
 
 /** The days in a column, by row; an empty cell has none. */
-function readDates(all: readonly Row[], column: number, warn: (message: string) => void, dateOrder?: DateOrder): Map<Row, string> {
+function readDates(
+  all: readonly Row[],
+  column: number,
+  warn: (message: string) => void,
+  dateOrder?: DateOrder,
+): Map<Row, string> {
   const rows = all.filter((row) => textAt(row, column) !== '');
   if (rows.length === 0) return new Map();
 

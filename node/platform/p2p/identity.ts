@@ -1,9 +1,5 @@
 import '../util/polyfill.ts';
-import {
-  privateKeyFromProtobuf,
-  privateKeyFromRaw,
-  privateKeyToProtobuf,
-} from '@libp2p/crypto/keys';
+import { privateKeyFromProtobuf, privateKeyFromRaw, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { signerFromSeed } from '../crypto/ed25519.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../util/testing/until.ts';
 import { identityFromBytes } from './identity.ts';
-import { generateIdentity } from './testing/identity.ts';
 import type { LinkPolicy } from './interface.ts';
+import { generateIdentity } from './testing/identity.ts';
 import { bytesOf, createTestCluster, MAX_TEST_BYTES, type TestNode } from './testing/nodes.ts';
 
 const cluster = createTestCluster();

@@ -3,9 +3,9 @@
 import { emptyReceipts } from '../../../node/chain/market/context.ts';
 import {
   type BranchProof,
+  placeAt,
   proveTrade,
   proveTransaction,
-  placeAt,
   verifyBranch,
 } from '../../../node/chain/protocol/proof.ts';
 import type { ProofSubject } from '../../../node/chain/protocol/proof-subjects.ts';

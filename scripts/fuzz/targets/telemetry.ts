@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { type CapturedMessage, parseCapture } from '../../../node/home/metering/capture.ts';
 import { DEFAULT_MAX_POWER_W } from '../../../node/home/metering/counter.ts';
-import { type PayloadMap } from '../../../node/home/metering/devices.ts';
-import { PAYLOAD_MAPS } from '../../../node/platform/util/payload-maps.ts';
+import type { PayloadMap } from '../../../node/home/metering/devices.ts';
 import { isPower, mappingOf, readMessage } from '../../../node/home/metering/mappings.ts';
 import { openRegisters, updateRegisters } from '../../../node/home/metering/registers.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { PAYLOAD_MAPS } from '../../../node/platform/util/payload-maps.ts';
 import { COMMUNITY_TIME_ZONE } from '../../../node/platform/util/time.ts';
 import type { Target } from '../interface.ts';
 

@@ -1,5 +1,5 @@
-import type { MemberTotals, Opening, PeriodStep } from '../period-types.ts';
 import { createPeriodSettlement } from '../period.ts';
+import type { MemberTotals, Opening, PeriodStep } from '../period-types.ts';
 
 /** Settles steps in order. With a generator, memory does not grow with their number. */
 export function settlePeriod(steps: Iterable<PeriodStep>, opening?: Opening): MemberTotals[] {

@@ -13,4 +13,3 @@ export function fixedFinality({ depth, minerCount }: { depth: number; minerCount
     }),
   );
 }
-

@@ -1,5 +1,5 @@
-import { fixedFinality } from './fixed-finality.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode } from '../header-chain.ts';
+import { fixedFinality } from './fixed-finality.ts';
 import { fakeNode } from './helpers.ts';
 
 export const cycle = (authors: number, length: number) => Array.from({ length }, (_, i) => i % authors);

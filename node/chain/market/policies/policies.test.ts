@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import { OBJECTIVES } from '../regulator.ts';
-import { reasonBits, reasonNames } from './decisions.ts';
 import { INITIAL_STANDING } from '../testing/standing.ts';
+import { reasonBits, reasonNames } from './decisions.ts';
 import { type AuditedMember, type AuditedStep, REASONS, type Standing } from './interface.ts';
 import { auditStep } from './objectives.ts';
 import { tierFactorBps } from './tiers.ts';

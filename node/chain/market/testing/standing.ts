@@ -10,4 +10,3 @@ export const INITIAL_STANDING: Standing = {
   brokenSteps: 0,
   suspendedUntilStep: 0,
 };
-

@@ -84,7 +84,10 @@ describe('member replace-meter', () => {
     const text = `// Our home\n${JSON.stringify(withMeter(OLD))}`;
     writeFiles({ 'node.json': text });
 
-    expect(await replace('--meter-id new')).toMatchObject({ code: 0, err: expect.stringContaining('without its comments') });
+    expect(await replace('--meter-id new')).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('without its comments'),
+    });
     expect(readFileSync('node.json.commented', 'utf8')).toBe(text);
     expect(readJson('node.json').metering.meters[0].id).toBe('new');
   });

@@ -1,11 +1,11 @@
 /** Puts a replacement meter into `node.json`. */
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { writeSettings } from './write-settings.ts';
 import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { readText } from '../../document-files.ts';
+import { writeSettings } from './write-settings.ts';
 
 /** Validates the change and returns the function that writes it; null: nothing changes. Throws USAGE, CONFIG_*. */
 export function prepareMeterSettings(

@@ -1,6 +1,5 @@
 /** `wattmesh member phone`: turns the page "My home" on or off for the home network. */
 import { rmSync } from 'node:fs';
-import { writeSettings } from './write-settings.ts';
 import { networkInterfaces } from 'node:os';
 import { createPassword } from '../../../daemon/rpc/home/login.ts';
 import { isLocalAddress } from '../../../daemon/rpc/home/server.ts';
@@ -10,6 +9,7 @@ import { HomePageConfig } from '../../../inputs/config/node-config.ts';
 import { hostAndPort } from '../../../platform/util/hosts.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
+import { writeSettings } from './write-settings.ts';
 
 interface Options {
   port: number | undefined;

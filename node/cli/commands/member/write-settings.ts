@@ -12,5 +12,6 @@ export function writeSettings(path: string, sections: Record<string, unknown>): 
   if (copy !== null) writeText(copy, text, { mode: 0o600 });
   writeText(path, `${JSON.stringify(settings, null, 2)}\n`);
 
-  if (copy !== null) printWarning(`${path} was rewritten without its comments; the earlier text is in ${copy}`);
+  if (copy !== null)
+    printWarning(`${path} was rewritten without its comments; the earlier text is in ${copy}`);
 }

@@ -116,7 +116,10 @@ describe('wattmesh proof', () => {
     const verify = (root) => run('audit', 'verify', file('audit.json'), '--genesis', root);
 
     expect((await verify(`0x${toHex(fixture.core.chain.rules.genesisRoot)}`)).code).toBe(0);
-    expect(await verify('f'.repeat(64))).toMatchObject({ code: 7, out: expect.stringMatching(/result.*INVALID.*another community/s) });
+    expect(await verify('f'.repeat(64))).toMatchObject({
+      code: 7,
+      out: expect.stringMatching(/result.*INVALID.*another community/s),
+    });
     expect((await run('audit', 'verify', file('audit.json'), '--checkpoint', '12')).code).toBe(2);
   });
 

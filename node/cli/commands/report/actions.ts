@@ -20,7 +20,8 @@ export function writeReport(
 ): string {
   const { html, charts } = renderReport(readReportInput(args.folder), readViewer(), args.language);
   const path = resolve(args.out ?? join(args.folder, 'report.html'));
-  const chartFiles = args.out === undefined ? charts.map(({ name, svg }) => [`figures/${name}.svg`, svg]) : [];
+  const chartFiles =
+    args.out === undefined ? charts.map(({ name, svg }) => [`figures/${name}.svg`, svg]) : [];
 
   const [written] = writeOutFiles(makeOutFolder(dirname(path)), {
     [basename(path)]: html,

@@ -52,7 +52,8 @@ const CONFLICTS = {
 const MANUAL: Warning = {
   code: 'BATTERY_NOT_STEERED',
   message: 'the battery has no plan and follows only your own trades, because household.trading is false',
-  remedy: 'set household.trading to true for a plan, or batteryTrading to false for no set-points, and restart the node',
+  remedy:
+    'set household.trading to true for a plan, or batteryTrading to false for no set-points, and restart the node',
 };
 
 function describeObstacle(facts: BatteryFacts, obstacle: BatteryObstacle): Warning {

@@ -2,7 +2,7 @@
 
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { IntervalRow } from '../../../outputs/charts/spec.ts';
-import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
+import { drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import { type CompareDocument, readable, type SchemeTable } from './table.ts';
 
 const PLOTTED: readonly { key: string; title: string }[] = [
@@ -71,7 +71,10 @@ export function drawComparison(document: CompareDocument): ReportChart[] {
   const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
   const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): ReportChart => {
     const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
-    return drawChart(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
+    return drawChart(`compare-${kebab(key)}`, title, caption, {
+      kind: 'intervals',
+      ...rowsOf(document, key),
+    });
   });
   return [...plotted, drawSpread(document)];
 }

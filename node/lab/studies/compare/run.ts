@@ -20,6 +20,7 @@ import type { ChartData } from '../../../outputs/reports/html/data.ts';
 import type { PolicyReport } from '../../../outputs/reports/policy.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
+import { collectChartData } from '../market/chart-data.ts';
 import {
   type DispatcherName,
   drawStudyCommunity,
@@ -31,7 +32,6 @@ import {
   type StudiedCommunity,
 } from '../market/community.ts';
 import type { CommunityOptions } from '../market/drawn-community.ts';
-import { collectChartData } from '../market/chart-data.ts';
 import { createPredictionTracker } from '../market/prediction-accuracy.ts';
 import { schemeOfRule } from '../market/replica.ts';
 import { runStudy, type SettledStep } from '../market/run.ts';

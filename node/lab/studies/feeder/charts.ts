@@ -2,7 +2,7 @@
 import { COLOURS } from '../../../outputs/charts/palette.ts';
 import type { Series, TreeChart, XyChart } from '../../../outputs/charts/spec.ts';
 import { voltageText } from '../../../outputs/reports/feeder.ts';
-import { colourAt, type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
+import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import { shareText } from '../../../platform/util/text.ts';
 import type { DrawnBus, DrawnPeriod, FeederDrawing } from './drawing-data.ts';
 import { rateVoltage, VOLTAGE_BAND_PU } from './limits.ts';

@@ -9,8 +9,8 @@ import { parsePandapower } from '../../../inputs/feeder/pandapower.ts';
 import { STREET_TABLES, writePandapower } from '../../../inputs/feeder/testing/pandapower.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
-import { createFeederEvaluation } from './evaluate.ts';
 import { drawFeeder } from './charts.ts';
+import { createFeederEvaluation } from './evaluate.ts';
 import { createPowerFlow } from './power-flow.ts';
 
 const cable = (from, to, metres, ohmPerKm, reactanceOhmPerKm, maxAmperes) => ({

@@ -12,11 +12,11 @@ import { policyTotal } from '../../../home/analytics/kpi/policy.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { communityStepOf, isBetweenMembers } from '../../../home/analytics/kpi/settled-step.ts';
 import {
-  describeStores,
   type ChartData,
   type ChartLink,
   type ChartMember,
   type ChartStep,
+  describeStores,
   rankLinks,
 } from '../../../outputs/reports/html/data.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
@@ -153,7 +153,11 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
 }
 
 /** Aggregates settled steps that are already in memory. */
-export function collectChartData(source: ChartSource, steps: readonly SettledStep[], title: string): ChartData {
+export function collectChartData(
+  source: ChartSource,
+  steps: readonly SettledStep[],
+  title: string,
+): ChartData {
   const book = createChartCollector(source);
   const added = steps.map((settled) => book.add(settled, communityStepOf(settled)));
   return { ...book.data(title), steps: added };

@@ -15,8 +15,8 @@ import type { ChartMember, ChartStep } from '../../../outputs/reports/html/data.
 import { listForecasts } from '../../../outputs/reports/html/data.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
-import type { StudiedCommunity } from './community.ts';
 import { createChartCollector } from './chart-data.ts';
+import type { StudiedCommunity } from './community.ts';
 import type { WriteResult } from './files.ts';
 import type { SettledStep } from './run.ts';
 

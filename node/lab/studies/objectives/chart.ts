@@ -2,7 +2,7 @@
 import type { CommunityFlows } from '../../../home/analytics/kpi/regulation.ts';
 import { COLOURS } from '../../../outputs/charts/palette.ts';
 import { confirmEffect, isEstimate } from '../../../outputs/reports/effect.ts';
-import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
+import { drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 
 /** The hours run from `firstHour`. Empty if the effect was not measured, or the run contradicts it. */

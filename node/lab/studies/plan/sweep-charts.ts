@@ -1,6 +1,6 @@
 /** Charts of a sweep: value against size. */
 import type { Series } from '../../../outputs/charts/spec.ts';
-import { colourAt, type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
+import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import type { PlanCases, PlanSweep, SweepPoint } from './types.ts';
 
 /** Lines beyond this number cannot be told apart. */

@@ -12,8 +12,8 @@ import { describeController, tabulateController } from '../../../outputs/reports
 import { needsMoreSeeds, tabulateEffect } from '../../../outputs/reports/effect.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
-import { currencyOf, type ChartData } from '../../../outputs/reports/html/data.ts';
-import { type ReportChart, drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
+import { drawNotebookCharts, type ReportChart } from '../../../outputs/reports/html/charts.ts';
+import { type ChartData, currencyOf } from '../../../outputs/reports/html/data.ts';
 import {
   drawBatteries,
   drawMap,

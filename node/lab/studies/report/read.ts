@@ -7,7 +7,7 @@ import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { parseChartData, parseCsv } from '../../../outputs/reports/html/chain.ts';
-import { damaged, type ChartData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import { type ChartData, damaged, sumFlows } from '../../../outputs/reports/html/data.ts';
 import type { RunOutcome } from '../../../outputs/reports/outcome.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 import type { StrategyReport } from '../../../outputs/reports/strategy.ts';

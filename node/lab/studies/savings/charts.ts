@@ -1,6 +1,6 @@
 /** Charts of the savings report. */
 import { COLOURS } from '../../../outputs/charts/palette.ts';
-import { type ReportChart, drawChart } from '../../../outputs/reports/html/charts.ts';
+import { drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import type { SavingsReport } from './types.ts';
 
 export function drawSharedEnergy({ sharedEnergy, timeZone }: SavingsReport): ReportChart[] {

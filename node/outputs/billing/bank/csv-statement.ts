@@ -123,7 +123,13 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
   const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
   const warnings: string[] = [];
   const order = detectDateOrder(
-    { rows, column: columns.date, name: textAt(header, columns.date), dates, warn: (text) => warnings.push(text) },
+    {
+      rows,
+      column: columns.date,
+      name: textAt(header, columns.date),
+      dates,
+      warn: (text) => warnings.push(text),
+    },
     options.dateOrder ?? createOrderProver(table.below, columns.date)(rows),
   );
   const tableCurrency = currencyInHeading(

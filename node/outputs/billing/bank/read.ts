@@ -52,9 +52,7 @@ function readContent(path: string, options: Parameters<typeof readDataFile>[1]) 
   }
 }
 
-type PaymentFile =
-  | { statement: BankStatement; guess?: GuessedLayout }
-  | ReturnType<typeof parseHandPayments>;
+type PaymentFile = { statement: BankStatement; guess?: GuessedLayout } | ReturnType<typeof parseHandPayments>;
 
 /** Options replace the saved ones. A new amount column also replaces saved credit and debit columns, and the reverse. */
 function mergeOptions({ layout: _, ...saved }: BankChoice, given: BankOptions): BankOptions {

@@ -1,6 +1,6 @@
 /** An invoice as one self-contained HTML page. */
 import { escapeMarkup } from '../../../platform/util/text.ts';
-import { number, BASE_STYLE, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { BASE_STYLE, number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import type { Field } from './context.ts';
 import { COLORS, type Drawing, LABEL_SIZE } from './drawings.ts';
 import type { InvoiceView } from './view.ts';

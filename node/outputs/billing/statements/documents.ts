@@ -3,7 +3,7 @@
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText } from '../../reports/format.ts';
-import { fieldList, number, BASE_STYLE, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { BASE_STYLE, fieldList, number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
 import { finalSteps, spanText } from '../period.ts';
 import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';

@@ -1,7 +1,7 @@
 /** Results of the checks that end a testnet or simulation run. */
 
-import { type Check, concludeCheck, listSome } from './check.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
+import { type Check, concludeCheck, listSome } from './check.ts';
 import type { ChainData } from './collect.ts';
 
 export interface NodeVerdict {

@@ -6,13 +6,13 @@ import { mean } from '../../../platform/util/statistics.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import {
-  damaged,
-  describeStores,
   type ChartBlock,
   type ChartData,
   type ChartLink,
   type ChartMember,
   type ChartStep,
+  damaged,
+  describeStores,
   rankLinks,
 } from './data.ts';
 

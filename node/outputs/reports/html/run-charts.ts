@@ -5,8 +5,8 @@ import { DAY_MS } from '../../../platform/util/time.ts';
 import { COLOURS } from '../../charts/palette.ts';
 import type { Series } from '../../charts/spec.ts';
 import { splitDemand } from '../../charts/tiers.ts';
-import { currencyOf, type ChartData, type ChartForecast, type ChartStep } from './data.ts';
-import { colourAt, type ReportChart, drawChart, timeline } from './charts.ts';
+import { colourAt, drawChart, type ReportChart, timeline } from './charts.ts';
+import { type ChartData, type ChartForecast, type ChartStep, currencyOf } from './data.ts';
 
 const KWH = 1000;
 const MICRO = 1e6;

@@ -3,7 +3,7 @@
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText, moneyText } from '../format.ts';
-import { type Cell, fieldList, number, BASE_STYLE, pageStart, row, table } from './markup.ts';
+import { BASE_STYLE, type Cell, fieldList, number, pageStart, row, table } from './markup.ts';
 import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,

@@ -1,10 +1,10 @@
 import type { Connection } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../util/testing/until.ts';
-import { generateIdentity } from '../testing/identity.ts';
 import type { Node } from '../node.ts';
 import type { Gate } from '../peers/gate.ts';
 import type { Links } from '../peers/links.ts';
+import { generateIdentity } from '../testing/identity.ts';
 import { bytesOf, createTestCluster } from '../testing/nodes.ts';
 import { reach } from './reach.ts';
 

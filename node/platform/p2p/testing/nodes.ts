@@ -6,10 +6,10 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { generateIdentity } from './identity.ts';
 import type { GossipVerdict, Network, NetworkHandlers, NetworkOptions } from '../interface.ts';
 import { createNames } from '../names.ts';
 import { createNetwork } from '../network.ts';
+import { generateIdentity } from './identity.ts';
 
 export const MAX_TEST_BYTES = 262_144;
 
