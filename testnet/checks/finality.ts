@@ -1,5 +1,6 @@
 /** Checks that a block mined after the last fault is final on every running node. */
-import { type Check, concludeCheck, listSome } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import { listSome } from './patient-call.ts';
 
 export const FINALITY = 'finality returns';
 

@@ -80,3 +80,11 @@ export async function mapNodes<N, R>(
   });
   return answers;
 }
+
+const MAX_NAMES = 10;
+
+/** Such as "n01, n02 and 98 more". */
+export function listSome(names: readonly string[], separator = ', '): string {
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return `${names.slice(0, MAX_NAMES).join(separator)}${more}`;
+}

@@ -16,13 +16,13 @@ import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs
 import { StoredModel } from '../../node/inputs/community/model-file.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { MOST_STEPS } from '../../node/lab/simulation/meters/steps.ts';
-import { type Check, concludeCheck, listSome } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData, NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
-import { ignoreSilence, mapNodes, raceSignal } from './patient-call.ts';
+import { ignoreSilence, listSome, mapNodes, raceSignal } from './patient-call.ts';
 
 export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
   node: ManifestNode;

@@ -1,9 +1,10 @@
 /** Run check: the testnet was up in time for its first step. */
 import { sendWindow } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
-import { type Check, concludeCheck, listSome } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { listSome } from './patient-call.ts';
 import { listSimulatedHomes, type NodeRecord } from './records.ts';
 
 const NAME = 'nodes and meters were up for the first step';

@@ -1,9 +1,9 @@
 /** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { type Check, concludeCheck, listSome } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { checkAgreement, type NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
-import { createPatientCalls, mapNodes, type Patience } from './patient-call.ts';
+import { createPatientCalls, listSome, mapNodes, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 600_000;

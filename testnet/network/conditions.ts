@@ -2,10 +2,9 @@
 import { readingWindow } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { listSome } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
+import { ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
 import type { BlockRef } from './ledger.ts';
 import { askTips, type Condition, type Finding, ignoreMissingTip, type Tip } from './observer.ts';
 

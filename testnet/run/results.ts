@@ -15,7 +15,7 @@ import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
 import { askBidReferences } from '../../node/outputs/reports/chain/bid-references.ts';
 import { listPowers, type MinerPower } from '../../node/outputs/reports/chain/blockchain-csv.ts';
-import { type Check, formatCheck, listSome } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, formatCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../node/outputs/reports/chain/export.ts';
 import { pricedSteps } from '../../node/outputs/reports/chain/kpis.ts';
@@ -38,7 +38,13 @@ import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import { type CallAt, createPatientCalls, ignoreSilence, mapNodes } from '../checks/patient-call.ts';
+import {
+  type CallAt,
+  createPatientCalls,
+  ignoreSilence,
+  listSome,
+  mapNodes,
+} from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';

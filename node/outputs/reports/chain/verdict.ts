@@ -1,7 +1,8 @@
 /** Results of the checks that end a testnet or simulation run. */
 
+import { listNames } from '../../../platform/util/list-names.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
-import { type Check, concludeCheck, listSome } from './check.ts';
+import { type Check, concludeCheck } from './check.ts';
 import type { ChainData } from './collect.ts';
 
 export interface NodeVerdict {
@@ -52,7 +53,7 @@ function checkSame(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 's
   const values = new Map<string, string[]>();
   for (const node of nodes) if (node[key] !== null) getOrInsert(values, node[key], () => []).push(node.name);
 
-  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
+  const groups = [...values].map(([value, names]) => `${listNames(names)}: ${value.slice(0, 16)}`);
   const sides = [...values.values()].sort((a, b) => b.length - a.length);
   // Without a single largest group, any group may be wrong.
   const wrong = sides.slice(sides[0]?.length === sides[1]?.length ? 0 : 1);
@@ -61,7 +62,7 @@ function checkSame(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 's
     observed: nodes.length,
     evidence: `${nodes[0]?.[key]}`,
     failure: values.size > 1 && groups.join('; '),
-    unread: unknown.length > 0 && `not read from ${listSome(unknown.map((node) => node.name))}`,
+    unread: unknown.length > 0 && `not read from ${listNames(unknown.map((node) => node.name))}`,
     nodes: wrong.flat(),
     heights: nodes.map(({ height }) => height),
   });
