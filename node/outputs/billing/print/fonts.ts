@@ -31,10 +31,9 @@ function openFont(name: string): Font {
     ? bundled
     : createRequire(import.meta.url).resolve(`dejavu-fonts-ttf/ttf/${name}`);
   const font = create(readFileSync(path)) as Font;
-  // fontkit caches a glyph with the characters of its first use. One that is first used as part of another glyph would
-  // have none, and could not be copied or searched in any later PDF.
-  for (const codePoint of font.characterSet)
-    if (codePoint < 0xfb00) cacheOutline(font.glyphForCodePoint(codePoint));
+
+  // A subset takes its glyphs by id. Those that fontkit returns for characters are other objects.
+  for (let id = 0; id < font.numGlyphs; id++) cacheOutline(font.getGlyph(id)!);
   cacheLayouts(font);
   return font;
 }
