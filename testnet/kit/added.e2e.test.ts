@@ -26,15 +26,13 @@ it('a node from "testnet add" bridges no partition, and a contract is submitted 
 
   const { code, err } = await wattmesh('testnet', 'add', '--dir', net.dir);
   expect(code, err).toBe(0);
+  expect(await net.node('x01').call('node_info')).toMatchObject({ name: 'x01' });
   const { height } = await net.advance({ blocks: 20 });
 
   await net.partition([['n01']]);
   await net.advance({ blocks: 10 });
-  const added = await wattmesh('chain', 'info', '--dir', net.dir, '--node', 'x01', '--json');
-  expect([JSON.parse(added.out).height, (await net.node('n02').call('chain_getInfo')).height]).toEqual([
-    height,
-    height,
-  ]);
+  for (const name of ['x01', 'n02'])
+    expect(await net.node(name).call('chain_getInfo')).toMatchObject({ height });
 
   await net.heal();
   expect((await net.check()).checks.filter(({ ok }) => !ok)).toEqual([]);

@@ -16,7 +16,7 @@ import type { Testnet } from '../launcher/state.ts';
 import { advance } from '../network/advance.ts';
 import { MAX_FLIPS } from '../network/corrupt.ts';
 import { MAX_DELAY_MS, MAX_SKEW_MS } from '../network/faults.ts';
-import type { Network } from '../network/network.ts';
+import { adoptAddedNodes, type Network } from '../network/network.ts';
 import { listAddresses } from '../network/parts.ts';
 import type { ScenarioNet, TestnetNode } from './interface.ts';
 import { findNode, type NamedNode } from './names.ts';
@@ -43,7 +43,7 @@ const Links = z.array(z.tuple([z.string(), z.string()]));
 export const Offset = z.int().min(-MAX_SKEW_MS).max(MAX_SKEW_MS);
 const Damage = z.strictObject({ bytes: z.int().min(1).max(MAX_FLIPS).default(1) });
 
-/** JavaScript callers pass untyped values. Throws USAGE. */
+/** Validates an argument, which a JavaScript caller passes untyped. Throws USAGE. */
 export function parseArgument<T>(schema: z.ZodType<T>, value: unknown, example: string): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
@@ -141,9 +141,13 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
   const { testnet, faults } = network;
   const watch = network.watch();
   const nodes = listNamedNodes(testnet);
-  const findNamed = (name: string): NamedNode =>
-    nodes.find(({ node, member }) => node === name && member !== null) ??
-    findNode(listNamedNodes(testnet), name);
+  const findNamed = (name: string): NamedNode => {
+    const home = nodes.find(({ node, member }) => node === name && member !== null);
+    if (home !== undefined) return home;
+
+    adoptAddedNodes(testnet);
+    return findNode(listNamedNodes(testnet), name);
+  };
   const findName = (name: string): string => findNamed(name).node;
   const findNames = (lists: string[][]): string[][] => lists.map((names) => names.map(findName));
   const findProcess = (name: string): string => (name === METERS ? name : findName(name));

@@ -1,8 +1,9 @@
 /** The test's side of the thread that owns its network. It uses no timer and no clock, which a test may have mocked. */
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { readToken } from '../../node/inputs/config/running-file.ts';
+import * as z from 'zod';
+import { nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { nodeScriptPath } from '../../node/platform/files/node-script.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
@@ -143,7 +144,23 @@ function openNode(
   };
 }
 
-/** A signal cannot be sent to a thread. Any other value is, so that the owner refuses it. */
+const Ports = z.object({ nodes: z.array(z.object({ name: z.string(), rpcPort: z.int() })) });
+
+/** Lists the nodes that `testnet add` has added since the launch. `node()` is synchronous, so it cannot ask the owner. */
+function listAdded(dir: string, launched: readonly NamedNode[]): NamedNode[] {
+  const known = new Set(launched.map(({ node }) => node));
+  const added = readManifestAs(Ports, dir)?.nodes.filter(({ name }) => !known.has(name)) ?? [];
+
+  return added.map(({ name, rpcPort }) => ({
+    node: name,
+    url: `http://127.0.0.1:${rpcPort}`,
+    peerId: readRunningFile(nodeFolder(dir, name))?.peerId ?? null,
+    member: null,
+    title: null,
+  }));
+}
+
+/** Takes the signal out of the options, because it cannot be sent to a thread. The owner refuses any other value. */
 function detachSignal(options: TestnetOptions): { sent: unknown; signal?: AbortSignal } {
   const signal: unknown = options?.signal;
   return signal instanceof AbortSignal
@@ -177,7 +194,7 @@ export async function startRemote(options: TestnetOptions): Promise<Testnet> {
     ...(Object.fromEntries(methods) as Pick<Testnet, keyof typeof ARGUMENTS>),
     dir,
     nodes: nodes.map(({ node, url }) => ({ name: node, url })),
-    node: (name) => openNode(owner, dir, findNode(nodes, name)),
+    node: (name) => openNode(owner, dir, findNode([...nodes, ...listAdded(dir, nodes)], name)),
     close,
     [DISPOSE]: close,
   };

@@ -41,8 +41,8 @@ export function reloadTestnet({ dir, manifest }: Testnet): Testnet {
   return { dir, manifest: readManifest(dir) ?? manifest };
 }
 
-/** A node that the owner does not know would get none of its faults, and bridge its partitions. */
-function adoptAddedNodes(testnet: Testnet): void {
+/** Takes in the nodes of `testnet add`, which would otherwise get no faults and bridge every partition. */
+export function adoptAddedNodes(testnet: Testnet): void {
   const { manifest } = testnet;
   const added = reloadTestnet(testnet).manifest.nodes.filter(({ member }) => member === null);
   const members = manifest.nodes.filter(({ member }) => member !== null);
