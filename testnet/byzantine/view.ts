@@ -1,7 +1,9 @@
 /** RPC view of the target and the honest nodes: the only evidence for the verdict. */
 import { setTimeout as delay } from 'node:timers/promises';
+import pRetry from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import { hasCode } from '../../node/platform/util/errors.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
 /** Several keep-alive connections in a row may be stale; only repeated failure means that a node is down. */
@@ -65,17 +67,13 @@ export async function waitFor(
 /** Retries after a connection failure; a node that is down fails every attempt. */
 function callWithRetry(url: string): RpcCall {
   const call = callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
-  return async (...given) => {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await call(...given);
-      } catch (error) {
-        if ((error as { code?: string }).code !== 'NODE_UNREACHABLE' || attempt === CALL_ATTEMPTS)
-          throw error;
-        await delay(RETRY_MS);
-      }
-    }
-  };
+  return (...given) =>
+    pRetry(() => call(...given), {
+      retries: CALL_ATTEMPTS - 1,
+      factor: 1,
+      minTimeout: RETRY_MS,
+      shouldRetry: ({ error }) => hasCode(error, 'NODE_UNREACHABLE'),
+    });
 }
 
 export function createView({ target, honest }: ViewOptions): TargetView {

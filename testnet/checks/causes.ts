@@ -5,8 +5,10 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { listOracles, type ManifestNode } from '../../node/inputs/community/manifest.ts';
+import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses, type Sent } from '../../node/outputs/reports/chain/lost.ts';
-import { getOrInsert } from '../../node/platform/util/maps.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { groupBy } from '../../node/platform/util/maps.ts';
 import type { Evidence } from './evidence.ts';
 import { listActivities } from './records.ts';
 
@@ -17,6 +19,8 @@ export interface Span {
   fromMs: number;
   untilMs: number;
 }
+
+type Period = Pick<Disturbance, 'fromMs' | 'untilMs'>;
 
 export interface Excuse {
   text: string;
@@ -30,10 +34,21 @@ export interface Excuse {
 export type Duty = Sent & { sender?: string };
 export type NodeDisturbance = Disturbance & { node: ManifestNode };
 
+export interface TimedBlock extends BlockSeen {
+  miner: string | undefined;
+  /** Unlike the timestamp, it does not depend on a skewed clock. */
+  minedMs: number;
+  /** When each node first had it on its main chain. A node of an earlier release has no entry. */
+  heldMs: Map<string | undefined, number>;
+  /** It had room, and no attacker mined it. */
+  isUsable: boolean;
+}
+
 /** The evidence, with what every check of the market derives from it. */
 export interface MarketEvidence extends Evidence {
   genesis: Genesis;
   disturbances: NodeDisturbance[];
+  chain: TimedBlock[];
 }
 
 export function describeDisturbance(name: string, { cause }: Disturbance): string {
@@ -59,7 +74,7 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
 
 export const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
-/** A stopped node whose journal is unknown counts as down since its last block. */
+/** Lists what all nodes recorded. A stopped node without a journal counts as down since its last block. */
 export function listDisturbances(evidence: Evidence): NodeDisturbance[] {
   const { manifest, stopped, absent, data } = evidence;
   const recorded = listActivities(evidence).flatMap(({ node, activity }) =>
@@ -75,7 +90,7 @@ export function listDisturbances(evidence: Evidence): NodeDisturbance[] {
   return [...recorded, ...unknown];
 }
 
-export function listDuring(disturbances: readonly NodeDisturbance[], span: Span): NodeDisturbance[] {
+export function listDuring<T extends Period>(disturbances: readonly T[], span: Span): T[] {
   return disturbances.filter(
     ({ fromMs, untilMs }) => fromMs < span.untilMs && (untilMs ?? Infinity) >= span.fromMs,
   );
@@ -91,7 +106,7 @@ export function canFork({ node, cause, sizeMs = Infinity }: NodeDisturbance): bo
   return !isLight(node) && cause !== 'meter' && sizeMs >= LEAST_DELAY_MS;
 }
 
-/** From the first time at which it could be sent. The market clock lags, so a window is open until a block closes it. */
+/** The time in which a node prepares and sends a transaction, until the block that closes its window. */
 function findSpan({ genesis, data }: MarketEvidence, { kind, step }: Sent): Span {
   const window = (kind === 'reading' ? readingWindow : orderWindow)(genesis, step);
   const closing = data.blocks.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
@@ -99,12 +114,12 @@ function findSpan({ genesis, data }: MarketEvidence, { kind, step }: Sent): Span
   return { fromMs, untilMs: closing?.timestampMs ?? Infinity };
 }
 
-/** The meters record a step before they publish its last reading. */
+/** Whether the meters stopped before a step's last reading, which they publish after recording the step. */
 function wereMetersStopped({ stopped, lines }: MarketEvidence, step: number): boolean {
   return stopped.includes(METERS) && step >= (lines.at(-1)?.step ?? -1);
 }
 
-/** A disturbed node may close a step on an earlier reading, which moves energy into the next step. Links change no reading. */
+/** Whether a step was closed on its last reading. A disturbed node may use an earlier one, and bill the rest later. */
 export function isReadOnTime(evidence: MarketEvidence, member: string, step: number): boolean {
   if (step < 0) return true;
   if (wereMetersStopped(evidence, step)) return false;
@@ -137,7 +152,7 @@ function toExcuse(evidence: MarketEvidence, disturbance: NodeDisturbance): Excus
   return { text, isTotal: isInjected && sizeMs === undefined, isLasting };
 }
 
-/** Of equal ones, the first. */
+/** Chooses the best excuse: a total one, else a lasting one, else the first. */
 export function chooseWeightiest(
   evidence: MarketEvidence,
   causes: readonly NodeDisturbance[],
@@ -154,7 +169,7 @@ export function listOwners(
   return [...owners, ...nodes.filter(({ name }) => name === sender)];
 }
 
-/** A node acts on its meter, its peers and the blocks that it follows. Null if nothing disturbed these enough. */
+/** Finds a fault of a node, its meter or its peers that can have kept it from signing; null if there is none. */
 export function findDisturbance(evidence: MarketEvidence, duty: Duty): Excuse | null {
   const isReading = duty.kind === 'reading';
   if (isReading && wereMetersStopped(evidence, duty.step))
@@ -181,16 +196,6 @@ export function findDisturbance(evidence: MarketEvidence, duty: Duty): Excuse | 
   return chooseWeightiest(evidence, [...own, ...others]);
 }
 
-/** Says so if most of the evidence, and more than one loss, is excused. What an injected fault made impossible is no evidence. */
-export function describeExcess(observed: number, excuses: readonly Excuse[]): string | false {
-  const hindered = excuses.flatMap(({ text, isTotal }) => (isTotal ? [] : text));
-  const total = observed + hindered.length;
-  return (
-    hindered.length > Math.max(1, observed) &&
-    `${hindered.length} of ${total} are missing and only excused: ${countCauses(hindered)}`
-  );
-}
-
 /** A transaction that is in a block, or missing with an excuse. */
 export interface Attempt {
   /** Names its sender, as in "the orders of n02". */
@@ -200,25 +205,39 @@ export interface Attempt {
   excuse: Excuse | null;
 }
 
-/**
- * A lasting delay cannot excuse one sender for good. This finds one with most of its attempts excused in that way, and no
- * success since. After a fault that has ended, a broken sender fails without an excuse.
- */
-export function findUnprovenSender(attempts: readonly Attempt[]): string | false {
-  const groups = new Map<string, Attempt[]>();
-  for (const attempt of attempts) getOrInsert(groups, attempt.group, () => []).push(attempt);
+/** Describes excused losses that outnumber the arrivals. A single loss never does. */
+function describeExcess(arrived: readonly Attempt[], excused: readonly Attempt[]): string | false {
+  if (excused.length <= Math.max(1, arrived.length)) return false;
 
-  for (const [group, own] of groups) {
-    const arrived = own.filter(({ excuse }) => excuse === null);
+  const causes = countCauses(excused.map(({ excuse }) => excuse!.text));
+  return `${excused.length} of ${arrived.length + excused.length} are missing and only excused: ${causes}`;
+}
+
+/**
+ * Explains why a check is inconclusive: delays excuse most attempts, or a lasting delay excuses most of one sender's, which
+ * has had no success since. What an injected fault made impossible does not count.
+ */
+export function findUnproven(attempts: readonly Attempt[]): string | false {
+  const hasArrived = ({ excuse }: Attempt): boolean => excuse === null;
+  const hindered = attempts.filter(({ excuse }) => excuse?.isTotal === false);
+
+  for (const [group, own] of groupBy(attempts, (attempt) => attempt.group)) {
+    const arrived = own.filter(hasArrived);
     const delayed = own.filter(({ excuse }) => excuse?.isLasting && !excuse.isTotal);
     if (arrived.some(({ step }) => delayed.every((lost) => lost.step < step))) continue;
 
-    const excess = describeExcess(
-      arrived.length,
-      delayed.flatMap(({ excuse }) => excuse ?? []),
-    );
+    const excess = describeExcess(arrived, delayed);
     if (excess) return `of ${group}, ${excess}`;
   }
 
-  return false;
+  return describeExcess(attempts.filter(hasArrived), hindered);
+}
+
+/** What a check holds against a node. */
+export type Charge = { node: string; text: string };
+
+/** Fails a check with the first three charges, and names the nodes of all. */
+export function blame(charges: readonly Charge[]): { failure: string; nodes: string[] } {
+  const texts = charges.map(({ text }) => text);
+  return { failure: listNames(texts, 3), nodes: charges.map(({ node }) => node) };
 }

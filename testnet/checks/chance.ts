@@ -2,19 +2,21 @@
 import { commitWindow, orderWindow, readingWindow, revealWindow } from '../../node/chain/market/windows.ts';
 import { KINDS } from '../../node/chain/protocol/kinds.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
-import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
 import type { Sent } from '../../node/outputs/reports/chain/lost.ts';
 import {
   canFork,
   chooseWeightiest,
   type Excuse,
   findOwner,
+  isAbsent,
   isLight,
   listDuring,
   type MarketEvidence,
   type NodeDisturbance,
   type Span,
+  type TimedBlock,
 } from './causes.ts';
+import type { Evidence } from './evidence.ts';
 import { listActivities } from './records.ts';
 
 const FAIR_BLOCKS = 3;
@@ -24,30 +26,24 @@ const ARRIVAL_MS = 2000;
 const TRAVEL_MS = 3000;
 /** In block spacings: an outbox repeats a lost offer at the first block after this time. */
 const REPEAT_SPACINGS = 3;
-/** After a silent fault, requests must time out and dead connections be replaced. */
+/** Without any fault, a transaction leaves its node within this time. */
+const DEPARTURE_MS = 1000;
+/** After a fault, requests must time out and dead connections be replaced. */
 const TIMEOUT_MS = 10_000;
+/** In finality depths: the time in which the others replace a peer that was stopped for good. */
+const REDIAL_DEPTHS = 2;
 /** A transaction and its answers cross slow links at most this often. Any other delay costs twice its size. */
 const CROSSINGS = 8;
 
 const WINDOWS = { order: orderWindow, commit: commitWindow, reveal: revealWindow, reading: readingWindow };
 
-/** On the market clock. A decree's is open when it is sent. */
+/** A transaction's window on the market clock. A decree's is already open when it is sent. */
 export function findWindow({ genesis }: MarketEvidence, { kind, step }: Sent): Span {
   const { window } = KINDS[kind];
   return window === 'decree' ? { ...orderWindow(genesis, step), fromMs: 0 } : WINDOWS[window](genesis, step);
 }
 
-export interface TimedBlock extends BlockSeen {
-  miner: string | undefined;
-  /** Unlike the timestamp, it does not depend on a skewed clock. */
-  minedMs: number;
-  /** When each node first had it on its main chain. A node of an earlier release has no entry. */
-  heldMs: Map<string | undefined, number>;
-  /** It had room, and no attacker mined it. */
-  isUsable: boolean;
-}
-
-export function timeBlocks(evidence: MarketEvidence): TimedBlock[] {
+export function timeBlocks(evidence: Evidence): TimedBlock[] {
   const { data, manifest, inclusions } = evidence;
   const held = data.blocks.map((): TimedBlock['heldMs'] => new Map());
   const attacks: (Span & { name: string })[] = [];
@@ -73,18 +69,25 @@ export function timeBlocks(evidence: MarketEvidence): TimedBlock[] {
       ({ name, fromMs, untilMs }) =>
         fromMs <= minedMs && minedMs <= untilMs && (heldMs.get(name) ?? 0) < (heldMs.get(miner) ?? 0),
     );
-    return {
-      ...block,
-      miner,
-      minedMs,
-      heldMs,
-      isUsable: !isForged && !inclusions.full.includes(block.height),
-    };
+    const isUsable = !isForged && !inclusions.full.includes(block.height);
+    return { ...block, miner, minedMs, heldMs, isUsable };
   });
 }
 
 /** A stop or a closed link shows in the blocks that a node misses. Any other fault may lose messages unnoticed. */
 const isVisible = ({ cause, isClosed = false }: NodeDisturbance): boolean => cause === 'down' || isClosed;
+
+/** Ends a fault when it stops hindering the sender. Its record lasts until finality, which dense faults keep putting off. */
+function limitFault(evidence: MarketEvidence, sender: ManifestNode, fault: NodeDisturbance): NodeDisturbance {
+  const { node, cause, fromMs, untilMs, endedMs = Infinity } = fault;
+  const { finalityDepth, spacingMs } = evidence.genesis.params;
+  if (cause === 'down' && node.name !== sender.name && isAbsent(evidence, fault))
+    return { ...fault, untilMs: fromMs + REDIAL_DEPTHS * finalityDepth * spacingMs };
+
+  // Only the sender's tips would show a longer recovery.
+  if (!evidence.chain[0]!.heldMs.has(sender.name)) return fault;
+  return { ...fault, untilMs: Math.min(untilMs ?? Infinity, endedMs + TIMEOUT_MS) };
+}
 
 function hasPath(sender: ManifestNode, block: TimedBlock, faults: readonly NodeDisturbance[]): boolean {
   const { miner, minedMs, heldMs } = block;
@@ -95,21 +98,22 @@ function hasPath(sender: ManifestNode, block: TimedBlock, faults: readonly NodeD
     (fault) =>
       fault.sizeMs === undefined &&
       (isLight(sender) || [sender.name, miner].includes(fault.node.name)) &&
-      (!heldMs.has(sender.name) ||
-        (!isVisible(fault) && minedMs <= (fault.endedMs ?? Infinity) + TIMEOUT_MS)),
+      (!heldMs.has(sender.name) || !isVisible(fault)),
   );
 }
 
-export interface Sending {
+interface Sending {
   sender: ManifestNode;
   sentMs: number;
   window: Span;
+  /** The tip when it was sent, if the window was open then. */
+  tip?: TimedBlock | undefined;
 }
 
 /** Whether these consecutive blocks, all with a working path, left enough time. */
 function isLongEnough(
   { genesis }: MarketEvidence,
-  { sender, sentMs, window }: Sending,
+  { sender, sentMs, window, tip }: Sending,
   row: readonly TimedBlock[],
   faults: readonly NodeDisturbance[],
 ): boolean {
@@ -118,7 +122,12 @@ function isLongEnough(
 
   const untilMs = usable.at(-1)!.minedMs;
   const during = listDuring(faults, { fromMs: sentMs, untilMs });
-  const delays = during.map(({ cause, sizeMs = 0 }) => sizeMs * (cause === 'links' ? CROSSINGS : 2));
+
+  // An undisturbed sender waits for no block, so the gap before the first one counts too.
+  if (during.length === 0 && tip?.height === row[0]!.height - 1) {
+    const leftMs = Math.max(sentMs, tip.heldMs.get(sender.name) ?? 0) + DEPARTURE_MS;
+    if (untilMs - leftMs >= TRAVEL_MS) return true;
+  }
 
   // A light node that reconnects offers everything at once. Any other fault may have taken the first offer with it.
   const mustRepeat = during.some(
@@ -128,6 +137,7 @@ function isLongEnough(
   const first = usable.find(({ minedMs }) => minedMs >= readyMs);
   const offeredMs = first?.heldMs.get(sender.name) ?? first?.minedMs ?? Infinity;
 
+  const delays = during.map(({ cause, sizeMs = 0 }) => sizeMs * (cause === 'links' ? CROSSINGS : 2));
   return untilMs - offeredMs >= TRAVEL_MS + Math.max(0, ...delays);
 }
 
@@ -135,30 +145,24 @@ function isLongEnough(
 export function findObstacle(
   evidence: MarketEvidence,
   chain: readonly TimedBlock[],
-  sending: Sending,
+  { sender, sentMs, window }: Sending,
 ): Excuse | null {
-  const { sender, sentMs, window } = sending;
-  const blocks = chain.filter(
-    ({ minedMs, marketClockMs }) => minedMs >= sentMs && marketClockMs < window.untilMs,
-  );
-  if (
-    !isLongEnough(
-      evidence,
-      sending,
-      blocks.map((block) => ({ ...block, heldMs: new Map() })),
-      [],
-    )
-  )
+  const open = chain.filter(({ marketClockMs }) => marketClockMs < window.untilMs);
+  const blocks = open.filter(({ minedMs }) => minedMs >= sentMs);
+  const tip = open.findLast((block) => block.minedMs < sentMs && block.marketClockMs >= window.fromMs);
+  const sending = { sender, sentMs, window, tip };
+
+  const undelayed = blocks.map((block) => ({ ...block, heldMs: new Map() }));
+  if (!isLongEnough(evidence, sending, undelayed, []))
     return { text: 'too few blocks with room followed in its window', isTotal: true };
 
-  const during = listDuring(evidence.disturbances, {
-    fromMs: sentMs,
-    untilMs: blocks.at(-1)!.minedMs + ARRIVAL_MS,
-  });
+  const untilMs = blocks.at(-1)!.minedMs + ARRIVAL_MS;
+  const during = listDuring(evidence.disturbances, { fromMs: sentMs, untilMs });
   const own = during.filter(
     ({ node, cause, isBypassed }) => node.name === sender.name && cause !== 'meter' && !isBypassed,
   );
-  const faults = [...own, ...during.filter(canFork)];
+  const causes = [...own, ...during.filter(canFork)];
+  const faults = causes.map((cause) => limitFault(evidence, sender, cause));
 
   let row: TimedBlock[] = [];
   for (const block of blocks) {
@@ -166,5 +170,5 @@ export function findObstacle(
     if (isLongEnough(evidence, sending, row, faults)) return null;
   }
 
-  return chooseWeightiest(evidence, faults) ?? { text: `blocks reached ${sender.name} late`, isTotal: false };
+  return chooseWeightiest(evidence, causes) ?? { text: `blocks reached ${sender.name} late`, isTotal: false };
 }

@@ -2,6 +2,7 @@
 import { isDecree } from '../../node/chain/protocol/kinds.ts';
 import { isBarred } from '../../node/outputs/reports/chain/lost.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import {
   type Duty,
   type Excuse,
@@ -10,7 +11,7 @@ import {
   listOwners,
   type MarketEvidence,
 } from './causes.ts';
-import { findObstacle, findWindow, type TimedBlock, timeBlocks } from './chance.ts';
+import { findObstacle, findWindow } from './chance.ts';
 import { nameSlot } from './outboxes.ts';
 import { listActivities } from './records.ts';
 import { listForgotten, listSent, type SentTransaction } from './sent.ts';
@@ -62,7 +63,7 @@ function findPrerequisite(
   return isDecree(sent.kind) && sent.sequence !== 0 ? find({ sequence: (sent.sequence ?? 0) - 1 }) : 0;
 }
 
-/** An outbox dates by the node's own clock, which a skew may have set back to before the skew began. */
+/** Finds when it was sent. An outbox dates by its node's clock, which a skew may have set back. */
 function findSentMs({ disturbances }: MarketEvidence, sent: SentTransaction, closedMs: number): number {
   const skews = disturbances.filter(
     ({ node, cause, fromMs, sizeMs = Infinity }) =>
@@ -74,8 +75,8 @@ function findSentMs({ disturbances }: MarketEvidence, sent: SentTransaction, clo
 }
 
 /** Judges a transaction that is in no block, whatever its kind and author. */
-function applyRule(evidence: MarketEvidence, chain: readonly TimedBlock[], sent: SentTransaction): Ruling {
-  const { data, inclusions, verification } = evidence;
+function applyRule(evidence: MarketEvidence, sent: SentTransaction): Ruling {
+  const { chain, data, inclusions, verification } = evidence;
   const { kind, sender, method, fate } = sent;
   const explain = (outcome: Outcome, text: string): Ruling => ({ outcome, excuse: { text, isTotal: true } });
 
@@ -108,22 +109,16 @@ function applyRule(evidence: MarketEvidence, chain: readonly TimedBlock[], sent:
   return isClosed ? { outcome: 'noChance', excuse } : { outcome: 'open' };
 }
 
-const judged = new WeakMap<MarketEvidence, { chain: TimedBlock[]; deliveries: Delivery[] }>();
+const judged = new WeakMap<MarketEvidence, Delivery[]>();
 
-/** Every check reads the same result. */
+/** Applies the rule to every transaction, once for all checks. */
 export function judgeDeliveries(evidence: MarketEvidence): Delivery[] {
-  if (!judged.has(evidence)) {
-    const chain = timeBlocks(evidence);
+  return getOrInsert(judged, evidence, () => {
     const mined = new Set(evidence.inclusions.mined);
-    const deliveries = listSent(evidence).map(
-      (sent): Delivery => ({
-        ...sent,
-        ...(mined.has(sent.id) ? { outcome: 'mined' } : applyRule(evidence, chain, sent)),
-      }),
-    );
-    judged.set(evidence, { chain, deliveries });
-  }
-  return judged.get(evidence)!.deliveries;
+    const rule = (sent: SentTransaction): Ruling =>
+      mined.has(sent.id) ? { outcome: 'mined' } : applyRule(evidence, sent);
+    return listSent(evidence).map((sent) => ({ ...sent, ...rule(sent) }));
+  });
 }
 
 /** Counts each id once. It is lost if any of its senders lost it. */
@@ -159,12 +154,14 @@ export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): s
   return `${sender.name} had a fair chance to deliver ${account}'s ${kind} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
 }
 
+export const fulfils = (kind: string, due: Duty['kind']): boolean =>
+  kind === due || (due === 'order' && ['sealedOrder', 'reveal'].includes(kind));
+
 /** What an agent or a role signed for a duty, and no block holds. */
 export function listUndelivered(evidence: MarketEvidence, { kind, step, parties = [] }: Duty): Delivery[] {
-  const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
   return judgeDeliveries(evidence)
     .filter((each) => each.step === step && each.outcome !== 'mined' && each.method === undefined)
-    .filter((each) => kinds.includes(each.kind) && parties.includes(each.account));
+    .filter((each) => fulfils(each.kind, kind) && parties.includes(each.account));
 }
 
 /** Why a duty's transaction may be in no block, other than by a refusal: the rule decides once it is known to be signed. */
@@ -186,11 +183,8 @@ export function findExcuse(evidence: MarketEvidence, duty: Duty): Excuse | null 
         ? (untilMs ?? Infinity)
         : [],
     );
-    return findObstacle(evidence, judged.get(evidence)!.chain, {
-      sender,
-      window,
-      sentMs: Math.max(window.fromMs, ...waits),
-    });
+    const sentMs = Math.max(window.fromMs, ...waits);
+    return findObstacle(evidence, evidence.chain, { sender, window, sentMs });
   });
   return obstacles.find((each) => each !== null) ?? null;
 }

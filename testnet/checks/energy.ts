@@ -1,13 +1,12 @@
 /** Compares the energy on the chain with the homes' meters, with their load, sun and battery, and with the feeder. */
 import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
 import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
-import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
+import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
-import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { isReadOnTime, type MarketEvidence } from './causes.ts';
+import { groupBy } from '../../node/platform/util/maps.ts';
+import { blame, isReadOnTime, type MarketEvidence } from './causes.ts';
 import { findExcuse } from './delivery.ts';
 import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
 
@@ -23,12 +22,10 @@ interface Home extends Pick<NodeRecord, 'node' | 'deliveries'> {
   read: Settlement[];
 }
 
-/** The meters keep their counters, so those of a stopped home are compared too. */
+/** Lists the simulated homes, also stopped ones, whose counters the meters keep. */
 function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
-  const byMember = new Map<string, Settlement[]>();
-  for (const line of data.settlements) {
-    if (!line.substituted) getOrInsert(byMember, line.member, () => []).push(line);
-  }
+  const read = data.settlements.filter(({ substituted }) => !substituted);
+  const byMember = groupBy(read, ({ member }) => member);
 
   return [...nodes, ...absent.map(({ node }) => ({ node, deliveries: [] }))].flatMap((record) =>
     [...listSimulatedHomes([record])].map((member) => ({
@@ -39,15 +36,10 @@ function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
   );
 }
 
-function describeGaps({ data, problems }: MarketEvidence): Findings {
-  return {
-    unread: data.complete ? problems[0] : NO_CHAIN,
-    skip: 'no undisturbed step has a reading and a record of its simulated home',
-  };
-}
+const NO_RECORD = 'no undisturbed step has a reading and a record of its simulated home';
 
-/** Totals since step 0, in which errors of timing cancel. */
-export function checkTotals(evidence: MarketEvidence): Check {
+/** Compares the totals since step 0, in which errors of timing cancel. */
+export function auditTotals(evidence: MarketEvidence): Findings {
   const counters = new Map(evidence.lines.map(({ step, homes }) => [step, homes]));
 
   const compared = listHomes(evidence).flatMap(({ node, member, read, deliveries }) => {
@@ -72,20 +64,16 @@ export function checkTotals(evidence: MarketEvidence): Check {
   const wrong = compared.filter(({ isEqual }) => !isEqual);
   const readings = compared.reduce((sum, home) => sum + home.readings, 0);
 
-  return concludeCheck("each home's total energy on the chain equals its meter's", {
-    ...describeGaps(evidence),
+  return {
+    skip: NO_RECORD,
     observed: compared.length,
     evidence: `import and export of ${compared.length} homes, from ${readings} readings`,
-    failure: listNames(
-      wrong.map(({ text }) => text),
-      3,
-    ),
-    nodes: wrong.map(({ node }) => node),
-  });
+    ...blame(wrong),
+  };
 }
 
 /** Load + charge - PV must equal import - export in most of each home's steps that have a reading at both ends. */
-export function checkBalances(evidence: MarketEvidence): Check {
+export function auditBalances(evidence: MarketEvidence): Findings {
   const flowsOf = combineFlows(evidence);
 
   const homes = listHomes(evidence).map(({ node, member, read }) => {
@@ -111,29 +99,28 @@ export function checkBalances(evidence: MarketEvidence): Check {
   const wrong = homes.flatMap((home) => (2 * home.apart > home.compared ? home.node : []));
   const summary = `readings compared: ${compared}${apart === 0 ? '' : `, more than ${ROUNDING_WH} Wh apart: ${apart}`}`;
 
-  return concludeCheck('load, sun and battery of the homes agree with their meters in most steps', {
-    ...describeGaps(evidence),
+  return {
+    skip: NO_RECORD,
     observed: compared,
     evidence: summary,
     failure: wrong.length > 0 && `${summary}, which are most steps of ${listNames(wrong)}`,
     nodes: wrong,
-  });
+  };
 }
 
 /**
  * Compares the steps in which every home has a reading, as in the step before, so that there is no catch-up. The
  * simulated feeder serves the testnet's homes, not households that joined later.
  */
-export function checkFeeder(evidence: MarketEvidence): Check {
-  const name = "the feeder's meter agrees with the members' in most steps";
+export function auditFeeder(evidence: MarketEvidence): Findings {
   const { manifest, nodes, data, fromStep } = evidence;
   const hasOperator = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
   if (!hasOperator || nodes.some(({ deliveries }) => deliveries.length > 0)) {
-    return concludeCheck(name, { skip: 'no meter reads the feeder of this testnet' });
+    return { skip: 'no meter reads the feeder of this testnet' };
   }
 
   if (manifest.nodes.some(({ meter }) => meter !== undefined)) {
-    return concludeCheck(name, { skip: 'the simulated feeder does not carry the energy of a real meter' });
+    return { skip: 'the simulated feeder does not carry the energy of a real meter' };
   }
 
   const homes = manifest.nodes.filter((node) => node.member !== null && !isMinerOnly(node)).length;
@@ -160,11 +147,10 @@ export function checkFeeder(evidence: MarketEvidence): Check {
       ? `steps compared: ${compared}`
       : `missing or outside tolerance in step ${apart.join(' ')}, of ${compared} compared`;
 
-  return concludeCheck(name, {
+  return {
     observed: compared,
     evidence: summary,
     failure: apart.length > agreed.length && summary,
-    unread: !data.complete && NO_CHAIN,
     skip: 'no undisturbed step has a reading of every home at both ends',
-  });
+  };
 }

@@ -2,8 +2,13 @@
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
-import { type ChainData, collectFrom, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { askOutboxes, type Inclusions, type Outboxes, searchBlocks } from './outboxes.ts';
+import {
+  type ChainData,
+  collectFrom,
+  createEmptyData,
+  type NodeAddress,
+} from '../../node/outputs/reports/chain/collect.ts';
+import { type Inclusions, searchBlocks } from './outboxes.ts';
 import { createPatientCalls, ignoreSilence, type Patience } from './patient-call.ts';
 import { askRecords, type RunRecords } from './records.ts';
 import { type Verification, verifyNodes } from './verify.ts';
@@ -31,7 +36,6 @@ export interface Evidence extends Subject, RunRecords {
   verification: Verification;
   /** Not `complete` if no node returned the full chain. */
   data: ChainData;
-  outboxes: Outboxes;
   inclusions: Inclusions;
 }
 
@@ -40,20 +44,7 @@ interface Access extends Patience {
   readToken?: ((name: string) => string | null) | undefined;
 }
 
-const NO_DATA: ChainData = {
-  url: '',
-  blocks: [],
-  orders: [],
-  trades: [],
-  clearings: [],
-  settlements: [],
-  feederChecks: [],
-  emptyRanges: [],
-  prosumers: [],
-  complete: false,
-};
-
-/** For checks that need the whole chain. Where all full nodes have pruned it, no evidence should exist. */
+/** Skips inconclusive checks that need the whole chain, if all full nodes have pruned it. */
 export function skipIfPruned({ verification }: Evidence, checks: readonly Check[]): Check[] {
   const full = verification.nodes.filter(({ isLight }) => !isLight);
   const isPruned = full.length > 0 && full.every(({ fromHeight }) => fromHeight);
@@ -72,12 +63,8 @@ export async function gatherEvidence(
   const running = addresses.filter(({ name }) => !subject.stopped.includes(name));
 
   // Read first: the verification slows a running chain, which would show in its stale blocks and delays.
-  const records = await askRecords(subject, running, createPatientCalls(patience));
-  const outboxes = await askOutboxes(running, subject.fromStep, {
-    ...patience,
-    callAt: createPatientCalls(patience),
-  });
-  const known = { ...subject, ...records, outboxes, verification: await verifyNodes(running, patience) };
+  const records = await askRecords(subject, running, createPatientCalls(patience), patience.readToken);
+  const known = { ...subject, ...records, verification: await verifyNodes(running, patience) };
 
   const { params } = buildGenesis(subject.manifest);
   const range = { height: Math.max(subject.height ?? 0, known.verification.height), steps: subject.steps };
@@ -92,5 +79,5 @@ export async function gatherEvidence(
     if (data?.complete) return { ...known, data, inclusions };
   }
 
-  return { ...known, data: NO_DATA, inclusions: { mined: [], slots: {}, full: [] } };
+  return { ...known, data: createEmptyData(), inclusions: { mined: [], slots: {}, full: [] } };
 }

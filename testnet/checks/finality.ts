@@ -1,6 +1,6 @@
 /** Checks that a block mined after the last fault is final on every running node. */
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
-import { listSome } from './patient-call.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 
 export const FINALITY = 'finality returns';
 
@@ -19,7 +19,7 @@ export interface FinalityEvidence {
   wasCutShort?: boolean;
 }
 
-/** Null unless the answers prove that fewer miners than a quorum are mining. */
+/** Says that fewer miners than a quorum are mining; null unless the answers prove it. */
 export function describeShortage(nodes: readonly NodeFinality[]): string | null {
   const mining = nodes.filter(({ state }) => state?.isMining !== false).length;
   const quorum = Math.max(0, ...nodes.map(({ state }) => state?.quorum ?? 0));
@@ -40,7 +40,7 @@ export function checkFinality(evidence: FinalityEvidence): Check {
   const finalHeight = Math.min(...nodes.map(({ state }) => state?.finalHeight ?? 0));
 
   const shortage = describeShortage(nodes);
-  const where = behind.length === nodes.length ? '' : ` on ${listSome(names)}`;
+  const where = behind.length === nodes.length ? '' : ` on ${listNames(names)}`;
   const failure = `no block above ${afterHeight} became final${where} within ${Math.round(waitedMs / 1000)} s`;
 
   if (evidence.wasCutShort && behind.length > 0 && shortage === null) {
@@ -51,7 +51,7 @@ export function checkFinality(evidence: FinalityEvidence): Check {
     observed: nodes.length,
     evidence: `block ${finalHeight} is final on ${nodes.length} nodes, and was mined after any fault`,
     failure: behind.length > 0 && (shortage === null ? failure : `${failure}: ${shortage}`),
-    unread: silent.length > 0 && `no response from ${listSome(silent)}`,
+    unread: silent.length > 0 && `no response from ${listNames(silent)}`,
     nodes: names,
     heights: behind.map(({ state }) => state!.finalHeight),
   });

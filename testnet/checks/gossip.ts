@@ -6,14 +6,18 @@ import { readingWindow } from '../../node/chain/market/windows.ts';
 import { accountName } from '../../node/chain/protocol/accounts.ts';
 import type { HeardGossip } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
-import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
-import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
-import { listNames } from '../../node/platform/util/list-names.ts';
+import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { isAbsent, isLight, listDuring, type MarketEvidence, type Span } from './causes.ts';
+import {
+  blame,
+  type Charge,
+  isAbsent,
+  isLight,
+  listDuring,
+  type MarketEvidence,
+  type Span,
+} from './causes.ts';
 import { listActivities } from './records.ts';
-
-const NAME = 'gossip carries blocks and transactions to every full node';
 
 /** A node does not relay what it already has, so a single message proves nothing. This many in a row do. */
 const MISSED = { authors: 4, senders: 3 };
@@ -28,16 +32,6 @@ type Topic = keyof typeof MISSED;
 interface Listener {
   name: string;
   periods: readonly HeardGossip[];
-}
-
-/** An attacker hands its blocks to one node, in a miner's name, so the others may get them without gossip. */
-function listAttacks(evidence: MarketEvidence): Span[] {
-  const { finalityDepth, spacingMs } = evidence.genesis.params;
-  const marginMs = ATTACK_DEPTHS * finalityDepth * spacingMs;
-
-  return listActivities(evidence)
-    .flatMap(({ activity }) => activity.history?.attacks ?? [])
-    .map(({ fromMs, untilMs }) => ({ fromMs: fromMs - marginMs, untilMs: (untilMs ?? Infinity) + marginMs }));
 }
 
 /** By account name, the times within which its blocks or readings were sent and should have arrived. */
@@ -74,7 +68,7 @@ function listSilences({ periods }: Listener, topic: Topic, account: number): Spa
 const contains = (outer: Span, inner: Span): boolean =>
   outer.fromMs <= inner.fromMs && inner.untilMs <= outer.untilMs;
 
-/** A third node matters where it may have been the only way between the two. Whom a stop cuts off records that itself. */
+/** Whether no fault touched the two ends, or a third node that may have been the only way between them. */
 function isCalm(evidence: MarketEvidence, ends: readonly string[], span: Span): boolean {
   const during = listDuring(evidence.disturbances, span);
   const hasDetours = during.some(({ isBypassed }) => isBypassed);
@@ -104,21 +98,22 @@ function listMissed(
   );
 }
 
-export function checkGossip(evidence: MarketEvidence): Check {
-  const { manifest, data, problems } = evidence;
-  if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
-  if (evidence.wasAttacked)
-    return concludeCheck(NAME, { skip: "an attacker could withhold blocks in a miner's name" });
+export function auditGossip(evidence: MarketEvidence): Findings {
+  const { manifest, genesis } = evidence;
+  if (evidence.wasAttacked) return { skip: "an attacker could withhold blocks in a miner's name" };
 
   const listeners = listActivities(evidence).flatMap(({ node, activity: { history } }) =>
     history?.gossip.length ? { name: node.name, periods: history.gossip } : [],
   );
   const messages = listMessages(evidence);
-  const attacks = listAttacks(evidence);
-  const isUnattacked = (span: Span): boolean =>
-    attacks.every(({ fromMs, untilMs }) => span.untilMs < fromMs || untilMs < span.fromMs);
-  const deaf: { node: string; text: string }[] = [];
 
+  // An attacker hands its blocks to one node, so the others may get them without gossip.
+  const attacks = listActivities(evidence).flatMap(({ activity }) => activity.history?.attacks ?? []);
+  const marginMs = ATTACK_DEPTHS * genesis.params.finalityDepth * genesis.params.spacingMs;
+  const isUnattacked = ({ fromMs, untilMs }: Span): boolean =>
+    listDuring(attacks, { fromMs: fromMs - marginMs, untilMs: untilMs + marginMs }).length === 0;
+
+  const deaf: Charge[] = [];
   for (const source of manifest.nodes.filter(({ member }) => member !== null)) {
     for (const [topic, noun] of [
       ['authors', 'blocks'],
@@ -145,17 +140,12 @@ export function checkGossip(evidence: MarketEvidence): Check {
   const heard = periods.filter(({ authors, senders }) => authors.length + senders.length > 0).length;
   const isAlone = manifest.nodes.filter((node) => !isLight(node)).length === 1;
 
-  return concludeCheck(NAME, {
+  return {
     observed: heard,
     evidence: `${listeners.length} full nodes heard their peers in ${heard} of ${periods.length} periods of one step`,
-    failure: listNames(
-      deaf.map(({ text }) => text),
-      3,
-    ),
-    unread: problems[0],
+    ...blame(deaf),
     skip: isAlone
       ? 'a single full node has nobody to gossip with'
       : 'no full node recorded gossip for a whole step',
-    nodes: deaf.map(({ node }) => node),
-  });
+  };
 }

@@ -1,25 +1,19 @@
 /** Checks that the nodes kept what they told their clients: acknowledged transactions, and final heights. */
-import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
-import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { describeExcess, findUnprovenSender, type MarketEvidence } from './causes.ts';
+import { blame, findUnproven, type MarketEvidence } from './causes.ts';
 import { findWindow } from './chance.ts';
 import { countOutcomes, type Delivery, describeLoss, describeOutcomes, judgeDeliveries } from './delivery.ts';
 import { listActivities } from './records.ts';
 import { listForgotten } from './sent.ts';
 
-const LOSSES = 'no transaction was lost';
-const WRITES = 'every acknowledged transaction is in a block, or has a confirmed reason';
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
 
 const NO_HISTORY = 'the nodes run a release that records no answers';
-const MAX_SHOWN = 3;
 
-/** The view of all transactions. */
-export function checkLosses(evidence: MarketEvidence): Check {
-  if (!evidence.data.complete) return concludeCheck(LOSSES, { unread: NO_CHAIN });
-
+/** Applies the rule of delivery to all transactions. */
+export function auditLosses(evidence: MarketEvidence): Findings {
   const deliveries = judgeDeliveries(evidence);
   const lost = deliveries.flatMap((each) =>
     each.outcome === 'lost' ? { node: each.sender.name, text: describeLoss(evidence, each) } : [],
@@ -28,19 +22,15 @@ export function checkLosses(evidence: MarketEvidence): Check {
   const causes = deliveries.flatMap(({ excuse }) => excuse?.text ?? []);
   const mined = evidence.data.blocks.reduce((sum, { transactions }) => sum + transactions, 0);
 
-  return concludeCheck(LOSSES, {
+  return {
     observed: mined + causes.length,
     evidence: `${mined} in blocks; left out: ${countCauses(causes) || 'none'}`,
-    failure: listNames(
-      broken.map(({ text }) => text),
-      MAX_SHOWN,
-    ),
+    ...blame(broken),
     skip: 'no transaction is final yet',
-    nodes: broken.map(({ node }) => node),
-  });
+  };
 }
 
-/** A loss, or what the outbox says if the chain contradicts it. */
+/** Describes a loss, or a claim of the outbox that the chain contradicts. */
 function findFault(evidence: MarketEvidence, delivery: Delivery): string | false {
   const { kind, id, step, sender, fate, outcome } = delivery;
   const claim = `${kind} ${id} of step ${step}, which ${sender.name}`;
@@ -64,11 +54,8 @@ function findFault(evidence: MarketEvidence, delivery: Delivery): string | false
   return outcome === 'lost' && describeLoss(evidence, delivery);
 }
 
-/** The view of what a node acknowledged, or holds in its outbox. */
-export function checkWrites(evidence: MarketEvidence): Check {
-  const { data, outboxes, problems } = evidence;
-  if (!data.complete) return concludeCheck(WRITES, { unread: NO_CHAIN });
-
+/** Applies the rule of delivery to what a node acknowledged or holds in its outbox, and checks the fate that it reports. */
+export function auditWrites(evidence: MarketEvidence): Findings {
   const accepted = judgeDeliveries(evidence).filter(({ method, fate }) => method ?? fate);
   const faults = accepted.map((each) => ({ node: each.sender.name, text: findFault(evidence, each) || '' }));
   const broken = [...listForgotten(evidence), ...faults.filter(({ text }) => text !== '')];
@@ -79,25 +66,17 @@ export function checkWrites(evidence: MarketEvidence): Check {
       ? []
       : { group: `the ${kind === 'contract' ? 'order' : kind}s of ${sender.name}`, step, excuse },
   );
-  const excuses = attempts.flatMap(({ excuse }) => excuse ?? []);
   const writes = accepted.filter(({ method }) => method !== undefined).length;
   const summary = `${describeOutcomes(countOutcomes(evidence))}; clients sent ${writes}`;
 
-  return concludeCheck(WRITES, {
+  return {
     observed: attempts.length,
     evidence: summary,
-    failure: listNames(
-      broken.map(({ text }) => text),
-      MAX_SHOWN,
-    ),
-    unread:
-      outboxes.problems[0] ??
-      problems[0] ??
-      (describeExcess(attempts.length - excuses.length, excuses) || findUnprovenSender(attempts)),
+    ...blame(broken),
+    unread: findUnproven(attempts),
     skip:
       accepted.length > 0 ? summary : 'no client sent a transaction, and no outbox with one could be read',
-    nodes: broken.map(({ node }) => node),
-  });
+  };
 }
 
 export function checkFinalHeights(evidence: MarketEvidence): Check {
@@ -110,6 +89,10 @@ export function checkFinalHeights(evidence: MarketEvidence): Check {
     rollbacks.flatMap((rollback) => (rollback.atMs >= sinceMs ? { node, ...rollback } : [])),
   );
   const intact = falls.filter(({ isCorrupted }) => !isCorrupted);
+  const charges = intact.map(({ node, fromHeight, toHeight }) => ({
+    node,
+    text: `${node} fell from final block ${fromHeight} to ${toHeight}`,
+  }));
   const reports = histories.reduce((sum, history) => sum + history.reports, 0);
   const excused =
     falls.length > 0 ? `; lower only after corruption, on ${listNames(falls.map(({ node }) => node))}` : '';
@@ -117,15 +100,9 @@ export function checkFinalHeights(evidence: MarketEvidence): Check {
   return concludeCheck(FINAL_HEIGHTS, {
     observed: reports,
     evidence: `${reports} final heights of ${histories.length} nodes${excused}`,
-    failure: listNames(
-      intact.map(
-        ({ node, fromHeight, toHeight }) => `${node} fell from final block ${fromHeight} to ${toHeight}`,
-      ),
-      MAX_SHOWN,
-    ),
+    ...blame(charges),
     unread: problems[0],
     skip: NO_HISTORY,
-    nodes: intact.map(({ node }) => node),
     heights: intact.map(({ fromHeight }) => fromHeight),
   });
 }

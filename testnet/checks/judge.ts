@@ -2,15 +2,17 @@
 import { stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
-import type { Check } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
+import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listDisturbances, type MarketEvidence } from './causes.ts';
-import { checkBalances, checkFeeder, checkTotals } from './energy.ts';
+import { timeBlocks } from './chance.ts';
+import { auditBalances, auditFeeder, auditTotals } from './energy.ts';
 import { type Evidence, skipIfPruned } from './evidence.ts';
-import { checkGossip } from './gossip.ts';
-import { checkFinalHeights, checkLosses, checkWrites } from './history.ts';
-import { checkOrders } from './orders.ts';
-import { checkReadings } from './readings.ts';
-import { recordsCheck } from './records.ts';
+import { auditGossip } from './gossip.ts';
+import { auditLosses, auditWrites, checkFinalHeights } from './history.ts';
+import { auditOrders } from './orders.ts';
+import { auditReadings } from './readings.ts';
+import { checkRecords } from './records.ts';
 import { judgeVerification } from './verify.ts';
 
 /**
@@ -33,25 +35,31 @@ export function prepareEvidence(evidence: Evidence): MarketEvidence {
   const closed = Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
   const steps = Math.min(evidence.steps, closed);
   const fromStep = findFirstStep(evidence, genesis);
+  const chain = timeBlocks(evidence);
 
-  return { ...evidence, fromStep, steps, genesis, disturbances: listDisturbances(evidence) };
+  return { ...evidence, fromStep, steps, genesis, chain, disturbances: listDisturbances(evidence) };
 }
 
 export function judgeEvidence(evidence: MarketEvidence): Check[] {
-  const { verification, stopped, data } = evidence;
+  const { verification, stopped, data, problems } = evidence;
+
+  // These checks need the whole chain, and pass only with every node's record.
+  const judge = (name: string, audit: (given: MarketEvidence) => Findings): Check[] => {
+    if (!data.complete) return skipIfPruned(evidence, [concludeCheck(name, { unread: NO_CHAIN })]);
+    return [concludeCheck(name, { ...audit(evidence), ...(problems[0] && { unread: problems[0] }) })];
+  };
+
   return [
-    ...judgeVerification(verification, stopped),
-    recordsCheck(evidence, data),
-    ...skipIfPruned(evidence, [
-      checkOrders(evidence),
-      checkReadings(evidence),
-      checkTotals(evidence),
-      checkFeeder(evidence),
-      checkBalances(evidence),
-      checkLosses(evidence),
-      checkWrites(evidence),
-    ]),
+    judgeVerification(verification, stopped),
+    checkRecords(evidence, data),
+    judge('what the agents decided to order reached a block', auditOrders),
+    judge('every undisturbed home reported every step', auditReadings),
+    judge("each home's total energy on the chain equals its meter's", auditTotals),
+    judge("the feeder's meter agrees with the members' in most steps", auditFeeder),
+    judge('load, sun and battery of the homes agree with their meters in most steps', auditBalances),
+    judge('no transaction was lost', auditLosses),
+    judge('every acknowledged transaction is in a block, or has a confirmed reason', auditWrites),
     checkFinalHeights(evidence),
-    ...skipIfPruned(evidence, [checkGossip(evidence)]),
-  ];
+    judge('gossip carries blocks and transactions to every full node', auditGossip),
+  ].flat();
 }

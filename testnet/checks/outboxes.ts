@@ -3,9 +3,6 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { MAX_LIMIT } from '../../node/daemon/rpc/schema/common.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
-import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { type CallAt, mapNodes } from './patient-call.ts';
 
 type Row = Result<'tx_getOutbox'>['items'][number];
 type Slot = Pick<Row, 'kind' | 'step' | 'account'> & { sequence?: number | undefined };
@@ -14,7 +11,6 @@ export type OutboxRow = Omit<Row, 'number' | 'blockHash' | 'blockHeight' | 'reas
 };
 
 export interface Outbox {
-  node: string;
   /** The node's tip when the reading began. */
   height: number;
   /** It has forgotten the settled entries that it accepted before this time. */
@@ -22,16 +18,10 @@ export interface Outbox {
   entries: OutboxRow[];
 }
 
-export interface Outboxes {
-  /** None of a node that is stopped, runs an earlier release, or whose token is unknown. */
-  read: Outbox[];
-  problems: string[];
-}
-
 /** A node forgets no entry before it has this many. */
 const KEPT_ENTRIES = 4096;
 
-async function askOutbox(call: RpcCall, node: string, fromStep: number): Promise<Outbox> {
+export async function askOutbox(call: RpcCall, fromStep: number): Promise<Outbox> {
   const pages = [await call('tx_getOutbox', { limit: MAX_LIMIT })];
   for (let after = pages[0]!.nextAfter; after !== null; after = pages.at(-1)!.nextAfter) {
     pages.push(await call('tx_getOutbox', { limit: MAX_LIMIT, after }));
@@ -45,26 +35,7 @@ async function askOutbox(call: RpcCall, node: string, fromStep: number): Promise
   // Decrees and dropped writes are kept for longer than the others.
   const oldest = rows.find(({ status, account }) => status === 'final' && account !== 'regulator');
   const keptFromMs = rows.length < KEPT_ENTRIES ? 0 : oldest?.acceptedMs;
-  return { node, height: pages[0]!.asOf.height, keptFromMs: keptFromMs ?? 0, entries };
-}
-
-export async function askOutboxes(
-  addresses: readonly NodeAddress[],
-  fromStep: number,
-  { callAt, readToken }: { callAt: CallAt; readToken?: ((name: string) => string | null) | undefined },
-): Promise<Outboxes> {
-  const problems: string[] = [];
-  const read = await mapNodes(addresses, async ({ name, url }) => {
-    const token = readToken?.(name) ?? null;
-    try {
-      return token === null ? [] : [await askOutbox(callAt(url, token), name, fromStep)];
-    } catch (error) {
-      if (!(error instanceof WattmeshError)) throw error;
-      if (error.code !== 'RPC_METHOD_NOT_FOUND') problems.push(`the outbox of ${name}: ${error.message}`);
-      return [];
-    }
-  });
-  return { read: read.flat(), problems };
+  return { height: pages[0]!.asOf.height, keptFromMs: keptFromMs ?? 0, entries };
 }
 
 export interface Inclusions {
@@ -78,7 +49,7 @@ export interface Inclusions {
 /** A block with this share of the size limit has no room. */
 const FULL_SHARE = 0.9;
 
-/** One sequence counts all decrees. */
+/** Names the place that only one transaction can take. All decrees share one sequence. */
 export const nameSlot = ({ kind, step, account, sequence }: Slot): string =>
   account === 'regulator' ? `decree ${sequence}` : `${kind} ${step} ${account} ${sequence}`;
 

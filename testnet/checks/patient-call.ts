@@ -1,9 +1,9 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
 import { setMaxListeners } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
+import pRetry, { type RetryContext } from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, type WattmeshError } from '../../node/platform/util/errors.ts';
 
 export interface Patience {
   signal: AbortSignal;
@@ -16,7 +16,7 @@ export type CallAt = (url: string, token?: string) => RpcCall;
 /** Nodes that are asked at once. */
 const PARALLEL_NODES = 16;
 const RETRY_MS = 1000;
-/** Holds on a machine that its nodes saturate. */
+/** Long enough for a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
 
 /** Rejects as soon as the signal aborts, and leaves `work` to end by itself. */
@@ -32,11 +32,16 @@ export function raceSignal<T>(work: Promise<T>, signal: AbortSignal): Promise<T>
   });
 }
 
-/** A rejection handler that gives null for a node that did not answer. */
-export function ignoreSilence(error: unknown): null {
-  if (error instanceof WattmeshError && ['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code)) return null;
-  throw error;
+/** Makes a rejection handler that gives null for these errors. */
+export function ignoreCodes(...codes: WattmeshError['code'][]): (error: unknown) => null {
+  return (error) => {
+    if (hasCode(error, ...codes)) return null;
+    throw error;
+  };
 }
+
+/** Gives null for a node that did not answer. */
+export const ignoreSilence = ignoreCodes('NODE_UNREACHABLE', 'RPC_TIMEOUT');
 
 /**
  * Returns the call function for a URL. The time to retry runs from the first failure at any URL, so that many dead nodes
@@ -48,19 +53,14 @@ export function createPatientCalls(
 ): CallAt {
   let untilMs: number | undefined;
 
-  const retry = async <T>(call: () => Promise<T>): Promise<T> => {
-    for (;;) {
-      signal.throwIfAborted();
-      try {
-        return await raceSignal(call(), signal);
-      } catch (error) {
-        if (!(error instanceof WattmeshError) || error.code !== 'NODE_UNREACHABLE') throw error;
-        untilMs ??= performance.now() + restartLimitMs;
-        if (performance.now() >= untilMs) throw error;
-        await delay(RETRY_MS, undefined, { signal });
-      }
-    }
+  const shouldRetry = ({ error }: RetryContext): boolean => {
+    if (!hasCode(error, 'NODE_UNREACHABLE')) return false;
+    untilMs ??= performance.now() + restartLimitMs;
+    return performance.now() < untilMs;
   };
+  const options = { retries: Infinity, factor: 1, minTimeout: RETRY_MS, signal, shouldRetry };
+  const retry = <T>(call: () => Promise<T>): Promise<T> => raceSignal(pRetry(call, options), signal);
+
   return (url, token) =>
     (method, ...rest) =>
       retry(() => callOf({ url, timeoutMs, token: token ?? null })(method, ...rest));
@@ -79,12 +79,4 @@ export async function mapNodes<N, R>(
     answers[i] = await ask(nodes[i]!, i);
   });
   return answers;
-}
-
-const MAX_NAMES = 10;
-
-/** Such as "n01, n02 and 98 more". */
-export function listSome(names: readonly string[], separator = ', '): string {
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return `${names.slice(0, MAX_NAMES).join(separator)}${more}`;
 }

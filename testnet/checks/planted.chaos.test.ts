@@ -1,9 +1,7 @@
 /** Every check fails on real processes with its planted fault. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, it } from 'vitest';
 import { EXIT } from '../../node/cli/exit-codes.ts';
@@ -43,19 +41,12 @@ it.concurrent.for(LIVE_FAULTS)(
   async (fault, { expect, onTestFinished }) => {
     const { plant, fails, scenario, options = [], size = SMALL } = fault;
     const dir = join(copy, `net-${LIVE_FAULTS.indexOf(fault)}`);
-    const testnet = async (...argv) => {
-      const env = { ...process.env, PLANT: plant };
-      const child = spawn(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], {
-        cwd: copy,
-        env,
+    const planted = { cwd: copy, env: { ...process.env, PLANT: plant } };
+    const testnet = (...argv) =>
+      new Promise((resolve) => {
+        const report = (error, out, err) => resolve({ code: error?.code ?? 0, out, err });
+        execFile(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], planted, report);
       });
-      const [out, err, [code]] = await Promise.all([
-        text(child.stdout),
-        text(child.stderr),
-        once(child, 'close'),
-      ]);
-      return { out, err, code };
-    };
 
     if (scenario !== undefined) {
       writeFileSync(`${dir}.mjs`, `export default { name: 'planted', async run(net) { ${scenario} } };`);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { createEmptyData } from '../../node/outputs/reports/chain/collect.ts';
 import { judgeObservation } from '../network/invariants.ts';
 import { judgeRun } from '../run/checks.ts';
 import { prepareEvidence } from './judge.ts';
@@ -9,6 +10,7 @@ import { describeReadings } from './readings.ts';
 import { EDITS, LIVE_FAULTS } from './testing/live-faults.ts';
 
 const RECORDING = gunzipSync(readFileSync(new URL('testing/recording.json.gz', import.meta.url))).toString();
+const GENESIS_MS = JSON.parse(RECORDING).manifest.timeMs;
 
 const ORDERS = 'what the agents decided to order reached a block';
 const READINGS = 'every undisturbed home reported every step';
@@ -18,6 +20,10 @@ const LOST = 'no transaction was lost';
 const WRITES = 'every acknowledged transaction is in a block, or has a confirmed reason';
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
 const GOSSIP = 'gossip carries blocks and transactions to every full node';
+
+/** The chain time at this many seconds after the genesis. */
+const at = (seconds) => GENESIS_MS + 1000 * seconds;
+const withDetail = (status, text) => ({ status, detail: expect.stringContaining(text) });
 
 function judge(...plants) {
   const seen = JSON.parse(RECORDING);
@@ -41,11 +47,10 @@ const violations = [{ invariant: 'planted', detail: 'planted', ...place }];
 const lost = [{ id: 'aa', ...place }];
 
 const dropOrders = set(({ data }) => data, { orders: [], trades: [] });
+const silenceFirst = set((seen) => linesOfN02(seen)[0], { substituted: true });
 const silence = set(linesOfN02, { substituted: true });
-const expireReading =
-  (step) =>
-  ({ nodes }) =>
-    nodes[2].expired.push({ id: 'aa', kind: 'reading', step, parties: ['p-0001'] });
+const expireReading = (step, receivedMs) => (seen) =>
+  seen.nodes[2].expired.push({ id: 'aa', kind: 'reading', step, parties: ['p-0001'], receivedMs });
 const omit = expireReading(2);
 function swap(seen) {
   for (const line of linesOfN02(seen)) [line.importWh, line.exportWh] = [line.exportWh, line.importWh];
@@ -57,16 +62,15 @@ const historyOf = ({ nodes }, index) => nodes[index].activity.history;
 const acknowledge =
   ({ isHeld = true, seconds = 24, slot, ...fate } = {}) =>
   (seen) => {
-    const { timeMs } = seen.manifest;
-    const write = { id: 'bb', step: slot?.step ?? 2, acceptedMs: timeMs + 1000 * seconds };
+    const write = { id: 'bb', step: slot?.step ?? 2, acceptedMs: at(seconds) };
     const held = { kind: 'order', account: 'p-0001', sequence: 9, ...slot };
     historyOf(seen, 1).writes.push({ ...write, method: 'market_submitOrder', held: isHeld ? held : null });
     if (fate.status)
-      seen.outboxes.read[1].entries.push({ ...write, ...held, settled: true, code: null, ...fate });
+      seen.nodes[1].outbox.entries.push({ ...write, ...held, settled: true, code: null, ...fate });
   };
 
 const fall = (isCorrupted) => (seen) =>
-  historyOf(seen, 1).rollbacks.push({ atMs: seen.manifest.timeMs, fromHeight: 54, toHeight: 0, isCorrupted });
+  historyOf(seen, 1).rollbacks.push({ atMs: at(0), fromHeight: 54, toHeight: 0, isCorrupted });
 
 /** n02 hears nothing of these accounts. */
 const deafen = (topic, accounts) => (seen) => {
@@ -77,26 +81,29 @@ const deafen = (topic, accounts) => (seen) => {
 /** Step 0 is delivered from 24 s after the genesis, and each step takes 12 s. */
 const disturb =
   (index, cause, { fromSeconds = 0, untilSeconds = 200, ...size } = {}) =>
-  ({ nodes, manifest: { timeMs } }) => {
-    const [fromMs, untilMs] = [timeMs + 1000 * fromSeconds, timeMs + 1000 * untilSeconds];
+  ({ nodes }) => {
     for (const each of [index].flat())
-      nodes[each].activity.disturbances.push({ cause, fromMs, untilMs, ...size });
+      nodes[each].activity.disturbances.push({
+        cause,
+        fromMs: at(fromSeconds),
+        untilMs: at(untilSeconds),
+        ...size,
+      });
   };
 
 /** Of a stopped node, only the journal is read. */
 const stop = (index, seconds) => (seen) => {
   const [{ node, activity }] = seen.nodes.splice(index, 1);
-  activity.disturbances.push({ cause: 'down', fromMs: seen.manifest.timeMs + 1000 * seconds, untilMs: null });
+  activity.disturbances.push({ cause: 'down', fromMs: at(seconds), untilMs: null });
   seen.absent.push({ node, activity });
   seen.stopped.push(node.name);
-  seen.outboxes.read = seen.outboxes.read.filter((outbox) => outbox.node !== node.name);
 };
 
 /** Gives the nodes the tips that the recording's release lacked. n02 gets the blocks of a period only at its end. */
 const follow =
   (fromSeconds = 0, untilSeconds = 0) =>
   (seen) => {
-    const [fromMs, untilMs] = [fromSeconds, untilSeconds].map((each) => seen.manifest.timeMs + 1000 * each);
+    const [fromMs, untilMs] = [fromSeconds, untilSeconds].map(at);
     for (const index of seen.nodes.keys())
       historyOf(seen, index).tips = seen.data.blocks.map(({ hash, timestampMs }) => ({
         hash,
@@ -146,8 +153,7 @@ const PLANTS = {
   [FINAL_HEIGHTS]: fall(false),
   [GOSSIP]: deafen('authors', [0, 2, 3]),
   'the final blocks settle every step': (seen) => seen.steps++,
-  'nodes and meters were up for the first step': ({ nodes, manifest }) =>
-    nodes[1].startsMs.fill(manifest.timeMs + 25_000),
+  'nodes and meters were up for the first step': ({ nodes }) => nodes[1].startsMs.fill(at(25)),
   'proofs hold without a node, changed ones do not': ({ audit }) => audit.detected--,
   'no more stale blocks than their delay explains': set(({ nodes }) => nodes, {
     blocksMined: 20,
@@ -244,39 +250,36 @@ describe('a loss', () => {
 
   // Step 0 ends at 36 s. The last blocks of its window are mined at 46.5, 48.6, 49.0 and 50.7 s.
   it.each([
-    [35, 46.9, 'passed'],
-    [35, 46.4, 'failed'],
-    [37, 48, 'failed'],
-  ])('with a meter that was silent from %d to %d s has %s', (fromSeconds, untilSeconds, status) => {
-    const firstLine = set((seen) => linesOfN02(seen)[0], { substituted: true });
-    expect(judge(firstLine, disturb(1, 'meter', { fromSeconds, untilSeconds })).get(READINGS).status).toBe(
-      status,
-    );
+    [35, 46.9, 'passed', 46.9],
+    [35, 46.5, 'failed', 46.5],
+    [37, 48, 'failed', 36],
+  ])('with a meter that was silent from %d to %d s has %s', (fromSeconds, untilSeconds, status, sent) => {
+    const plants = [silenceFirst, disturb(1, 'meter', { fromSeconds, untilSeconds })];
+    expect(judge(...plants).get(READINGS).status).toBe(status);
+    expect(judge(...plants, expireReading(0, at(sent))).get(LOST).status).toBe(status);
   });
 
   it('before a stop is not excused by it', () => {
-    const closingSeconds = ({ data, manifest: { timeMs } }) =>
-      (data.blocks.find(({ marketClockMs }) => marketClockMs >= timeMs + 48_000).timestampMs - timeMs) / 1000;
-    const firstLine = set((seen) => linesOfN02(seen)[0], { substituted: true });
-    const stopAt = (offset) => (seen) => stop(1, closingSeconds(seen) + offset)(seen);
+    const closing = JSON.parse(RECORDING).data.blocks.find(({ marketClockMs }) => marketClockMs >= at(48));
+    const seconds = (closing.timestampMs - GENESIS_MS) / 1000;
 
-    expect(judge(firstLine, stopAt(0.5)).get(READINGS).status).toBe('failed');
-    expect(judge(firstLine, stopAt(-0.5)).get(READINGS).status).toBe('passed');
+    expect(judge(silenceFirst, stop(1, seconds + 0.5)).get(READINGS).status).toBe('failed');
+    expect(judge(silenceFirst, stop(1, seconds - 0.5)).get(READINGS).status).toBe('passed');
   });
 
-  it('of a light home that follows the chain is not excused by a killed full node', () => {
+  it('of a light home is excused by a killed full node only until it has found another', () => {
     const silenceLight = set(({ data }) => data.settlements.filter(({ member }) => member === 'p-0004'), {
       substituted: true,
     });
+    expect(judge(silenceLight, stop(2, 0)).get(READINGS)).toMatchObject(
+      withDetail('failed', 'n05 in step 3'),
+    );
     expect(judge(silenceLight, follow(), stop(2, 0)).get(READINGS).status).toBe('failed');
   });
 
   it('is excused by a gap between blocks, and otherwise gets no invented cause', () => {
     const gap = ({ data }) => data.blocks.splice(1, data.blocks.length - 2);
-    expect(judge(silence, gap).get(READINGS)).toMatchObject({
-      ok: true,
-      detail: expect.stringContaining('too few blocks'),
-    });
+    expect(judge(silence, gap).get(READINGS)).toMatchObject(withDetail('passed', 'too few blocks'));
     expect(describeReadings(prepareEvidence(judge(silence).seen))).toBe(
       'Readings: 20 in 4 steps, 4 estimated: 4 (cause unknown)',
     );
@@ -307,11 +310,9 @@ describe('an acknowledged write that is in no block', () => {
   const take = (slot, height) => set(({ inclusions }) => inclusions.slots, { [slot]: height });
   const receive = set((seen) => seen, { received: [{ id: 'bb', node: 'n02', acceptedMs: 1 }] });
   const cut = (untilSeconds) => [expired, follow(20, untilSeconds), disturb(1, 'links', { isClosed: true })];
-  const mute = (seconds) => [
-    expired,
-    follow(),
-    (seen) => disturb(1, 'links', { endedMs: seen.manifest.timeMs + 1000 * seconds })(seen),
-  ];
+  const mute = (seconds) => [expired, follow(), disturb(1, 'links', { endedMs: at(seconds) })];
+  const late = acknowledge({ status: 'expired', seconds: 46 });
+  const restart = (seconds) => [late, follow(), disturb(2, 'down', { endedMs: at(seconds) })];
 
   it.each([
     ['was never stored', [acknowledge({ isHeld: false }), disturb(1, 'links')], 'never stored'],
@@ -322,7 +323,9 @@ describe('an acknowledged write that is in no block', () => {
       [expired],
       "n02 had a fair chance to deliver p-0001's order bb (step 2, window from block 26 to 38)",
     ],
-    ['was sent just in time', [acknowledge({ status: 'expired', seconds: 46 })], 'recorded nothing'],
+    ['was sent just in time', [late], 'recorded nothing'],
+    ['was sent after a fault, while finality was still out', restart(35), 'fair chance'],
+    ['had time on a slow line', [expired, disturb(1, 'links', { sizeMs: 500 })], 'fair chance'],
     ['expired before its node was stopped', [expired, stop(1, 900)], 'fair chance'],
     ['had time after a cut', cut(38), 'fair chance'],
     ['had time after a black hole', mute(25), 'fair chance'],
@@ -344,15 +347,13 @@ describe('an acknowledged write that is in no block', () => {
     ['waits for ever', [acknowledge({ status: 'waiting' }), disturb(1, 'links')], 'still reports as waiting'],
     ['is in a block after all, but reported as expired', [expired, mine], 'reports as expired'],
   ])('fails if it %s', (_, plants, text) => {
-    expect(judge(...plants).get(WRITES)).toMatchObject({
-      status: 'failed',
-      detail: expect.stringContaining(text),
-    });
+    expect(judge(...plants).get(WRITES)).toMatchObject(withDetail('failed', text));
   });
 
   it.each([
     ['links were cut', cut(46)],
     ['links were cut', mute(35)],
+    ['n03 was down', restart(37)],
     ['links were cut', [expired, disturb(1, 'links')]],
     ['blocks reached n02 late', [expired, follow(20, 60)]],
     ['n02 was stopped', [expired, stop(1, 25)]],
@@ -401,19 +402,13 @@ it.each([
   expect(judge(hearNone, cause).get(GOSSIP).status).toBe(status);
 });
 
-describe('a node that hears no block', () => {
-  const deaf = deafen('authors', [0, 2, 3]);
-
-  it.each([
-    ['during an attack on another node', 'passed', 0],
-    ['long before an attack', 'failed', 900],
-  ])('%s has %s', (_, status, seconds) => {
-    const attack = (seen) => {
-      const fromMs = seen.manifest.timeMs + 1000 * seconds;
-      historyOf(seen, 2).attacks = [{ fromMs, untilMs: fromMs + 200_000 }];
-    };
-    expect(judge(deaf, attack).get(GOSSIP).status).toBe(status);
-  });
+it.each([
+  ['during an attack on another node', 'passed', 0],
+  ['long before an attack', 'failed', 900],
+])('a node that hears no block %s has %s', (_, status, seconds) => {
+  const attacks = [{ fromMs: at(seconds), untilMs: at(seconds + 200) }];
+  const attack = set((seen) => historyOf(seen, 2), { attacks });
+  expect(judge(PLANTS[GOSSIP], attack).get(GOSSIP).status).toBe(status);
 });
 
 it('a stopped full node that cuts nobody off excuses nobody else', () => {
@@ -425,29 +420,25 @@ it('a stopped full node that cuts nobody off excuses nobody else', () => {
 });
 
 it('a slow link does not hide one home whose orders or writes all fail, unless it has ended', () => {
-  const slow = (untilMs) => (seen) =>
-    seen.nodes[1].activity.disturbances.push({ cause: 'links', sizeMs: 3000, fromMs: 0, untilMs });
+  const slow = (untilMs) => disturb(1, 'links', { sizeMs: 3000, untilMs });
   const fail = (seen) => {
     seen.nodes[1].activity.decided = [1, 2, 3].map((step) => ({ kind: 'order', step, energyWh: 77_777 }));
     acknowledge({ status: 'expired' })(seen);
-    const { entries } = seen.outboxes.read[1];
-    seen.outboxes.read[1].entries = [entries.at(-1), { ...entries.at(-1), id: 'cc' }];
+    const { entries } = seen.nodes[1].outbox;
+    seen.nodes[1].outbox.entries = [entries.at(-1), { ...entries.at(-1), id: 'cc' }];
   };
 
   for (const name of [ORDERS, WRITES]) {
     expect(judge(slow(null)).get(name).status).toBe('passed');
     expect(judge(fail, slow(Number.MAX_SAFE_INTEGER)).get(name).status).toBe('passed');
-    expect(judge(fail, slow(null)).get(name)).toMatchObject({
-      status: 'inconclusive',
-      detail: expect.stringContaining('of n02'),
-    });
+    expect(judge(fail, slow(null)).get(name)).toMatchObject(withDetail('inconclusive', 'of n02'));
   }
 });
 
 it('leaves out the steps before the whole network was started again, but not before a restart of one node', () => {
   const silenceEarly = set((seen) => linesOfN02(seen).slice(0, 2), { substituted: true });
   const restart = (indexes) => (seen) => {
-    seen.sinceMs = seen.manifest.timeMs + 50_000;
+    seen.sinceMs = at(50);
     for (const index of indexes) seen.nodes[index].startsMs.push(seen.sinceMs);
   };
 
@@ -462,8 +453,7 @@ it('leaves out the steps before the whole network was started again, but not bef
 it('skips the checks of the chain only if every full node has pruned it', () => {
   const prune = (indexes) => (seen) => {
     for (const index of indexes) seen.verification.nodes[index].fromHeight = 20;
-    const lists = ['blocks', 'orders', 'trades', 'settlements', 'feederChecks'].map((name) => [name, []]);
-    Object.assign(seen.data, { complete: false }, Object.fromEntries(lists));
+    seen.data = createEmptyData();
     seen.audit = null;
   };
 
@@ -479,7 +469,7 @@ describe('evidence that could not be read', () => {
     [set(secondNode, { isRead: false, verified: false, hash: null }), 'same final block'],
     [set(({ finality }) => finality.nodes[1], { state: null }), 'finality returns'],
     [({ problems }) => problems.push('n02: no response'), READINGS],
-    [({ outboxes }) => outboxes.problems.push('the outbox of n02: no response'), WRITES],
+    [({ problems }) => problems.push('n02: no response'), WRITES],
     [set(({ data }) => data, { complete: false, blocks: [], settlements: [] }), LOST],
   ])('is inconclusive, not a failure: %#', (plant, name) => {
     const { named, get } = judge(plant);

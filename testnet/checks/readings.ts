@@ -1,15 +1,12 @@
 /** Checks that the homes reported their readings, and states why any was estimated. */
 
-import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
-import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { describeExcess, type Excuse, findOwner, findUnprovenSender, type MarketEvidence } from './causes.ts';
+import { type Excuse, findOwner, findUnproven, type MarketEvidence } from './causes.ts';
 import { findExcuse } from './delivery.ts';
 import { listActivities, listSimulatedHomes } from './records.ts';
-
-const NAME = 'every undisturbed home reported every step';
 
 type Line = Pick<Settlement, 'member' | 'step' | 'substituted'>;
 
@@ -17,7 +14,7 @@ function findCause(evidence: MarketEvidence, member: string, step: number): Excu
   return findExcuse(evidence, { kind: 'reading', step, parties: [member] });
 }
 
-/** A step without any order or reading is closed without settlements, and lacks the reading of every home. */
+/** Lists a missing reading for every home in each step that was closed without any order or reading. */
 function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: ReadonlySet<string>): Line[] {
   const lines: Line[] = [];
   for (const { firstStep, endStep } of data.emptyRanges) {
@@ -29,9 +26,8 @@ function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: Readon
   return lines;
 }
 
-export function checkReadings(evidence: MarketEvidence): Check {
-  const { manifest, data, fromStep, problems } = evidence;
-  if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
+export function auditReadings(evidence: MarketEvidence): Findings {
+  const { manifest, data, fromStep } = evidence;
 
   // Without a node's activity, a fault cannot be told from a disturbance.
   const homes = listSimulatedHomes(listActivities(evidence));
@@ -54,24 +50,23 @@ export function checkReadings(evidence: MarketEvidence): Check {
 
   const estimated = attempts.filter(({ substituted }) => substituted);
   const silent = estimated.filter(({ excuse }) => excuse === null);
-  const excuses = estimated.flatMap(({ excuse }) => excuse ?? []);
-  const causes = countCauses(excuses.map(({ text }) => text));
+  const causes = countCauses(estimated.flatMap(({ excuse }) => excuse?.text ?? []));
   const reported = lines.length - estimated.length;
   const summary = `${reported} readings of ${homes.size} homes${causes && `; estimated: ${causes}`}`;
 
-  return concludeCheck(NAME, {
+  return {
     observed: reported,
     evidence: summary,
     failure:
       silent.length > 0 &&
       `no reading, and no observed cause: ${listNames(silent.map(({ node, step }) => `${node} in step ${step}`))}`,
-    unread: problems[0] ?? (findUnprovenSender(attempts) || describeExcess(reported, excuses)),
+    unread: findUnproven(attempts),
     skip: lines.length === 0 ? 'no simulated home has a record of a settled step' : summary,
     nodes: silent.map(({ node }) => node),
-  });
+  };
 }
 
-/** Covers all homes, also those with a real meter. */
+/** Summarises the readings of all homes, also those with a real meter. */
 export function describeReadings(evidence: MarketEvidence): string {
   const { settlements } = evidence.data;
   const total = `Readings: ${settlements.length} in ${new Set(settlements.map(({ step }) => step)).size} steps`;

@@ -18,7 +18,7 @@ describe('records of a run', () => {
       { node: 'n01', activity: null, expired: [one('x', 20), one('y', 30)] },
       { node: 'n02', activity: null, expired: [one('x', 10)] },
     ];
-    expect(listSent({ nodes, absent: [], outboxes: { read: [] }, fromStep: 0 })).toMatchObject([
+    expect(listSent({ nodes, absent: [], fromStep: 0 })).toMatchObject([
       { id: 'x', sender: 'n02', acceptedMs: 10 },
       { id: 'y', sender: 'n01', acceptedMs: 30 },
     ]);

@@ -3,7 +3,7 @@
 import { accountName } from '../../node/chain/protocol/accounts.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
-import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import type { Params, Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { HomeModel } from '../../node/home/household/model.ts';
 import { privateSupplierOf } from '../../node/inputs/community/file/suppliers.ts';
 import {
@@ -20,9 +20,11 @@ import { type Check, concludeCheck } from '../../node/outputs/reports/chain/chec
 import type { ChainData, NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
-import { ignoreSilence, listSome, mapNodes, raceSignal } from './patient-call.ts';
+import { askOutbox, type Outbox } from './outboxes.ts';
+import { type CallAt, ignoreCodes, ignoreSilence, mapNodes, raceSignal } from './patient-call.ts';
 
 export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
   node: ManifestNode;
@@ -31,6 +33,8 @@ export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'hou
   model: HomeModel | undefined;
   /** Null if the node keeps none: it runs an earlier release, or its journal is full. */
   activity: Result<'lab_getActivity'> | null;
+  /** Null if its token is unknown, or it runs an earlier release. */
+  outbox: Outbox | null;
 }
 
 export interface Activity {
@@ -72,14 +76,14 @@ function parseRecord(
   manifest: Manifest,
   node: ManifestNode,
   answer: Result<'lab_getRecord'>,
-): Omit<NodeRecord, 'activity'> {
+): Omit<NodeRecord, 'activity' | 'outbox'> {
   const { household, feedsSeed: seed, ...rest } = answer;
   const created = configOf(manifest, node, []);
   const config = NodeConfig.parse({ ...created, household, feeds: { ...created.feeds, seed } });
   return { ...rest, node, config, model: completeModel(manifest, node, answer) };
 }
 
-/** The history grows with the number of homes and is the same for all, so only one node is asked for it. */
+/** Adds the warm-up's history to the homes' models. It is large and the same for all, so only one node is asked. */
 async function addHistory(nodes: readonly NodeRecord[], reach: (name: string) => RpcCall): Promise<void> {
   const warmed = nodes.filter(({ model }) => model?.start !== undefined);
   if (warmed.length === 0) return;
@@ -100,7 +104,7 @@ async function askHomeLines(call: RpcCall, homes: number, steps: number): Promis
   return lines;
 }
 
-/** A home is simulated either by the meters or in its node. It has no flows if its node's record is missing. */
+/** Looks up a home's flows, whether the meters or its node simulate it. It has none if its node's record is missing. */
 export function combineFlows({ manifest, nodes, lines }: RunRecords): FlowsOf {
   const homes = new Map(
     nodes.flatMap(({ node: { member }, model, deliveries }) => {
@@ -118,32 +122,25 @@ export function combineFlows({ manifest, nodes, lines }: RunRecords): FlowsOf {
   };
 }
 
-function askActivity(call: RpcCall, range: StepRange & { node?: string }): Promise<NodeRecord['activity']> {
-  return call('lab_getActivity', range).then(
-    (activity) => (activity.isFull ? null : activity),
-    (error: unknown) => {
-      if (error instanceof WattmeshError && error.code === 'RPC_METHOD_NOT_FOUND') return null;
-      throw error;
-    },
-  );
+/** Reads a journal; null if it is full, or an earlier release does not serve it. */
+async function askActivity(call: RpcCall, range: Params<'lab_getActivity'>): Promise<NodeRecord['activity']> {
+  const activity = await call('lab_getActivity', range).catch(ignoreCodes('RPC_METHOD_NOT_FOUND'));
+  return activity?.isFull ? null : activity;
 }
 
-/** A stop must not erase what a node did before it. A removed node has no journal, and earlier releases serve none. */
+/** Reads a stopped node's journal through a running node. A removed node has none, and earlier releases serve none. */
 async function askAbsent(call: RpcCall, node: ManifestNode, range: StepRange): Promise<Activity[]> {
-  const activity = await askActivity(call, { ...range, node: node.name }).catch((error: unknown) => {
-    if (error instanceof WattmeshError && ['NODE_UNKNOWN', 'RPC_INVALID_PARAMS'].includes(error.code))
-      return null;
-    throw error;
-  });
+  const asked = askActivity(call, { ...range, node: node.name });
+  const activity = await asked.catch(ignoreCodes('NODE_UNKNOWN', 'RPC_INVALID_PARAMS'));
   return activity === null ? [] : [{ node, activity }];
 }
 
-/** Of running and stopped nodes alike. */
+/** Lists the journals of running and stopped nodes. */
 export function listActivities({ nodes, absent }: Pick<RunRecords, 'nodes' | 'absent'>): Activity[] {
   return [...nodes.flatMap(({ node, activity }) => (activity === null ? [] : { node, activity })), ...absent];
 }
 
-/** Of the nodes that answer. */
+/** Reads the disturbances of the nodes that answer. */
 export async function askDisturbances(
   addresses: readonly NodeAddress[],
   signal: AbortSignal,
@@ -158,10 +155,11 @@ export async function askDisturbances(
 export async function askRecords(
   { manifest, fromStep, steps }: StepRange & { manifest: Manifest },
   addresses: readonly NodeAddress[],
-  callAt: (url: string) => RpcCall,
+  callAt: CallAt,
+  readToken?: (name: string) => string | null,
 ): Promise<RunRecords> {
   const urls = new Map(addresses.map(({ name, url }) => [name, url]));
-  const reach = (name: string) => callAt(urls.get(name)!);
+  const reach = (name: string, token?: string) => callAt(urls.get(name)!, token);
 
   const problems: string[] = [];
   const noteFailure = (source: string) => (error: unknown) => {
@@ -175,7 +173,12 @@ export async function askRecords(
   const askRecord = async (node: ManifestNode): Promise<NodeRecord[]> => {
     const call = reach(node.name);
     const record = parseRecord(manifest, node, await call('lab_getRecord', { steps }));
-    return [{ ...record, activity: await askActivity(call, range) }];
+    const activity = await askActivity(call, range);
+
+    const token = readToken?.(node.name);
+    if (!token) return [{ ...record, activity, outbox: null }];
+    const outbox = askOutbox(reach(node.name, token), fromStep);
+    return [{ ...record, activity, outbox: await outbox.catch(ignoreCodes('RPC_METHOD_NOT_FOUND')) }];
   };
 
   const asked = manifest.nodes.filter(({ name }) => urls.has(name));
@@ -204,8 +207,8 @@ export function listSimulatedHomes(nodes: readonly Pick<NodeRecord, 'node'>[]): 
   );
 }
 
-/** Without this check, missing flows would only leave columns empty and change the stand-alone costs. */
-export function recordsCheck(records: RunRecords, { settlements }: Pick<ChainData, 'settlements'>): Check {
+/** Checks that every reading has its flows. Missing ones would silently leave columns empty and change the stand-alone costs. */
+export function checkRecords(records: RunRecords, { settlements }: Pick<ChainData, 'settlements'>): Check {
   const flowsOf = combineFlows(records);
   const simulated = listSimulatedHomes(records.nodes);
   const read = settlements.filter(
@@ -226,8 +229,8 @@ export function recordsCheck(records: RunRecords, { settlements }: Pick<ChainDat
     observed: records.nodes.length,
     evidence: `${records.nodes.length} nodes, flows of ${read.length} readings${limit}`,
     // Flows that were not read are unknown, not missing.
-    failure: records.problems.length === 0 && unknown.length > 0 && `no flows of ${listSome(unknown)}`,
-    unread: listSome([...records.problems, ...damaged], '; '),
+    failure: records.problems.length === 0 && unknown.length > 0 && `no flows of ${listNames(unknown)}`,
+    unread: listNames([...records.problems, ...damaged]),
   });
 }
 

@@ -18,7 +18,7 @@ export interface SentTransaction extends Expired {
   fate?: Pick<OutboxRow, 'status' | 'settled' | 'code'> & { height: number };
 }
 
-/** Those that some node saw expire. Without the sender's outbox, the first node that had one dates it. */
+/** Lists the transactions that some node saw expire. Without the sender's outbox, the first node that had one dates it. */
 function listExpired({ nodes, manifest, fromStep }: MarketEvidence): SentTransaction[] {
   const seen = nodes.flatMap(({ node, expired }) =>
     (expired as (Expired & { account?: string })[]).map((each) => {
@@ -34,14 +34,14 @@ function listExpired({ nodes, manifest, fromStep }: MarketEvidence): SentTransac
   return seen.filter(({ step }) => step >= fromStep).sort((a, b) => a.acceptedMs - b.acceptedMs);
 }
 
-/** A transaction that several nodes took on is listed for each. */
+/** Lists each transaction once for every node that took it on. */
 export function listSent(evidence: MarketEvidence): SentTransaction[] {
   const sent = new Map<string, object>();
 
-  for (const { node, height, entries } of evidence.outboxes.read) {
-    const sender = evidence.manifest.nodes.find(({ name }) => name === node);
+  for (const { node: sender, outbox } of evidence.nodes) {
+    const { height, entries = [] } = outbox ?? {};
     for (const { status, settled, code, ...row } of entries)
-      sent.set(`${node} ${row.id}`, { ...row, sender, fate: { status, settled, code, height } });
+      sent.set(`${sender.name} ${row.id}`, { ...row, sender, fate: { status, settled, code, height } });
   }
 
   for (const { node: sender, activity } of listActivities(evidence)) {
@@ -58,11 +58,11 @@ export function listSent(evidence: MarketEvidence): SentTransaction[] {
 
 /** The writes that a node acknowledged, by its journal or to the kit, and that neither its outbox nor a block holds. */
 export function listForgotten(evidence: MarketEvidence): { id: string; node: string; text: string }[] {
-  const { outboxes, inclusions, received = [] } = evidence;
+  const { nodes, inclusions, received = [] } = evidence;
   const mined = new Set(inclusions.mined);
 
   return listActivities(evidence).flatMap(({ node: { name: node }, activity: { history } }) => {
-    const outbox = outboxes.read.find((each) => each.node === node);
+    const outbox = nodes.find((each) => each.node.name === node)?.outbox;
     const stored = new Set(outbox?.entries.map(({ id }) => id));
     const answers = received.flatMap((each) =>
       history && each.node === node ? { ...each, held: null } : [],
@@ -70,7 +70,7 @@ export function listForgotten(evidence: MarketEvidence): { id: string; node: str
     const writes = new Map([...answers, ...(history?.writes ?? [])].map((write) => [write.id, write]));
 
     return [...writes.values()].flatMap(({ id, method, acceptedMs, held }) => {
-      const isOwed = outbox === undefined ? held === null : acceptedMs > outbox.keptFromMs;
+      const isOwed = outbox ? acceptedMs > outbox.keptFromMs : held === null;
       if (!isOwed || stored.has(id) || mined.has(id)) return [];
       return {
         id,

@@ -4,7 +4,7 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
-import { listSome } from './patient-call.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 import { listSimulatedHomes, type NodeRecord } from './records.ts';
 
 const NAME = 'nodes and meters were up for the first step';
@@ -40,7 +40,7 @@ export function startCheck(
   if (late.length > 0) {
     const names = late.map(({ node }) => node.name);
     const lateMs = Math.max(...late.map(({ startsMs }) => startsMs[0]! - dueMs));
-    const cause = `${listSome(names)} first started up to ${Math.ceil(lateMs / 1000)} s after the orders of step 0 closed`;
+    const cause = `${listNames(names)} first started up to ${Math.ceil(lateMs / 1000)} s after the orders of step 0 closed`;
     return concludeCheck(NAME, { failure: `${cause}; ${remedyFor(lateMs)}`, nodes: names });
   }
 
@@ -53,6 +53,6 @@ export function startCheck(
   }
 
   const restarted = nodes.flatMap(({ node, startsMs }) => (startsMs.length > 1 ? node.name : []));
-  const restarts = restarted.length > 0 ? `; restarted since: ${listSome(restarted)}` : '';
+  const restarts = restarted.length > 0 ? `; restarted since: ${listNames(restarted)}` : '';
   return concludeCheck(NAME, { observed: nodes.length, evidence: `${nodes.length} nodes${restarts}` });
 }

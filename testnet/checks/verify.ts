@@ -3,7 +3,8 @@ import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { checkAgreement, type NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
-import { createPatientCalls, listSome, mapNodes, type Patience } from './patient-call.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { createPatientCalls, mapNodes, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 600_000;
@@ -18,15 +19,7 @@ export interface Verification {
   ledger: { node: string; residualWh: number; residualNanoEur: string } | string;
 }
 
-async function askFinalHeight(call: RpcCall): Promise<number | null> {
-  try {
-    return (await call('chain_getInfo', {})).finalHeight;
-  } catch {
-    return null;
-  }
-}
-
-/** `call` is null for a node that did not answer before. */
+/** Has one node verify its chain. `call` is null if it did not answer before. */
 async function verifyNode(
   address: NodeAddress,
   height: number,
@@ -91,14 +84,14 @@ export async function verifyNodes(
   patience: Patience,
 ): Promise<Verification> {
   const probeAt = createPatientCalls(patience, PROBE_LIMIT_MS);
-  const finals = await mapNodes(addresses, ({ url }) => askFinalHeight(probeAt(url)));
-  const known = finals.filter((height) => height !== null);
+  const infos = await mapNodes(addresses, ({ url }) => probeAt(url)('chain_getInfo', {}).catch(() => null));
+  const known = infos.flatMap((info) => info?.finalHeight ?? []);
   const height = known.length === 0 ? 0 : Math.min(...known);
 
   const callAt = createPatientCalls(patience, VERIFY_LIMIT_MS);
   const nodes = await mapNodes(addresses, async (address, i) => ({
-    ...(await verifyNode(address, height, finals[i] === null ? null : callAt(address.url))),
-    finalHeight: finals[i] ?? null,
+    ...(await verifyNode(address, height, infos[i] === null ? null : callAt(address.url))),
+    finalHeight: infos[i]?.finalHeight ?? null,
   }));
 
   const full = addresses.find((_, i) => nodes[i]!.isRead && !nodes[i]!.isLight);
@@ -111,12 +104,8 @@ export async function verifyNodes(
 
 const listNodes = (nodes: readonly NodeVerdict[]): string[] => nodes.map(({ name }) => name);
 
-function listProblems(nodes: readonly NodeVerdict[]): string {
-  return listSome(
-    nodes.map(({ name, problem }) => `${name}: ${problem}`),
-    '; ',
-  );
-}
+const listProblems = (nodes: readonly NodeVerdict[]): string =>
+  listNames(nodes.map(({ name, problem }) => `${name}: ${problem}`));
 
 function checkExecution({ nodes, height }: Verification): Check {
   const broken = nodes.filter(({ isRead, verified }) => isRead && !verified);
@@ -133,7 +122,7 @@ function checkExecution({ nodes, height }: Verification): Check {
 
   return concludeCheck(name, {
     observed: nodes.length,
-    evidence: `${height + 1} blocks on ${counts}${pruned.length > 0 ? `; pruned: ${listSome(pruned)}` : ''}`,
+    evidence: `${height + 1} blocks on ${counts}${pruned.length > 0 ? `; pruned: ${listNames(pruned)}` : ''}`,
     failure: listProblems(broken),
     unread: listProblems(nodes.filter(({ isRead }) => !isRead)),
     nodes: listNodes(broken),
@@ -159,15 +148,15 @@ export function judgeVerification(verification: Verification, stopped: readonly 
   return [
     concludeCheck('every node answers', {
       observed: nodes.length,
-      evidence: `${nodes.length} nodes${stopped.length > 0 ? `; stopped on purpose: ${listSome(stopped)}` : ''}`,
-      failure: silent.length > 0 && `no response from ${listSome(silent)}`,
+      evidence: `${nodes.length} nodes${stopped.length > 0 ? `; stopped on purpose: ${listNames(stopped)}` : ''}`,
+      failure: silent.length > 0 && `no response from ${listNames(silent)}`,
       nodes: silent,
       heights: [height],
     }),
     concludeCheck('some block is final', {
       observed: height,
       evidence: `final on every node: block ${height}`,
-      failure: unfinalised.length > 0 && `no block is final on ${listSome(unfinalised)}`,
+      failure: unfinalised.length > 0 && `no block is final on ${listNames(unfinalised)}`,
       nodes: unfinalised,
       heights: [0],
     }),

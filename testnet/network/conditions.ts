@@ -4,7 +4,8 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
 import type { BlockRef } from './ledger.ts';
 import { askTips, type Condition, type Finding, ignoreMissingTip, type Tip } from './observer.ts';
 
@@ -45,7 +46,7 @@ export async function findStepFinal(
 ): Promise<Finding & { height?: number }> {
   const [tip] = (await askTips(full)).sort((a, b) => b.info.finalHeight - a.info.finalHeight);
   if (tip === undefined)
-    return { awaited: `an answer from ${listSome(full.map(({ name }) => name)) || 'a full node'}` };
+    return { awaited: `an answer from ${listNames(full.map(({ name }) => name)) || 'a full node'}` };
 
   const { info } = tip;
   if (info.height === 0) return { awaited: 'the first block' };
@@ -79,7 +80,7 @@ export function finalEverywhere(
 
     const behind = asked.filter(isBehind).map(({ name }) => name);
     return {
-      awaited: behind.length === 0 ? null : `block ${height} to be final on ${listSome(behind)}`,
+      awaited: behind.length === 0 ? null : `block ${height} to be final on ${listNames(behind)}`,
       tips,
     };
   };

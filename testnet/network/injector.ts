@@ -1,6 +1,7 @@
 /** Injects faults into a testnet's processes, and remembers them so that they can be undone. */
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import pRetry from 'p-retry';
 import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import {
   clearCorruptionMark,
@@ -10,7 +11,7 @@ import {
   markStopped,
 } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { adminCall, killNode, notRunning, shutDownNode, startDownNode } from '../launcher/control.ts';
 import { runningMeters } from '../launcher/meters.ts';
 import type { ProcessRecord } from '../launcher/processes.ts';
@@ -18,7 +19,7 @@ import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
 import * as faults from './faults.ts';
-import { listRunning, type NetworkParts, sleep } from './parts.ts';
+import { listRunning, type NetworkParts } from './parts.ts';
 
 /** A port may linger for a moment after its process. */
 const PORT_LIMIT_MS = 5000;
@@ -75,19 +76,16 @@ interface State extends Pick<NetworkParts, 'testnet' | 'start'> {
   changes: { before: Faults; after: Faults }[];
 }
 
-const hasCode = (error: unknown, code: string): boolean =>
-  error instanceof WattmeshError && error.code === code;
-
-async function retry<T>(state: State, code: 'PORT_BUSY' | 'RPC_TIMEOUT', act: () => Promise<T>): Promise<T> {
-  const endMs = performance.now() + (code === 'PORT_BUSY' ? PORT_LIMIT_MS : ANSWER_LIMIT_MS);
-  for (;;) {
-    try {
-      return await act();
-    } catch (error) {
-      if (!hasCode(error, code) || performance.now() > endMs) throw error;
-      await sleep(state, RETRY_MS);
-    }
-  }
+function retry<T>(state: State, code: 'PORT_BUSY' | 'RPC_TIMEOUT', act: () => Promise<T>): Promise<T> {
+  return pRetry(act, {
+    retries: Infinity,
+    factor: 1,
+    minTimeout: RETRY_MS,
+    maxRetryTime: code === 'PORT_BUSY' ? PORT_LIMIT_MS : ANSWER_LIMIT_MS,
+    shouldRetry: ({ error }) => hasCode(error, code),
+    // The `signal` option would also discard a success, which must be recorded to be undone.
+    onFailedAttempt: () => state.start.signal.throwIfAborted(),
+  });
 }
 
 function hasProcess({ dir, manifest }: Testnet, name: string): boolean {

@@ -33,18 +33,13 @@ import { describeController } from '../../node/outputs/reports/controller.ts';
 import { feederLines } from '../../node/outputs/reports/feeder.ts';
 import { postponedCharging } from '../../node/outputs/reports/outcome.ts';
 import { objectiveChanges } from '../../node/outputs/reports/regulator.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 import { checkAmounts } from '../checks/amounts/index.ts';
 import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import {
-  type CallAt,
-  createPatientCalls,
-  ignoreSilence,
-  listSome,
-  mapNodes,
-} from '../checks/patient-call.ts';
+import { type CallAt, createPatientCalls, ignoreSilence, mapNodes } from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
@@ -293,7 +288,7 @@ function writeBooks(
   const notes = [
     ...(complete && (hasEstimates || output.isVerbose) ? [describeReadings(books)] : []),
     ...(absent.length > 0
-      ? [`Stopped, so not verified, and with savings from metered energy alone: ${listSome(absent)}`]
+      ? [`Stopped, so not verified, and with savings from metered energy alone: ${listNames(absent)}`]
       : []),
   ];
 

@@ -9,9 +9,9 @@ it('counts a node as down from its last sign of life until it has recovered', ()
   expect(listDisturbances(first)).toEqual([]);
 
   const restarted = [...first, at('started', 30), at('started', 40)];
-  expect(listDisturbances(restarted)).toEqual([{ cause: 'down', fromMs: 10, untilMs: null }]);
+  expect(listDisturbances(restarted)).toEqual([{ cause: 'down', fromMs: 10, endedMs: 40, untilMs: null }]);
   expect(listDisturbances([...restarted, at('recovered', 60), disturbed('links', 70)])).toEqual([
-    { cause: 'down', fromMs: 10, untilMs: 60 },
+    { cause: 'down', fromMs: 10, endedMs: 40, untilMs: 60 },
     { cause: 'links', fromMs: 70, untilMs: null },
   ]);
 });

@@ -164,7 +164,7 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
   };
 }
 
-/** Those of one cause and size that overlap are merged. */
+/** Lists a journal's disturbances, and merges those of one cause and size that overlap. */
 export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[] {
   const all: Disturbance[] = [];
   const latest = new Map<string, Disturbance>();
@@ -189,7 +189,8 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
       const { event: _, ...disturbance } = entry;
       add(disturbance);
     }
-    if (entry.event === 'started' && aliveMs !== null) add({ cause: 'down', fromMs: aliveMs, untilMs: null });
+    if (entry.event === 'started' && aliveMs !== null)
+      add({ cause: 'down', fromMs: aliveMs, endedMs: entry.atMs, untilMs: null });
     if (entry.event === 'alive') {
       for (const [name, open] of latest) if (entry.ended?.includes(name)) open.endedMs = entry.atMs;
     }

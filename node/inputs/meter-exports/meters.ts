@@ -1,6 +1,6 @@
 /** Decides which columns of a file make up which meter. */
 
-import { getOrInsert } from '../../platform/util/maps.ts';
+import { groupBy } from '../../platform/util/maps.ts';
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { areParts, CHOSEN, type ChannelColumns, channelsOf } from './channels.ts';
@@ -28,12 +28,6 @@ const MIN_NUMBERED = 4;
 
 /** Such a column is some meter's, so it is never left out for want of a unit. */
 const hasOwnNumber = ({ meter, heading }: Column): boolean => meter === '' && /\d{6}/.test(heading);
-
-function groupBy(columns: readonly Column[], keyOf: (column: Column) => string): Map<string, Column[]> {
-  const groups = new Map<string, Column[]>();
-  for (const column of columns) getOrInsert(groups, keyOf(column), () => []).push(column);
-  return groups;
-}
 
 export function columnsNamed(file: ProfileFile, wanted: string, option: keyof Selection): readonly Column[] {
   const plain = (text: string) => text.normalize().trim().toLowerCase();

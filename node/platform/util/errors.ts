@@ -36,6 +36,11 @@ export class WattmeshError extends Error {
   }
 }
 
+/** Whether something that was thrown is an operational error with one of these codes. */
+export function hasCode(error: unknown, ...codes: ErrorCode[]): boolean {
+  return error instanceof WattmeshError && codes.includes(error.code);
+}
+
 /** Throws on a violated invariant; it is caught only at the process boundary. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);

@@ -5,7 +5,7 @@ import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { countCauses } from '../../../node/outputs/reports/chain/lost.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { listNames } from '../../../node/platform/util/list-names.ts';
+import { blame } from '../../checks/causes.ts';
 import type { ScenarioNet, Testnet } from '../../kit/interface.ts';
 import type { Write } from './plan.ts';
 
@@ -151,11 +151,7 @@ export function compareAnswers(answers: readonly Answer[], transactions: readonl
   return {
     observed: answers.length,
     evidence: `${answers.length - errors.length} accepted, ${mined} of them in blocks; errors: ${countCauses(errors) || 'none'}`,
-    failure: listNames(
-      wrong.map(({ text }) => text),
-      3,
-    ),
+    ...blame(wrong),
     skip: 'no write was sent',
-    nodes: wrong.map(({ node }) => node),
   };
 }

@@ -1,23 +1,16 @@
 /** Checks that the auction matched the orders that cross, and that the homes' agents gave it any. */
 import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import { TRADE } from '../../../node/lab/simulation/reference/codes.ts';
-import type { ExecutedBlock } from '../../../node/lab/simulation/reference/model.ts';
-import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../../node/outputs/reports/chain/collect.ts';
 import { groupByStep } from '../../../node/outputs/reports/chain/steps.ts';
 import type { MarketEvidence } from '../causes.ts';
 import { findExcuse } from '../delivery.ts';
-import type { Block } from './blocks.ts';
+import type { Audit } from './blocks.ts';
 
 /** Far above the smallest order, 10 Wh. */
 const LEAST_WH = 200;
 /** A forecast can miss a single step, or a cloud. */
 const LEAST_STEPS = 4;
-
-export interface AuctionAudit {
-  add(block: Block, executed: ExecutedBlock): void;
-  finish(): Findings;
-}
 
 /** Charges on shared energy can leave members no gain from a trade, and the pool price is then the feed-in price. */
 const hasGain = ({ sharing }: Settlement): boolean =>
@@ -50,7 +43,7 @@ function listTradableSteps(evidence: MarketEvidence): number[] {
   });
 }
 
-/** An agent that decides nothing leaves the check of its orders nothing to miss. */
+/** Describes agents that never order although they could, which the check of their orders cannot notice. */
 function describeIdleAgents(evidence: MarketEvidence): string | false {
   const { orders, trades } = evidence.data;
   if (orders.length > 0 || trades.some(({ kind }) => kind === 'P2P')) return false;
@@ -61,8 +54,9 @@ function describeIdleAgents(evidence: MarketEvidence): string | false {
   );
 }
 
-export function startAuctionAudit(evidence: MarketEvidence): AuctionAudit {
-  const seen = { steps: 0, energyWh: 0, idleSteps: 0, firstIdle: '' };
+export function startAuctionAudit(evidence: MarketEvidence): Audit {
+  const seen = { steps: 0, energyWh: 0 };
+  const idle: string[] = [];
 
   return {
     add(block, { receipts }) {
@@ -75,16 +69,15 @@ export function startAuctionAudit(evidence: MarketEvidence): AuctionAudit {
         seen.steps++;
         seen.energyWh += dueWh;
         if (block.receipts!.trades.some((trade) => trade.step === step && trade.kind === 'AUCTION')) continue;
-        seen.idleSteps++;
-        seen.firstIdle ||= `${dueWh} Wh in step ${step}`;
+        idle.push(`${dueWh} Wh in step ${step}`);
       }
     },
     finish: () => ({
       observed: seen.steps,
       evidence: `${seen.energyWh} Wh in ${seen.steps} ${seen.steps === 1 ? 'step' : 'steps'}`,
       failure:
-        seen.idleSteps > 0
-          ? `no trade in ${seen.idleSteps} of the ${seen.steps} steps with crossing orders, first ${seen.firstIdle}`
+        idle.length > 0
+          ? `no trade in ${idle.length} of the ${seen.steps} steps with crossing orders, first ${idle[0]}`
           : describeIdleAgents(evidence),
       skip: 'no bid met an offer',
     }),

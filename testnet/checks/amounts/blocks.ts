@@ -16,6 +16,8 @@ import {
 import type { RpcCall } from '../../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
 import { registrantOf } from '../../../node/lab/simulation/reference/joining-rules.ts';
+import type { ExecutedBlock } from '../../../node/lab/simulation/reference/model.ts';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { readBlocks } from '../../../node/outputs/reports/chain/collect.ts';
 import { fromHex } from '../../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
@@ -32,21 +34,20 @@ export interface Witness {
   call: RpcCall;
 }
 
-/** Why no node returned a block. */
-export interface Gap {
-  /** Every node has pruned it, or started after it. */
-  isPruned: boolean;
-  text: string;
+/** A check that is given each block and, if it needs it, the reference model's result. */
+export interface Audit<Executed = ExecutedBlock> {
+  add(block: Block, executed: Executed): void | Promise<void>;
+  finish(): Findings | Promise<Findings>;
 }
 
 const BATCH_BLOCKS = 16;
 
-/** Reads from the first node that has them all. */
+/** Reads blocks from the first node that has them all, or finds why none has. */
 async function readBatch(
   nodes: readonly Witness[],
   from: number,
   to: number,
-): Promise<{ node: string; blocks: Block[] } | Gap> {
+): Promise<{ node: string; blocks: Block[] } | Findings> {
   const problems: string[] = [];
   for (const { name, call } of nodes) {
     try {
@@ -59,25 +60,24 @@ async function readBatch(
     }
   }
 
-  if (nodes.length === 0 || problems.length > 0)
-    return { isPruned: false, text: problems[0] ?? 'no full node answered' };
+  if (nodes.length === 0 || problems.length > 0) return { unread: problems[0] ?? 'no full node answered' };
   return {
-    isPruned: true,
-    text: `no running node keeps the blocks from height ${from}, and a replay needs all`,
+    observed: 0,
+    skip: `no running node keeps the blocks from height ${from}, and a replay needs all`,
   };
 }
 
-/** Visits blocks 1 to `height` with the node that returned each, and holds only a few at a time. */
+/** Visits blocks 1 to `height` with the node that returned each. Returns why it had to stop early, or null. */
 export async function visitBlocks(
   witnesses: readonly Witness[],
   height: number,
   visit: (block: Block, node: string) => Promise<void>,
-): Promise<Gap | null> {
+): Promise<Findings | null> {
   let nodes = witnesses.filter(({ isLight }) => !isLight);
 
   for (let from = 1; from <= height; from += BATCH_BLOCKS) {
     const batch = await readBatch(nodes, from, Math.min(height, from + BATCH_BLOCKS - 1));
-    if ('isPruned' in batch) return batch;
+    if (!('blocks' in batch)) return batch;
 
     for (const block of batch.blocks) await visit(block, batch.node);
     nodes = nodes.toSorted((a, b) => Number(b.name === batch.node) - Number(a.name === batch.node));
@@ -86,7 +86,7 @@ export async function visitBlocks(
   return null;
 }
 
-/** The regulator sends as account 0. */
+/** The number of a member's or an oracle's account; 0 for the regulator. */
 export const parseAccount = (name: string): number => accountFromName(name.replace('oracle-', '')) ?? 0;
 
 /** The parts of an SSZ type that decide its JSON. */

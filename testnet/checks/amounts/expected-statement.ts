@@ -10,6 +10,7 @@ import {
   type ReferenceParts,
   sumLine,
 } from '../../../node/lab/simulation/reference/statement.ts';
+import { sumBigints, sumBy } from '../../../node/platform/util/sums.ts';
 import { expectReading } from './blocks.ts';
 import { findDifference } from './difference.ts';
 
@@ -41,9 +42,6 @@ const COLUMNS = ['valueNanoEur', 'feeNanoEur', 'bonusNanoEur', 'penaltyNanoEur']
 /** Not payments for energy. */
 const OUTSIDE_COST: readonly string[] = ['network-fee-share', 'deposit', ...POSTED_KINDS];
 
-const sum = <T>(items: readonly T[], of: (item: T) => bigint | number): bigint =>
-  items.reduce((total, item) => total + BigInt(of(item)), 0n);
-
 type Place = { step: number; kind: string };
 
 /** Lines of one kind and step keep their order. */
@@ -61,7 +59,7 @@ function chooseSplit(
   const isUncertain = hasDecree && !line.hasOwnPrice;
   if (stated === null) return isLight || isUncertain ? null : line.tariff;
 
-  const addsUp = sum(Object.values(stated), BigInt) === sumLine(line);
+  const addsUp = sumBigints(Object.values(stated), BigInt) === sumLine(line);
   return isUncertain && addsUp ? mapParts((part) => BigInt(stated[part])) : line.tariff;
 }
 
@@ -81,17 +79,17 @@ function expectTotals(lines: readonly BookedLine[]): object {
   const kinds = LINE_KINDS.map((kind) => ({ kind, own: lines.filter((line) => line.kind === kind) }));
 
   return {
-    amountNanoEur: sum(lines, sumLine),
-    ...Object.fromEntries(COLUMNS.map((column) => [column, sum(lines, (line) => line[column])])),
+    amountNanoEur: sumBigints(lines, sumLine),
+    ...Object.fromEntries(COLUMNS.map((column) => [column, sumBigints(lines, (line) => line[column])])),
     kinds: kinds
       .filter(({ own }) => own.length > 0)
       .map(({ kind, own }) => ({
         kind,
         lines: own.length,
-        energyWh: Number(sum(own, ({ energyWh }) => energyWh)),
-        amountNanoEur: sum(own, sumLine),
+        energyWh: sumBy(own, ({ energyWh }) => energyWh),
+        amountNanoEur: sumBigints(own, sumLine),
       })),
-    tariff: split.length === 0 ? null : mapParts((part) => sum(split, (parts) => parts[part])),
+    tariff: split.length === 0 ? null : mapParts((part) => sumBigints(split, (parts) => parts[part])),
   };
 }
 
@@ -108,13 +106,13 @@ function priceAlone({ importWh, exportWh, correctedWh, sharing }: SettlementLine
 
 /** A settlement of protocol 5 records no prices, so only its cost is compared. */
 function expectOutcome(lines: readonly BookedLine[], readings: readonly SettlementLine[]): object {
-  const costNanoEur = -sum(
+  const costNanoEur = -sumBigints(
     lines.filter(({ kind }) => !OUTSIDE_COST.includes(kind)),
     sumLine,
   );
   if (readings.length === 0 || readings.some(({ sharing }) => sharing === undefined)) return { costNanoEur };
 
-  const standAloneNanoEur = sum(readings, priceAlone);
+  const standAloneNanoEur = sumBigints(readings, priceAlone);
   return { costNanoEur, standAloneNanoEur, savingNanoEur: standAloneNanoEur - costNanoEur };
 }
 
@@ -143,7 +141,7 @@ export function compareStatement(stated: Statement, account: Account, given: Cir
     member: accountName(member),
     toStep,
     totals: expectTotals(lines),
-    openingNanoEur: closingNanoEur - sum(lines, sumLine),
+    openingNanoEur: closingNanoEur - sumBigints(lines, sumLine),
     closingNanoEur,
     residualNanoEur: 0n,
     balanceNanoEur: closingNanoEur + BigInt(stated.laterNanoEur),

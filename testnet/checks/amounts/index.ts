@@ -3,17 +3,17 @@
  * by its description, and each part of the market by whether it acted where it could.
  */
 import type { RpcCall } from '../../../node/daemon/rpc/client-pool.ts';
-import { type Check, concludeCheck, type Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { type Check, concludeCheck } from '../../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../../node/outputs/reports/chain/collect.ts';
 import { NO_CHAIN } from '../../../node/outputs/reports/chain/verdict.ts';
 import type { MarketEvidence } from '../causes.ts';
 import { skipIfPruned } from '../evidence.ts';
 import { listActivities } from '../records.ts';
 import { startAuctionAudit } from './auction.ts';
-import { type Gap, visitBlocks, type Witness } from './blocks.ts';
+import { visitBlocks, type Witness } from './blocks.ts';
 import { auditNegotiation } from './negotiation.ts';
 import { startOracleAudit } from './oracles.ts';
-import { type Replay, startReplay } from './replay.ts';
+import { startReplay } from './replay.ts';
 import { startStatementAudit } from './statements.ts';
 import { auditTerms } from './terms.ts';
 
@@ -33,7 +33,7 @@ export interface Sources {
   priceFile: string | undefined;
 }
 
-/** Nodes on another chain than most are left to the check of the final block. */
+/** Lists the nodes on the majority's chain. The others are left to the check of the final block. */
 function listWitnesses(evidence: MarketEvidence, { addresses, callAt }: Sources): Witness[] {
   const { manifest, verification } = evidence;
   const whole = listActivities(evidence).filter(({ activity }) => activity.history?.mayHaveGap === false);
@@ -52,22 +52,6 @@ function listWitnesses(evidence: MarketEvidence, { addresses, callAt }: Sources)
     }));
 }
 
-function describeGap(gap: Gap | null): Findings {
-  if (gap === null) return {};
-  return gap.isPruned ? { observed: 0, skip: gap.text } : { unread: gap.text };
-}
-
-function describeReplay({ divergence }: Replay, memberSteps: number, height: number): Findings {
-  if (divergence === null)
-    return {
-      observed: memberSteps,
-      evidence: `${memberSteps} member-steps recomputed from ${height} blocks`,
-    };
-
-  const failure = `block ${divergence.height}: ${divergence.text}`;
-  return { failure, nodes: [divergence.node], heights: [divergence.height] };
-}
-
 /** Reads the final blocks once, and holds only the model's state and the lines of a few steps. */
 export async function checkAmounts(evidence: MarketEvidence, sources: Sources): Promise<Check[]> {
   const { genesis, steps, verification, data } = evidence;
@@ -81,31 +65,31 @@ export async function checkAmounts(evidence: MarketEvidence, sources: Sources): 
 
   let memberSteps = 0;
   const gap = await visitBlocks(witnesses, verification.height, async (block, node) => {
-    oracles.add(block);
+    await oracles.add(block);
     const executed = replay.execute(block, node);
     if (executed === null) return;
 
     memberSteps += executed.receipts.settlements.filter(({ step }) => step < steps).length;
-    auction.add(block, executed);
+    await auction.add(block, executed);
     await statements.add(block, executed);
   });
 
+  const recomputed = {
+    observed: memberSteps,
+    evidence: `${memberSteps} member-steps recomputed from ${verification.height} blocks`,
+  };
   const unsettled = { skip: 'no final block settles a step' };
-  const unread = describeGap(gap ?? (data.complete ? null : { isPruned: false, text: NO_CHAIN }));
+  const unread = gap ?? (!data.complete && { unread: NO_CHAIN });
   const refused = replay.refusedHeight !== null && {
     unread: `the model stopped at block ${replay.refusedHeight}`,
   };
 
   return [
     concludeCheck(NAMES.terms, terms),
-    concludeCheck(NAMES.replay, {
-      ...unsettled,
-      ...describeReplay(replay, memberSteps, verification.height),
-      ...unread,
-    }),
+    concludeCheck(NAMES.replay, { ...unsettled, ...recomputed, ...replay.divergence, ...unread }),
     concludeCheck(NAMES.statements, { ...unsettled, ...(await statements.finish()), ...refused, ...unread }),
-    concludeCheck(NAMES.oracles, { ...oracles.finish(), ...unread }),
-    concludeCheck(NAMES.auction, { ...auction.finish(), ...refused, ...unread }),
+    concludeCheck(NAMES.oracles, { ...(await oracles.finish()), ...unread }),
+    concludeCheck(NAMES.auction, { ...(await auction.finish()), ...refused, ...unread }),
     ...skipIfPruned(evidence, [
       concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(!data.complete && unread) }),
     ]),

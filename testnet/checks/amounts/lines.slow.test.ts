@@ -133,14 +133,12 @@ function compareMembers(chain) {
     const readings = settlements.filter((line) => line.member === member);
 
     const stated = {
-      ...{
-        member: accountName(member),
-        fromStep: 0,
-        toStep,
-        totals,
-        openingNanoEur: '0',
-        residualNanoEur: '0',
-      },
+      member: accountName(member),
+      fromStep: 0,
+      toStep,
+      totals,
+      openingNanoEur: '0',
+      residualNanoEur: '0',
       closingNanoEur: totals.amountNanoEur,
       laterNanoEur: later,
       balanceNanoEur: String(balanceNanoEur(state, member)),

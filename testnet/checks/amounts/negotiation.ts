@@ -133,7 +133,7 @@ function findUndelivered(market: Market): Findings | null {
   return nodes.length === 0 ? null : { failure: `no proposal arrived at ${nodes.join(', ')}`, nodes };
 }
 
-/** For a market without any contract. */
+/** Describes the chances that a market without any contract has missed. */
 function describeMissedChances(market: Market): string | false {
   const accepted = listSent(market, 'accept').filter(({ excuse }) => excuse === null).length;
   if (accepted >= LEAST.acceptances) return `no contract, although ${accepted} offers were accepted`;

@@ -13,13 +13,14 @@ import { getOrInsert } from '../../../node/platform/util/maps.ts';
 import { deriveSeed } from '../../../node/platform/util/rng.ts';
 import {
   type Attempt,
-  describeExcess,
+  blame,
+  type Charge,
   findDisturbance,
-  findUnprovenSender,
+  findUnproven,
   type MarketEvidence,
 } from '../causes.ts';
 import { listActivities } from '../records.ts';
-import { type Block, parseAccount } from './blocks.ts';
+import { type Audit, parseAccount } from './blocks.ts';
 
 /** An oracle reports at the first block of a step's window. With this many, two more blocks could take the report. */
 const LEAST_BLOCKS = 3;
@@ -34,11 +35,10 @@ interface Oracle {
   node: string;
   /** In all steps. */
   reports: number;
-  /** The judged steps in which it could report, and those of them in which it did not. */
-  due: number;
-  missed: number;
-  firstMissed: number | null;
-  wrong: string | null;
+  /** The number of judged steps in which it reported, and the steps in which it could and did not. */
+  met: number;
+  missed: number[];
+  wrong?: string;
 }
 
 interface OpenStep {
@@ -55,12 +55,7 @@ interface Tally {
   attempts: Attempt[];
 }
 
-export interface OracleAudit {
-  add(block: Block): void;
-  finish(): Findings;
-}
-
-/** A file that has gone since the run leaves the prices unknown, and the check's evidence says so. */
+/** Opens the prices of the testnet's description. They are unknown if their file has gone since the run. */
 async function openDescribedPrices(
   { manifest, genesis }: MarketEvidence,
   file: string | undefined,
@@ -86,7 +81,7 @@ async function openDescribedPrices(
   }
 }
 
-/** Those that a test has given other settings report what it chose, or nothing. */
+/** Lists the oracles, except those that a test has given price settings of their own. */
 function listDescribedOracles(evidence: MarketEvidence): Oracle[] {
   const own = listActivities(evidence).flatMap(({ node, activity }) =>
     activity.hasOwnPrices ? node.name : [],
@@ -95,19 +90,11 @@ function listDescribedOracles(evidence: MarketEvidence): Oracle[] {
   return evidence.manifest.nodes
     .filter(({ name }) => !own.includes(name))
     .flatMap((node) =>
-      listOracles(node).map((number) => ({
-        number,
-        node: node.name,
-        reports: 0,
-        due: 0,
-        missed: 0,
-        firstMissed: null,
-        wrong: null,
-      })),
+      listOracles(node).map((number) => ({ number, node: node.name, reports: 0, met: 0, missed: [] })),
     );
 }
 
-/** A report of a price that is unknown here must at least equal the other oracles'. */
+/** Compares a step's reports with the described price, or with each other if that is unknown here. */
 function judgeStep({ evidence, oracles, priceOf, attempts }: Tally, step: number, open: OpenStep): void {
   const reports = oracles.flatMap(({ number }) => open.prices.get(number) ?? []).sort((a, b) => a - b);
   const described = findStatedPrice(evidence.manifest.stated, step) ?? priceOf(step);
@@ -125,30 +112,26 @@ function judgeStep({ evidence, oracles, priceOf, attempts }: Tally, step: number
     if (reported !== undefined) {
       oracle.reports++;
       if (isJudged) {
-        oracle.due++;
+        oracle.met++;
         attempts.push({ group, step, excuse: null });
       }
       if (reported !== expected)
         oracle.wrong ??= `reported ${reported} microEUR/kWh for step ${step}, not ${expected ?? 'nothing'}`;
     } else if (isDue) {
       const excuse = findDisturbance(evidence, { kind: 'observation', step, sender: oracle.node });
-      if (excuse === null) noteMiss(oracle, step);
+      if (excuse === null) oracle.missed.push(step);
       else attempts.push({ group, step, excuse });
     }
   }
 }
 
-function noteMiss(oracle: Oracle, step: number): void {
-  oracle.due++;
-  oracle.missed++;
-  oracle.firstMissed ??= step;
-}
+function listCharges({ number, node, reports, met, missed, wrong }: Oracle): Charge[] {
+  const due = met + missed.length;
+  const isSilent = missed.length > (reports === 0 ? 0 : 1 + MISSED_SHARE * due);
+  if (wrong === undefined && !isSilent) return [];
 
-function describeFault({ reports, due, missed, firstMissed, wrong }: Oracle): string | null {
-  const isSilent = missed > 0 && (reports === 0 || missed > 1 + MISSED_SHARE * due);
-  return (
-    wrong ?? (isSilent ? `reported nothing in ${missed} of ${due} steps, first in step ${firstMissed}` : null)
-  );
+  const fault = wrong ?? `reported nothing in ${missed.length} of ${due} steps, first in step ${missed[0]}`;
+  return [{ node, text: `oracle-${number} on ${node} ${fault}` }];
 }
 
 function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
@@ -158,9 +141,7 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
     return { skip: `a price needs ${quorum} oracles, and this genesis has ${genesis.oracles.length}` };
   }
 
-  const faulty = oracles.filter((oracle) => describeFault(oracle) !== null);
   const reports = oracles.reduce((sum, oracle) => sum + oracle.reports, 0);
-  const excuses = attempts.flatMap(({ excuse }) => excuse ?? []);
 
   // The oracles use the same generator and the same reader.
   const usual =
@@ -173,15 +154,12 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
   return {
     observed: reports,
     evidence: `${reports} reports of ${oracles.length} oracles equal ${compared}`,
-    failure: faulty
-      .map((oracle) => `oracle-${oracle.number} on ${oracle.node} ${describeFault(oracle)}`)
-      .join('; '),
-    unread: describeExcess(attempts.length - excuses.length, excuses) || findUnprovenSender(attempts),
+    ...blame(oracles.flatMap(listCharges)),
+    unread: findUnproven(attempts),
     skip:
       oracles.length === 0
         ? 'the oracles have settings of their own'
         : 'no step gave an undisturbed oracle time to report',
-    nodes: faulty.map(({ node }) => node),
   };
 }
 
@@ -189,7 +167,7 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
 export async function startOracleAudit(
   evidence: MarketEvidence,
   priceFile: string | undefined,
-): Promise<OracleAudit> {
+): Promise<Audit<void>> {
   const priceOf = await openDescribedPrices(evidence, priceFile);
   const tally: Tally = { evidence, priceOf, oracles: listDescribedOracles(evidence), attempts: [] };
   const open = new Map<number, OpenStep>();

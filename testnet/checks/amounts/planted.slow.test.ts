@@ -60,11 +60,16 @@ const stop = (name) => ({
 });
 
 const inReceipts = (list, change) => ({ chain_getBlock: ({ receipts }) => receipts?.[list].forEach(change) });
+const falsify = (root, isWrong) => ({
+  chain_getBlock: (block) => isWrong(block.height) && Object.assign(block, { [root]: 'aa' }),
+});
 const dropReports = (isDropped) => ({
   chain_getBlock(block) {
     block.transactions = block.transactions.filter((each) => each.kind !== 'observation' || !isDropped(each));
   },
 });
+const noReports = dropReports(() => true);
+const silenceFrom = (first) => dropReports(({ account, step }) => account === 'oracle-0' && step >= first);
 const noAuction = {
   chain_getBlock({ receipts }) {
     if (receipts) receipts.trades = receipts.trades.filter(({ kind }) => kind !== 'AUCTION');
@@ -100,11 +105,7 @@ const matchAlways = (...kinds) => ({
 });
 
 const PLANTS = [
-  [
-    'terms',
-    'the genesis of n01',
-    { chain_getBlock: (block) => block.height === 0 && Object.assign(block, { stateRoot: 'aa' }) },
-  ],
+  ['terms', 'the genesis of n01', falsify('stateRoot', (height) => height === 0)],
   ['replay', 'poolMicroEurPerKwh', inReceipts('settlements', ({ sharing }) => sharing.poolMicroEurPerKwh++)],
   [
     'statements',
@@ -114,45 +115,14 @@ const PLANTS = [
         node === 'n04' && Object.assign(totals, { amountNanoEur: '1' }),
     },
   ],
-  ['oracles', 'oracle-0 on n02 reported nothing', dropReports(() => true)],
+  ['oracles', 'oracle-0 on n02 reported nothing', noReports],
   ['auction', 'steps with crossing orders', noAuction],
   ['negotiation', 'proposals arrived', keepTalks('intent', 'propose', 'lapsed')],
 ];
 
-it('a sound community passes every check', async () => {
-  const checks = await judge();
-  expect(listNot('passed', checks)).toEqual([]);
-  expect(checks.replay.detail).toMatch(/^30 member-steps recomputed/);
-  expect(checks.oracles.detail).toMatch(/^18 reports of 3 oracles/);
-});
-
-it('a sound community fails none beside a fault and after a stop', async () => {
-  expect(listNot('passed', await judge(slowMiner, stop('n02')))).toEqual([]);
-});
-
-describe.each([
-  ['alone', []],
-  ['beside a slow link, and followed by a stop', [slowMiner, stop('n02')]],
-])('a fault %s', (_, others) => {
-  it.each(PLANTS)('fails the check of the %s: %s', async (name, text, plant) => {
-    expect((await judge(plant, ...others))[name]).toMatchObject({
-      status: 'failed',
-      detail: expect.stringContaining(text),
-    });
-  });
-});
-
-it.each([
-  [
-    'replay',
-    'stateRoot',
-    { chain_getBlock: (block) => block.height > 0 && Object.assign(block, { stateRoot: 'aa' }) },
-  ],
-  [
-    'replay',
-    'receiptsRoot',
-    { chain_getBlock: (block) => block.height === 9 && Object.assign(block, { receiptsRoot: 'aa' }) },
-  ],
+const FURTHER_PLANTS = [
+  ['replay', 'stateRoot', falsify('stateRoot', (height) => height > 0)],
+  ['replay', 'receiptsRoot', falsify('receiptsRoot', (height) => height === 9)],
   ['replay', 'refuses', { chain_getBlock: ({ transactions }) => transactions.reverse() }],
   ['statements', 'lacks a line', { prosumer_getStatement: ({ lines }) => lines.pop() }],
   ['statements', 'surplus line', { prosumer_getStatement: ({ lines }) => lines.push(...lines.slice(-1)) }],
@@ -194,10 +164,28 @@ it.each([
   ['negotiation', 'no member published an intent', matchAlways()],
   ['negotiation', 'no proposal, although', matchAlways('intent')],
   ['negotiation', 'no contract, although the auction', matchAlways('intent', 'propose', 'reject')],
-])('the check of the %s also finds: %s', async (name, text, plant) => {
-  expect((await judge(plant))[name]).toMatchObject({
-    status: 'failed',
-    detail: expect.stringContaining(text),
+];
+
+it('a sound community passes every check', async () => {
+  const checks = await judge();
+  expect(listNot('passed', checks)).toEqual([]);
+  expect(checks.replay.detail).toMatch(/^30 member-steps recomputed/);
+  expect(checks.oracles.detail).toMatch(/^18 reports of 3 oracles/);
+});
+
+it('a sound community fails none beside a fault and after a stop', async () => {
+  expect(listNot('passed', await judge(slowMiner, stop('n02')))).toEqual([]);
+});
+
+describe.each([
+  ['alone', [...PLANTS, ...FURTHER_PLANTS], []],
+  ['beside a slow link, and followed by a stop', PLANTS, [slowMiner, stop('n02')]],
+])('a fault %s', (_, plants, others) => {
+  it.each(plants)('fails the check of the %s: %s', async (name, text, plant) => {
+    expect((await judge(plant, ...others))[name]).toMatchObject({
+      status: 'failed',
+      detail: expect.stringContaining(text),
+    });
   });
 });
 
@@ -253,23 +241,14 @@ it('names the one member whom no proposal reaches', async () => {
 });
 
 it('an oracle may miss one step, or be down, but a lagging machine does not excuse most reports', async () => {
-  const silenceFirst = dropReports(({ account }) => account === 'oracle-0');
   const lagging = [1, 2, 3].map((index) => disturb(index, { cause: 'stalled' }));
 
   expect((await judge(dropReports(({ step }) => step === 2))).oracles.status).toBe('passed');
-  expect((await judge(silenceFirst, disturb(1, { cause: 'down' }))).oracles.status).toBe('passed');
-  expect(
-    (
-      await judge(
-        dropReports(() => true),
-        ...lagging,
-      )
-    ).oracles.status,
-  ).toBe('inconclusive');
+  expect((await judge(silenceFrom(0), disturb(1, { cause: 'down' }))).oracles.status).toBe('passed');
+  expect((await judge(noReports, ...lagging)).oracles.status).toBe('inconclusive');
 });
 
 it('a slow link does not hide one silent oracle, nor do reports from before the judged steps', async () => {
-  const silenceFrom = (first) => dropReports(({ account, step }) => account === 'oracle-0' && step >= first);
   const slow = disturb(1, { cause: 'links', sizeMs: 500 });
   const late = { evidence: (evidence) => Object.assign(evidence, { fromStep: 3 }) };
 

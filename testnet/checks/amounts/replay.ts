@@ -9,6 +9,7 @@ import {
   referenceGenesis,
 } from '../../../node/lab/simulation/reference/model.ts';
 import { referenceStateRoot } from '../../../node/lab/simulation/reference/roots.ts';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { toHex } from '../../../node/platform/util/bytes.ts';
 import { type Block, expectReceipts, parseAccount, parseTransactions } from './blocks.ts';
 import { findDifference } from './difference.ts';
@@ -16,11 +17,11 @@ import { findDifference } from './difference.ts';
 /** Enough for the market clock. */
 const KEPT_TIMESTAMPS = 5;
 
-export interface Replay {
-  /** Null once the model has refused a block, because it has no state to go on from. */
+interface Replay {
+  /** Executes the next block. Returns null from the first one that the model refuses. */
   execute(block: Block, node: string): ExecutedBlock | null;
   /** The first block that differs; those after it would only repeat its fault. */
-  readonly divergence: { text: string; node: string; height: number } | null;
+  readonly divergence: Findings | null;
   readonly refusedHeight: number | null;
 }
 
@@ -53,16 +54,20 @@ export function startReplay(genesis: Genesis, lastHeight: number): Replay {
         transactions: parseTransactions(block),
       };
 
+      const diverge = (text: string): void => {
+        replay.divergence ??= { failure: `block ${height}: ${text}`, nodes: [node], heights: [height] };
+      };
+
       try {
         const executed = executeReferenceBlock(genesis, state, input);
         state = executed.state;
 
         const text = replay.divergence === null ? compare(block, clockMs, executed) : null;
-        if (text !== null) replay.divergence = { text, node, height };
+        if (text !== null) diverge(text);
         return executed;
       } catch (error) {
         if (!(error instanceof ReferenceViolation)) throw error;
-        replay.divergence ??= { text: `the model refuses it: ${error.message}`, node, height };
+        diverge(`the model refuses it: ${error.message}`);
         replay.refusedHeight = height;
         return null;
       }

@@ -1,30 +1,24 @@
 /** Asks the nodes for their members' statements as the replay settles the steps, and compares them with the model's. */
-import { setTimeout as delay } from 'node:timers/promises';
+import pRetry from 'p-retry';
 import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import type { SettlementLine } from '../../../node/chain/protocol/receipts.ts';
 import type { Genesis } from '../../../node/chain/protocol/types.ts';
-import type { ExecutedBlock, ReferenceState } from '../../../node/lab/simulation/reference/model.ts';
+import type { ReferenceState } from '../../../node/lab/simulation/reference/model.ts';
 import { balanceNanoEur } from '../../../node/lab/simulation/reference/money.ts';
 import { listReferenceLines, sumLine } from '../../../node/lab/simulation/reference/statement.ts';
-import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { getOrInsert } from '../../../node/platform/util/maps.ts';
-import { mapNodes } from '../patient-call.ts';
-import type { Block, Witness } from './blocks.ts';
+import { hasCode, WattmeshError } from '../../../node/platform/util/errors.ts';
+import { groupBy } from '../../../node/platform/util/maps.ts';
+import { sumBigints } from '../../../node/platform/util/sums.ts';
+import { ignoreCodes, mapNodes } from '../patient-call.ts';
+import type { Audit, Witness } from './blocks.ts';
 import { type Account, type BookedLine, compareStatement, type Statement } from './expected-statement.ts';
 
 /** The steps of one statement. Only their lines are held in memory. */
 const RANGE_STEPS = 24;
 /** Up to this many statements of a range, every full node is asked for every member. */
 const ALL_PAIRS = 64;
-const RETRY_MS = 500;
-const MAX_TRIES = 10;
-
-export interface StatementAudit {
-  add(block: Block, executed: ExecutedBlock): Promise<void>;
-  /** Compares the steps that remain. */
-  finish(): Promise<Findings>;
-}
+/** A node may be repairing a block, and a long chain can reach its rate limit. */
+const RETRIES = { retries: 9, factor: 1, minTimeout: 500 };
 
 interface Options {
   genesis: Genesis;
@@ -34,10 +28,10 @@ interface Options {
 }
 
 interface Books extends Options {
-  /** The first step that has not been compared; `lines` and `readings` hold it and later ones, by member. */
+  /** The first step that has not been compared; `lines` and `readings` hold it and later ones. */
   fromStep: number;
-  lines: Map<number, BookedLine[]>;
-  readings: Map<number, SettlementLine[]>;
+  lines: BookedLine[];
+  readings: SettlementLine[];
   state: ReferenceState | null;
   hasDecree: boolean;
   counts: { statements: number; lines: number; wrong: number };
@@ -56,33 +50,23 @@ function chooseMembers(node: Witness, witnesses: readonly Witness[], members: nu
   return Array.from({ length: members }, (_, member) => member).filter(isAsked);
 }
 
-/** Null: the node has pruned these steps. It may be repairing a block, and a long chain can reach its rate limit. */
-async function askStatement(books: Books, { call }: Witness, account: Account): Promise<Statement | null> {
+const ignorePruned = ignoreCodes('HISTORY_NOT_KEPT');
+
+/** Reads a member's statement; null if the node has pruned these steps. */
+function askStatement(books: Books, { call }: Witness, account: Account): Promise<Statement | null> {
   const asked = { id: accountName(account.member), fromStep: books.fromStep, toStep: account.toStep };
 
-  for (let tries = 1; ; tries++) {
-    try {
-      return await call('prosumer_getStatement', asked);
-    } catch (error) {
-      if (!(error instanceof WattmeshError)) throw error;
-      if (error.code === 'HISTORY_NOT_KEPT') return null;
-      if (['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code) || tries === MAX_TRIES) throw error;
-      await delay(RETRY_MS);
-    }
-  }
+  return pRetry(() => call('prosumer_getStatement', asked).catch(ignorePruned), {
+    ...RETRIES,
+    shouldRetry: ({ error }) =>
+      error instanceof WattmeshError && !hasCode(error, 'NODE_UNREACHABLE', 'RPC_TIMEOUT'),
+  });
 }
 
-/** A full node that has the first block has every step. A light node stores its statement before it prunes. */
+/** Whether a statement may start late: on a full node that has pruned, or a light one whose history has a gap. */
 async function mayLackSteps({ isLight, isWhole, call }: Witness): Promise<boolean> {
   if (isLight) return !isWhole;
-
-  try {
-    await call('chain_getBlock', { height: 1 });
-    return false;
-  } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'HISTORY_NOT_KEPT') return true;
-    throw error;
-  }
+  return (await call('chain_getBlock', { height: 1 }).catch(ignorePruned)) === null;
 }
 
 async function auditStatement(books: Books, node: Witness, account: Account): Promise<void> {
@@ -107,24 +91,23 @@ async function auditStatement(books: Books, node: Witness, account: Account): Pr
     failures.set(node.name, `${node.name} on ${accountName(account.member)}: ${difference}`);
 }
 
-/** Removes the entries up to a step from a member's list, and returns them. */
-function takeUntil<T extends { step: number }>(lists: Map<number, T[]>, member: number, toStep: number): T[] {
-  const all = lists.get(member) ?? [];
-  lists.set(
-    member,
-    all.filter(({ step }) => step > toStep),
-  );
-  return all.filter(({ step }) => step <= toStep);
-}
-
-/** The closing balances come from the model's ledger, not from the lines that they are compared with. */
+/** Takes the steps up to `toStep` out of the books. Balances come from the model's ledger, not from these lines. */
 function closeAccounts(books: Books, state: ReferenceState, toStep: number): Account[] {
-  return state.members.map((_, member) => {
-    const lines = takeUntil(books.lines, member, toStep);
-    const later = books.lines.get(member)!.reduce((total, line) => total + sumLine(line), 0n);
-    const closingNanoEur = balanceNanoEur(state, member) - later;
-    return { member, toStep, closingNanoEur, lines, readings: takeUntil(books.readings, member, toStep) };
-  });
+  const isDue = ({ step }: { step: number }): boolean => step <= toStep;
+  const lines = groupBy(books.lines.filter(isDue), ({ member }) => member);
+  const readings = groupBy(books.readings.filter(isDue), ({ member }) => member);
+
+  books.lines = books.lines.filter((line) => !isDue(line));
+  books.readings = books.readings.filter((line) => !isDue(line));
+  const later = groupBy(books.lines, ({ member }) => member);
+
+  return state.members.map((_, member) => ({
+    member,
+    toStep,
+    closingNanoEur: balanceNanoEur(state, member) - sumBigints(later.get(member) ?? [], sumLine),
+    lines: lines.get(member) ?? [],
+    readings: readings.get(member) ?? [],
+  }));
 }
 
 /** Compares the settled steps that are waiting, if they are at least `leastSteps`. */
@@ -146,12 +129,12 @@ async function compareSettled(books: Books, leastSteps: number): Promise<void> {
   books.fromStep = endStep;
 }
 
-export function startStatementAudit(options: Options): StatementAudit {
+export function startStatementAudit(options: Options): Audit {
   const books: Books = {
     ...options,
     fromStep: 0,
-    lines: new Map(),
-    readings: new Map(),
+    lines: [],
+    readings: [],
     state: null,
     hasDecree: false,
     counts: { statements: 0, lines: 0, wrong: 0 },
@@ -165,9 +148,8 @@ export function startStatementAudit(options: Options): StatementAudit {
       if (books.state !== null && books.state.nextToSettle >= options.steps) return;
 
       for (const line of listReferenceLines(options.genesis, executed))
-        getOrInsert(books.lines, line.member, () => []).push({ ...line, blockHeight, blockHash });
-      for (const line of executed.receipts.settlements)
-        getOrInsert(books.readings, line.member, () => []).push(line);
+        books.lines.push({ ...line, blockHeight, blockHash });
+      for (const line of executed.receipts.settlements) books.readings.push(line);
 
       books.state = executed.state;
       books.hasDecree ||= executed.state.policy !== options.genesis.policy;

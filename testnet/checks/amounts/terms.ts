@@ -14,6 +14,7 @@ import { offsetMsAt } from '../../../node/platform/time/time-zone.ts';
 import { toHex } from '../../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { DAY_MS } from '../../../node/platform/util/time.ts';
+import type { MarketEvidence } from '../causes.ts';
 import type { Witness } from './blocks.ts';
 import { findDifference } from './difference.ts';
 
@@ -139,14 +140,9 @@ function compareDescription(manifest: Manifest, genesis: Genesis, steps: number)
   );
 }
 
-interface Subject {
-  manifest: Manifest;
-  genesis: Genesis;
-  steps: number;
-  witnesses: readonly Witness[];
-}
+type Subject = Pick<MarketEvidence, 'manifest' | 'genesis' | 'steps'> & { witnesses: readonly Witness[] };
 
-/** The state root of block 0 covers the whole genesis, so it proves that the chain has the terms that are compared. */
+/** Compares the genesis with the description, and with the chain by the state root of block 0. */
 export async function auditTerms({ manifest, genesis, steps, witnesses }: Subject): Promise<Findings> {
   const source = manifest.community ? 'the community file' : `the preset ${manifest.preset}`;
   const difference = compareDescription(manifest, genesis, steps);

@@ -141,11 +141,16 @@ export function readBlocks(call: RpcCall, from: number, to: number): Promise<Blo
   );
 }
 
+/** The data of a chain that has not been read. */
+export function createEmptyData(): ChainData {
+  const lists = { blocks: [], orders: [], trades: [], clearings: [], settlements: [], feederChecks: [] };
+  return { url: '', ...lists, emptyRanges: [], prosumers: [], complete: false };
+}
+
 /** Initial data: the members, without any blocks. */
 export async function startData({ url, call }: ChainSource): Promise<ChainData> {
-  const lists = { blocks: [], orders: [], trades: [], clearings: [], settlements: [], feederChecks: [] };
   const prosumers = (await listProsumers(call)).filter(hasHousehold);
-  return { url, ...lists, emptyRanges: [], postings: [], prosumers, complete: true };
+  return { ...createEmptyData(), url, postings: [], prosumers, complete: true };
 }
 
 /** Appends the next blocks, skipping the data of steps below `fromStep`. Rewards may change rows of `data`. */

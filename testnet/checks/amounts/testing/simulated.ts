@@ -7,12 +7,7 @@ import { communityOf } from '../../../../node/lab/studies/community/simulated-co
 import { collectFrom } from '../../../../node/outputs/reports/chain/collect.ts';
 import type { Evidence } from '../../evidence.ts';
 
-type Options = NonNullable<Parameters<typeof communityOf>[3]> & {
-  preset?: string;
-  seed: string;
-  steps: number;
-  policyFile?: string;
-};
+type Options = { seed: string; steps: number; members: number; miners: number };
 
 async function askActivity(call: RpcCall) {
   const { steps, negotiations } = await call('prosumer_getDecisions', { limit: 500 });
@@ -27,13 +22,13 @@ async function askActivity(call: RpcCall) {
   };
 }
 
-export async function simulateTestnet({ preset = 'demo', seed, policyFile, ...options }: Options) {
+export async function simulateTestnet({ seed, ...options }: Options) {
   const { steps } = options;
-  const community = communityOf(preset, seed, null, options);
+  const community = communityOf('demo', seed, null, options);
   const { manifest, document, nodes } = community;
   const hashesPerSecond = floorHashesPerSecond(community.preset);
   const run = await createHouseholdRun({ seed: BigInt(seed), document, nodes, hashesPerSecond });
-  await runRegulated(run, community, { steps, policyFile, signal: new AbortController().signal });
+  await runRegulated(run, community, { steps, signal: new AbortController().signal });
 
   const calls = new Map(run.nodes.map(({ name, call }) => [name, call as RpcCall]));
   const infos = await Promise.all(run.nodes.map(({ call }) => call('chain_getInfo')));
@@ -60,7 +55,6 @@ export async function simulateTestnet({ preset = 'demo', seed, policyFile, ...op
     absent: [],
     lines: [],
     problems: [],
-    outboxes: { read: [], problems: [] },
     inclusions: { mined: [], slots: {}, full: [] },
     verification: { height, nodes: manifest.nodes.map(({ name }) => ({ name, ...verdict })) },
     data: await collectFrom({ url: 'n01', call: calls.get('n01')! }, { height, steps }),
