@@ -15,7 +15,7 @@ const FLOOD_WAVE = 50;
 const CLOSE_WITHIN_MS = 10_000;
 const MULTISTREAM = multistreamLine('/multistream/1.0.0');
 
-function socketOf(address: string): Socket {
+function openSocket(address: string): Socket {
   const parts = address.split('/');
   const socket = connect({ host: parts[2]!, port: Number(parts[4]) });
   // A reset by the target is the expected outcome.
@@ -27,7 +27,7 @@ function socketOf(address: string): Socket {
 /** Writes to raw sockets and waits for the target to close them. */
 async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<AttackResult> {
   const sinceMs = performance.now();
-  const sockets = Array.from({ length: SOCKETS }, () => socketOf(arena.address));
+  const sockets = Array.from({ length: SOCKETS }, () => openSocket(arena.address));
   let open = SOCKETS;
   for (const socket of sockets) {
     socket.on('close', () => open--);

@@ -31,7 +31,7 @@ export interface Baseline {
   cpuMs: number;
 }
 
-export async function baselineOf({ view }: Arena): Promise<Baseline> {
+export async function measureBaseline({ view }: Arena): Promise<Baseline> {
   const [life, height, links, mesh] = await Promise.all([
     view.life(),
     view.height(),

@@ -97,7 +97,7 @@ export async function findNonce(body: HeaderBody, rng: Rng, within = body.target
   }
 }
 
-function minerOf(options: ForgeOptions): Forge['miner'] {
+function findMiner(options: ForgeOptions): Forge['miner'] {
   if (options.minerSeed === null) return null;
   const signer = signerFromSeed(options.minerSeed);
   const miner = options.document.genesis.miners.find(({ key }) => equalBytes(key, signer.publicKey));
@@ -114,7 +114,7 @@ export function createForge(options: ForgeOptions): Forge {
   const state = createGenesisState(genesis);
   const first = createGenesisBlock(genesis, state, nonce);
   const main: Tip[] = [{ node: linkHeader(null, first.signedHeader), block: first, state }];
-  const miner = minerOf(options);
+  const miner = findMiner(options);
   const tip = () => main[main.length - 1]!;
 
   const headerOn: Forge['headerOn'] = (parent, change = {}) => ({

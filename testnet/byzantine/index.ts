@@ -17,7 +17,7 @@ import { IDENTITY_ATTACKS } from './attacks-identity.ts';
 import { MINING_ATTACKS } from './attacks-mining.ts';
 import { NOTHING, SYNC_ATTACKS, statusBytes } from './attacks-sync.ts';
 import { WIRE_ATTACKS } from './attacks-wire.ts';
-import { type Baseline, baselineOf, evaluateAttack } from './evaluate.ts';
+import { type Baseline, evaluateAttack, measureBaseline } from './evaluate.ts';
 import { createForge } from './forge.ts';
 import { createHostilePeer, type HostilePeer, type PeerOptions } from './peer.ts';
 import { randomBytes } from './tools.ts';
@@ -91,7 +91,7 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
 
   let before: Baseline;
   try {
-    before = await baselineOf(arena);
+    before = await measureBaseline(arena);
   } catch (error) {
     arena.signal.throwIfAborted();
     const detail = `the target was unreachable before the attack: ${(error as Error).message}`;
@@ -105,7 +105,7 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
   }
 }
 
-/** An attack that cannot run proves nothing: it counts as failed, and the others continue. */
+/** Runs one attack. If it cannot run, it counts as failed, and the others continue. */
 async function attempt(arena: Arena, attack: Attack): Promise<AttackResult> {
   try {
     return await attack.run(arena);

@@ -77,7 +77,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
   const stopping = new AbortController();
   let link: Link | null = null;
 
-  const connectionOf = (): Connection => {
+  const requireConnection = (): Connection => {
     if (link === null || link.connection.status !== 'open') throw new Error('not connected to the target');
     return link.connection;
   };
@@ -112,13 +112,13 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
       }
     },
     open: (protocol) =>
-      connectionOf().newStream(names.id(protocol), {
+      requireConnection().newStream(names.id(protocol), {
         signal: AbortSignal.timeout(TIMEOUT_MS),
         maxOutboundStreams: 4096,
       }),
     request: (protocol, bytes) =>
       sendRequest(
-        connectionOf(),
+        requireConnection(),
         bytes,
         { timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_ANSWER_BYTES },
         { protocolId: names.id(protocol), stopping: stopping.signal, penalise() {} },

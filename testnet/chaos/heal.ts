@@ -6,7 +6,7 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Network } from '../network/network.ts';
 import { waitUntil } from '../network/observer.ts';
-import { outcomeOf, type TransactionOutcome } from '../network/outcomes.ts';
+import { askOutcome, type TransactionOutcome } from '../network/outcomes.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
 
 const ONE_CHAIN_LIMIT_MS = 120_000;
@@ -69,7 +69,7 @@ async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly 
   const isOpen = ({ id }: Sent): boolean => (outcomes.get(id) ?? 'pending') === 'pending';
   const decided = async () => {
     for (const transaction of sent.filter(isOpen))
-      outcomes.set(transaction.id, await outcomeOf(transaction, asking));
+      outcomes.set(transaction.id, await askOutcome(transaction, asking));
     return { awaited: sent.some(isOpen) ? 'pending transactions' : null };
   };
 

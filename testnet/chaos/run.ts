@@ -136,7 +136,7 @@ function createContext(network: Network, net: ScenarioNet, run: Run): ChaosConte
   };
 }
 
-/** An earlier fault would have nothing to lose. */
+/** Waits for the first final transaction, so that a fault has something to lose. */
 async function awaitFinalTransactions(network: Network, { print }: Run): Promise<Check> {
   const { finalityDepth, spacingMs } = presetOf(network.testnet.manifest).params;
   const limitMs = (finalityDepth + FIRST_FINAL_LIMIT_SPACINGS) * spacingMs;
@@ -158,12 +158,12 @@ async function awaitFinalTransactions(network: Network, { print }: Run): Promise
   return checkThat(PREPARED, final > 0, detail);
 }
 
-/** Programs know this check's violation by another name. */
+/** Gives a check the name by which released programs know its violation. */
 function restoreReleasedName(check: Check): Check {
   return check.name === PREPARED ? { ...check, name: 'transactions are confirmed' } : check;
 }
 
-/** What a user's scenario throws, such as an assertion, fails the run. So does a network that has broken down. */
+/** Plays the scenario. The check fails if a user's scenario throws, or the network breaks down. */
 async function playScenario(network: Network, run: Run): Promise<Check> {
   const name = 'the scenario ran to its end';
   const { scenario, options } = run;
@@ -226,7 +226,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
   return { report: { ...report, logFiles, logLines }, timeline: { samples, events: [...run.events] } };
 }
 
-/** An error outside the scenario's promise would end the process with its faults in place, so it aborts the run instead. */
+/** Aborts the run on an uncaught error, which would otherwise end the process with its faults in place. */
 function catchStrayErrors({ name }: Scenario): { signal: AbortSignal; release(): void } {
   const controller = new AbortController();
   const abort = (cause: unknown): void =>
@@ -243,7 +243,7 @@ function catchStrayErrors({ name }: Scenario): { signal: AbortSignal; release():
   return { signal: controller.signal, release: () => void process.off('uncaughtException', abort) };
 }
 
-/** A plan describes a new testnet, unless the options do. A running one stays as it is. Throws USAGE. */
+/** Fills in a new testnet's size and clock from the plan. Throws USAGE if they are given for a running one. */
 function completeOptions(given: ChaosOptions, present: Testnet | null): ChaosOptions {
   if (present === null) {
     const {

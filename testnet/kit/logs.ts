@@ -7,7 +7,7 @@ type Waits = Pick<Testnet, 'advance' | 'check' | 'save' | 'start'>;
 /** These say all about a mistake of the caller. */
 const MISTAKES: readonly string[] = ['USAGE', 'NODE_UNKNOWN', 'NODE_RUNNING', 'TESTNET_EXISTS'];
 
-/** A runner prints only an error's message. */
+/** Adds the folder of the logs to an error's message, which is all that a test runner prints. */
 export function nameLogs(error: unknown, dir: string): unknown {
   if (!(error instanceof WattmeshError)) return error;
 

@@ -30,7 +30,7 @@ export type Reply =
   | { id: number; failure: Failure }
   | { subscription: number; event: unknown };
 
-/** A thread cannot be sent a proxy. Other values stay as they are, so that the owner can refuse them. */
+/** Copies data out of proxies, which a thread cannot be sent. Other values stay, so that the owner can refuse them. */
 function copyData(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copyData);
   if (Object.prototype.toString.call(value) !== '[object Object]') return value;

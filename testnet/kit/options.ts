@@ -18,7 +18,7 @@ const OWN_FIELDS = {
 
 const WITH_FROM = ['from', 'dir', 'speed', 'singleProcess', 'nodeSettings', 'signal'];
 
-/** Throws USAGE. */
+/** Validates the options of `startTestnet`. Throws USAGE. */
 export function checkTestnetOptions(options: TestnetOptions): void {
   checkRunOptions('startTestnet', options, OWN_FIELDS);
 
@@ -37,7 +37,7 @@ export function checkTestnetOptions(options: TestnetOptions): void {
   if (pair !== undefined) throw usageError(`${pair[1]} cannot be used with ${pair[0]}`, 'omit one of them');
 }
 
-/** Throws the errors of those files. The studies are loaded only when needed. */
+/** Loads the files that the options name, and throws their errors. The studies are imported only when needed. */
 export async function loadDescription(options: TestnetOptions, signal: AbortSignal) {
   const seed = options.seed === undefined ? undefined : String(BigInt(options.seed));
   const description = await loadRunFiles({ ...options, seed }, () => {});

@@ -59,7 +59,7 @@ function addStated({ network: { testnet } }: Context, { meters = [], prices = []
   testnet.manifest = { ...testnet.manifest, stated };
 }
 
-/** Throws NODE_UNKNOWN, and USAGE for a node that only mines. */
+/** Finds the node of a home. Throws NODE_UNKNOWN, and USAGE for a node that only mines. */
 function requireHome({ network, net }: Context, name: string): ManifestNode & { member: number } {
   const node = requireNode(network.testnet, net.node(name).name);
   if (node.member !== null && node.roles.includes('prosumer')) return { ...node, member: node.member };
@@ -67,7 +67,7 @@ function requireHome({ network, net }: Context, name: string): ManifestNode & { 
   throw usageError(`${name} only mines and has no household`, 'name a member with a grid connection');
 }
 
-/** A decree may have changed the connection. While no full node runs, that of the genesis applies. */
+/** Reads a member's current connection limit, or that of the genesis while no full node runs. */
 async function askConnectionW({ network, genesis }: Context, member: number): Promise<number> {
   const [leader] = await askFullTips(network);
   if (leader === undefined) return genesis.members[member]!.connectionW;
@@ -162,7 +162,7 @@ async function contract(context: Context, given: unknown): ReturnType<World['con
   return { id, step };
 }
 
-/** Each call waits for its turn, so a paced clock stands during it. */
+/** Creates the calls that set meters, prices and contracts. Each waits for its turn, so a paced clock stands during it. */
 export function createWorld(network: Network, net: ScenarioNet): World {
   const context = { network, net, genesis: buildGenesis(network.testnet.manifest), submitted: [] };
 

@@ -63,7 +63,7 @@ export async function findLeader(parts: NetworkParts): Promise<Tip> {
   return leader;
 }
 
-/** A node that does not answer may be mining. */
+/** Counts the nodes that mine. One that does not answer counts too. */
 async function countMiners(parts: NetworkParts): Promise<number> {
   const infos = await mapNodes(listFull(parts), (node) =>
     callOf(node)('mining_getInfo', {}).catch(ignoreSilence),
@@ -192,7 +192,7 @@ async function awaitFollowers(parts: NetworkParts, lastHeight: number | undefine
     await awaitFollowers(parts, lastHeight);
 }
 
-/** Time passes also while no full node runs. The position is then that of the genesis. */
+/** Lets chain time pass. If no full node runs, it returns the position of the genesis. */
 async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number): Promise<Position> {
   const { clock } = parts;
   const untilMs = clock.nowMs() + 1000 * seconds;

@@ -101,7 +101,7 @@ export function listExited({ dir, manifest }: Testnet): string[] {
   return names.filter((name) => !known.has(name));
 }
 
-/** A node that leaves may cut others off, and joins them again on its return. They record that as their own fault. */
+/** Tells the nodes that a stop has cut off, or a start has joined again, so that they record it as their own fault. */
 async function updateCutOff(
   testnet: Testnet,
   before: readonly string[],

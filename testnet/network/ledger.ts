@@ -111,7 +111,7 @@ interface State {
   damaged: Set<string>;
 }
 
-/** A transaction is confirmed after `confirmationDepth` blocks, including the tip. */
+/** Tracks the nodes' blocks. A transaction is confirmed after `confirmationDepth` blocks, including the tip. */
 export function createLedger(confirmationDepth: number): Ledger {
   const state: State = {
     confirmationDepth,

@@ -36,7 +36,7 @@ export interface NetworkOptions {
   onFault?(event: FaultEvent): void;
 }
 
-/** Nodes may have been added from another terminal. */
+/** Reads the manifest again, because another terminal may have added nodes. */
 export function reloadTestnet({ dir, manifest }: Testnet): Testnet {
   return { dir, manifest: readManifest(dir) ?? manifest };
 }
@@ -67,7 +67,7 @@ async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
   return result;
 }
 
-/** A single process outlasts `halt`, so that a restart finds its code compiled. */
+/** Stops the pacer and the single process, which outlasts `halt` so that a restart finds its code compiled. */
 async function release({ clock, start }: NetworkParts): Promise<void> {
   await start.singleProcess?.stop(STOP_GRACE_MS);
   await clock.pacer?.stop();

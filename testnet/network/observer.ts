@@ -26,12 +26,12 @@ export interface Tip extends NodeAddress {
   info: Result<'chain_getInfo'>;
 }
 
-/** A restarted light node has no tip to report until a full node has sent it the state. */
+/** Gives null for a silent node, or a restarted light node that is still waiting for its state. */
 export function ignoreMissingTip(error: unknown): null {
   return error instanceof WattmeshError && error.code === 'LIGHT_DISABLED' ? null : ignoreSilence(error);
 }
 
-/** Of the nodes that answer, the highest first. */
+/** Reads the tips of the nodes that answer, the highest first. */
 export async function askTips(addresses: readonly NodeAddress[]): Promise<Tip[]> {
   const tips = await mapNodes(addresses, async (address) => {
     const info = await callOf(address)('chain_getInfo', {}).catch(ignoreMissingTip);

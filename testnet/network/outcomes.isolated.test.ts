@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createLedger } from './ledger.ts';
-import { outcomeOf } from './outcomes.ts';
+import { askOutcome } from './outcomes.ts';
 
 // Only the node whose address is `knows` has heard of the transaction.
 vi.mock('../../node/daemon/rpc/client-pool.ts', () => ({
@@ -33,7 +33,7 @@ function ask({ kind, buyer, informed, othersUrl = 'other' }) {
     url: member === informed ? 'knows' : othersUrl,
     isLight: member === 3,
   }));
-  return outcomeOf(ledger.account('n0').outside[0], { addresses, nodes, anybody: false });
+  return askOutcome(ledger.account('n0').outside[0], { addresses, nodes, anybody: false });
 }
 
 it.each([

@@ -12,7 +12,7 @@ export type TransactionOutcome = 'pending' | 'included' | 'expired' | 'silent' |
 
 const ANSWER_LIMIT_MS = 10_000;
 
-async function outcomeAt({ url }: NodeAddress, id: string): Promise<TransactionOutcome> {
+async function askNode({ url }: NodeAddress, id: string): Promise<TransactionOutcome> {
   try {
     const { status } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('tx_get', { id });
     return status === 'pending' ? 'pending' : 'included';
@@ -26,7 +26,7 @@ async function outcomeAt({ url }: NodeAddress, id: string): Promise<TransactionO
 }
 
 /** Queries the owners' nodes first and, if `anybody` is set, the others until one knows the transaction. */
-export async function outcomeOf(
+export async function askOutcome(
   transaction: SeenTransaction,
   parts: { addresses: readonly NodeAddress[]; nodes: readonly ManifestNode[]; anybody: boolean },
 ): Promise<TransactionOutcome> {
@@ -41,7 +41,7 @@ export async function outcomeOf(
 
   let unknown: TransactionOutcome = 'silent';
   for (const address of asked) {
-    const outcome = await outcomeAt(address, transaction.id);
+    const outcome = await askNode(address, transaction.id);
     if (outcome === 'unread') unknown = outcome;
     else if (outcome !== 'silent') return outcome;
   }

@@ -25,7 +25,7 @@ import { type FaultEvent, listExited } from './injector.ts';
 import { judgeObservation, listViolations, type Observation, type Question } from './invariants.ts';
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
 import { type Observer, startObserver, waitUntil } from './observer.ts';
-import { outcomeOf } from './outcomes.ts';
+import { askOutcome } from './outcomes.ts';
 import { listAddresses, listRunning, type NetworkParts, readNodeToken } from './parts.ts';
 import { awaitFinality } from './recovery.ts';
 import { listSides } from './sides.ts';
@@ -135,7 +135,7 @@ async function askOutcomes(
     const questions: Question[] = [];
     for (const transaction of accounts?.outside ?? []) {
       const { id } = transaction;
-      const outcome = expired.has(id) ? 'expired' : await outcomeOf(transaction, asking);
+      const outcome = expired.has(id) ? 'expired' : await askOutcome(transaction, asking);
       if (outcome === 'expired') expired.add(id);
       questions.push({ transaction, outcome });
     }
@@ -224,7 +224,7 @@ async function observeRecovery(state: State): Promise<Recovery> {
   };
 }
 
-/** An attacker may fork the chain at any height, and nodes of earlier releases do not record when they were disturbed. */
+/** Lists the heights of reverted confirmations that a fault explains: all of them after an attack, or without records. */
 function listForkedHeights({ accounts, couldFork }: Recovery, evidence: MarketEvidence): number[] {
   const { genesis, nodes, data, disturbances } = evidence;
   const heights = couldFork ? (accounts?.confirmedLost.flatMap((lost) => lost.heights) ?? []) : [];
@@ -239,7 +239,7 @@ function listForkedHeights({ accounts, couldFork }: Recovery, evidence: MarketEv
   });
 }
 
-/** A node that is stopped after a verdict takes some of its evidence with it, but not its failure. */
+/** Keeps an earlier verdict's failure of a node that has since stopped, and taken its evidence with it. */
 function keepFailures({ failures }: State, checks: readonly Check[], stopped: readonly string[]): Check[] {
   return checks.map((check) => {
     if (check.status === 'failed') failures.set(check.name, check);

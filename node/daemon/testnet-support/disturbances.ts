@@ -42,7 +42,7 @@ const nameFault = ({ cause, sizeMs, isBypassed, isClosed }: Fault): string =>
 
 const isBypassed = ({ name }: LinkRule): boolean => name.endsWith(BYPASSED);
 
-/** In real time. */
+/** The delay that a rule adds to a message, in real time. */
 function measureDelayMs({ delayMs, jitterMs, kbitPerSecond, downloadKbitPerSecond }: LinkRule): number {
   const width = Math.min(kbitPerSecond ?? Infinity, downloadKbitPerSecond ?? Infinity);
   return delayMs + jitterMs + (1000 * BURST_KBIT) / width;
@@ -84,7 +84,7 @@ function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Meter
   });
 }
 
-/** A killed node records nothing, so its downtime starts at its last sign of life: the block that closed a step's windows. */
+/** Notes a sign of life at each block that closes a step's windows. A killed node's downtime starts at the last one. */
 function watchSteps(journal: Journal, core: Core): () => void {
   const steps: number[] = [];
 

@@ -122,7 +122,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   };
 }
 
-/** Null for a damaged line. */
+/** Parses a line of the journal; null if it is damaged. */
 function parseEntry(line: string, schemas: ReadonlyMap<string, z.ZodType>): JournalEntry | null {
   try {
     const entry = JSON.parse(line);

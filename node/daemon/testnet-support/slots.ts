@@ -34,7 +34,7 @@ export function requestEnding(slot: string, ending: Ending): void {
   writeFileSync(`${slot}.${ending}`, '');
 }
 
-/** In the order of the names, each with the ending that was requested. */
+/** Lists the slots by name, each with the ending that was requested. */
 export function listSlots(dir: string): { slot: string; ending: Ending | undefined }[] {
   const folder = join(dir, SLOTS_FOLDER);
   const files = new Set(existsSync(folder) ? readdirSync(folder).sort() : []);

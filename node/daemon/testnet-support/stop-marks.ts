@@ -25,7 +25,7 @@ export function markAttack(folder: string, edge: 'from' | 'until', chainMs: numb
   appendFileSync(join(folder, ATTACKED), `${edge} ${Math.floor(chainMs)}\n`);
 }
 
-/** An attack without an end is still going on. */
+/** Lists the attacks on a node. An attack without an end is still going on. */
 export function listAttacks(folder: string): { fromMs: number; untilMs: number | null }[] {
   const path = join(folder, ATTACKED);
   const text = existsSync(path) ? readFileSync(path, 'utf8') : '';

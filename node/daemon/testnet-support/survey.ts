@@ -26,7 +26,7 @@ const TIMEOUT_MS = 500;
 const Listed = z.object({ name: z.string(), member: z.int().nullable(), roles: z.array(z.enum(ROLES)) });
 const Listing = z.object({ nodes: z.array(Listed) });
 
-/** A zombie still has its PID. Without /proc, a paused process counts as running. */
+/** Reads a process's state. A zombie is gone; without /proc, a paused process counts as running. */
 export function readProcessState(pid: number): 'running' | 'paused' | 'gone' {
   try {
     process.kill(pid, 0);

@@ -46,7 +46,7 @@ export const badLines: Scenario = {
   },
 };
 
-/** A node restarts within its process once it has its checkpoint. */
+/** Gives null while a node restarts within its process, as it does once it has its checkpoint. */
 function ignoreRestart(error: unknown): null {
   return error instanceof WattmeshError && error.code === 'NODE_NOT_RUNNING' ? null : ignoreSilence(error);
 }

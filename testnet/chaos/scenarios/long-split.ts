@@ -22,8 +22,8 @@ export const longSplit: Scenario = {
 
     const four = draw(context.rng, context.miners, 4);
     const sides = [four, context.names.filter((name) => !four.includes(name))];
-    const reportsOf = (name: string) => readSummaries(folderOf(context, name).abandoned).length;
-    const earlier = new Map(context.names.map((name) => [name, reportsOf(name)]));
+    const countReports = (name: string) => readSummaries(folderOf(context, name).abandoned).length;
+    const earlier = new Map(context.names.map((name) => [name, countReports(name)]));
 
     const conclude = (name: string, held: boolean, evidence: string): void =>
       context.conclude(name, {
@@ -42,7 +42,8 @@ export const longSplit: Scenario = {
     await net.heal();
     context.figures.oneTipMs.push(...(await context.waitOneTip({ limitMs: LIMIT_MS })).values());
 
-    const findLosers = () => sides.find((side) => side.every((name) => reportsOf(name) > earlier.get(name)!));
+    const findLosers = () =>
+      sides.find((side) => side.every((name) => countReports(name) > earlier.get(name)!));
     const reported = async () => ({ awaited: findLosers() === undefined ? 'the reports' : null });
     const haveReported = await context.waitUntil(reported, LIMIT_MS);
     conclude(

@@ -49,7 +49,7 @@ function preparePlan(context: ChaosContext): Plan {
   };
 }
 
-/** A shortened plan may start a node that runs, or act on one that does not. */
+/** Whether the action's nodes are in the state that it needs, which a shortened plan does not ensure. */
 function isApplicable({ absent }: Player, action: Action): boolean {
   if (!('node' in action)) return true;
   if (action.do === 'start' || action.do === 'resume') return absent.get(action.node) === action.do;

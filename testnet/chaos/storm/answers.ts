@@ -38,7 +38,7 @@ export interface Client {
   answers: Answer[];
 }
 
-/** Null for a cancel on a node that has acknowledged no order. */
+/** Builds a write's call; null for a cancel on a node that has acknowledged no order. */
 function prepareCall(client: Client, write: Write): { terms: string; send(): Promise<Receipt> } | null {
   const { net, answers } = client;
   const { call, member } = net.node(write.node);

@@ -58,7 +58,7 @@ function refusePlan(problem: string, remedy: string): WattmeshError {
   return new WattmeshError({ code: 'SCENARIO_FILE', message: `cannot run the plan: ${problem}`, remedy });
 }
 
-/** Throws SCENARIO_FILE. */
+/** Reads and validates a stored plan. Throws SCENARIO_FILE. */
 export function readPlan(path: string): Plan {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile())
     throw refusePlan(
