@@ -63,8 +63,8 @@ const RULES: readonly Entry[] = [
   {
     name: 'body-executed-on-tip',
     file: 'node/chain/core/execution.ts',
-    find: 'executionOf(data, node.parent!).state,',
-    replace: 'executionOf(data, tipOf(tree)).state,',
+    find: 'ensureExecuted(data, node.parent!).state,',
+    replace: 'ensureExecuted(data, tipOf(tree)).state,',
     why: "a side branch's block is executed on the state of the tip",
   },
 ];

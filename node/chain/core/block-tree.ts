@@ -51,7 +51,7 @@ export interface BlockTree {
   readonly archive: HeaderArchive | undefined;
   /** Pinned, so that fork choice does not read it from disk while finality is stalled. */
   justified: HeaderNode | null;
-  /** The witness of the fork choice, once executed. It stays in the tree however deep it forks. */
+  /** An executed side block that justifies more than the tip does. It stays in the tree however deep it forks. */
   witness: HeaderNode | null;
   final: HeaderNode;
   /** Main-chain blocks up to this height have no body on this node. */
@@ -65,7 +65,7 @@ export interface BlockTree {
   /** Incremented by every change that may affect the best branch. */
   version: number;
   /** The version at which the tip was last found to be the best executable block. */
-  restedVersion: number;
+  advancedVersion: number;
 }
 
 export function createTree(
@@ -104,7 +104,7 @@ export function createTree(
     bodilessHeight: -1,
     trimmedTo: main[0]!,
     version: 0,
-    restedVersion: -1,
+    advancedVersion: -1,
   };
 }
 
@@ -133,14 +133,14 @@ export function forksTooDeep(tree: BlockTree, node: HeaderNode): boolean {
   return findCommonAncestor(node, tipOf(tree)).height < lowestFork(tree);
 }
 
-/** The witness, if it justifies more than the tip. It was executed once, so its headers suffice. */
-export function heldWitness(tree: BlockTree): HeaderNode | null {
+/** Returns the witness while it justifies more than the tip, otherwise null. */
+export function findActiveWitness(tree: BlockTree): HeaderNode | null {
   const { witness, finality } = tree;
   if (witness === null || !tree.nodes.has(witness.idHex)) return null;
   return finality.justifiedHeight(witness) > finality.justifiedHeight(tipOf(tree)) ? witness : null;
 }
 
-/** A leaf without more work than the tip may still hold a higher justified block, which lies below it. */
+/** Whether a leaf may beat the tip: by more work, or by a higher justified block. */
 function mayBeBetter({ finality }: BlockTree, leaf: HeaderNode, tip: HeaderNode): boolean {
   if (leaf.work > tip.work) return true;
   const justified = finality.justifiedHeight(tip);
@@ -160,7 +160,7 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   const before = tipOf(tree);
 
   tree.main.length = fork.height - rootOf(tree).height + 1;
-  for (const node of branch(tip, fork).reverse()) tree.main.push(node);
+  for (const node of listBranch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
 
   // If the new tip has at least as much work and justified height, no other leaf becomes a rival.
@@ -172,8 +172,8 @@ export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): vo
   tree.version++;
 }
 
-/** Blocks from `from` down to, but excluding, its ancestor `to`. */
-export function branch(from: HeaderNode, to: HeaderNode): HeaderNode[] {
+/** Lists the blocks from `from` down to, but excluding, its ancestor `to`. */
+export function listBranch(from: HeaderNode, to: HeaderNode): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (let node = from; node !== to; node = node.parent!) nodes.push(node);
   return nodes;
@@ -301,7 +301,7 @@ export function keepBody(tree: BlockTree, node: HeaderNode, block: Block): void 
   tree.version++;
 }
 
-/** Whether a block of this author on this parent is in the tree. */
+/** Finds this author's block on this parent. */
 export function findChildBy(tree: BlockTree, parent: HeaderNode, author: number): HeaderNode | undefined {
   return tree.children.get(parent)?.find((child) => child.author === author);
 }

@@ -76,7 +76,7 @@ function addBlock(
       const shouldRelay = result.outcome === 'added' && !hasSibling;
       const block = reconstructBlock(announcement, machine.mempool.find);
       if (block === null) {
-        sync.announced(from, result.node);
+        sync.recordAnnouncement(from, result.node);
         return shouldRelay ? 'incomplete' : 'ignore';
       }
 
@@ -95,7 +95,7 @@ function addBlock(
 function addHeader(machine: Machine, signed: SignedHeader): HeaderResult {
   const { chain, producer, now } = machine;
   const result = chain.addHeader(signed, now.wallMs);
-  if (result.outcome === 'added' && producer?.recall(result.node)) checkSharedKey(machine, result.node);
+  if (result.outcome === 'added' && producer?.restoreGuard(result.node)) checkSharedKey(machine, result.node);
   return result;
 }
 
@@ -141,11 +141,11 @@ export function onBlocksAnswer(
 ): void {
   const { peer, blocks, asked } = answer;
   if (blocks.some((block, i) => toHex(blockId(block.signedHeader.header)) !== asked[i])) {
-    machine.sync.failed(peer);
+    machine.sync.recordFailure(peer);
     return penalise(machine, peer, PENALTY.major, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
   }
 
-  for (const block of blocks) if (!repair(machine, block)) addBlock(machine, announce(block), peer);
+  for (const block of blocks) if (!repairBlock(machine, block)) addBlock(machine, announce(block), peer);
   advance(machine);
 }
 
@@ -160,8 +160,8 @@ export function onDamaged(machine: Machine, height: number): void {
   else repairs.set(node.idHex, node);
 }
 
-/** Passes the replacement of a damaged block to the host. Its header, and so its body root, is already verified. */
-function repair(machine: Machine, block: Block): boolean {
+/** Passes the replacement of a damaged block to the host. Returns false if the block replaces none. */
+function repairBlock(machine: Machine, block: Block): boolean {
   const node = machine.repairs.get(toHex(blockId(block.signedHeader.header)));
   if (node === undefined) return false;
   if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot))
@@ -204,15 +204,15 @@ export function onHeadersAnswer(
         violation('PEER_HEADERS', 'the headers do not follow the locator'),
       );
     }
-    if (result.outcome === 'later') machine.sync.deferred(peer);
+    if (result.outcome === 'later') machine.sync.markDeferred(peer);
     if (result.outcome === 'deep') machine.deepForks.examine(peer);
     if (result.outcome !== 'added' && result.outcome !== 'known') break;
     last = result.node;
   }
 
-  if (last !== null) machine.sync.reached(peer, last, added);
+  if (last !== null) machine.sync.recordHeaders(peer, last, added);
   if (endsBelowDeepFork(machine.chain, headers, last)) machine.deepForks.examine(peer);
-  if (added === 0) machine.sync.unhelpful(peer);
+  if (added === 0) machine.sync.clearStatus(peer);
   advance(machine);
 }
 

@@ -17,8 +17,8 @@ import {
   type ChainStart,
   createTree,
   evictBelow,
+  findActiveWitness,
   findChildBy,
-  heldWitness,
   isOnMain,
   keepBody,
   lowestFork,
@@ -34,8 +34,8 @@ import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
 import {
   advance,
   type ExecuteBlock,
+  ensureExecuted,
   executeOn,
-  executionOf,
   raiseFinal,
   type TipChange,
 } from './execution.ts';
@@ -103,7 +103,10 @@ export interface Chain {
     parentState: StateStore,
     child: { node: HeaderNode; block: Block; isKnown: KnownSignatures },
   ): Execution | Violation;
-  /** Makes an executed side branch the witness, by its headers, if it still forks off the main chain and justifies more. */
+  /**
+   * Makes an executed side branch the witness, given its headers. Does nothing unless it justifies more of the main
+   * chain than the current witness.
+   */
   pinWitness(headers: readonly SignedHeader[]): void;
   /** Adds the body of a known header. A mismatched body is rejected without invalidating the header. */
   addBody(node: HeaderNode, block: Block): Violation | null;
@@ -116,7 +119,7 @@ export interface Chain {
   /** Restores the final height from before a restart, capped at the tip: ancestors of a final block are final. */
   keepFinal(height: number): void;
   /** Prunes data that no allowed reorganisation needs. Call it after processing the blocks that `advance` connected. */
-  forget(): void;
+  prune(): void;
   /** Forgets a side block and its descendants. */
   forgetBranch(first: HeaderNode): void;
   /** Whether a block of this author on this parent is known. */
@@ -129,7 +132,10 @@ export interface Chain {
   firstHeader(): number;
   /** Frees the headers below one that has been archived. */
   evictBelow(root: HeaderNode): void;
-  /** Null above the tip. For an archived height it may throw HISTORY_NOT_KEPT or a store error. */
+  /**
+   * The main-chain block at a height; null above the tip. An archived height may throw HISTORY_NOT_KEPT or a store
+   * error.
+   */
   mainChainAt(height: number): HeaderNode | null;
   /** Known side-branch blocks above the final block. */
   sideBlocks(): HeaderNode[];
@@ -172,9 +178,9 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     node: (idHex) => findNode(tree, idHex),
     isInvalid: (idHex) => tree.invalid.has(idHex),
     block: (idHex) => tree.bodies.get(idHex),
-    execution: (node) => executionOf(data, node),
+    execution: (node) => ensureExecuted(data, node),
     bestHeader: () => byHeaders().best,
-    witness: () => heldWitness(tree) ?? tipOf(tree),
+    witness: () => findActiveWitness(tree) ?? tipOf(tree),
     headerWitness: () => byHeaders().witness ?? byHeaders().best,
     version: () => tree.version,
     setWithheld: (idHex, isWithheld) => setWithheld(tree, idHex, isWithheld),
@@ -201,7 +207,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     keepFinal(height) {
       raiseFinal(tree, Math.min(height, tipOf(tree).height));
     },
-    forget: () => pruneTree(tree),
+    prune: () => pruneTree(tree),
     forgetBranch: (first) => removeSubtree(tree, first),
     hasChildBy: (parent, author) => findChildBy(tree, parent, author) !== undefined,
     doubleSigned: () => doubleSigned,

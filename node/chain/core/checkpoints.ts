@@ -5,18 +5,21 @@ import { decodeSignal } from '../protocol/miner-signal.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 
 export interface Checkpoints {
-  /** The caller has verified the regulator's signatures. */
+  /** Accepts a checkpoint. The caller has verified the regulator's signatures. */
   accept(id: Uint8Array): void;
   has(id: Uint8Array): boolean;
-  /** A stored header was accepted before it was written. */
+  /** Accepts the checkpoint of a stored recovery header again after a restart. */
   restore(signed: SignedHeader): void;
-  /** False for a recovery header whose checkpoint is not accepted; that checkpoint becomes `awaited`. */
+  /**
+   * Whether a header may enter the chain. A recovery header needs an accepted checkpoint; any other checkpoint becomes
+   * `awaited`.
+   */
   admit(signed: SignedHeader): boolean;
   /** Hex id of the last checkpoint that a peer built on and that is not accepted here. */
   awaited(): string | null;
 }
 
-function checkpointOf({ header }: SignedHeader): string | null {
+function readCheckpoint({ header }: SignedHeader): string | null {
   const signal = decodeSignal(header.body);
   return signal?.kind === 'recovery' ? toHex(signal.checkpoint) : null;
 }
@@ -29,11 +32,11 @@ export function createCheckpoints(): Checkpoints {
     accept: (id) => void accepted.add(toHex(id)),
     has: (id) => accepted.has(toHex(id)),
     restore(signed) {
-      const idHex = checkpointOf(signed);
+      const idHex = readCheckpoint(signed);
       if (idHex !== null) accepted.add(idHex);
     },
     admit(signed) {
-      const idHex = checkpointOf(signed);
+      const idHex = readCheckpoint(signed);
       if (idHex === null || accepted.has(idHex)) return true;
       refused = idHex;
       return false;

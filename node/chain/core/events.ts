@@ -30,7 +30,7 @@ export type CoreEvent =
   | { type: 'answer'; requestId: number; bytes: Uint8Array | null }
   | { type: 'mined'; jobId: number; timestampMs: number; nonce: Uint8Array }
   | { type: 'persisted'; batch: number }
-  /** `isRelayed`: it is another node's, so the outbox makes no promise for it. */
+  /** Submits a transaction. `isRelayed` marks another node's, which a full node passes on without storing it. */
   | {
       type: 'submit';
       requestId: number;

@@ -15,10 +15,10 @@ import type { StateStore } from '../protocol/state-store.ts';
 import type { Block, Transaction } from '../protocol/types.ts';
 import {
   type BlockTree,
-  branch,
-  heldWitness,
+  findActiveWitness,
   invalidate,
   isOnMain,
+  listBranch,
   mainAt,
   switchTo,
   tipOf,
@@ -49,13 +49,13 @@ export interface Executor {
   readonly execute: ExecuteBlock;
 }
 
-/** The cached execution of a node, recomputed from the nearest cached ancestor if it was pruned. */
-export function executionOf(data: Executor, node: HeaderNode): Execution {
+/** Returns a block's cached execution. A pruned one is recomputed from the nearest cached ancestor. */
+export function ensureExecuted(data: Executor, node: HeaderNode): Execution {
   const kept = findLastExecuted(data.tree, node);
   if (kept === null) throw new Error('no executed ancestor is kept');
 
   let execution = data.tree.executions.get(kept.idHex)!;
-  for (const next of branch(node, kept).reverse()) {
+  for (const next of listBranch(node, kept).reverse()) {
     const result = execute(data, next, () => true);
     if (isViolation(result)) throw new Error(`block ${next.idHex} was valid before: ${result.message}`);
     execution = result;
@@ -89,7 +89,7 @@ function execute(data: Executor, node: HeaderNode, isKnown: KnownSignatures): Ex
   if (kept !== undefined) return kept;
 
   const block = tree.bodies.get(node.idHex)!;
-  const result = executeOn(data, executionOf(data, node.parent!).state, { node, block, isKnown });
+  const result = executeOn(data, ensureExecuted(data, node.parent!).state, { node, block, isKnown });
   if (!isViolation(result)) tree.executions.set(node.idHex, result);
   return result;
 }
@@ -114,11 +114,11 @@ function adoptWitness(
   const { tree } = data;
   if (witness === tree.witness) return null;
 
-  tree.witness = witness && heldWitness(tree);
+  tree.witness = witness && findActiveWitness(tree);
   const executed = witness && findLastExecuted(tree, witness);
   if (witness === null || executed === null) return null;
 
-  const path = branch(witness, executed).reverse();
+  const path = listBranch(witness, executed).reverse();
   // A light node has no bodies and serves no peers.
   if (path.some((node) => !tree.bodies.has(node.idHex))) return null;
 
@@ -131,7 +131,7 @@ function adoptWitness(
 /** Moves to the best branch that executes. */
 export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
   const { tree } = data;
-  if (tree.restedVersion === tree.version) return { connected: [], disconnected: [], invalid: [] };
+  if (tree.advancedVersion === tree.version) return { connected: [], disconnected: [], invalid: [] };
 
   const before = tipOf(tree);
   const invalid: InvalidBlock[] = [];
@@ -149,20 +149,20 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
     }
 
     const fork = findCommonAncestor(best, tip);
-    const path = branch(best, fork).reverse();
+    const path = listBranch(best, fork).reverse();
     const failure = executePath(data, path, isKnown);
     // An invalid block may leave a valid prefix that is no better than the current tip.
     if (failure === null) switchTo(tree, best, fork);
     else invalid.push(failure);
   }
 
-  tree.restedVersion = tree.version;
+  tree.advancedVersion = tree.version;
   const after = tipOf(tree);
   if (after === before) return { connected: [], disconnected: [], invalid };
 
   const fork = findCommonAncestor(before, after);
   raiseFinal(tree, tree.finality.finalHeight(after));
-  return { connected: branch(after, fork).reverse(), disconnected: branch(before, fork), invalid };
+  return { connected: listBranch(after, fork).reverse(), disconnected: listBranch(before, fork), invalid };
 }
 
 export function raiseFinal(tree: BlockTree, height: number): void {

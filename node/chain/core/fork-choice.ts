@@ -1,6 +1,6 @@
 /** Fork choice: selects the branch that a node follows. */
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
-import { type BlockTree, forksTooDeep, heldWitness, isOnMain, tipOf } from './block-tree.ts';
+import { type BlockTree, findActiveWitness, forksTooDeep, isOnMain, tipOf } from './block-tree.ts';
 
 export interface ForkChoice {
   readonly best: HeaderNode;
@@ -23,7 +23,7 @@ export function chooseBranch(
   const partOf = (leaf: HeaderNode) => usable(ancestorAt(leaf, Math.min(leaf.height, highest))!);
 
   const justifier = findHighestJustifier(tree, partOf);
-  const anchor = justifiedOf(tree, justifier);
+  const anchor = findJustifiedBlock(tree, justifier);
 
   // Work decides only above the justified block, so a majority of work cannot revert it.
   let best: HeaderNode | null = branchContains(tip, anchor) ? tip : null;
@@ -39,22 +39,25 @@ export function chooseBranch(
 
   // The quorum may be complete only on a side branch, which peers need in order to make the same choice.
   const isJustifiedByBest = tree.finality.justifiedHeight(best) >= anchor.height;
-  return { best, witness: isJustifiedByBest ? null : lowestJustifier(tree, justifier) };
+  return { best, witness: isJustifiedByBest ? null : findFirstJustifier(tree, justifier) };
 }
 
-/** The usable block that justifies the highest block that the tip holds or may leave its branch for. */
+/**
+ * Finds the usable block with the highest justified ancestor. That ancestor must be on the main chain, or on a branch
+ * that the node can switch to in memory.
+ */
 function findHighestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
   const tip = tipOf(tree);
   const { justifiedHeight } = tree.finality;
-  let justifier = heldWitness(tree) ?? tip;
-  let anchor = justifiedOf(tree, justifier);
+  let justifier = findActiveWitness(tree) ?? tip;
+  let anchor = findJustifiedBlock(tree, justifier);
 
   for (const leaf of tree.rivals) {
     // A block justifies only its ancestors, and at least as much as they do.
     if (leaf.height <= anchor.height || justifiedHeight(leaf) <= anchor.height) continue;
 
     const node = partOf(leaf);
-    const justified = justifiedOf(tree, node);
+    const justified = findJustifiedBlock(tree, node);
     if (justified.height <= anchor.height || !branchContains(node, tree.final)) continue;
     if (!branchContains(tip, justified) && forksTooDeep(tree, node)) continue;
 
@@ -65,7 +68,7 @@ function findHighestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => Hea
 }
 
 /** The first block of a side branch that justifies as much as its top. */
-export function lowestJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
+export function findFirstJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
   const { justifiedHeight } = tree.finality;
   let node = top;
   while (!isOnMain(tree, node) && justifiedHeight(node.parent!) === justifiedHeight(top)) node = node.parent!;
@@ -105,7 +108,7 @@ function createUsablePartFinder(
   };
 }
 
-function justifiedOf(tree: BlockTree, node: HeaderNode): HeaderNode {
+function findJustifiedBlock(tree: BlockTree, node: HeaderNode): HeaderNode {
   return ancestorAt(node, tree.finality.justifiedHeight(node))!;
 }
 

@@ -8,11 +8,14 @@ export interface HeaderArchive extends HeaderSource {
   readonly extent: { readonly floor: number };
   /** The highest archived header; the genesis while there is none. */
   top(): HeaderNode;
-  /** Throws like `at`. */
+  /** Finds an archived header by its id. Throws like `at`. */
   find(idHex: string): HeaderNode | undefined;
 }
 
-/** Undefined if `read` needs a header that is corrupt or not kept. The archive itself reports corruption for repair. */
+/**
+ * Runs a read of headers. Returns undefined if one is corrupt or not kept; the archive itself reports corruption for
+ * repair.
+ */
 export function ifReadable<T>(read: () => T): T | undefined {
   try {
     return read();

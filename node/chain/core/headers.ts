@@ -11,15 +11,15 @@ import { MAX_HEADERS } from '../protocol/wire.ts';
 import {
   addNode,
   type BlockTree,
+  findActiveWitness,
   findChildBy,
-  heldWitness,
   lowestFork,
   mainAt,
   rootOf,
   tipOf,
 } from './block-tree.ts';
 import type { Checkpoints } from './checkpoints.ts';
-import { lowestJustifier } from './fork-choice.ts';
+import { findFirstJustifier } from './fork-choice.ts';
 import type { CoreLimits } from './limits.ts';
 
 export type HeaderRefusal =
@@ -76,7 +76,7 @@ export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: n
   return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
 }
 
-/** Returns null if the header is valid on this parent and its timestamp is not too far ahead. */
+/** Validates a header on this parent, and its timestamp against the clock. Returns the refusal, or null if it passes. */
 export function checkChild(
   { rules, checkpoints }: HeaderContext,
   parent: HeaderNode,
@@ -97,7 +97,10 @@ export function checkChild(
   return { outcome: 'later', dueMs: timestampMs - latestTimestampMs(0, spacingMs) };
 }
 
-/** Sync stops asking for a better branch before it is this long, so only a worse one reaches the second limit. */
+/**
+ * Whether a side branch forks too deep, or has grown too long, to be held in memory. Only a worse branch grows that
+ * long: for a better one, sync pauses its header requests earlier.
+ */
 function exceedsMemory({ tree, limits }: HeaderContext, parent: HeaderNode): boolean {
   const tip = tipOf(tree);
   const fork = findCommonAncestor(parent, tip);
@@ -124,10 +127,10 @@ export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): v
 
   const { justifiedHeight } = tree.finality;
   const tip = tipOf(tree);
-  const witness = lowestJustifier(tree, path.at(-1)!);
+  const witness = findFirstJustifier(tree, path.at(-1)!);
   const justified = justifiedHeight(witness);
   const isHeld = justified <= findCommonAncestor(witness, tip).height;
-  if (!isHeld || justified <= justifiedHeight(heldWitness(tree) ?? tip)) return;
+  if (!isHeld || justified <= justifiedHeight(findActiveWitness(tree) ?? tip)) return;
 
   for (const node of path) {
     if (node.height > witness.height || findHeader(tree, node.height, node.id) !== undefined) continue;
@@ -147,7 +150,10 @@ function findHeader(tree: BlockTree, height: number, id: Uint8Array): HeaderNode
   return archived !== null && equalBytes(archived.id, id) ? archived : undefined;
 }
 
-/** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */
+/**
+ * Whether a header has the next protocol version. Its sender is not penalised, because this node may not have executed
+ * the block that schedules the upgrade yet.
+ */
 function mayBeUpgrade(parent: HeaderNode, { header }: SignedHeader): boolean {
   const { schedulesUpgrades } = rulesOfVersion(parent.signed.header.body.version);
   return schedulesUpgrades && header.body.version === PROTOCOL_VERSION + 1;

@@ -25,7 +25,7 @@ export interface CoreStats {
   deepestReorganisation: number;
 }
 
-export function noStats(): CoreStats {
+export function createStats(): CoreStats {
   return { blocksMined: 0, blocksStale: 0, blocksReplaced: 0, reorganisations: 0, deepestReorganisation: 0 };
 }
 
@@ -81,9 +81,9 @@ export interface Machine extends Persister {
   /** The signed upgrade of a version 5 chain; never gossiped. */
   upgradeFile: Transaction | null;
   /** Local transactions that wait to be published together. */
-  outbox: Transaction[];
-  outboxDueMs: number;
-  outboxSentMs: number;
+  publishQueue: Transaction[];
+  publishDueMs: number;
+  publishedMs: number;
   /** Blocks deferred because of a future timestamp. */
   futureBlocks: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
   /** Announced blocks with missing transactions, by id; each is relayed only after its body arrives. */
@@ -170,7 +170,7 @@ export function advance(machine: Machine, stored?: HeaderNode): void {
     },
   });
 
-  chain.forget();
+  chain.prune();
 }
 
 /** Re-adds the transactions of disconnected blocks to the mempool, and removes included and expired ones. */
@@ -185,7 +185,7 @@ function updatePool(
   for (const node of disconnected) {
     for (const transaction of chain.block(node.idHex)?.transactions ?? []) {
       mempool.release(transaction);
-      left.readmitted(transaction, admit(machine, transaction));
+      left.recordReadmission(transaction, admit(machine, transaction));
     }
   }
 
@@ -194,7 +194,7 @@ function updatePool(
     omissions.note(node, { transactions, state: chain.execution(node).state }, mempool.list);
     for (const transaction of transactions) {
       mempool.include(transaction);
-      left.included(transaction);
+      left.recordInclusion(transaction);
     }
   }
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });

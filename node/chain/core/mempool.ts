@@ -97,7 +97,7 @@ export const TRANSIENT_VIOLATIONS: ReadonlySet<string> = new Set([
   'ORDER_NOT_OPEN',
 ]);
 
-/** A peer tells the two apart by their messages, so those must not change. */
+/** The two refusals for a taken slot. Peers tell them apart by their messages, so those must not change. */
 export const SLOT_PENDING = violation('TX_DUPLICATE', 'a pending transaction uses this slot');
 export const SLOT_INCLUDED = violation('TX_DUPLICATE', 'this slot is already used on the chain');
 

@@ -31,8 +31,9 @@ export function findMinerIdentity(miners: readonly Miner[], keys: MinerKeys): Mi
 }
 
 /**
- * A recovery is signalled by the miners that it adds, or by any if it adds none. The others can therefore accept the
- * checkpoint over days without forking away from those that have not yet.
+ * Chooses the member and key that sign the next block, and whether it signals a recovery; null if this node may not
+ * mine. Only the miners that a recovery adds signal it, or any miner if it adds none. The others can therefore accept
+ * the checkpoint over days without forking away from those that have not yet.
  */
 export function chooseMinerIdentity(chain: Chain, parent: HeaderNode, keys: MinerKeys): MinerIdentity | null {
   const schedule = chain.minerSchedule(parent);

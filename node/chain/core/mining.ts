@@ -18,7 +18,7 @@ import { persist } from './persist.ts';
 import { checkSharedKey } from './shared-key.ts';
 
 /** Gives the miner a new job when the tip or the pending transactions changed. */
-export function produce(machine: Machine): void {
+export function refreshMiningJob(machine: Machine): void {
   const { producer, mempool, now } = machine;
   if (!machine.mining || producer === null || awaitsInitialSync(machine) || isTooEarly(machine)) return;
   // The fork choice must know every block that this miner has signed before it signs the next (ADR 14).
@@ -147,7 +147,7 @@ export function onMined(
   const sealed = machine.producer?.seal(found);
   if (!sealed) return;
 
-  // A start trusts the stored blocks.
+  // Validate before writing: a stored block that breaks a rule would stop the next start.
   const { block, job } = sealed;
   if (chain.checkChild(job.parent, block.signedHeader, now.wallMs) !== null) return;
   if (machine.minesOnce) setMining(machine, false);
@@ -161,8 +161,8 @@ export function onMined(
 /** Peers are assumed to have a transaction after this long; a peer that lacks it requests the block. */
 const PROPAGATION_MS = 1000;
 
-/** Transactions that peers should hold by now. */
-function isPropagated({ mempool, now }: Machine): (transaction: Transaction) => boolean {
+/** Returns a test of whether peers should hold a transaction by now. */
+function createPropagationCheck({ mempool, now }: Machine): (transaction: Transaction) => boolean {
   return (transaction) => {
     const waiting = mempool.get(transactionIdHex(transaction));
     return waiting !== undefined && waiting.receivedMs <= now.wallMs - PROPAGATION_MS;
@@ -206,7 +206,7 @@ function releaseOwnBlock(machine: Machine, { block, execution, signedMs }: Unsyn
   checkSharedKey(machine, node);
 
   // Announce first: advancing removes the block's transactions from the mempool.
-  const bytes = encodeOnce(BlockAnnouncement, announce(block, isPropagated(machine)));
+  const bytes = encodeOnce(BlockAnnouncement, announce(block, createPropagationCheck(machine)));
   emit(machine, { type: 'publish', topic: 'block', bytes });
 
   advance(machine, node);

@@ -20,17 +20,17 @@ import type { ExecuteBlock } from './execution.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import {
   type CoreStats,
+  createStats,
   emit,
   emitSafeModeNotice,
   type Machine,
   nextClockMs,
-  noStats,
   penalise,
   type SharedKey,
 } from './machine.ts';
 import { createMempool, type Mempool } from './mempool.ts';
 import type { MinerKeys } from './miner-identity.ts';
-import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
+import { onMined, onPersisted, refreshMiningJob, setMining, setUpgradeFile } from './mining.ts';
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import type { OutboxView } from './outbox/entry.ts';
 import { PENALTY } from './penalties.ts';
@@ -41,7 +41,7 @@ import { createTransfer } from './snapshot-transfer.ts';
 import { createSnapshots } from './snapshots.ts';
 import { createSync } from './sync.ts';
 import type { SyncStatus } from './sync-status.ts';
-import { flushOutbox, onSubmit, onTransactionGossip } from './transactions.ts';
+import { onSubmit, onTransactionGossip, publishQueued } from './transactions.ts';
 
 export interface CoreOptions {
   rules: ChainRules;
@@ -75,7 +75,7 @@ export interface CoreOptions {
 export interface Core {
   readonly chain: Chain;
   readonly mempool: Mempool;
-  /** Absent until `withOutbox` wraps the core. */
+  /** This node's own transactions; absent until `withOutbox` wraps the core. */
   readonly outbox?: OutboxView;
   readonly sync: {
     status(): SyncStatus;
@@ -90,7 +90,10 @@ export interface Core {
   mining(): boolean;
   /** The member as which this node may author the next block, if any. */
   author(): number | null;
-  /** Null unless another node has signed with this miner's key since the start. Light nodes lack it. */
+  /**
+   * The latest sign that another node signs with this miner's key; null if there was none since the start. Light nodes
+   * lack it.
+   */
   sharedKey?(): SharedKey | null;
   /** Number of damaged main-chain blocks still to be downloaded again. */
   repairsLeft(): number;
@@ -104,7 +107,7 @@ export interface Core {
 /** Sentinel batch number; real batches are numbered from 1. */
 const FROM_DISK = 0;
 
-/** Throws when a replayed block breaks a rule: the caller verified them before. */
+/** Creates a full node's core and replays its stored blocks. Throws if one of them breaks a rule. */
 export function createCore(options: CoreOptions): Core {
   const machine = createMachine(options);
   return {
@@ -134,12 +137,12 @@ export function createCore(options: CoreOptions): Core {
 
       if (machine.switchBatch === null) machine.deepForks.resume(machine);
       retryFutureBlocks(machine);
-      flushOutbox(machine);
-      produce(machine);
+      publishQueued(machine);
+      refreshMiningJob(machine);
 
       const snapshot = planNextPart(machine);
       const targets = { damaged: machine.repairs, bodies: machine.transfer === null, snapshot };
-      for (const request of machine.sync.requests(now.monoMs, targets)) {
+      for (const request of machine.sync.planRequests(now.monoMs, targets)) {
         emit(machine, { type: 'request', ...request });
       }
 
@@ -164,7 +167,7 @@ function createMachine(options: CoreOptions): Machine {
   // A branch that justifies more may have finalised less; finality is never reverted.
   chain.keepFinal(options.start.finalHeight);
   chain.persisted(FROM_DISK);
-  chain.forget();
+  chain.prune();
 
   const mempool = createMempool(options.rules, limits);
   for (const { transactions } of options.replay) for (const held of transactions) mempool.include(held);
@@ -185,7 +188,7 @@ function createMachine(options: CoreOptions): Machine {
       options.keepBlocks ?? null,
     ),
     transfer: (options.fromSnapshot ?? false) && chain.tip().height === 0 ? createTransfer() : null,
-    stats: noStats(),
+    stats: createStats(),
     now: { wallMs: 0, monoMs: 0 },
     effects: [],
     mining: options.mining && producer !== null,
@@ -196,9 +199,9 @@ function createMachine(options: CoreOptions): Machine {
     notifiedSafeMode: false,
     poolVersion: 0,
     upgradeFile: null,
-    outbox: [],
-    outboxDueMs: Number.POSITIVE_INFINITY,
-    outboxSentMs: Number.NEGATIVE_INFINITY,
+    publishQueue: [],
+    publishDueMs: Number.POSITIVE_INFINITY,
+    publishedMs: Number.NEGATIVE_INFINITY,
     futureBlocks: [],
     incompleteBlocks: new Map(),
     nextBatch: 1,
@@ -293,7 +296,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
 }
 
 function measureCollections(machine: Machine): Record<string, number> {
-  const { chain, mempool, futureBlocks, incompleteBlocks, outbox, minedIds, repairs, sync } = machine;
+  const { chain, mempool, futureBlocks, incompleteBlocks, publishQueue, minedIds, repairs, sync } = machine;
   const pool = mempool.stats();
   const { sideHeaders, bodies, states } = chain.sizes();
   return {
@@ -304,7 +307,7 @@ function measureCollections(machine: Machine): Record<string, number> {
     mempoolBytes: pool.bytes,
     futureBlocks: futureBlocks.length,
     incompleteBlocks: incompleteBlocks.size,
-    outbox: outbox.length,
+    outbox: publishQueue.length,
     minedIds: minedIds.size,
     repairs: repairs.size,
     pendingRequests: sync.pendingRequests(),
@@ -324,7 +327,7 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
       );
     case 'status': {
       if (equalBytes(answer.status.genesisId, machine.chain.genesis.id)) return;
-      machine.sync.unhelpful(answer.peer);
+      machine.sync.clearStatus(answer.peer);
       return penalise(
         machine,
         answer.peer,
@@ -347,7 +350,7 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
 
 function nextWakeMs(machine: Machine): number {
   const { now, futureBlocks } = machine;
-  let next = Math.min(machine.outboxDueMs, machine.sync.nextWakeMs());
+  let next = Math.min(machine.publishDueMs, machine.sync.nextWakeMs());
   for (const { dueWallMs } of futureBlocks) next = Math.min(next, now.monoMs + dueWallMs - now.wallMs);
   if (machine.mining) next = Math.min(next, now.monoMs + machine.limits.rebuildMs);
   return Math.max(next, now.monoMs);

@@ -72,7 +72,7 @@ export function persist(machine: Persister, { connected = [], stored, own, stage
         baseHeight,
       },
       authored: own ? { parent: tip.parent!.id, id: tip.id, height: tip.height } : null,
-      forgetAuthored: machine.producer?.forget(final.height, chain.archivedHeight()) ?? [],
+      forgetAuthored: machine.producer?.pruneGuards(final.height, chain.archivedHeight()) ?? [],
       ...recordDeepWitness(machine),
     },
   });

@@ -44,7 +44,7 @@ function silentHeights(
     execution: () => ({ state: genesisState }),
   } as unknown as Chain;
   const producer = createProducer(chain, identity, { ownBlocks: own.map(ownOf) });
-  for (const node of recalled) producer.recall(node);
+  for (const node of recalled) producer.restoreGuard(node);
   const { job } = producer.refresh({
     candidates: () => [],
     isKnown: () => false,
@@ -145,12 +145,14 @@ it('forgets own blocks below the reorganisation depth', () => {
     height,
   }));
   const producer = createProducer(chain, identity, { ownBlocks });
-  expect(producer.forget(final).map(toHex)).toEqual(ownBlocks.slice(0, 2).map(({ parent }) => toHex(parent)));
-  expect(producer.forget(final)).toEqual([]);
+  expect(producer.pruneGuards(final).map(toHex)).toEqual(
+    ownBlocks.slice(0, 2).map(({ parent }) => toHex(parent)),
+  );
+  expect(producer.pruneGuards(final)).toEqual([]);
 });
 
 it('keeps signing records on disk for archived blocks that are not final', () => {
   const own = { parent: new Uint8Array(32).fill(1), id: new Uint8Array(32), height: 100 };
   const producer = createProducer({ rules } as unknown as Chain, identity, { ownBlocks: [own] });
-  expect(producer.forget(50, 100 + MAX_REORG_DEPTH)).toEqual([]);
+  expect(producer.pruneGuards(50, 100 + MAX_REORG_DEPTH)).toEqual([]);
 });

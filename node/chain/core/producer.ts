@@ -57,7 +57,7 @@ export interface Producer {
   /** Signs the block of a found nonce; null when the job is stale or this parent was signed before. */
   seal(found: { jobId: number; timestampMs: number; nonce: Uint8Array }): { job: Job; block: Block } | null;
   /** Restores the guard if a block from a peer is this node's own, lost with its disk. Returns whether it is. */
-  recall(node: HeaderNode): boolean;
+  restoreGuard(node: HeaderNode): boolean;
   /** After a reorganisation above this height, notes where the branches of own blocks leave the new main chain. */
   traceBranches(forkHeight: number): void;
   job(): Job | null;
@@ -67,7 +67,7 @@ export interface Producer {
    * Prunes own blocks far below either height from memory. Returns the parents of those below the final one, whose guards
    * can be deleted. The others stay on disk, for the restart after a deep fork.
    */
-  forget(finalHeight: number, archivedHeight?: number): Uint8Array[];
+  pruneGuards(finalHeight: number, archivedHeight?: number): Uint8Array[];
 }
 
 export function createProducer(
@@ -136,7 +136,7 @@ export function createProducer(
       job = null;
       return sealed;
     },
-    recall({ author, parent, id, height, timestampMs, signed }) {
+    restoreGuard({ author, parent, id, height, timestampMs, signed }) {
       if (parent === null) return false;
       if (
         author !== findMinerIdentity(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member
@@ -151,7 +151,7 @@ export function createProducer(
         if (own.height > forkHeight) authored.set(idHex, traceBranch(chain, own));
       }
     },
-    forget(finalHeight, archivedHeight = 0) {
+    pruneGuards(finalHeight, archivedHeight = 0) {
       const height = Math.max(finalHeight, archivedHeight);
       if (height < forgetFrom) return [];
       forgetFrom = height + PRUNE_SCAN_INTERVAL;

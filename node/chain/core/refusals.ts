@@ -8,7 +8,10 @@ import type { Pending } from './sync-messages.ts';
 
 /** Score at which a peer has refused a body: one response without it, or two failed requests. */
 export const REFUSED = 2;
-/** All peers are asked again after a delay that doubles. It starts short, since the line may have lost the answers. */
+/**
+ * The first delay before all peers are asked again; it then doubles. It is short, since the line may have lost the
+ * answers.
+ */
 const FIRST_RETRY_MS = 15_000;
 const LONGEST_RETRY_MS = 60_000;
 const MAX_REFUSALS = 256;

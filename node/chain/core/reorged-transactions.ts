@@ -7,22 +7,22 @@ import type { Admission } from './mempool.ts';
 
 export interface ReorgedTransactions {
   /** Records the result of re-adding a transaction to the mempool. */
-  readmitted(transaction: Transaction, admission: Admission): void;
+  recordReadmission(transaction: Transaction, admission: Admission): void;
   /** Records that another block includes the transaction. */
-  included(transaction: Transaction): void;
+  recordInclusion(transaction: Transaction): void;
   notices(): Notice[];
 }
 
 export function createReorgedTransactions(): ReorgedTransactions {
   const dropped = new Map<string, Notice>();
   return {
-    readmitted(transaction, admission) {
+    recordReadmission(transaction, admission) {
       if (!('violation' in admission)) return;
       const why = `its block was orphaned and it cannot re-enter the mempool: ${admission.violation.message}`;
       const notice: Notice = { type: 'dropped', transaction, violation: violation('TX_EXPIRED', why) };
       dropped.set(transactionIdHex(transaction), notice);
     },
-    included: (transaction) => void dropped.delete(transactionIdHex(transaction)),
+    recordInclusion: (transaction) => void dropped.delete(transactionIdHex(transaction)),
     notices: () => [...dropped.values()],
   };
 }

@@ -25,10 +25,10 @@ export interface RequestSizes {
   fits(bytes: number): boolean;
   /** The time that an answer of this size should take; 0 before the first measurement. */
   expectMs(bytes: number): number;
-  depart(monoMs: number): Flight;
-  arrive(flight: Flight, answer: { bytes: number; blocks: number }, monoMs: number): void;
-  /** A request for blocks failed, possibly because they are larger than expected. */
-  shrinkBlocks(): void;
+  startFlight(monoMs: number): Flight;
+  recordAnswer(flight: Flight, answer: { bytes: number; blocks: number }, monoMs: number): void;
+  /** Lowers the number of blocks per request after a failure, since they may be larger than expected. */
+  lowerBlockCount(): void;
 }
 
 const clamp = (count: number, most: number): number => Math.max(1, Math.min(most, Math.floor(count)));
@@ -48,8 +48,8 @@ export function createRequestSizes(): RequestSizes {
     isNarrow: () => deliveredBytes > 0 && headerCount() < MAX_HEADERS,
     fits: (bytes) => bytes <= budgetBytes,
     expectMs: (bytes) => (deliveredBytes === 0 ? 0 : Math.ceil((TARGET_MS * bytes) / budgetBytes)),
-    depart: (sentMs) => ({ sentMs, deliveredBytes }),
-    arrive(flight, { bytes, blocks }, monoMs) {
+    startFlight: (sentMs) => ({ sentMs, deliveredBytes }),
+    recordAnswer(flight, { bytes, blocks }, monoMs) {
       deliveredBytes += bytes;
       if (blocks > 0) blockBytes = bytes / blocks;
 
@@ -60,7 +60,7 @@ export function createRequestSizes(): RequestSizes {
       // A quick answer may have been small, so it shows only what the line carries at least.
       budgetBytes = Math.max(carriedBytes, elapsedMs > TARGET_MS ? MIN_BUDGET_BYTES : budgetBytes);
     },
-    shrinkBlocks() {
+    lowerBlockCount() {
       blockBytes = Math.min(4 * blockBytes, budgetBytes);
     },
   };

@@ -20,7 +20,7 @@ import type { Effect } from './events.ts';
 import { ifReadable } from './header-archive.ts';
 import { encodeOwnStatus } from './sync-messages.ts';
 
-/** A malformed request is answered with null: the stream is reset. */
+/** Answers a peer's sync request. A malformed one gets null, which the network turns into a refusal. */
 export function answerRequest(
   chain: Chain,
   request: { requestId: number; protocol: Protocol; bytes: Uint8Array },
@@ -56,7 +56,10 @@ export function answerRequest(
   }
 }
 
-/** Main-chain headers, then on request the witness's side branch, if they reach the tip and all of it fits. */
+/**
+ * Selects the headers after the locator. On request, the witness's side branch follows them, if they reach the tip and
+ * all of it fits.
+ */
 function selectHeaders(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
   const top = limit === LIMIT_ALONG_WITNESS ? chain.witness() : chain.tip();
   const from = findCommonHeight(chain, top, locator);
@@ -108,7 +111,7 @@ function listBlocks(
   return blocks;
 }
 
-/** A block of the main chain or of the witness's branch is on disk once its body has left memory. */
+/** Whether a block whose body has left memory is on disk, as those of the main chain and the witness's branch are. */
 function isStored(chain: Chain, node: HeaderNode): boolean {
   return chain.mainChainAt(node.height) === node || ancestorAt(chain.witness(), node.height) === node;
 }

@@ -7,7 +7,10 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import { MAX_REORG_DEPTH } from './limits.ts';
 import type { Machine } from './machine.ts';
 
-/** Call it for each block under this node's key that enters the block tree. */
+/**
+ * Records a block that shows another node signing with this key. Call it for each block under this node's key that
+ * enters the block tree.
+ */
 export function checkSharedKey(machine: Machine, node: HeaderNode): void {
   const isForeign = !machine.minedIds.has(node.idHex) && descendsFromMined(machine, node);
   if (!isForeign && !hasSignedTwiceSinceStart(machine, node.author)) return;
@@ -15,7 +18,9 @@ export function checkSharedKey(machine: Machine, node: HeaderNode): void {
   machine.sharedKey = { author: node.author, height: node.height, seenMs: machine.now.wallMs };
 }
 
-/** A descendant of a block from this run was signed during this run, whatever the clocks say. */
+/**
+ * Whether a block descends from one mined in this run. If so, it was signed during this run, whatever the clocks say.
+ */
 function descendsFromMined({ chain, minedIds }: Machine, node: HeaderNode): boolean {
   if (minedIds.size === 0) return false;
 

@@ -6,13 +6,16 @@ const OVERTAKEN_BY = 3;
 /** A request is also slow after this multiple of the latest response time, in case no peer in use responds. */
 const SLOW_FACTOR = 4;
 const MIN_SLOW_MS = 500;
-/** So that a peer cannot raise the limit by answering ever more slowly. */
+/** Caps the limit, so that a peer cannot keep raising it by answering ever more slowly. */
 const MAX_SLOW_MS = 20_000;
 
 export interface SlowRequests {
-  /** Request ids must increase. Unless it is overtaken, the request is not slow within `patienceMs`. */
-  sent(requestId: number, protocol: Protocol, monoMs: number, patienceMs: number): void;
-  answered(requestId: number, monoMs: number): void;
+  /**
+   * Starts tracking a request. Request ids must increase. Unless it is overtaken, the request is not slow within
+   * `patienceMs`.
+   */
+  recordSent(requestId: number, protocol: Protocol, monoMs: number, patienceMs: number): void;
+  recordAnswered(requestId: number, monoMs: number): void;
   /** Stops tracking a request that failed or whose peer disconnected. */
   forget(requestId: number): void;
   /** The requests that have become slow since the last call. */
@@ -36,9 +39,9 @@ export function createSlowRequests(): SlowRequests {
     Math.min(MAX_SLOW_MS, Math.max(MIN_SLOW_MS, patienceMs, SLOW_FACTOR * (responseMs.get(protocol) ?? 0)));
 
   return {
-    sent: (requestId, protocol, sentMs, patienceMs) =>
+    recordSent: (requestId, protocol, sentMs, patienceMs) =>
       void open.set(requestId, { protocol, sentMs, patienceMs, overtaken: 0 }),
-    answered(requestId, monoMs) {
+    recordAnswered(requestId, monoMs) {
       const request = open.get(requestId);
       if (request === undefined) return;
 

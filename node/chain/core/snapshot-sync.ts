@@ -51,10 +51,10 @@ export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
     transfer.target = target;
   }
 
-  const { sources, refused, isStrict, receivedBytes } = transfer;
+  const { sources, refused, needsSingleSource, receivedBytes } = transfer;
   return {
     bytes: encode(SnapshotRequest, { blockId: transfer.target!.id, offset: receivedBytes }),
-    mayGive: (peer) => !refused.has(peer) && (!isStrict || sources.size === 0 || sources.has(peer)),
+    mayGive: (peer) => !refused.has(peer) && (!needsSingleSource || sources.size === 0 || sources.has(peer)),
   };
 }
 
@@ -72,23 +72,23 @@ function restart(transfer: Transfer): void {
   transfer.sources.clear();
 }
 
-/** A null `answer` means no response. */
+/** Adds a part to the download, and verifies the state once it is complete. A null `answer` means no response. */
 export function onSnapshotAnswer(machine: Machine, peer: string, answer: SnapshotAnswer | null): void {
   const { transfer } = machine;
   if (transfer?.target == null) return;
   if (answer === null || answer.size === 0) {
     transfer.refused.add(peer);
-    if (transfer.isStrict && transfer.sources.has(peer)) restart(transfer);
+    if (transfer.needsSingleSource && transfer.sources.has(peer)) restart(transfer);
     return;
   }
 
   const { size, part } = answer;
   const expected = Math.min(SNAPSHOT_PART_BYTES, size - transfer.receivedBytes);
-  const isOfOne = transfer.sizeBytes === 0 || transfer.sizeBytes === size;
-  if (!isOfOne || size > MAX_STATE_BYTES || part.length !== expected) {
+  const isSameSize = transfer.sizeBytes === 0 || transfer.sizeBytes === size;
+  if (!isSameSize || size > MAX_STATE_BYTES || part.length !== expected) {
     // If two peers disagree on the size, either may be wrong.
     transfer.refused.add(peer);
-    if (!isOfOne) transfer.isStrict = true;
+    if (!isSameSize) transfer.needsSingleSource = true;
     return restart(transfer);
   }
 
@@ -112,7 +112,7 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
   const [only, ...others] = transfer.sources;
   if (others.length === 0) {
     transfer.refused.add(only!);
-    machine.sync.failed(only!);
+    machine.sync.recordFailure(only!);
     penalise(
       machine,
       only!,
@@ -120,7 +120,7 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
       violation('PEER_SNAPSHOT', 'the snapshot does not match the block'),
     );
   }
-  transfer.isStrict = true;
+  transfer.needsSingleSource = true;
   restart(transfer);
 }
 

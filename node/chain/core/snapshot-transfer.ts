@@ -1,4 +1,3 @@
-/** State of a snapshot download. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 
 /** A snapshot download in progress. */
@@ -13,7 +12,7 @@ export interface Transfer {
   /** Peers that failed to serve this target. */
   refused: Set<string>;
   /** Set after an inconsistent download: all parts must then come from one peer, which can be held responsible. */
-  isStrict: boolean;
+  needsSingleSource: boolean;
   giveUpMs: number;
   /** The best header's height when `giveUpMs` was last extended for it. */
   headerHeight: number;
@@ -24,7 +23,12 @@ export function createTransfer(): Transfer {
     target: null,
     headerHeight: -1,
     ...{ parts: [], receivedBytes: 0, sizeBytes: 0 },
-    ...{ sources: new Set(), refused: new Set(), isStrict: false, giveUpMs: Number.POSITIVE_INFINITY },
+    ...{
+      sources: new Set(),
+      refused: new Set(),
+      needsSingleSource: false,
+      giveUpMs: Number.POSITIVE_INFINITY,
+    },
   };
 }
 

@@ -23,7 +23,7 @@ import type { SnapshotRequestPlan } from './snapshot-transfer.ts';
 import { encodeOwnStatus, type Pending } from './sync-messages.ts';
 import { type Claimant, hasShownFarAbove, isFarAbove } from './sync-status.ts';
 
-/** Until an answer begins. The host extends it while the answer arrives fast enough. */
+/** The time limit of a request. The host extends it while the answer arrives fast enough. */
 export const REQUEST_TIMEOUT_MS = 5000;
 
 export interface PeerState extends Claimant {
@@ -97,12 +97,12 @@ function trackRequest(
   const requestId = sync.nextRequestId++;
   peer.pending.add(protocol);
   sync.statusDueMs = null;
-  const flight = sync.sizes.depart(sync.monoMs);
+  const flight = sync.sizes.startFlight(sync.monoMs);
   sync.pending.set(requestId, { peer: peer.peer, protocol, ids, flight, expectedBytes });
   return { requestId, peer: peer.peer, protocol, bytes, timeoutMs: REQUEST_TIMEOUT_MS };
 }
 
-/** At least one block spacing: a status is unlikely to change sooner. */
+/** The interval between status rounds. It is at least one block spacing, since a status is unlikely to change sooner. */
 function statusIntervalMs({ chain, limits }: SyncState): number {
   return Math.max(limits.statusMs, chain.rules.genesis.params.spacingMs);
 }
@@ -137,7 +137,10 @@ function requestStatuses(sync: SyncState, monoMs: number): readonly OutgoingRequ
 /** Status rounds that are left out while blocks arrive. */
 const SKIPPED_ROUNDS = 3;
 
-/** Postpones the next round while the tip advances and neither a block nor a peer's status is missing. */
+/**
+ * Returns when the next status round is due. It is postponed while the tip advances and neither a block nor a peer's
+ * status is missing.
+ */
 export function nextStatusMs(sync: SyncState): number {
   const dueMs = nextRoundMs(sync);
   const intervalMs = statusIntervalMs(sync);
@@ -164,18 +167,25 @@ function nextRoundMs(sync: SyncState): number {
 /** Concurrent header requests for a longer chain; most peers would send the same headers. */
 const HEADER_REQUESTS = 3;
 
-function isFarAhead({ chain, limits }: SyncState): boolean {
+/** Whether the headers are so far ahead of the tip that the bodies must catch up first. */
+function hasEnoughHeaders({ chain, limits }: SyncState): boolean {
   return chain.bestHeader().height - chain.tip().height >= limits.headersAhead;
 }
 
-/** More than two block responses behind a peer's claimed tip. Only then is a slow request repeated early. */
-function isBulk({ chain, peers }: SyncState): boolean {
+/**
+ * Whether the node is more than two block responses behind a peer's claimed tip. Only then is a slow request repeated
+ * early.
+ */
+function isBulkSync({ chain, peers }: SyncState): boolean {
   const height = chain.tip().height + 2 * MAX_BLOCKS;
   for (const { status } of peers.values()) if (status !== null && status.tipHeight > height) return true;
   return false;
 }
 
-/** A slow request stays open until its timeout, but no longer occupies a slot, and its peer is asked last. */
+/**
+ * Marks the requests that have become slow. Each stays open until its timeout, but no longer occupies a slot, and its
+ * peer is asked last.
+ */
 function markSlow(sync: SyncState, monoMs: number): void {
   for (const requestId of sync.slow.take(monoMs)) {
     const request = sync.pending.get(requestId)!;
@@ -216,7 +226,9 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
 
   const out: OutgoingRequest[] = [];
   // In a bulk sync one peer that delivers is enough: the others would send the same headers.
-  const source = isBulk(sync) ? peers.find((peer) => isDelivering(sync, peer) && isAhead(peer)) : undefined;
+  const source = isBulkSync(sync)
+    ? peers.find((peer) => isDelivering(sync, peer) && isAhead(peer))
+    : undefined;
   let open = listAwaited(sync, 'headers').length;
 
   for (const peer of peers) {
@@ -231,7 +243,10 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
   return out;
 }
 
-/** A narrow line has no room for duplicates. The peers take turns, in case the narrow line is that of one of them. */
+/**
+ * Requests headers from one peer at a time, because a slow line has no room for duplicates. The peers take turns, in
+ * case the slow line is a peer's.
+ */
 function requestHeadersInTurn(
   sync: SyncState,
   peers: readonly PeerState[],
@@ -345,7 +360,10 @@ function isBodyUnavailable({ peers, refusals }: SyncState, node: HeaderNode): bo
   );
 }
 
-/** A failed request starts a stall too; see `takeAnswer`. */
+/**
+ * Starts the stall timer if the node is behind and has nothing to request, and clears it once no better chain is known.
+ * `judgeAnswer` also starts it, after a failed request.
+ */
 function trackStall(sync: SyncState): void {
   const { chain, peers, pending } = sync;
   if (isFarAbove(chain.bestHeader(), chain.tip())) {
@@ -372,7 +390,7 @@ export function planRequests(
 
   const wanted = [
     requestStatuses(sync, monoMs),
-    bodies && isFarAhead(sync) ? NONE : requestHeaders(sync),
+    bodies && hasEnoughHeaders(sync) ? NONE : requestHeaders(sync),
     bodies ? requestBodies(sync, damaged) : NONE,
     snapshot === null ? NONE : requestSnapshotPart(sync, snapshot),
   ];
@@ -380,13 +398,13 @@ export function planRequests(
   if (wanted.every((requests) => requests.length === 0)) return NONE;
 
   const requests = wanted.flat();
-  const leastMs = isBulk(sync) ? 0 : REQUEST_TIMEOUT_MS + 1000;
+  const leastMs = isBulkSync(sync) ? 0 : REQUEST_TIMEOUT_MS + 1000;
   for (const { requestId, protocol } of requests) {
     if (protocol !== 'headers' && protocol !== 'blocks') continue;
 
     // Headers and blocks share the line, and blocks vary in size.
     const patienceMs = 4 * sync.sizes.expectMs(sync.pending.get(requestId)!.expectedBytes);
-    sync.slow.sent(requestId, protocol, monoMs, Math.max(leastMs, patienceMs));
+    sync.slow.recordSent(requestId, protocol, monoMs, Math.max(leastMs, patienceMs));
   }
   return requests;
 }

@@ -9,12 +9,12 @@ const MAX_SYNC_LAG = 2;
 const STUCK_AFTER_MS = 30_000;
 /** Every node keeps at least this many headers below its oldest block. */
 const HEADERS_BELOW_BASE = 768;
-/** One timeout may be due to a pause of this node's own process. */
+/** Missed statuses after which a peer counts as silent. One timeout may be due to a pause of this node's own process. */
 const SILENT_AFTER_MISSED = 2;
 
 export interface SyncStatus {
   readonly state: 'in-sync' | 'catching-up' | 'stuck';
-  /** Null unless stuck. */
+  /** Why the node is stuck; null in the other states. */
   readonly cause: 'pruned' | 'no-progress' | 'no-peers' | 'silent-peers' | 'clock' | 'safe-mode' | null;
   /** Whether a much better chain is known. A node without peers is stuck, but need not be behind. */
   readonly isBehind: boolean;
@@ -98,7 +98,10 @@ function isMajority(some: readonly Claimant[], peers: readonly Claimant[]): bool
   return 2 * some.length > peers.filter(({ claim }) => claim !== null).length;
 }
 
-/** It takes a majority, because any miner can date its own blocks ahead. */
+/**
+ * Whether most peers' next headers lie in this node's future. It takes a majority, because any miner can date its own
+ * blocks ahead.
+ */
 function isHeldByClock({ chain, peers }: SyncFacts): boolean {
   const deferred = peers.filter((peer) => peer.isDeferred && claimsFarAbove(peer, chain.tip()));
   return isMajority(deferred, peers);
@@ -129,7 +132,7 @@ function listBelievedClaims(facts: SyncFacts): Status[] {
   return (isMajority(standing, peers) ? standing : proven).map(({ claim }) => claim!);
 }
 
-/** Null unless a peer has pruned the next block, and no peer may still supply it. */
+/** Finds the needed blocks that peers have pruned; null if there are none, or a peer may still supply the next one. */
 function findGap(facts: SyncFacts, believed: readonly Status[]): SyncStatus['gap'] {
   const { peers, neededHeight, stalledMs } = facts;
   if (neededHeight === null) return null;

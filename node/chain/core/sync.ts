@@ -44,23 +44,23 @@ export interface Sync {
   /** Whether most peers with a known status report no more work than the best local header has. */
   hasMostHeaders(): boolean;
   /** The requests to send now; call after every event that may change them. */
-  requests(monoMs: number, targets: SyncTargets): readonly OutgoingRequest[];
+  planRequests(monoMs: number, targets: SyncTargets): readonly OutgoingRequest[];
   /** Records the status that a peer sends with its status request. */
   onStatus(peer: string, status: Status, monoMs: number): void;
-  /** The peer's response had nothing new: skip the peer until it reports its status again. */
-  unhelpful(peer: string): void;
-  /** The peer's response was invalid: counts a failure and discards its status. */
-  failed(peer: string): void;
+  /** Skips a peer whose response had nothing new, until it reports its status again. */
+  clearStatus(peer: string): void;
+  /** Counts an invalid response against the peer, and discards its status. */
+  recordFailure(peer: string): void;
   /** Records the last header of the peer's response that is in the tree, and how many were new. */
-  reached(peer: string, node: HeaderNode, added: number): void;
-  /** The peer's response led to a valid header that waits for this node's clock. */
-  deferred(peer: string): void;
-  /** The peer announced a block with transactions that are unknown here. */
-  announced(peer: string, node: HeaderNode): void;
-  /** The peer announced a block with an unknown parent: request its headers. */
+  recordHeaders(peer: string, node: HeaderNode, added: number): void;
+  /** Records that the peer sent a valid header that waits for this node's clock. */
+  markDeferred(peer: string): void;
+  /** Records that the peer announced a block with transactions that are unknown here. */
+  recordAnnouncement(peer: string, node: HeaderNode): void;
+  /** Schedules a header request to a peer that announced a block with an unknown parent. */
   askHeaders(peer: string): void;
   onAnswer(requestId: number, bytes: Uint8Array | null, monoMs: number): Answer;
-  /** When `requests` should be called again without an event. */
+  /** When `planRequests` should be called again without an event. */
   nextWakeMs(): number;
 }
 
@@ -110,13 +110,13 @@ function judgeAnswer(sync: SyncState, peer: PeerState, answer: Answer): void {
   if (answer.kind === 'headers' && answer.headers.length > 0) {
     peer.isForked = toHex(answer.headers[0]!.header.body.parent) !== answer.asked[0];
   }
-  if (answer.kind === 'failed' && protocol === 'blocks') sync.sizes.shrinkBlocks();
+  if (answer.kind === 'failed' && protocol === 'blocks') sync.sizes.lowerBlockCount();
 
   const hasBlocks = answer.kind === 'blocks' && answer.blocks.length > 0;
   if (hasBlocks || answer.kind === 'snapshot') sync.stalledSinceMs = null;
   else if (answer.kind !== 'headers') sync.stalledSinceMs ??= sync.monoMs;
 
-  // Valid headers lift the doubt again, in `reached`.
+  // Valid headers lift the doubt again, in `recordHeaders`.
   if (hasBlocks) peer.isDoubted &&= !isFarAbove(chain.bestHeader(), chain.tip());
   else if (protocol !== 'snapshot') peer.isDoubted ||= claimsFarAbove(peer, chain.tip());
 }
@@ -134,13 +134,13 @@ function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null
 
   const answer = parseAnswer(request, bytes);
   if (bytes === null) sync.slow.forget(requestId);
-  else sync.slow.answered(requestId, monoMs);
+  else sync.slow.recordAnswered(requestId, monoMs);
 
   sync.monoMs = monoMs;
   if (peer !== undefined) judgeAnswer(sync, peer, answer);
   if (bytes !== null && request.protocol !== 'status') {
     const blocks = answer.kind === 'blocks' ? answer.blocks.length : 0;
-    sync.sizes.arrive(request.flight, { bytes: bytes.length, blocks }, monoMs);
+    sync.sizes.recordAnswer(request.flight, { bytes: bytes.length, blocks }, monoMs);
   }
 
   if (answer.kind === 'failed') sync.refusals.note(request, 1);
@@ -182,7 +182,7 @@ function createPeerState(peer: string): PeerState {
 }
 
 function addPeer(sync: SyncState, peer: string): void {
-  // Waiting behind the others' pruning was no stall of the line, and this peer may have the blocks.
+  // Reset the stall timer if other peers have pruned the needed blocks: this one may have them.
   const { height } = sync.chain.tip();
   const wasPruned = [...sync.peers.values()].some(({ claim }) => claim !== null && claim.baseHeight > height);
   if (wasPruned) sync.stalledSinceMs = null;
@@ -243,17 +243,17 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     status: (facts) => readStatus(sync, facts),
     pendingRequests: () => pending.size,
     bestPeerStatus: () => findBestStatus(listPeerStatuses(sync)),
-    unhelpful: (peer) => clearPeerStatus(sync, peer),
-    failed: (peer) => recordFailure(sync, peer),
-    reached(peer, node, added) {
+    clearStatus: (peer) => clearPeerStatus(sync, peer),
+    recordFailure: (peer) => recordFailure(sync, peer),
+    recordHeaders(peer, node, added) {
       const known = peers.get(peer);
       if (known !== undefined) recordHeaders(sync, known, node, added);
     },
-    deferred(peer) {
+    markDeferred(peer) {
       const known = peers.get(peer);
       if (known !== undefined) known.isDeferred = true;
     },
-    announced(peer, node) {
+    recordAnnouncement(peer, node) {
       const known = peers.get(peer);
       if (known !== undefined) known.announced = node;
     },
@@ -267,7 +267,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
       const { work } = chain.bestHeader();
       return 2 * statuses.filter((status) => status.work <= work).length > statuses.length;
     },
-    requests: (monoMs, targets) => planRequests(sync, monoMs, targets),
+    planRequests: (monoMs, targets) => planRequests(sync, monoMs, targets),
     onAnswer: (requestId, bytes, monoMs) => takeAnswer(sync, requestId, bytes, monoMs),
     onStatus(peer, status, monoMs) {
       const known = peers.get(peer);

@@ -43,20 +43,21 @@ export function onSubmit(machine: Machine, requestId: number, transaction: Trans
   const refused = admission.outcome === 'refused' || admission.outcome === 'invalid';
 
   if (admission.outcome === 'added') {
-    machine.outbox.push(transaction);
-    const dueMs = Math.max(machine.now.monoMs + PUBLISH_DELAY_MS, machine.outboxSentMs + PUBLISH_SPACING_MS);
-    machine.outboxDueMs = Math.min(machine.outboxDueMs, dueMs);
+    machine.publishQueue.push(transaction);
+    const dueMs = Math.max(machine.now.monoMs + PUBLISH_DELAY_MS, machine.publishedMs + PUBLISH_SPACING_MS);
+    machine.publishDueMs = Math.min(machine.publishDueMs, dueMs);
   }
   emit(machine, { type: 'submitted', requestId, idHex, violation: refused ? admission.violation : null });
 }
 
-export function flushOutbox(machine: Machine): void {
-  if (machine.now.monoMs < machine.outboxDueMs) return;
+/** Gossips the queued local transactions, once their batch is due. */
+export function publishQueued(machine: Machine): void {
+  if (machine.now.monoMs < machine.publishDueMs) return;
 
-  machine.outboxDueMs = Number.POSITIVE_INFINITY;
-  machine.outboxSentMs = machine.now.monoMs;
-  while (machine.outbox.length > 0) {
-    const bytes = encode(TransactionBatch, machine.outbox.splice(0, MAX_BATCH));
+  machine.publishDueMs = Number.POSITIVE_INFINITY;
+  machine.publishedMs = machine.now.monoMs;
+  while (machine.publishQueue.length > 0) {
+    const bytes = encode(TransactionBatch, machine.publishQueue.splice(0, MAX_BATCH));
     emit(machine, { type: 'publish', topic: 'tx', bytes });
   }
 }

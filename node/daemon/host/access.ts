@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
-import { type LinkRule, policyOf } from '../../platform/p2p/faults/link-rules.ts';
+import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -33,7 +33,7 @@ function createDevControls({ clock, journal, assembly }: LiveNode, network: Netw
   const setLinks = (next: readonly LinkRule[]): void => {
     rules = next;
     journal?.setLinks(next);
-    network.setLinkPolicy(policyOf(next));
+    network.setLinkPolicy(buildLinkPolicy(next));
     log.warn({ rules: next }, 'development link rules set');
   };
 

@@ -1,6 +1,6 @@
 /** Downloads a checkpoint before the node is assembled, over an outbound-only network of its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressOptions } from '../../platform/p2p/addresses/listen-address.ts';
+import { resolveAddressOptions } from '../../platform/p2p/addresses/listen-address.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { createNetwork } from '../../platform/p2p/network.ts';
@@ -69,7 +69,7 @@ async function createDownloadNetwork(node: EmptyNode): Promise<Network> {
   return createNetwork(
     {
       privateKey,
-      ...(await addressOptions({ ...config.p2p, listen: false, announce: [] })),
+      ...(await resolveAddressOptions({ ...config.p2p, listen: false, announce: [] })),
       ...(membership === undefined ? {} : { membership }),
       ...admissionOf(config),
       chain: node.chain.core.chain.genesis.idHex.slice(0, 16),

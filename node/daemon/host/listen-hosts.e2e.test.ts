@@ -5,7 +5,7 @@ import { connect } from '../../home/metering/connection.ts';
 import { brokerPassword } from '../../home/metering/credentials.ts';
 import { silentLog as log } from '../../home/metering/testing/helpers.ts';
 import { listenHost } from '../../inputs/config/fields.ts';
-import { listenAddress } from '../../platform/p2p/addresses/listen-address.ts';
+import { resolveListenAddress } from '../../platform/p2p/addresses/listen-address.ts';
 import { createTestCluster } from '../../platform/p2p/testing/nodes.ts';
 import { listenerUrl } from '../../platform/util/hosts.ts';
 import { until } from '../../platform/util/testing/until.ts';
@@ -28,7 +28,7 @@ describe.each([
   test('connects two peers', async () => {
     const cluster = createTestCluster();
     onTestFinished(() => cluster.stopAll());
-    const listen = await listenAddress(host, 0);
+    const listen = await resolveListenAddress(host, 0);
     const first = await cluster.node({ listen });
     const second = await cluster.node({ listen, seeds: [first.address()] });
     await until('connected', () => first.upPeers().length === 1 && second.upPeers().length === 1);
@@ -65,16 +65,16 @@ it.each([
   ['::', '/ip6/::/tcp/7', 'http://[::1]:7'],
   ['2001:DB8:0::1', '/ip6/2001:db8::1/tcp/7', 'http://[2001:db8::1]:7'],
 ])('formats %s as %s and %s', async (host, multiaddress, url) => {
-  expect(await listenAddress(listenHost.parse(host), 7)).toBe(multiaddress);
+  expect(await resolveListenAddress(listenHost.parse(host), 7)).toBe(multiaddress);
   expect(listenerUrl('http', host, 7)).toBe(url);
 });
 
 it('resolves a name in p2p.host, or reports why it cannot', async () => {
-  expect(await listenAddress('pi.example', 7, async () => ({ address: '2001:db8::2', family: 6 }))).toBe(
-    '/ip6/2001:db8::2/tcp/7',
-  );
+  expect(
+    await resolveListenAddress('pi.example', 7, async () => ({ address: '2001:db8::2', family: 6 })),
+  ).toBe('/ip6/2001:db8::2/tcp/7');
   await expect(
-    listenAddress('pi.example', 7, () => Promise.reject(new Error('ENOTFOUND'))),
+    resolveListenAddress('pi.example', 7, () => Promise.reject(new Error('ENOTFOUND'))),
   ).rejects.toMatchObject({
     code: 'P2P_LISTEN_FAILED',
     message: expect.stringContaining('"pi.example": ENOTFOUND'),

@@ -5,7 +5,7 @@ import type { GenesisDocument } from '../../chain/protocol/genesis-file.ts';
 import { intentTopic } from '../../chain/protocol/negotiation-wire.ts';
 import { MAX_ZONES } from '../../chain/protocol/types.ts';
 import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../../chain/protocol/wire.ts';
-import { addressOptions } from '../../platform/p2p/addresses/listen-address.ts';
+import { resolveAddressOptions } from '../../platform/p2p/addresses/listen-address.ts';
 import type { Network, NetworkHandlers } from '../../platform/p2p/interface.ts';
 import { createNetwork } from '../../platform/p2p/network.ts';
 import { addressesKey } from '../../platform/storage/layout.ts';
@@ -104,7 +104,7 @@ export async function createPeerNetwork(
   const network: Network = await createNetwork(
     {
       privateKey: identity.privateKey,
-      ...(await addressOptions(config.p2p)),
+      ...(await resolveAddressOptions(config.p2p)),
       chain: core.chain.genesis.idHex.slice(0, 16),
       ...node.side.options,
       topics: [...node.side.options.topics, ...ownTopics, ...forwardedTopics],

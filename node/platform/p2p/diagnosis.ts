@@ -32,7 +32,7 @@ function judgeSeed(
   return lastResult === 'closed' && admission.isRefused() ? 'not-member' : lastResult;
 }
 
-/** Omits a seed that is this node itself. */
+/** Lists each seed with the result of dialling it, except a seed that is this node itself. */
 function listSeeds(parts: DiagnosisParts): SeedStatus[] {
   return [...new Set(parts.settings.seeds)].flatMap((address) => {
     const parsed = parseAddress(address);

@@ -24,7 +24,7 @@ export interface LinkShape {
 /** Fault injection interface: a denied link is refused, or closed if already open. */
 export interface LinkPolicy {
   denies(peerId: string, direction: LinkDirection): boolean;
-  /** Called on every write if `linkFaults` is on; `null` means no shaping. */
+  /** The shaping of a peer's link, or null for none. With `linkFaults`, it is called on every read and write. */
   shape?(peerId: string): LinkShape | null;
   /** Addresses to add to the address book. */
   readonly addresses?: readonly string[];
@@ -40,7 +40,7 @@ export interface PeerInfo {
   meshTopics: string[];
   /** The gossip score: 0 for a peer without penalties, otherwise minus its penalty points. */
   score: number;
-  /** `null` until the first ping has been answered. */
+  /** The round-trip time; null until the first ping has been answered. */
   rttMs: number | null;
 }
 
@@ -108,13 +108,13 @@ export interface Network {
   addresses(): string[];
   /** Whether the last peer dialled refused this node as a non-member. */
   isRefused?(): boolean;
-  /** Absent from simulated networks. */
+  /** Reports the state of seeds, relays and the port mapping. Absent from simulated networks. */
   diagnose?(): NetworkDiagnosis;
-  /** Errors: `P2P_PORT_BUSY`, `P2P_LISTEN_FAILED`. */
+  /** Starts listening, gossiping and dialling. Errors: `P2P_PORT_BUSY`, `P2P_LISTEN_FAILED`. */
   start(): Promise<void>;
   /**
-   * Resolves when every socket is closed and no dial, request or timer of ours is left (libp2p keeps one idle timer
-   * for up to 1 s). A stopped network is not started again.
+   * Stops the network. Resolves when every socket is closed and no dial, request or timer of ours is left (libp2p keeps
+   * one idle timer for up to 1 s). A stopped network is not started again.
    */
   stop(): Promise<void>;
   /**
@@ -179,13 +179,13 @@ export interface Membership {
 }
 
 export interface NetworkOptions {
-  /** A key returned by `generateIdentity` or `identityFromSeed`. */
+  /** The private key of an `Identity`. */
   privateKey: Uint8Array;
   /** `/ip4/127.0.0.1/tcp/PORT`; port 0 takes a free one. Null: the node only dials out. */
   listen: string | readonly string[] | null;
   /** Maps the announced ports through a router: one of `gateways`, or any that a search finds. Default null: off. */
   upnp?: { gateways: readonly string[] } | null;
-  /** Default null: the network is open. */
+  /** Restricts the network to members. Default null: the network is open. */
   membership?: Membership | null;
   /** Forward connections between peers. Default off. */
   servesRelay?: boolean;
@@ -208,7 +208,7 @@ export interface NetworkOptions {
   urgentTopics?: readonly string[];
   /** How many subscribers outside the mesh are offered the ids of those messages; default: all. */
   extraOfferPeers?: number;
-  /** Off: every request opens a stream, as with peers that offer no channel. Default on. */
+  /** Whether requests share one lasting stream per peer; otherwise each opens its own. Default on. */
   usesChannels?: boolean;
   /** Served protocols, by short name; `peers` is built in and may not be named here. */
   protocols: readonly ProtocolLimits[];

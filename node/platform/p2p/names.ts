@@ -10,7 +10,10 @@ export interface Names {
   name(id: string): string | null;
 }
 
-/** Errors: `P2P_BAD_OPTIONS` if the chain name is invalid and could make ids ambiguous. */
+/**
+ * Creates the mapping between a chain's short names and its ids on the wire. Errors: `P2P_BAD_OPTIONS` if the chain
+ * name is invalid and could make ids ambiguous.
+ */
 export function createNames(chain: string): Names {
   if (!/^[A-Za-z0-9._-]{1,63}$/.test(chain)) {
     throw new WattmeshError({

@@ -32,7 +32,7 @@ import { type Liveness, watchLiveness } from './peers/liveness.ts';
 import { createPenalties } from './penalties.ts';
 import { createRequests, type Requests } from './requests/requests.ts';
 import type { Settings } from './settings.ts';
-import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
+import { PEERS_PROTOCOL, resolveSettings } from './settings.ts';
 import { createWire } from './transport/wire.ts';
 import type { PortMapping } from './upnp/port-mapping.ts';
 
@@ -81,8 +81,11 @@ async function restrictToMembers(
   return admission;
 }
 
-/** Trading intents carry the first four addresses, which must include the relayed ones. */
-function ownAddresses({ node, relays }: Parts): string[] {
+/**
+ * Lists the addresses at which this node can be reached. Trading intents carry the first four addresses, which must
+ * include the relayed ones.
+ */
+function listOwnAddresses({ node, relays }: Parts): string[] {
   const direct = node
     .getMultiaddrs()
     .map(String)
@@ -92,7 +95,7 @@ function ownAddresses({ node, relays }: Parts): string[] {
 
 /** A network that has not been started. Errors: `P2P_BAD_OPTIONS`, `P2P_BAD_KEY`. */
 export async function createNetwork(options: NetworkOptions, handlers: NetworkHandlers): Promise<Network> {
-  const settings = settingsOf(options);
+  const settings = resolveSettings(options);
   const peerId = identityFromBytes(settings.privateKey).peerId;
   const names = createNames(settings.chain);
   const stopping = new AbortController();
@@ -116,7 +119,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     return connection !== null && admission.standing(connection) === 'member';
   };
   const book = createAddressBook({ ...settings, selfId: peerId, port, random: Math.random, isMember });
-  const host = guarded(handlers, settings, () => dialer.wake());
+  const host = guardHandlers(handlers, settings, () => dialer.wake());
   const relays = relay?.createClient({ settings, node, book, admission, stopping: stopping.signal }) ?? null;
   const liveness = watchLiveness(node, ({ remotePeer }) => links.reviewSilence(remotePeer.toString()));
   const links: Links = createLinks({
@@ -160,7 +163,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
       request(parts, id, PEERS_PROTOCOL, new Uint8Array(0), { timeoutMs, ...PEERS_PROTOCOL }),
   });
   const messages = createMessages({ settings, names, node, links, onMessage: host.onMessage });
-  await answerProtocols(parts);
+  await serveProtocols(parts);
 
   return exposeNetwork(parts, {
     dialer,
@@ -183,24 +186,25 @@ function exposeNetwork(parts: Parts, { dialer, messages, bans, traffic, heal }: 
   const toWallMs = (ms: number): number => Math.round(ms - settings.now() + Date.now());
   return {
     peerId: node.peerId.toString(),
-    addresses: () => ownAddresses(parts),
+    addresses: () => listOwnAddresses(parts),
     isRefused: admission.isRefused,
     diagnose: () => diagnoseNetwork(parts),
-    ...lifeCycle(parts, dialer, messages),
+    ...createLifeCycle(parts, dialer, messages),
     publish: messages.publish,
     report: messages.report,
     meshPeers: messages.meshPeers,
     async request(id, protocol, bytes, requestOptions) {
       links.noteRequest(id);
-      return request(parts, id, limitsOf(settings, protocol), bytes, requestOptions);
+      return request(parts, id, getProtocolLimits(settings, protocol), bytes, requestOptions);
     },
     penalise: links.penalise,
-    peers: () => links.infos().map((peer) => ({ ...peer, connectedAtMs: toWallMs(peer.connectedAtMs) })),
+    peers: () =>
+      links.describePeers().map((peer) => ({ ...peer, connectedAtMs: toWallMs(peer.connectedAtMs) })),
     bans: () => bans().map((ban) => ({ ...ban, untilMs: toWallMs(ban.untilMs) })),
     traffic,
     setLinkPolicy(policy) {
       gate.setPolicy(policy);
-      links.enforce();
+      links.closeDenied();
       heal?.();
       book.learn(policy.addresses ?? [], true);
       book.retryAll();
@@ -209,7 +213,7 @@ function exposeNetwork(parts: Parts, { dialer, messages, bans, traffic, heal }: 
   };
 }
 
-function lifeCycle(
+function createLifeCycle(
   { settings, node, portMapping, stopping }: Parts,
   dialer: Dialer,
   messages: Messages,
@@ -244,7 +248,7 @@ type HostCallbacks = Pick<NetworkHandlers, 'onMessage'> &
   Pick<LinkParts, 'onUp' | 'onDown' | 'onSilence' | 'onIntroduced'>;
 
 /** Catches and logs errors from the host's handlers, which libp2p would otherwise swallow. */
-function guarded(handlers: NetworkHandlers, settings: Settings, wake: () => void): HostCallbacks {
+function guardHandlers(handlers: NetworkHandlers, settings: Settings, wake: () => void): HostCallbacks {
   const guard =
     <T>(what: string, callback: (value: T) => void) =>
     (value: T): void => {
@@ -291,7 +295,7 @@ async function startNode(settings: Settings, node: Node): Promise<void> {
   }
 }
 
-async function answerProtocols(parts: Parts): Promise<void> {
+async function serveProtocols(parts: Parts): Promise<void> {
   const { settings, handlers, gate, links, requests, book } = parts;
   await requests.serve({
     limits: PEERS_PROTOCOL,
@@ -350,7 +354,7 @@ async function request(
   return parts.liveness.watchRequest(connection, answer);
 }
 
-function limitsOf({ protocols, askedProtocols }: Settings, protocol: string): ProtocolLimits {
+function getProtocolLimits({ protocols, askedProtocols }: Settings, protocol: string): ProtocolLimits {
   const limits = [...protocols, ...askedProtocols].find(({ name }) => name === protocol);
   if (limits !== undefined) return limits;
   throw new WattmeshError({

@@ -9,7 +9,7 @@ import { ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { gossipService } from './gossip/gossip.ts';
+import { createGossipService } from './gossip/gossip.ts';
 import type { GossipRouter } from './internals/gossip-router.ts';
 import { skipUnreadPeerData } from './internals/peer-store.ts';
 import type { Names } from './names.ts';
@@ -45,7 +45,9 @@ export type Node = Libp2p<{
 /** Long enough for a machine that runs dozens of nodes on two cores. */
 const TIMEOUT_MS = 30_000;
 
-/** libp2p's own log is off without `DEBUG`, yet it builds several loggers for each stream. */
+/**
+ * A logger that does nothing. libp2p's own log is off without `DEBUG`, yet it builds several loggers for each stream.
+ */
 const SILENT: Logger = Object.assign(() => {}, {
   error() {},
   trace() {},
@@ -53,7 +55,7 @@ const SILENT: Logger = Object.assign(() => {}, {
   newScope: () => SILENT,
 });
 
-/** libp2p starts without a word if it can listen only on IPv4. */
+/** Warns if the node should listen on IPv6 but does not, which libp2p does not report. */
 function reportMissingIpv6(node: Node, { listen, log }: Settings): void {
   const hasIpv6 = (addresses: readonly unknown[]) =>
     addresses.some((address) => String(address).startsWith('/ip6/'));
@@ -110,7 +112,7 @@ export async function createNode(
       components: ({ transportManager }: Components) => ({ transportManager }),
       identify: identify({ timeout: TIMEOUT_MS, runOnConnectionOpen: settings.membership === null }),
       ping: ping({ timeout: TIMEOUT_MS }),
-      gossip: gossipService({
+      gossip: createGossipService({
         names,
         topics: [...settings.topics, ...settings.publishTopics],
         maxMessageBytes: settings.maxMessageBytes,

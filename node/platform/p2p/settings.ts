@@ -19,8 +19,8 @@ export const MAX_DIALS = 8;
 
 export const DEFAULT_MAX_CONNECTIONS = 64;
 
-/** Errors: `P2P_BAD_OPTIONS`. */
-export function settingsOf(options: NetworkOptions): Settings {
+/** Fills in the defaults and validates the options. Errors: `P2P_BAD_OPTIONS`. */
+export function resolveSettings(options: NetworkOptions): Settings {
   const settings: Settings = {
     announce: [],
     now: () => performance.timeOrigin + performance.now(),

@@ -9,7 +9,7 @@ import {
   MAX_ADVERTISED_ADDRESSES,
 } from '../../../node/platform/p2p/addresses/address-frame.ts';
 import { parseAddress, parseAdvertisedAddress } from '../../../node/platform/p2p/addresses/addresses.ts';
-import { encodeLength, faultOf, frameStream } from '../../../node/platform/p2p/transport/frames.ts';
+import { classifyFault, encodeLength, frameStream } from '../../../node/platform/p2p/transport/frames.ts';
 import { concatBytes, equalBytes } from '../../../node/platform/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
@@ -83,8 +83,11 @@ function openAddressFrame(): OpenTarget {
       invariant(texts.length <= MAX_ADVERTISED_ADDRESSES, 'more addresses than allowed');
       const book = createAddressBook({ ...options, port: { load: () => texts, save: () => undefined } });
       book.learn(texts, false);
-      book.own(PEER, texts, true);
-      invariant(book.due().length <= 2 * MAX_ADVERTISED_ADDRESSES, 'the book holds more than it was told');
+      book.recordAdvertised(PEER, texts, true);
+      invariant(
+        book.listDue().length <= 2 * MAX_ADVERTISED_ADDRESSES,
+        'the book holds more than it was told',
+      );
       const shared = book.share(MAX_ADVERTISED_ADDRESSES, 'nobody', true);
       invariant(decodeAddresses(encodeAddresses(shared)) !== null, 'what the book shares does not decode');
       return shared.length > 0 ? 'shared' : 'decoded';
@@ -171,7 +174,7 @@ function openFrames(): OpenTarget {
       }
       const fault = await frames.read().then(
         () => 'another frame',
-        (error: unknown) => faultOf(error),
+        (error: unknown) => classifyFault(error),
       );
       invariant(fault === expected.end, `ends as ${fault}, by the rule ${expected.end}`);
       return `${fault}-${Math.min(expected.frames.length, 3)}`;

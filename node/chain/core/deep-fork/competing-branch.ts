@@ -43,8 +43,8 @@ const DISCARDED: HeaderSource = {
   },
 };
 
-/** Appends a child of `rival.top`. Returns null if it was accepted as the new top. */
-export function extend(
+/** Validates a child of `rival.top` and makes it the new top. Returns the refusal, or null on success. */
+export function extendBranch(
   chain: Chain,
   rival: CompetingBranch,
   signed: SignedHeader,
@@ -73,7 +73,7 @@ export function extend(
   return null;
 }
 
-/** False once the main chain has moved so that the rival no longer forks where it did, or may not replace it. */
+/** Whether the rival still forks off the main chain where it did, and not below the final block. */
 export function isCurrent(chain: Chain, { top, fork }: CompetingBranch): boolean {
   const mainAt = (height: number) => ifReadable(() => chain.mainChainAt(height));
   const common = fork?.node ?? top;
@@ -96,7 +96,11 @@ export function mayWin(chain: Chain, claim: Status, forkHeight = Number.POSITIVE
  * The fork choice between the main chain and the rival up to `node`. `witness`: the main chain stays, but the rival
  * justifies more of their common part.
  */
-export function compare(chain: Chain, rival: CompetingBranch, node: HeaderNode): 'better' | 'witness' | null {
+export function compareWithMain(
+  chain: Chain,
+  rival: CompetingBranch,
+  node: HeaderNode,
+): 'better' | 'witness' | null {
   const forkHeight = rival.fork?.node.height ?? node.height;
   if (node.height <= forkHeight) return null;
 

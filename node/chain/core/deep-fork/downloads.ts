@@ -20,7 +20,7 @@ export interface Source {
   penalise(points: number, broken: Violation): void;
 }
 
-/** `failed`: the peer claimed a better branch and did not deliver it. */
+/** How the examination of a peer ended. `failed`: the peer claimed a better branch and did not deliver it. */
 export type DownloadOutcome = 'done' | 'failed';
 
 /** Context of the event being handled. */
@@ -43,7 +43,7 @@ export interface DeepForks {
 interface Running {
   readonly peer: string;
   readonly task: Task<DownloadOutcome>;
-  /** Null once `answer` is ready. */
+  /** The open request; null once `answer` is ready. */
   requestId: number | null;
   answer: Uint8Array | null;
   isBetter?: boolean;
@@ -110,7 +110,10 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Do
 const announcesFork = (effect: Effect): boolean =>
   effect.type === 'notify' && effect.notice.type === 'deepFork';
 
-/** `step` is read at each use: the core replaces its fields with every event. */
+/**
+ * Gives a task its access to the chain, the clock and penalties. `step` is read at each use: the core replaces its
+ * fields with every event.
+ */
 function createSource(chain: Chain, peer: string, step: Step): Source {
   return {
     chain,

@@ -23,14 +23,14 @@ import { persist } from '../persist.ts';
 import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
 import {
   type CompetingBranch,
-  compare,
+  compareWithMain,
   isCurrent,
   mayWin,
   ownJustified,
   startCompetingBranch,
 } from './competing-branch.ts';
 import type { DownloadOutcome, Source, Task } from './downloads.ts';
-import { type Branch, requestFromPeer, requestStatus, search, walk } from './search.ts';
+import { type Branch, requestFromPeer, requestStatus, searchBranch, walkBranch } from './search.ts';
 import { type Executed, switchBranch } from './switch.ts';
 
 interface Download {
@@ -42,7 +42,7 @@ interface Download {
   snapshots: [Executed, Executed];
 }
 
-/** Finishes when the peer has no better branch, or its branch stops being better. */
+/** Downloads and executes a peer's branch for as long as it may beat the main chain. */
 export function* followDeepFork(machine: Machine, source: Source): Task<DownloadOutcome> {
   const { chain } = source;
   if (chain.safeMode() !== null) return 'done';
@@ -63,7 +63,7 @@ export function* followDeepFork(machine: Machine, source: Source): Task<Download
 
 function* followBranch(machine: Machine, source: Source, branch: Branch): Task<void> {
   const { chain, peer } = source;
-  const finding = yield* search(source, branch, ['better', 'witness']);
+  const finding = yield* searchBranch(source, branch, ['better', 'witness']);
   if (finding === null) return;
 
   const forkHeight = finding.fork.height;
@@ -79,7 +79,7 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
 
   const rival = startCompetingBranch(origin.node);
   const download: Download = { machine, source, rival, last: origin, snapshots: [origin, origin] };
-  yield* walk(source, branch, rival, (nodes) => executeAll(download, nodes));
+  yield* walkBranch(source, branch, rival, (nodes) => executeAll(download, nodes));
 }
 
 /** The state at the snapshot height below the fork. Null if the host could not read it, and has logged why. */
@@ -94,7 +94,10 @@ function* loadOrigin({ chain }: Source, forkHeight: number): Task<Executed | nul
     : null;
 }
 
-/** Returns true if the download has ended, with a switch or a failure. */
+/**
+ * Downloads and executes the blocks of these headers. Returns true if the download has ended, with a switch or a
+ * failure.
+ */
 function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boolean> {
   const { source, rival } = download;
   for (let done = 0; done < nodes.length; ) {
@@ -121,7 +124,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
   return false;
 }
 
-/** Returns false if a block is invalid. */
+/** Executes blocks and queues them for writing, without changing the main chain. Returns false if a block is invalid. */
 function executeAndStage(
   download: Download,
   nodes: readonly HeaderNode[],
@@ -156,9 +159,9 @@ function executeAndStage(
   return true;
 }
 
-/** Returns true if the node has switched branches. */
+/** Switches to the rival if it is better, or pins it if it is a witness. Returns whether the node has switched. */
 function applyVerdict({ machine, rival, last: { node }, snapshots }: Download): boolean {
-  const verdict = compare(machine.chain, rival, node);
+  const verdict = compareWithMain(machine.chain, rival, node);
   if (verdict === 'better')
     switchBranch(machine, { fork: rival.fork!.node, tip: node, restart: snapshots[0] });
   if (verdict === 'witness') {

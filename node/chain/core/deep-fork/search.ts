@@ -12,8 +12,8 @@ import { PENALTY } from '../penalties.ts';
 import { encodeOwnStatus } from '../sync-messages.ts';
 import {
   type CompetingBranch,
-  compare,
-  extend,
+  compareWithMain,
+  extendBranch,
   isCurrent,
   mayWin,
   startCompetingBranch,
@@ -41,7 +41,7 @@ export function endsBelowDeepFork(
   return chain.final().height < lowest && last.height < lowest;
 }
 
-/** Returns null if the response is missing or malformed. */
+/** Sends a request, with retries, and decodes the response. Returns null if the response is missing or malformed. */
 export function* requestFromPeer<T>(
   source: Source,
   protocol: Protocol,
@@ -65,7 +65,7 @@ export function requestStatus(source: Source): Task<Status | null> {
 }
 
 /** Follows the branch, calling `visit` after each response, until it returns true or the branch ends or cannot win. */
-export function* walk(
+export function* walkBranch(
   source: Source,
   { claim, limit }: Branch,
   rival: CompetingBranch,
@@ -93,7 +93,7 @@ function linkHeaders(source: Source, rival: CompetingBranch, headers: readonly S
     // The peer does not have the requested block, or has since switched to another branch.
     if (!equalBytes(signed.header.body.parent, rival.top.id)) break;
 
-    const refusal = ifReadable(() => extend(source.chain, rival, signed, source.wallMs()));
+    const refusal = ifReadable(() => extendBranch(source.chain, rival, signed, source.wallMs()));
     if (refusal?.outcome === 'invalid') source.penalise(PENALTY.fatal, refusal.violation);
     if (refusal !== null) break;
     nodes.push(rival.top);
@@ -107,7 +107,7 @@ export interface Finding {
 }
 
 /** Scans the peer's headers and returns the first verdict that is in `wanted`. */
-export function* search(
+export function* searchBranch(
   source: Source,
   branch: Branch,
   wanted: readonly Finding['verdict'][],
@@ -116,8 +116,8 @@ export function* search(
   const rival = startCompetingBranch(chain.final());
   let finding: Finding | null = null;
 
-  yield* walk(source, branch, rival, (nodes) => {
-    const verdicts = nodes.map((node) => compare(chain, rival, node));
+  yield* walkBranch(source, branch, rival, (nodes) => {
+    const verdicts = nodes.map((node) => compareWithMain(chain, rival, node));
     const verdict = wanted.find((each) => verdicts.includes(each));
     if (verdict !== undefined) finding = { fork: rival.fork!.node, verdict };
     return finding !== null;

@@ -14,7 +14,10 @@ export interface Executed {
   readonly state: StateStore;
 }
 
-/** The blocks from `fork` to `tip` must already be queued for writing. */
+/**
+ * Emits the batch that commits a deep fork as the main chain. The blocks from `fork` to `tip` must already be queued
+ * for writing.
+ */
 export function switchBranch(
   machine: Machine,
   { fork, tip, restart }: { fork: HeaderNode; tip: HeaderNode; restart: Executed },

@@ -12,8 +12,8 @@ import type { HeaderBody, SignedHeader } from '../../protocol/types.ts';
 import { transactionGindex } from './answer.ts';
 import { isSignedBy } from './scope.ts';
 
-/** Returns null if the block contains these transactions and the member signed them. */
-export function checkOwn(
+/** Verifies that the block contains these transactions and that the member signed them; null if so. */
+export function checkOwnTransactions(
   { transactionsRoot }: HeaderBody,
   own: readonly ProvenTransaction[],
   account: number,
@@ -28,17 +28,23 @@ export function checkOwn(
   return null;
 }
 
-/** Returns null if the facts match the header. Receipts are sent in full, so none can be omitted. */
+/**
+ * Verifies a block's facts against its header; null if they match. Receipts are sent in full, so none can be omitted.
+ */
 export function checkFacts({ header }: SignedHeader, facts: BlockFacts, account: number): Violation | null {
   // The container mirrors the receipts, with omitted lists replaced by their roots, so its root is the same.
   if (!equalBytes(ReceiptFacts.hashTreeRoot(facts.receipts), header.body.receiptsRoot)) {
     return violation('PEER_PROOF', 'the receipts do not match the header');
   }
-  return checkOwn(header.body, facts.own, account);
+  return checkOwnTransactions(header.body, facts.own, account);
 }
 
 /** The execution of a block run by other nodes: roots are taken from the header, the rest is proven against them. */
-export function executionOf({ header }: SignedHeader, facts: BlockFacts, state: StateStore): Execution {
+export function buildProvenExecution(
+  { header }: SignedHeader,
+  facts: BlockFacts,
+  state: StateStore,
+): Execution {
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = header.body;
   return {
     state,

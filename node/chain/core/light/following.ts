@@ -20,7 +20,7 @@ import { buildLocator, chooseRequestStart } from '../locator.ts';
 import { PENALTY } from '../penalties.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import { claimsFarAbove } from '../sync-status.ts';
-import { checkFacts, checkOwn, executionOf } from './check.ts';
+import { buildProvenExecution, checkFacts, checkOwnTransactions } from './check.ts';
 import { avoidPeer, hasPruned, listBestPeers, readSyncStatus } from './full-peers.ts';
 import {
   type FullPeer,
@@ -42,7 +42,10 @@ export function followWaitMs({ genesis }: Pick<ChainRules, 'genesis'>): number {
 
 const FAILURE_BACKOFF_MS = 2000;
 const IDLE_POLL_MS = 500;
-/** A peer that sends just above the floor could hold the node for many minutes, so another one is asked after this. */
+/**
+ * The wait for an answer before a second peer is asked too. Without it, a peer that sends just fast enough to avoid the
+ * timeout could delay the node for many minutes.
+ */
 export const FIRST_PATIENCE_MS = 60_000;
 const MAX_PATIENCE_MS = 240_000;
 
@@ -213,7 +216,7 @@ function importBlock(
       throw notStoredError(`the state after block ${node.height}`);
     },
   });
-  const execution = executionOf(signed, facts, unknown);
+  const execution = buildProvenExecution(signed, facts, unknown);
   chain.addExecution(node, execution);
 
   const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
@@ -270,7 +273,7 @@ function crossCheck(
   { peer, account }: PendingFollow,
   { node, own }: { node: HeaderNode; own: readonly ProvenTransaction[] },
 ): boolean {
-  const wrong = checkOwn(node.signed.header.body, own, account);
+  const wrong = checkOwnTransactions(node.signed.header.body, own, account);
   if (wrong !== null) {
     penalise(machine, peer, PENALTY.fatal, wrong);
     return false;

@@ -37,7 +37,7 @@ export function createFullPeer(peer: string): FullPeer {
 
 export const hasPruned = (peer: FullPeer, best: HeaderNode): boolean => hasPrunedBlock(peer, best.height + 1);
 
-/** Lower is better; infinite: the peer has proven that asking it is useless. */
+/** Ranks a peer as a source of blocks. Lower is better, and infinite means that it has pruned the next block. */
 function rankPeer({ chain, now }: LightMachine, peer: FullPeer): number {
   const best = chain.bestHeader();
   if (hasPruned(peer, best)) return peer.isDoubted ? 3 : Number.POSITIVE_INFINITY;

@@ -17,7 +17,9 @@ import type { Claimant } from '../sync-status.ts';
 /** The known data of a block. `execution.state` is a placeholder until `hasState`. */
 export interface LightBlock {
   readonly node: HeaderNode;
-  /** Null for the block that a restart begins from, whose facts are on disk. */
+  /**
+   * The proven receipts and own transactions; null for the block that a restart begins from, whose facts are on disk.
+   */
   readonly facts: BlockFacts | null;
   /** The header with this node's own transactions. */
   readonly block: Block;
@@ -93,7 +95,9 @@ export interface LightMachine {
   lastPeer: string;
   /** How long a `follow` answer may take before another peer is asked as well. */
   patienceMs: number;
-  /** Monotonic time since which a better chain is known and `follow` has brought nothing; null: it has. */
+  /**
+   * Monotonic time since which a better chain is known and `follow` has brought nothing; null while there is progress.
+   */
   stalledSinceMs: number | null;
   now: Now;
   effects: Effect[];

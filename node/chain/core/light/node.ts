@@ -18,7 +18,7 @@ import { createDeepForks } from '../deep-fork/downloads.ts';
 import type { AbandonedBranch, CoreEvent } from '../events.ts';
 import type { HeaderArchive } from '../header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
-import { noStats } from '../machine.ts';
+import { createStats } from '../machine.ts';
 import { createMempool } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import { createReorgedTransactions } from '../reorged-transactions.ts';
@@ -147,7 +147,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     abandoned: options.abandoned ?? [],
     avoidedUntilMs: new Map(),
     rng,
-    stats: noStats(),
+    stats: createStats(),
     accountKey,
     peers: new Map(),
     blocks: new Map([[begin.idHex, { ...first, hasState: height === 0, reportedBy: null }]]),
@@ -192,7 +192,7 @@ function createQueryView({ chain, blocks }: LightMachine): Chain {
 function handle(machine: LightMachine, event: CoreEvent): void {
   switch (event.type) {
     case 'peerUp':
-      // Waiting behind the others' pruning was no stall of the line, and this peer may have the blocks.
+      // Reset the stall timer if other peers have pruned the needed blocks: this one may have them.
       if (readSyncStatus(machine).gap !== null) machine.stalledSinceMs = null;
       machine.peers.set(event.peer, createFullPeer(event.peer));
       return;
@@ -223,8 +223,8 @@ function handle(machine: LightMachine, event: CoreEvent): void {
 }
 
 /**
- * Full nodes prove the state of their tip only. Far behind it, blocks are stored without a state, as after a restart,
- * and without a notice, whose listeners need one.
+ * Advances and stores the chain while the node is far behind. Full nodes prove only their tip's state, so these blocks
+ * have none, and listeners, which need a state, are not notified.
  */
 function catchUp(machine: LightMachine): void {
   const { chain } = machine;
@@ -234,7 +234,7 @@ function catchUp(machine: LightMachine): void {
   const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
   const { execution } = machine.blocks.get(chain.tip().idHex)!;
   Object.assign(execution, { state: createMemberState(machine.members, chain.rules.genesisRoot) });
-  settle(machine, blocks, []);
+  updatePool(machine, blocks, []);
   persist(machine, blocks);
 }
 
@@ -255,7 +255,7 @@ function advance(machine: LightMachine): void {
 
   if (connected.length + corrected.length > 0) {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
-    settle(machine, [...corrected, ...blocks], disconnected);
+    updatePool(machine, [...corrected, ...blocks], disconnected);
     emitTipChange(machine, [...corrected, ...blocks], disconnected);
   }
 
@@ -270,7 +270,7 @@ function advance(machine: LightMachine): void {
 }
 
 /** Removes included transactions from the mempool, and re-adds those of disconnected blocks. */
-function settle(
+function updatePool(
   machine: LightMachine,
   connected: readonly LightBlock[],
   disconnected: readonly HeaderNode[],
@@ -283,14 +283,14 @@ function settle(
       mempool.release(transaction);
       const { state } = chain.execution(chain.tip());
       const at = { state, clockMs: clockMs(machine), nowMs: now.wallMs };
-      left.readmitted(transaction, mempool.add(transaction, at));
+      left.recordReadmission(transaction, mempool.add(transaction, at));
     }
   }
 
   for (const { block } of connected) {
     for (const transaction of block.transactions) {
       mempool.include(transaction);
-      left.included(transaction);
+      left.recordInclusion(transaction);
     }
   }
 
@@ -335,13 +335,16 @@ function emitTipChange(
   emit(machine, { type: 'notify', notice: { type: 'tip', connected, disconnected, finalHeight } });
 }
 
-/** Runs at the event after a batch, because the store reads the batch's facts from `blocks`. */
+/**
+ * Drops old blocks from memory. Runs at the event after a batch, because the store reads the batch's facts from
+ * `blocks`.
+ */
 function pruneBlocks(machine: LightMachine): void {
   const { chain, blocks } = machine;
   if (machine.trimmedAtBatch === machine.nextBatch) return;
   machine.trimmedAtBatch = machine.nextBatch;
 
-  chain.forget();
+  chain.prune();
   const recent = chain.tip().height - RECENT_BLOCKS;
   const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);
   for (const [idHex, { node }] of blocks) if (node.height < lowest) blocks.delete(idHex);

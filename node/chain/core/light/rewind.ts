@@ -7,7 +7,7 @@ import type { SignedHeader } from '../../protocol/types.ts';
 import { MAX_HEADERS } from '../../protocol/wire.ts';
 import { mayWin } from '../deep-fork/competing-branch.ts';
 import type { DownloadOutcome, Source, Task } from '../deep-fork/downloads.ts';
-import { requestStatus, search } from '../deep-fork/search.ts';
+import { requestStatus, searchBranch } from '../deep-fork/search.ts';
 import { describeAbandonedBranch } from '../deep-fork/switch.ts';
 import { emit, type LightMachine } from './machine.ts';
 
@@ -17,7 +17,7 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<D
   if (claim === null) return 'failed';
   if (!mayWin(chain, claim)) return 'done';
 
-  const finding = yield* search(source, { claim, limit: MAX_HEADERS }, ['better']);
+  const finding = yield* searchBranch(source, { claim, limit: MAX_HEADERS }, ['better']);
   if (finding === null) return 'failed';
 
   const { fork } = finding;
@@ -41,7 +41,10 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<D
   return 'done';
 }
 
-/** Long enough to catch up on the better branch; after it the old one is accepted again, in case no peer has the other. */
+/**
+ * How long an abandoned branch is refused, so that the node can catch up on the better one. It is then accepted again,
+ * in case no peer has the better one.
+ */
 const AVOID_MS = 30 * 60_000;
 
 /** Whether a header begins a branch that was just abandoned. A peer that is still on it would lead the node back. */

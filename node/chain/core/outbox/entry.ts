@@ -5,9 +5,9 @@ import { type Violation, violation } from '../../market/violation.ts';
 import type { Transaction } from '../../protocol/types.ts';
 
 /**
- * `waiting`: in no block, and offered to peers. `expired`: its window closed first. `invalid`: it broke a rule, or
- * another transaction took its slot. `unknown`: its window closed, and this node cannot see whether a block included it.
- * The positions are stored on disk.
+ * The states of an entry. `waiting`: in no block, and offered to peers. `expired`: its window closed first. `invalid`:
+ * it broke a rule, or another transaction took its slot. `unknown`: its window closed, and this node cannot see whether
+ * a block included it. The positions are stored on disk.
  */
 export const OUTBOX_STATUSES = ['waiting', 'included', 'final', 'expired', 'invalid', 'unknown'] as const;
 export type OutboxStatus = (typeof OUTBOX_STATUSES)[number];

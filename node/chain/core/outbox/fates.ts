@@ -34,7 +34,7 @@ export function onNotice(machine: OutboxMachine, notice: Notice): void {
   for (const { node, block } of notice.connected) noteBlock(machine, node, block.transactions);
 }
 
-/** This node's miner found that a transaction breaks a rule. Expiry is left to the review. */
+/** Records that the core dropped a transaction for breaking a rule. `reviewEntry` handles expiry. */
 function onDropped(machine: OutboxMachine, transaction: Transaction, refusal: Violation): void {
   const entry = machine.entries.get(transactionIdHex(transaction));
   if (entry?.status !== 'waiting' || refusal.code === 'TX_EXPIRED') return;
@@ -62,7 +62,10 @@ function noteBlock(machine: OutboxMachine, block: HeaderNode, transactions: read
   }
 }
 
-/** Older miners drop a cancellation that reaches them before its order, so it is offered again once that is in the book. */
+/**
+ * Makes a cancellation due for another offer once its order is in a block. Older miners drop one that reaches them
+ * before its order.
+ */
 function hastenCancel({ slots }: OutboxMachine, { body }: Transaction): void {
   if (kindOf(body) !== 'order' && kindOf(body) !== 'reveal') return;
 
@@ -70,7 +73,10 @@ function hastenCancel({ slots }: OutboxMachine, { body }: Transaction): void {
   if (cancel !== undefined) cancel.offeredMs = null;
 }
 
-/** All decrees share one series of numbers, whatever their kind and window. */
+/**
+ * Invalidates the own decrees whose number a mined decree has taken. All decrees share one series of numbers, whatever
+ * their kind and window.
+ */
 function displaceDecrees(machine: OutboxMachine, mined: Transaction, block: HeaderNode): void {
   const clockMs = readClockAfter(machine.core.chain, block.height - 1) ?? 0;
 
@@ -82,7 +88,7 @@ function displaceDecrees(machine: OutboxMachine, mined: Transaction, block: Head
     // A decree whose window had closed has expired, whichever takes its number afterwards.
     if (clockMs >= entry.closesAtMs) continue;
 
-    // A refusal that rests on no block must not come to rest on one, or a reorganisation would undo it.
+    // Do not tie an entry that was already refused to this block: a reorganisation would then revive it.
     if (entry.status === 'invalid' && entry.block === null) continue;
 
     // The same decree took effect with other regulators' signatures, so nobody must be told to repeat it.
@@ -101,7 +107,7 @@ function displace(machine: OutboxMachine, entry: Entry, block: HeaderNode): void
   machine.effects.push({ type: 'notify', notice });
 }
 
-/** `transactions` is null if the block is unreadable. */
+/** Searches a block from disk for entries. `transactions` is null if the block is unreadable. */
 export function onBlockLoaded(machine: OutboxMachine, transactions: readonly Transaction[] | null): void {
   const { chain } = machine.core;
   const node = machine.loading!;

@@ -117,7 +117,7 @@ export interface OutboxMachine {
   stableHeight: number;
 
   readonly peers: Map<string, OfferQueue>;
-  /** Negative, because the core numbers its own requests from 1. */
+  /** The id of the next offer. It is negative, because the core numbers its own requests from 1. */
   nextRequestId: number;
 
   now: Now;
@@ -125,12 +125,17 @@ export interface OutboxMachine {
   coreWakeMs: number;
 }
 
-/** Losing one of these costs money, and each can exist only once per step or order: they are never refused for room. */
+/**
+ * The kinds that a full outbox still accepts. Losing one costs money, and each can exist only once per step or order.
+ */
 const URGENT_KINDS: ReadonlySet<TransactionKind> = new Set(['reading', 'reveal', 'cancel']);
 
 export const isUrgent = ({ body }: Pick<Transaction, 'body'>): boolean => URGENT_KINDS.has(kindOf(body));
 
-/** A reveal that leaves before its window opens would show the order to those who can still bid against it. */
+/**
+ * Whether an entry is a reveal whose window has not opened. Sending it would show the order to those who can still bid
+ * against it.
+ */
 export function isHeldBack({ core }: OutboxMachine, entry: OutboxEntry): boolean {
   return kindOf(entry.transaction.body) === 'reveal' && core.clockMs() < entry.opensAtMs;
 }
@@ -178,17 +183,17 @@ export function updateEntry(
   indexEntry(machine, entry);
 
   machine.unsaved.entries.add(entry);
-  // Other changes follow from the chain again. This one must not be forgotten: the sender may replace the transaction.
+  // Sync a refusal, since the sender may replace the transaction. A restart derives other changes from the chain.
   if (change.status === 'invalid') machine.unsaved.sync = true;
 
-  // Its caller gets an error, so no promise is broken, and the request may be made again.
+  // A caller that is still waiting gets the refusal as its answer. It needs no warning, and may reuse its request id.
   const submission = machine.submissions.get(entry);
   if (submission === undefined || findRefusal(machine, entry, submission) === null) return;
   entry.hasClient = false;
   if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
 }
 
-/** Why a submission fails. A full node has made its promise once the entry is saved. */
+/** Says why a submission fails; null if it does not. On a full node, it cannot fail once its entry is saved. */
 export function findRefusal(
   { isLight }: OutboxMachine,
   entry: Entry,
@@ -243,7 +248,7 @@ export function stepCore(machine: OutboxMachine, event: CoreEvent): Violation | 
 }
 
 /** The context in which the mempool judges a transaction now. */
-export function describeTip({ core, now }: OutboxMachine) {
+export function buildAdmissionContext({ core, now }: OutboxMachine) {
   const { state } = core.chain.execution(core.chain.tip());
   return { state, clockMs: core.clockMs(), nowMs: now.wallMs };
 }

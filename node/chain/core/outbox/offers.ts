@@ -15,8 +15,8 @@ import { isSignedBy } from '../light/scope.ts';
 import { SLOT_PENDING } from '../mempool.ts';
 import { PENALTY } from '../penalties.ts';
 import {
+  buildAdmissionContext,
   canOffer,
-  describeTip,
   type Entry,
   isUrgent,
   type OfferQueue,
@@ -45,7 +45,7 @@ export function seesInclusion({ options }: OutboxMachine, { body }: Transaction)
 /** Puts an entry into this node's mempool; a full node then gossips it. Returns whether it is there. */
 export function admit(machine: OutboxMachine, { transaction, idHex }: Entry): boolean {
   const { mempool } = machine.core;
-  const at = describeTip(machine);
+  const at = buildAdmissionContext(machine);
   if (mempool.get(idHex) !== undefined) return true;
 
   if (!machine.isLight) return stepCore(machine, { type: 'submit', requestId: 0, transaction }) === null;
@@ -58,7 +58,10 @@ export function offerFirst(machine: OutboxMachine, entry: Entry): void {
   else offer(machine, entry);
 }
 
-/** A full node asks all its peers. A light node asks one after the other, to spare its line. */
+/**
+ * Queues an entry for peers. A full node offers it to all of them; a light node to one after the other, to spare its
+ * line.
+ */
 export function offer(machine: OutboxMachine, entry: Entry): void {
   entry.offeredMs = machine.now.monoMs;
 
@@ -70,7 +73,10 @@ export function offer(machine: OutboxMachine, entry: Entry): void {
   }
 }
 
-/** Returns false if every peer has been asked. */
+/**
+ * Queues an entry for the most reliable peer that has not been asked in this round. Returns false if every peer has
+ * been asked.
+ */
 function offerToNextPeer({ peers }: OutboxMachine, entry: Entry): boolean {
   const fresh = [...peers.values()].filter(({ peer }) => !entry.asked.includes(peer));
   const [chosen] = fresh.sort((a, b) => a.failures - b.failures);
@@ -85,11 +91,11 @@ export function queueRelayed({ queued }: OfferQueue, transaction: Transaction): 
   if (queued.size < MAX_RELAYED) queued.set(transactionIdHex(transaction), transaction);
 }
 
-/** A peer that connects has missed the gossip: it is offered the outbox, and then the rest of the mempool. */
+/** Offers a new peer what it has missed of the gossip: the outbox, and then the rest of the mempool. */
 export function onPeerUp(machine: OutboxMachine, peer: string): void {
   if (machine.peers.has(peer)) return;
 
-  // Any delay would last for ever while a paced clock stands.
+  // Offer at once: a delay would never end while a testnet's clock is paused.
   const restUntilMs = machine.now.monoMs;
   const queue: OfferQueue = { peer, queued: new Map(), sent: null, failures: 0, restUntilMs };
   machine.peers.set(peer, queue);
@@ -177,7 +183,7 @@ export function onOfferAnswer(machine: OutboxMachine, requestId: number, bytes: 
   }
 }
 
-/** Null for each transaction that the peer took; null altogether if the response is malformed. */
+/** Decodes a `submit` response into a refusal, or null, for each transaction. Returns null if it is malformed. */
 function readVerdicts(bytes: Uint8Array, count: number): (Violation | null)[] | null {
   const results = decode(SubmitAnswer, bytes);
   if (results?.length !== count) return null;
@@ -190,8 +196,8 @@ function readVerdicts(bytes: Uint8Array, count: number): (Violation | null)[] | 
 }
 
 /**
- * Peers can refuse a transaction only while its sender awaits the answer. Once it is acknowledged, the chain alone
- * decides. `verdict` is undefined if the peer did not answer.
+ * Applies a peer's verdict to an entry. Peers can refuse a transaction only while its sender awaits the answer. Once it
+ * is acknowledged, the chain alone decides. `verdict` is undefined if the peer did not answer.
  */
 function noteVerdict(
   machine: OutboxMachine,

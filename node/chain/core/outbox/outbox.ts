@@ -54,7 +54,7 @@ export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
       listWaiting: () => [...machine.waiting],
       findRequest: (id) => machine.requests.get(id),
     },
-    mempool: addWaiting(machine),
+    mempool: createMempoolView(machine),
     step(event, now) {
       machine.now = now;
       machine.effects = [];
@@ -142,7 +142,7 @@ function handle(machine: OutboxMachine, event: CoreEvent, relayed: Relayed): voi
  * The mempool as queries and roles see it: with the waiting entries that it lacks, because they are being saved or it is
  * full. Whoever picks a sequence number from it thus counts the outbox too.
  */
-function addWaiting(machine: OutboxMachine): Mempool {
+function createMempoolView(machine: OutboxMachine): Mempool {
   const { mempool } = machine.core;
   const asPending = ({ transaction, idHex, acceptedMs }: Entry): PendingTransaction => ({
     transaction,

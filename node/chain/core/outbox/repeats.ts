@@ -11,7 +11,7 @@ import { isDecree } from '../../protocol/kinds.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import { type PendingTransaction, TRANSIENT_VIOLATIONS } from '../mempool.ts';
-import { canOffer, describeTip, isUrgent, type OutboxMachine, stepCore } from './machine.ts';
+import { buildAdmissionContext, canOffer, isUrgent, type OutboxMachine, stepCore } from './machine.ts';
 import { admit, noteRefusal, offer, queueRelayed } from './offers.ts';
 
 /** The interval between the offers of one transaction doubles this often. */
@@ -24,7 +24,7 @@ function inclusionMs({ core }: OutboxMachine): number {
   return 2 * core.chain.rules.genesis.params.spacingMs + DEFAULT_LIMITS.rebuildMs;
 }
 
-/** A light node cannot tell, and assumes that it had. */
+/** Whether the tip's block had room for more transactions. A light node cannot tell, and assumes so. */
 function hadRoom({ core: { chain }, isLight }: OutboxMachine): boolean {
   const { maxBlockTransactions, maxBlockBytes } = chain.rules.genesis.params;
   const transactions = isLight ? [] : (chain.block(chain.tip().idHex)?.transactions ?? []);
@@ -38,7 +38,7 @@ function findLastingViolation({ options }: OutboxMachine, { body }: Transaction)
   return broken === null || TRANSIENT_VIOLATIONS.has(broken.code) ? null : broken;
 }
 
-/** Call it once for each new tip. */
+/** Offers the waiting entries again whose interval has passed. Call it once for each new tip. */
 export function repeatOffers(machine: OutboxMachine): void {
   const { core, now } = machine;
   if (machine.waiting.size === 0) return;
@@ -68,13 +68,14 @@ export function repeatOffers(machine: OutboxMachine): void {
 }
 
 /**
- * A light node passes this verdict on to its client, so the transaction must stay out of the mempool. Decrees and the
- * urgent kinds may depend on a transaction that is still on its way.
+ * Checks another node's transaction before it enters the mempool: a light node passes a refusal on to its client, so a
+ * refused one must not be mined. Decrees and urgent kinds always pass, because they may depend on a transaction that is
+ * still on its way.
  */
-function refuseFirstOffer(machine: OutboxMachine, transaction: Transaction): Violation | null {
+function checkFirstOffer(machine: OutboxMachine, transaction: Transaction): Violation | null {
   if (isUrgent(transaction) || isDecree(kindOf(transaction.body))) return null;
 
-  const unfit = machine.core.mempool.check(transaction, describeTip(machine));
+  const unfit = machine.core.mempool.check(transaction, buildAdmissionContext(machine));
   if (unfit !== null) return unfit;
 
   // A duplicate may be this very transaction, in a block.
@@ -100,7 +101,7 @@ export function relay(machine: OutboxMachine, transaction: Transaction, relayed:
   const pauseMs = inclusionMs(machine) / 2;
   const isFirstOffer = now.wallMs < firstSeenMs + pauseMs;
 
-  const foreseen = isFirstOffer && pending === undefined ? refuseFirstOffer(machine, transaction) : null;
+  const foreseen = isFirstOffer && pending === undefined ? checkFirstOffer(machine, transaction) : null;
   const refusal = foreseen ?? stepCore(machine, { type: 'submit', requestId: 0, transaction });
   if (refusal !== null || isFirstOffer) return refusal;
 

@@ -8,9 +8,9 @@ import type { CoreEvent } from '../events.ts';
 import { findWindow, SLOT_INCLUDED, SLOT_PENDING } from '../mempool.ts';
 import {
   addEntry,
+  buildAdmissionContext,
   canOffer,
   createBatch,
-  describeTip,
   type Entry,
   findRefusal,
   forgetRequest,
@@ -47,7 +47,7 @@ export function onSubmit(
   if (pending !== undefined) return void pending.requestIds.push(requestId);
   if (known?.status === 'waiting') return answer(machine, requestId, idHex, null);
 
-  const at = describeTip(machine);
+  const at = buildAdmissionContext(machine);
   const refusal = checkSubmission(machine, transaction, core.mempool.check(transaction, at));
   if (refusal !== null) return answer(machine, requestId, idHex, refusal);
 
@@ -163,7 +163,7 @@ function release(machine: OutboxMachine, entry: Entry): void {
 /** Answers the submissions that are decided. */
 export function answerDue(machine: OutboxMachine): void {
   for (const [entry, submission] of machine.submissions) {
-    const refusal = decide(machine, entry, submission);
+    const refusal = decideAnswer(machine, entry, submission);
     if (refusal === undefined) continue;
 
     machine.submissions.delete(entry);
@@ -171,8 +171,12 @@ export function answerDue(machine: OutboxMachine): void {
   }
 }
 
-/** Undefined: not decided yet. */
-function decide(machine: OutboxMachine, entry: Entry, submission: Submission): Violation | null | undefined {
+/** Decides a submission's answer: the refusal, null to acknowledge it, or undefined to keep waiting. */
+function decideAnswer(
+  machine: OutboxMachine,
+  entry: Entry,
+  submission: Submission,
+): Violation | null | undefined {
   const dropped = findRefusal(machine, entry, submission);
   if (dropped !== null) {
     // A restart must not revive a transaction whose sender was told that it is refused.

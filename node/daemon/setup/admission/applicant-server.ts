@@ -7,7 +7,7 @@ import { bodyRoot, decode, kindOf, payloadOf } from '../../../chain/protocol/cod
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { parseAddress } from '../../../platform/p2p/addresses/addresses.ts';
 import type { Membership } from '../../../platform/p2p/interface.ts';
-import { KeyProofs, provenKeys } from '../../../platform/p2p/membership/credentials.ts';
+import { KeyProofs, listProvenKeys } from '../../../platform/p2p/membership/credentials.ts';
 import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { createMemberFinder } from '../../roles/member/own-member.ts';
 import { checkNext } from '../../store/chain/next-block.ts';
@@ -108,7 +108,7 @@ export async function answerApplicant(
   const proofs = request === null ? null : decode(KeyProofs, fromHex(request.proofs)!);
   if (request === null || proofs === null) return null;
 
-  const keys = provenKeys(server, proofs, { from, to: server.peerId });
+  const keys = listProvenKeys(server, proofs, { from, to: server.peerId });
   if (keys.length === 0) return refusal('the request is not signed for this community');
 
   if (request.type === 'register') return register(server, keys, request.transaction);

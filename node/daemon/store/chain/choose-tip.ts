@@ -1,7 +1,7 @@
 /** Fork choice among the stored branches at start-up. */
 import type { Finality } from '../../../chain/consensus/finality.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { branch } from '../../../chain/core/block-tree.ts';
+import { listBranch } from '../../../chain/core/block-tree.ts';
 import type { AbandonedBranch } from '../../../chain/core/events.ts';
 import type { CommitRecord } from '../../../platform/storage/commit.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
@@ -117,5 +117,5 @@ export function witnessBranch(
   if (justified <= finality.justifiedHeight(tip)) return [];
 
   const fork = findCommonAncestor(justifier, tip);
-  return fork.height < Math.max(justified, snapshotHeight) ? [] : branch(justifier, fork).reverse();
+  return fork.height < Math.max(justified, snapshotHeight) ? [] : listBranch(justifier, fork).reverse();
 }

@@ -1,7 +1,7 @@
 /** Replaces a light node's corrupt record of an old block. */
 
 import { ifReadable } from '../../../chain/core/header-archive.ts';
-import { checkFacts, executionOf } from '../../../chain/core/light/check.ts';
+import { buildProvenExecution, checkFacts } from '../../../chain/core/light/check.ts';
 import type { LightCore } from '../../../chain/core/light/node.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import { decode, encode } from '../../../chain/protocol/codec.ts';
@@ -34,7 +34,7 @@ export async function refetchFacts(
   // A migration skips corrupt records.
   const entries = indexEntries(height, {
     block: { transactions: facts.own.map(({ transaction }) => transaction) },
-    receipts: executionOf(node.signed, facts, state).receipts,
+    receipts: buildProvenExecution(node.signed, facts, state).receipts,
   });
 
   await store.write([...entries, putHeader(node.signed), { type: 'put', key: receiptsKey(node.id), value }], {

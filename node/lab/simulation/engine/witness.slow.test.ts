@@ -120,7 +120,7 @@ it("a light node's chain without bodies survives the execution of the side block
   add([trunk[0]!, ...shared, ...own, ...stalled]);
   chain.advance(() => true);
   add([witness, ...mineOn(witness, [6, 6, 6, 6])]);
-  chain.forget();
+  chain.prune();
   expect(chain.advance(() => true).invalid).toEqual([]);
   expect(chain.tip().idHex).toBe(stalled.at(-1)!.node.idHex);
 });

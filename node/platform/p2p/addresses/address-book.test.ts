@@ -19,7 +19,7 @@ function setUp(seeds: string[] = [], stored: string[] = []) {
   return { state, book };
 }
 
-const due = (book: AddressBook) => book.due().map(({ address }) => address.text);
+const due = (book: AddressBook) => book.listDue().map(({ address }) => address.text);
 
 describe('address book', () => {
   it('offers seeds and saved addresses, but never itself', () => {
@@ -32,22 +32,22 @@ describe('address book', () => {
     const { book, state } = setUp([at(1)], [at(2)]);
     const pauses = (text: string): number[] =>
       Array.from({ length: 7 }, () => {
-        const entry = book.due().find(({ address }) => address.text === text)!;
-        book.attempt(entry);
+        const entry = book.listDue().find(({ address }) => address.text === text)!;
+        book.recordAttempt(entry);
         const start = state.nowMs;
         while (!due(book).includes(text)) state.nowMs += 500;
         return state.nowMs - start;
       });
     expect(pauses(at(1))).toEqual([1_000, 2_000, 4_000, 8_000, 8_000, 8_000, 8_000]);
     expect(pauses(at(2))).toEqual([1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
-    book.settle(ids[2]!);
+    book.markStable(ids[2]!);
     expect(pauses(at(2))[0]).toBe(1_000);
   });
 
   it('makes all addresses due again on demand, except foreign peers', () => {
     const { book } = setUp([at(1)], [at(2)]);
-    for (const entry of book.due()) book.attempt(entry);
-    book.foreign(ids[2]!);
+    for (const entry of book.listDue()) book.recordAttempt(entry);
+    book.markOtherChain(ids[2]!);
     expect(due(book)).toEqual([]);
     book.retryAll();
     expect(due(book)).toEqual([at(1)]);
@@ -58,7 +58,7 @@ describe('address book', () => {
     expect(book.learn([at(1), at(1), 'broken', at(0)], false)).toBe(1);
     for (let i = 0; i < 8; i++) {
       state.nowMs += 1_000_000;
-      for (const entry of book.due()) book.attempt(entry);
+      for (const entry of book.listDue()) book.recordAttempt(entry);
     }
     state.nowMs += 1_000_000;
     expect(due(book)).toEqual([at(2)]);
@@ -67,7 +67,7 @@ describe('address book', () => {
   it('shares and saves only self-advertised addresses, and saves only changes', () => {
     const { book, state } = setUp();
     book.learn([at(1)], false);
-    book.own(ids[2]!, ['/ip4/10.0.0.2/tcp/9000', at(3), '/ip4/127.0.0.1/tcp/9000'], false);
+    book.recordAdvertised(ids[2]!, ['/ip4/10.0.0.2/tcp/9000', at(3), '/ip4/127.0.0.1/tcp/9000'], false);
     expect(book.share(32, ids[5]!, false)).toEqual([at(2, 2)]);
     expect(book.share(32, ids[2]!, false)).toEqual([]);
     book.flush();
@@ -77,7 +77,7 @@ describe('address book', () => {
 
   it('shares loopback addresses only with peers on this machine', () => {
     const { book } = setUp();
-    book.own(ids[2]!, ['/ip4/127.0.0.1/tcp/9000'], true);
+    book.recordAdvertised(ids[2]!, ['/ip4/127.0.0.1/tcp/9000'], true);
     expect(book.share(32, ids[5]!, false)).toEqual([]);
     expect(book.share(32, ids[5]!, true)).toHaveLength(1);
   });
@@ -89,7 +89,7 @@ describe('address book', () => {
       false,
     );
     expect(due(book)).toHaveLength(3);
-    book.own(ids[1]!, [at(1, 9)], false);
+    book.recordAdvertised(ids[1]!, [at(1, 9)], false);
     expect(due(book)).toHaveLength(3);
     expect(due(book)).toContain(at(1, 9));
   });
@@ -102,7 +102,7 @@ describe('address book', () => {
     const options = { selfId: ids[0]!, seeds: [at(1)], port: { load: fail, save: fail } };
     const log = (_level: string, message: string) => void logs.push(message);
     const book = createAddressBook({ ...options, log, now: () => 0, random: () => 0.5 });
-    book.own(ids[1]!, [at(1)], false);
+    book.recordAdvertised(ids[1]!, [at(1)], false);
     book.flush();
     expect(due(book)).toEqual([at(1)]);
     expect(logs).toEqual(['cannot load the address book; using the seeds', 'address book not saved']);

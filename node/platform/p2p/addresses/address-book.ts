@@ -11,9 +11,12 @@ const FORGET_AFTER_FAILURES = 6;
 const FIRST_BACKOFF_MS = 1_000;
 const LAST_BACKOFF_MS = 30_000;
 const LAST_SEED_BACKOFF_MS = 8_000;
-/** A larger number would draw the light nodes' spare connections to the few full nodes. */
+/**
+ * How many full nodes lead a shared list. A larger number would draw the light nodes' spare connections to the few full
+ * nodes.
+ */
 const FULL_SHARED_FIRST = 2;
-/** Each such dial costs a handshake. */
+/** The pause for an address at which another peer keeps answering. Each such dial costs a handshake. */
 const WRONG_PEER_BACKOFF_MS = 120_000;
 const FOREIGN_BACKOFF_MS = 600_000;
 
@@ -25,7 +28,7 @@ export interface BookEntry {
   /** Why the peer is not connected, if it is not. */
   readonly lastResult: DialResult;
   readonly failures: number;
-  /** Null until the peer has identified itself. */
+  /** Whether the peer is a full node; null until it has identified itself. */
   readonly isFull: boolean | null;
   /** The address's earliest position in a list that a peer shared. */
   readonly place: number;
@@ -45,29 +48,32 @@ interface Entry extends BookEntry {
 
 export interface AddressBook {
   /** Entries whose back-off has passed, fewest failures first, otherwise in random order. */
-  due(isCutOff?: boolean): BookEntry[];
+  listDue(isCutOff?: boolean): BookEntry[];
   /** A peer's entries, seeds first, then by fewest failures. */
   entriesOf(peerId: string): BookEntry[];
-  /** Counts the attempt as failed until `settle`, so a peer that drops us at once is not redialled in a tight loop. */
-  attempt(entry: BookEntry): void;
-  reached(entry: BookEntry, peerId: string): void;
-  failed(entry: BookEntry, result: DialResult): void;
+  /**
+   * Records a dial. It counts as failed until `markStable`, so a peer that drops us at once is not redialled in a tight
+   * loop.
+   */
+  recordAttempt(entry: BookEntry): void;
+  recordReached(entry: BookEntry, peerId: string): void;
+  recordFailure(entry: BookEntry, result: DialResult): void;
   /** Adds the entry's host and port without the peer id. */
-  unpin(entry: BookEntry): void;
-  /** Undefined for a seed that turned out to be this node. */
+  addWithoutPeerId(entry: BookEntry): void;
+  /** Finds an address's entry. A seed that turned out to be this node has none. */
   find(address: DialAddress): BookEntry | undefined;
   /** Records the addresses that a connected peer advertised for itself. */
-  own(peerId: string, addresses: readonly string[], fromLoopback: boolean): void;
+  recordAdvertised(peerId: string, addresses: readonly string[], fromLoopback: boolean): void;
   /** Records whether the peer is a full node. */
   classify(peerId: string, isFull: boolean): void;
   /** Records addresses of other peers that a peer shared; returns how many were new. */
   learn(addresses: readonly string[], fromLoopback: boolean, fromPeerId?: string): number;
   /** Marks the address as good, because the peer has stayed connected. */
-  settle(peerId: string): void;
+  markStable(peerId: string): void;
   /** Marks the peer as belonging to another chain. */
-  foreign(peerId: string): void;
+  markOtherChain(peerId: string): void;
   remove(entry: BookEntry): void;
-  /** Begins with up to two full nodes. */
+  /** Lists the addresses to give to a peer, beginning with up to two full nodes. */
   share(limit: number, exceptPeerId: string, toLoopback: boolean): string[];
   /** Makes every address due at once, except those of other chains. */
   retryAll(): void;
@@ -103,40 +109,40 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
   return {
     ...exchangeAddresses(entries, options),
     find: ({ text }) => entries.get(text),
-    due(isCutOff = false) {
-      const ready = shuffled(entries, random).filter((e) => findDueMs(e, isCutOff) <= now());
+    listDue(isCutOff = false) {
+      const ready = shuffled(entries, random).filter((e) => computeDueMs(e, isCutOff) <= now());
       return ready.sort((a, b) => a.failures - b.failures);
     },
     entriesOf: (id) => ofPeer(id).sort((a, b) => Number(b.seed) - Number(a.seed) || a.failures - b.failures),
-    attempt(entry) {
+    recordAttempt(entry) {
       const tried = found(entry);
       if (tried === undefined) return;
       if (tried.failures >= FORGET_AFTER_FAILURES && !tried.seed && !tried.known)
         entries.delete(tried.address.text);
       else backOff(tried, now(), random());
     },
-    reached(entry, peerId) {
+    recordReached(entry, peerId) {
       // A seed without a peer id is the same place as the address that its node announces.
       for (const same of [found(entry), entries.get(entry.address.endpoint)])
         if (same !== undefined) Object.assign(same, { peerId, lastResult: 'closed' });
     },
-    failed(entry, lastResult) {
+    recordFailure(entry, lastResult) {
       const tried = found(entry);
       if (tried === undefined) return;
       if (lastResult === 'wrong-peer-id' && tried.lastResult === lastResult)
         tried.nextDialMs = now() + WRONG_PEER_BACKOFF_MS;
       tried.lastResult = lastResult;
     },
-    unpin({ address, seed }) {
+    addWithoutPeerId({ address, seed }) {
       add(entries, options, parseAddress(address.endpoint)!, { known: false, seed });
     },
-    settle(peerId) {
+    markStable(peerId) {
       for (const entry of ofPeer(peerId)) Object.assign(entry, { failures: 0, lastResult: 'closed' });
     },
     classify(peerId, isFull) {
       for (const entry of ofPeer(peerId)) entry.isFull = isFull;
     },
-    foreign(peerId) {
+    markOtherChain(peerId) {
       for (const entry of ofPeer(peerId)) {
         entry.isFull = false;
         entry.known = false;
@@ -159,10 +165,10 @@ type Entries = Map<string, Entry>;
 function exchangeAddresses(
   entries: Entries,
   options: AddressBookOptions,
-): Pick<AddressBook, 'own' | 'learn' | 'share'> {
+): Pick<AddressBook, 'recordAdvertised' | 'learn' | 'share'> {
   const { random, isMember = () => false } = options;
   return {
-    own(peerId, addresses, fromLoopback) {
+    recordAdvertised(peerId, addresses, fromLoopback) {
       for (const text of addresses.slice(0, 2 * MAX_PER_PEER)) {
         const withId = text.includes('/p2p/') ? text : `${text}/p2p/${peerId}`;
         const address = parseAdvertisedAddress(withId, fromLoopback, isMember(peerId));
@@ -231,8 +237,11 @@ function add(
   return true;
 }
 
-/** A node that is cut off from all full nodes retries those that it knows as often as its seeds. */
-function findDueMs({ isFull, lastResult, dialledMs, nextDialMs }: Entry, isCutOff: boolean): number {
+/**
+ * Returns when an address may be dialled again. A node that is cut off from all full nodes retries those that it knows
+ * as often as its seeds.
+ */
+function computeDueMs({ isFull, lastResult, dialledMs, nextDialMs }: Entry, isCutOff: boolean): number {
   const isUrgent = isCutOff && isFull === true && lastResult !== 'wrong-peer-id';
   return isUrgent ? Math.min(nextDialMs, dialledMs + LAST_SEED_BACKOFF_MS) : nextDialMs;
 }

@@ -14,7 +14,7 @@ export function encodeAddresses(addresses: readonly string[]): Uint8Array {
   );
 }
 
-/** `null` for anything but the canonical encoding of valid UTF-8 texts. */
+/** Decodes a `peers` response; null for anything but the canonical encoding of valid UTF-8 texts. */
 export function decodeAddresses(bytes: Uint8Array): string[] | null {
   try {
     const list = AddressList.deserialize(bytes);

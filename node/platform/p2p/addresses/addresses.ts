@@ -4,7 +4,10 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLru } from '../../util/lru.ts';
 
 const MAX_ADDRESS_CHARS = 256;
-/** A socket does not look up a host that reads as a number, so such a "name" would escape the checks. */
+/**
+ * Matches a DNS address whose last label starts with a letter. A socket does not look up a host that reads as a number,
+ * so such a "name" would escape the checks.
+ */
 const HOST_NAME = /^\/dns[46]?\/(?:[\w-]+\.)*[a-z][\w-]*\.?\//i;
 
 /** A dialable address: host, TCP port and, unless a seed left it out, the peer id. */
@@ -17,7 +20,7 @@ export interface DialAddress {
   readonly loopback: boolean;
 }
 
-/** Peers name the same addresses again and again. */
+/** A cache, because peers name the same addresses again and again. */
 const parsedAddresses = createLru<string, DialAddress>(4096);
 
 /** Parses `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT[/p2p/ID]`; `null` for anything else, or an undialable host. */
@@ -36,7 +39,7 @@ function parseUncached(text: string): DialAddress | null {
     if (host?.value === undefined || tcp?.name !== 'tcp' || rest.length > 0) return null;
     const port = Number(tcp.value);
     if (!Number.isInteger(port) || port < 1 || port > 65_535) return null;
-    if (!dialableHost(host.name, host.value)) return null;
+    if (!isDialableHost(host.name, host.value)) return null;
     if (p2p !== undefined && (p2p.name !== 'p2p' || p2p.value === undefined)) return null;
     const peerId = p2p?.value === undefined ? null : peerIdFromString(p2p.value).toString();
     return {
@@ -70,15 +73,18 @@ export function parseAdvertisedAddress(
   return address.loopback && !fromLoopback ? null : address;
 }
 
-/** Names the relay by id only: each node knows best at which address it reaches that relay. */
-export function relayedAddress(relayId: string, peerId: string): string {
+/**
+ * Builds a peer's address behind a relay. It names the relay by id only: each node knows best at which address it
+ * reaches that relay.
+ */
+export function formatRelayedAddress(relayId: string, peerId: string): string {
   return `/p2p/${relayId}/p2p-circuit/p2p/${peerId}`;
 }
 
 /** The relay in a relayed address of this peer; `null` for any other text. */
-export function relayOf(text: string, peerId: string): string | null {
+export function parseRelayId(text: string, peerId: string): string | null {
   const relayId = text.split('/')[2] ?? '';
-  return text === relayedAddress(relayId, peerId) ? relayId : null;
+  return text === formatRelayedAddress(relayId, peerId) ? relayId : null;
 }
 
 function isLoopback(kind: string, host: string): boolean {
@@ -86,7 +92,7 @@ function isLoopback(kind: string, host: string): boolean {
   return host === (kind === 'ip6' ? '::1' : 'localhost');
 }
 
-function dialableHost(kind: string, host: string): boolean {
+function isDialableHost(kind: string, host: string): boolean {
   if (kind === 'dns' || kind === 'dns4' || kind === 'dns6') return host.length > 0;
   if (kind === 'ip6') return host !== '::' && !/^(?:f[ef]|::ffff:)/i.test(host);
   if (kind !== 'ip4') return false;

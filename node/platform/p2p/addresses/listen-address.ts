@@ -6,8 +6,12 @@ import type { NetworkOptions } from '../interface.ts';
 
 type Resolver = (host: string) => Promise<{ address: string; family: number }>;
 
-/** A name is resolved once, to its first address. Throws P2P_LISTEN_FAILED. */
-export async function listenAddress(host: string, port: number, resolve: Resolver = lookup): Promise<string> {
+/** Builds the multiaddress to listen on. A name is resolved once, to its first address. Throws P2P_LISTEN_FAILED. */
+export async function resolveListenAddress(
+  host: string,
+  port: number,
+  resolve: Resolver = lookup,
+): Promise<string> {
   try {
     const { address, family } = await resolve(bindHost(host) || '0.0.0.0');
     if (address.includes('%')) throw new Error('peers cannot dial a link-local address');
@@ -25,7 +29,7 @@ export async function listenAddress(host: string, port: number, resolve: Resolve
 }
 
 /** The network's addresses according to the `p2p` settings. */
-export async function addressOptions(p2p: {
+export async function resolveAddressOptions(p2p: {
   listen?: boolean | undefined;
   host: string;
   port: number;
@@ -38,6 +42,8 @@ export async function addressOptions(p2p: {
 
   const { host, port, announce, seeds, gateways = [] } = p2p;
   const listen =
-    host === '*' ? [`/ip4/0.0.0.0/tcp/${port}`, `/ip6/::/tcp/${port}`] : await listenAddress(host, port);
+    host === '*'
+      ? [`/ip4/0.0.0.0/tcp/${port}`, `/ip6/::/tcp/${port}`]
+      : await resolveListenAddress(host, port);
   return { listen, announce, seeds, ...(p2p.upnp ? { upnp: { gateways } } : {}) };
 }

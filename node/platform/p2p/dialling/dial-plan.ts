@@ -31,7 +31,10 @@ export interface Census {
   silent: Set<string>;
 }
 
-/** Relayed links fail with their relay and non-members carry no gossip, so neither counts towards a target. */
+/**
+ * Counts the peers towards the targets. It leaves out relayed links, which fail with their relay, and non-members,
+ * which carry no gossip.
+ */
 export function countPeers({ settings, node, admission, links, liveness }: PlanParts): Census {
   const [answering, full, silent] = [new Set<string>(), new Set<string>(), new Set<string>()];
 
@@ -78,7 +81,7 @@ export function listCandidates(parts: PlanParts, census: Census): BookEntry[] {
   }
 
   const isCutOff = census.fullPeers === 0;
-  const due = book.due(isCutOff);
+  const due = book.listDue(isCutOff);
   // Seeds and known full nodes come first, so that unresponsive addresses cannot starve them.
   if (isCutOff) due.sort((a, b) => Number(mayBeFull(b)) - Number(mayBeFull(a)));
 
@@ -92,7 +95,9 @@ export function listCandidates(parts: PlanParts, census: Census): BookEntry[] {
   });
 }
 
-/** A seed counts as a full node until it has identified itself. */
+/**
+ * Whether an address is expected to lead to a full node. A seed counts as a full node until it has identified itself.
+ */
 export const mayBeFull = ({ isFull, seed }: BookEntry): boolean => isFull ?? seed;
 
 export interface DialPlan {
@@ -126,12 +131,12 @@ export function planDials(parts: PlanParts, census: Census): DialPlan {
   fillUp(missing, others);
 
   const isSearching = census.fullPeers === 0 && dials.size === uncounted && !promising.some(isUntried);
-  const [trial] = isSearching ? others.filter(isUnknown).sort(byPromise) : [];
+  const [trial] = isSearching ? others.filter(isUnknown).sort(compareForTrial) : [];
   return { dials: [...dials].slice(0, free), trial };
 }
 
 const isUnknown = ({ isFull }: BookEntry): boolean => isFull === null;
 const isUntried = ({ lastResult }: BookEntry): boolean => lastResult === 'untried';
 
-/** Peers list full nodes first when they share addresses. */
-const byPromise = (a: BookEntry, b: BookEntry): number => a.failures - b.failures || a.place - b.place;
+/** Orders addresses by fewest failures, then by their place in shared lists, where full nodes come first. */
+const compareForTrial = (a: BookEntry, b: BookEntry): number => a.failures - b.failures || a.place - b.place;

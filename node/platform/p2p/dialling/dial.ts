@@ -25,8 +25,9 @@ const lookUpAdvertisedName: LookupFunction = (host, options, done) => {
 };
 
 /**
- * A name from a peer is checked as the socket resolves it, so that it cannot change between check and use. With
- * `force`, libp2p neither returns an open connection to the peer nor joins a dial in progress.
+ * Opens a connection to an entry's address. A name from a peer is checked as the socket resolves it, so that it cannot
+ * change between check and use. With `force`, libp2p neither returns an open connection to the peer nor joins a dial in
+ * progress.
  */
 export function dialEntry(
   node: Node,

@@ -42,7 +42,7 @@ export interface DialerParts extends Omit<PlanParts, 'pending'> {
 }
 
 interface DialerState extends DialerParts {
-  /** `replacing` cancels a dial whose peer has a silent connection. */
+  /** The dials in progress. `replacing` cancels a dial whose peer has a silent connection. */
   readonly pending: Map<BookEntry, { startedMs: number; replacing: AbortController | null }>;
 }
 
@@ -67,7 +67,7 @@ export function createDialer(given: DialerParts): Dialer {
       .finally(() => running.delete(tracked));
     running.add(tracked);
   };
-  /** Returns whether the node has the peers that it needs. */
+  /** Runs one pass of the loop. Returns whether the node has the peers that it needs. */
   const tick = (): boolean => {
     links.inspect();
     parts.relays?.maintain();
@@ -150,7 +150,10 @@ function createDiscovery(parts: DialerParts) {
   };
 }
 
-/** The loop slows down with enough peers, unless it also watches memberships or relay reservations. */
+/**
+ * Chooses the pause between passes. The loop slows down with enough peers, unless it also watches memberships or relay
+ * reservations.
+ */
 function choosePauseMs({ settings, relays }: DialerParts, hasPeers: boolean): number {
   const isIdle = hasPeers && settings.membership === null && relays === null;
   return isIdle ? 8 * settings.redialMs : settings.redialMs;
@@ -186,7 +189,7 @@ function paceTrials(parts: DialerState) {
   };
 }
 
-/** Resolves to null if the dial fails. */
+/** Dials an entry and records the result in the address book. Resolves to null if the dial fails. */
 async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | null> {
   const { node, book, links, settings, stopping, pending } = parts;
   const address = entry.address.text;
@@ -194,7 +197,7 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
   const replacing = links.isSilent(entry.peerId ?? '') ? new AbortController() : null;
   const force = replacing !== null || [...pending.keys()].some(({ peerId }) => peerId === entry.peerId);
 
-  book.attempt(entry);
+  book.recordAttempt(entry);
   pending.set(entry, { startedMs: settings.now(), replacing });
   try {
     const connection = await withDeadline(DIAL_TIMEOUT_MS, stopping, (signal) =>
@@ -205,7 +208,7 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
         force,
       ),
     );
-    book.reached(entry, connection.remotePeer.toString());
+    book.recordReached(entry, connection.remotePeer.toString());
     return connection;
   } catch (error) {
     if (replacing?.signal.aborted) return null;
@@ -214,10 +217,10 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
     if (error instanceof Error && error.message === 'Can not dial self') book.remove(entry);
 
     const result = classifyDialError(error);
-    book.failed(entry, result);
+    book.recordFailure(entry, result);
     // Another member may have taken over the address. It must prove its membership like any peer.
     if (result === 'wrong-peer-id' && settings.membership !== null && (entry.seed || entry.address.isName))
-      book.unpin(entry);
+      book.addWithoutPeerId(entry);
     settings.log('debug', 'dial failed', { address, error });
     return null;
   } finally {
@@ -225,7 +228,7 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
   }
 }
 
-/** Returns how many addresses were new. */
+/** Asks a peer for addresses and adds them to the book. Returns how many were new. */
 async function requestAddresses(parts: DialerParts, peerId: string): Promise<number> {
   const { links, book, settings } = parts;
   let answer: Uint8Array;
@@ -269,7 +272,7 @@ async function explore(parts: DialerState, census: Census): Promise<void> {
     const isNeeded = (peerId: string): boolean =>
       settings.fullPeers !== null && links.isFull(peerId) === true && countMissingFull(settings, census) >= 0;
     const idle = links
-      .infos()
+      .describePeers()
       .filter((peer) => peer.direction === 'outbound' && peer.meshTopics.length === 0)
       .filter((peer) => !isNeeded(peer.peerId));
     const victim = idle[Math.floor(Math.random() * idle.length)];

@@ -67,16 +67,16 @@ describe('announced names', () => {
     expect(book.learn(many, false, 'stranger')).toBe(0);
 
     book.learn(many, false, 'member');
-    expect(book.due()).toHaveLength(16);
+    expect(book.listDue()).toHaveLength(16);
   });
 
   it('are passed on only to members, and only while they work', () => {
     const book = createBook({ isMember: (id) => id !== 'stranger' });
-    book.own(idOf(1), ['/dns4/home1.test/tcp/4001'], false);
+    book.recordAdvertised(idOf(1), ['/dns4/home1.test/tcp/4001'], false);
     expect([book.share(32, 'member', false), book.share(32, 'stranger', false)]).toEqual([[named(1)], []]);
 
-    const [entry] = book.due();
-    for (let i = 0; i < 6; i++) book.attempt(entry);
+    const [entry] = book.listDue();
+    for (let i = 0; i < 6; i++) book.recordAttempt(entry);
     expect(book.share(32, 'member', false)).toEqual([]);
   });
 
@@ -131,15 +131,15 @@ it("accepts another member at a seed's address, although the seed names its pred
 it('waits two minutes once an address has twice had the wrong peer', () => {
   let nowMs = 0;
   const book = createBook({ seeds: [named(1)], now: () => nowMs });
-  const [entry] = book.due();
+  const [entry] = book.listDue();
   const countDue = (atMs) => {
     nowMs = atMs;
-    return book.due().length;
+    return book.listDue().length;
   };
 
-  book.failed(entry, 'wrong-peer-id');
+  book.recordFailure(entry, 'wrong-peer-id');
   expect(countDue(0)).toBe(1);
-  book.failed(entry, 'wrong-peer-id');
+  book.recordFailure(entry, 'wrong-peer-id');
   expect([countDue(119_999), countDue(120_000)]).toEqual([0, 1]);
 });
 

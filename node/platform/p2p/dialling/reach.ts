@@ -2,7 +2,7 @@
 import type { Connection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { AddressBook } from '../addresses/address-book.ts';
-import { parseAdvertisedAddress, relayOf } from '../addresses/addresses.ts';
+import { parseAdvertisedAddress, parseRelayId } from '../addresses/addresses.ts';
 import type { RequestOptions } from '../interface.ts';
 import type { Node } from '../node.ts';
 import type { Gate } from '../peers/gate.ts';
@@ -20,10 +20,13 @@ interface ReachParts {
   stopping: AbortSignal;
 }
 
-/** `force`: an earlier route is still being dialled, and libp2p must not wait for it. */
+/** One way to dial a peer. `force`: an earlier route is still being dialled, and libp2p must not wait for it. */
 type Route = (signal: AbortSignal, force: boolean) => Promise<Connection>;
 
-/** A negotiation allows ten seconds for a dial, and an intent carries up to four addresses. */
+/**
+ * The time that a route gets before the next one starts. A negotiation allows ten seconds for a dial, and an intent
+ * carries up to four addresses.
+ */
 const HEAD_START_MS = 2_500;
 
 /**
@@ -77,7 +80,7 @@ export async function reach(
     relays === null
       ? []
       : given.addresses
-          .flatMap((text) => relayOf(text, peerId) ?? [])
+          .flatMap((text) => parseRelayId(text, peerId) ?? [])
           .sort((a, b) => Number(links.isUp(b)) - Number(links.isUp(a)))
           .map((relayId) => () => relays.dial(relayId, peerId));
   for (const target of targets) routes.push((signal, force) => node.dial([target], { signal, force }));

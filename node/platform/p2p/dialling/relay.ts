@@ -3,7 +3,7 @@ import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@
 import type { Connection, PeerId } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { AddressBook } from '../addresses/address-book.ts';
-import { relayedAddress } from '../addresses/addresses.ts';
+import { formatRelayedAddress } from '../addresses/addresses.ts';
 import { type ClientStore, getClientStore, repairRenewals } from '../internals/relay-stores.ts';
 import type { Admission } from '../membership/admission.ts';
 import type { Node, RelayModules } from '../node.ts';
@@ -13,9 +13,15 @@ import { dialEntry } from './dial.ts';
 
 const TIMEOUT_MS = 20_000;
 const RETRY_MS = 5_000;
-/** Half of a slot's two hours. The library's own renewal compares the relay's clock with ours. */
+/**
+ * The renewal interval, half of a slot's two hours. The library's own renewal would compare the relay's clock with
+ * ours.
+ */
 const RENEW_MS = 3_600_000;
-/** Circuits carry gossip too; without a bound a relay's traffic would grow with the square of the members. */
+/**
+ * The number of circuits beyond which old ones are closed. Circuits carry gossip too; without a bound a relay's traffic
+ * would grow with the square of the members.
+ */
 const KEPT_CIRCUITS = 12;
 const MIN_CIRCUIT_MS = 120_000;
 
@@ -38,7 +44,10 @@ interface ClientParts {
 }
 
 interface Relay extends RelayModules {
-  /** Call after the node has been created and before it starts. */
+  /**
+   * Creates the client that reserves slots and dials through relays. Call after the node has been created and before it
+   * starts.
+   */
   createClient(parts: ClientParts): RelayClient;
 }
 
@@ -124,11 +133,11 @@ function createClient(parts: ClientParts, store: ClientStore): RelayClient {
       const addresses = [...relays]
         .filter(([{ remotePeer }]) => store.hasReservation(remotePeer))
         .sort(([, a], [, b]) => Number(b.isSeed) - Number(a.isSeed))
-        .map(([{ remotePeer }]) => relayedAddress(remotePeer.toString(), node.peerId.toString()));
+        .map(([{ remotePeer }]) => formatRelayedAddress(remotePeer.toString(), node.peerId.toString()));
       return [...new Set(addresses)];
     },
     dial(relayId, peerId) {
-      const address = relayedAddress(relayId, peerId);
+      const address = formatRelayedAddress(relayId, peerId);
       const dial =
         dials.get(address) ??
         withDeadline(TIMEOUT_MS, stopping, (signal) => openCircuit(parts, { relayId, peerId }, signal))
@@ -158,7 +167,7 @@ async function openCircuit(
     if (entry === undefined) throw new Error(`the address of relay ${relayId} is unknown`);
     relay = await dialEntry(node, entry, signal);
   }
-  await admission.settled(relay);
+  await admission.whenHandshakeEnds(relay);
   // `node.dial` would queue behind a direct dial to the same peer, which times out if the peer is behind a router.
   return node.services.components.transportManager.dial(
     relay.remoteAddr.encapsulate(`/p2p-circuit/p2p/${peerId}`),

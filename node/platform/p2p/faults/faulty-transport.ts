@@ -6,18 +6,18 @@ import { createShapedLink, type ShapedLink, type ShapedLinkParts } from './shape
 
 /** Both directions of a connection. */
 export interface Ends {
-  /** Returns false if the writer must pause until `drain`. */
+  /** Writes to the peer. Returns false if the writer must pause until `drain`. */
   send(bytes: Uint8Array): boolean;
   receive(bytes: Uint8Array): void;
 }
 
 /** Injects faults below encryption, so they affect gossip, requests and pings alike. */
 export interface LinkFaults {
-  /** Puts the faults before both of a connection's `ends`. */
+  /** Wraps both directions of a connection, so that their bytes pass through the faults. */
   shapeConnection(connection: MultiaddrConnection, ends: Ends): Ends;
   /** Records the peer id, which for an inbound connection is known only after the handshake. */
   onOpen(event: Libp2pEvents['connection:open']): void;
-  /** Aborts connections whose outgoing bytes were swallowed and no longer are. */
+  /** Aborts the connections that lost outgoing bytes to a fault that has ended, so that their peers reconnect. */
   heal(): void;
 }
 
@@ -35,7 +35,10 @@ const REAL_TIME: Pick<ShapedLinkParts, 'nowMs' | 'after'> = {
   },
 };
 
-/** `shape` is called on every read and write; `null` passes the bytes through unchanged. */
+/**
+ * Creates a node's fault injector. `shape` is called on every read and write; `null` passes the bytes through
+ * unchanged.
+ */
 export function createLinkFaults(shape: (peerId: string) => LinkShape | null): LinkFaults {
   const watched = new Set<Watched>();
   const openDownload = createDownloadLine(REAL_TIME);
@@ -53,7 +56,7 @@ export function createLinkFaults(shape: (peerId: string) => LinkShape | null): L
         onRoom: () => void connection.dispatchEvent(new Event('drain')),
         random: Math.random,
       });
-      const entry: Watched = { connection, link, peerId: peerOf(connection) };
+      const entry: Watched = { connection, link, peerId: readDialledPeerId(connection) };
 
       // A fault of the whole line also affects the handshake of a peer that is still unknown.
       const findLine = (): LinkShape | null => shape(entry.peerId ?? ANY_PEER);
@@ -101,7 +104,7 @@ export function createLinkFaults(shape: (peerId: string) => LinkShape | null): L
   };
 }
 
-function peerOf(connection: MultiaddrConnection): string | null {
+function readDialledPeerId(connection: MultiaddrConnection): string | null {
   if (connection.direction === 'inbound') return null;
   return /\/p2p\/([^/]+)$/.exec(connection.remoteAddr.toString())?.[1] ?? null;
 }

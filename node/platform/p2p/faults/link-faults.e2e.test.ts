@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../util/testing/until.ts';
 import { bytesOf, createTestCluster, type TestNode } from '../testing/nodes.ts';
-import { type LinkRule, policyOf } from './link-rules.ts';
+import { buildLinkPolicy, type LinkRule } from './link-rules.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());
@@ -11,7 +11,7 @@ const BASE = { name: 'test', drop: false, swallow: false, delayMs: 0, jitterMs: 
 const OPTIONS = { timeoutMs: 60_000, maxResponseBytes: 100_000 };
 
 function impose(node: TestNode, rule: Partial<LinkRule> | null): void {
-  node.network.setLinkPolicy(policyOf(rule === null ? [] : [{ ...BASE, peers: ['*'], ...rule }]));
+  node.network.setLinkPolicy(buildLinkPolicy(rule === null ? [] : [{ ...BASE, peers: ['*'], ...rule }]));
 }
 
 /** Two nodes in one mesh; the first one dialled the second. */

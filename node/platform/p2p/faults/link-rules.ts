@@ -54,7 +54,7 @@ function combine(rules: readonly LinkRule[]): Effect {
 }
 
 /** Builds the link policy for a list of rules; without rules nothing is denied or shaped. */
-export function policyOf(rules: readonly LinkRule[]): LinkPolicy {
+export function buildLinkPolicy(rules: readonly LinkRule[]): LinkPolicy {
   if (rules.length === 0) return { denies: () => false };
   const effects = new Map<string, Effect | null>();
   const effectOf = (peerId: string): Effect | null => {

@@ -43,7 +43,7 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
   let lastDueMs = 0;
   let timer: { cancel(): void } | null = null;
 
-  const room = (): void => {
+  const signalRoom = (): void => {
     if (!blocked || waitingBytes >= MAX_WAITING_BYTES) return;
     blocked = false;
     parts.onRoom();
@@ -58,9 +58,9 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
     }
     const [next] = queue;
     if (next !== undefined) timer = parts.after(Math.max(1, next.dueMs - parts.nowMs()), pump);
-    room();
+    signalRoom();
   };
-  const dueOf = (shape: LinkShape | null, length: number): number => {
+  const reserveDeliveryMs = (shape: LinkShape | null, length: number): number => {
     const now = parts.nowMs();
     if (shape === null) return Math.max(now, lastDueMs);
     freeMs = Math.max(now, freeMs) + (shape.bytesPerMs === null ? 0 : length / shape.bytesPerMs);
@@ -78,7 +78,7 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
         parts.deliver(bytes);
         return true;
       }
-      lastDueMs = dueOf(shape, bytes.length);
+      lastDueMs = reserveDeliveryMs(shape, bytes.length);
       queue.push({ bytes, dueMs: lastDueMs });
       waitingBytes += bytes.length;
       if (queue.length === 1) timer = parts.after(Math.max(1, lastDueMs - parts.nowMs()), pump);

@@ -15,7 +15,10 @@ const FORWARD_MS = 100;
 const OFFER_MS = 1_400;
 /** A round of offers checks the claims about this many peers. The others wait for their turn, or until they are overdue. */
 const CHECKED_PEERS = 2;
-/** In real time, because the router keeps a message only for ten heartbeats. */
+/**
+ * The wait after which a peer is served out of turn. It is real time, because the router keeps a message only for ten
+ * heartbeats.
+ */
 const OVERDUE_MS = 2_500;
 /** A router ignores a peer's offers beyond ten per heartbeat, however fast the chain's clock runs. */
 const MAX_ROUNDS_PER_HEARTBEAT = 8;
@@ -83,7 +86,7 @@ function addRecipients({ recipients }: Entry, list: Uint8Array | undefined): voi
   }
 }
 
-/** Returns the function that cancels it. */
+/** Runs a function after a random delay around `meanMs`. Returns the function that cancels it. */
 function schedule(meanMs: number, run: () => void): () => void {
   return chainClock.delayMessage(meanMs * (0.5 + Math.random()), run);
 }
@@ -136,7 +139,7 @@ function forwardUrgent({ router, urgentIds, pushes }: Forwarding, entry: Entry):
   forward(router, [entry], pushed);
 }
 
-/** The mesh, and subscribers outside it, which may have no other peer. */
+/** Picks the peers to offer a topic's ids to: the mesh, and subscribers outside it, which may have no other peer. */
 function pickOfferPeers({ router, extraOfferPeers }: Forwarding, topic: string): string[] {
   const mesh = router.getMeshPeers(topic).filter((peerId) => isTrusted(router, peerId));
   const others = router
@@ -169,8 +172,8 @@ function sendOffer(router: GossipRouter, peerId: string, entries: readonly Entry
 }
 
 /**
- * A round of offers. A peer is offered all that it is not known to hold if no list names it for one of these messages,
- * if it is its turn, or if it has waited `overdueMs`.
+ * Runs a round of offers, in which a peer gets the ids of all messages that it is not known to hold. A peer that the
+ * recipient lists name for all of them waits for its turn, or for `overdueMs`.
  */
 function offerIds(state: Forwarding, overdueMs = OVERDUE_MS): void {
   const { router, entries, owed } = state;
@@ -226,7 +229,10 @@ function addToBatch(state: Forwarding, entry: Entry): void {
   else state.cancelForward ??= schedule(FORWARD_MS, () => forwardBatch(state));
 }
 
-/** A peer that fetches an urgent message has a broken link, was falsely listed, or is in nobody's mesh. */
+/**
+ * Marks a peer that had to fetch an urgent message, so that it is sent the next ones at once. It has a broken link, was
+ * falsely listed, or is in nobody's mesh.
+ */
 function noteFetches({ urgentIds, pushes }: Forwarding, from: string, { control }: RPC): void {
   for (const { messageIDs } of control?.iwant ?? []) {
     const isUrgent = messageIDs.slice(0, MAX_OFFERED).some((id) => urgentIds.has(toHex(id)));

@@ -17,10 +17,10 @@ export const hashMessage = ({ topic, data }: { topic: string; data: Uint8Array }
   createHash('sha256').update(`${topic}\0`).update(data).digest();
 
 /**
- * Gossipsub without signatures (payloads carry their own); message id = SHA-256 of topic and payload; forwarded only after an
- * explicit verdict; the score is minus the penalty points, so that a peer leaves the mesh at its first offence.
+ * Configures gossipsub. Messages are unsigned, because payloads carry their own signatures, and are forwarded only
+ * after a verdict. A peer's score is minus its penalty points, so it leaves the mesh at its first offence.
  */
-export function gossipService(options: {
+export function createGossipService(options: {
   names: Names;
   topics: readonly string[];
   maxMessageBytes: number;

@@ -22,7 +22,7 @@ export interface MessageParts {
   names: Names;
   node: Node;
   links: Links;
-  /** Never throws. */
+  /** Passes a message to the host. Never throws. */
   onMessage: NetworkHandlers['onMessage'];
 }
 
@@ -59,7 +59,10 @@ export function createMessages(parts: MessageParts): Messages {
   };
 }
 
-/** Such a home has only reachable nodes and their other homes as peers, and these get each block without its help. */
+/**
+ * Whether the node uses relays and has dialled all its direct connections, none on loopback. Its peers are then
+ * reachable nodes and their other homes, which get each block without its help.
+ */
 function isBehindRouter({ settings, node, links }: MessageParts): boolean {
   if (!settings.usesRelays) return false;
 
@@ -119,8 +122,9 @@ async function publish(
 }
 
 /**
- * A peer tells its subscriptions to only one of two nodes that share a peer key. The other's blocks must still reach
- * it, or the first would never notice that its miner key is shared.
+ * Sends a message to all full peers, although none is known to subscribe. A peer tells its subscriptions to only one of
+ * two nodes that share a peer key. The other's blocks must still reach it, or the first would never notice that its
+ * miner key is shared.
  */
 function sendWithoutSubscription(
   { names, node, links }: MessageParts,

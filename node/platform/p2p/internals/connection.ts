@@ -1,4 +1,7 @@
-/** libp2p's own ping opens a stream each time, and a connection does not tell when it last received anything. */
+/**
+ * Pings and observes a connection through its private fields. libp2p's own ping opens a stream each time, and a
+ * connection does not tell when it last received anything.
+ */
 import type { Connection, MessageStream, StreamMessageEvent } from '@libp2p/interface';
 import { type Muxer, sentByMuxer } from '../transport/muxer.ts';
 import { findLayerOn } from '../transport/stream-layer.ts';

@@ -1,4 +1,4 @@
-/** Gossipsub has no hook for choosing who gets a message, which `gossip-forwarding.ts` needs to halve the copies. */
+/** Lets `gossip-forwarding.ts` choose who gets a message, for which gossipsub has no public hook. */
 import type { GossipSub } from '@chainsafe/libp2p-gossipsub';
 import type { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import type { Connection, PeerId } from '@libp2p/interface';

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import { yamux } from '@libp2p/yamux';
 import { expect, test } from 'vitest';
-import { gossipService } from '../gossip/gossip.ts';
+import { createGossipService } from '../gossip/gossip.ts';
 import { createNames } from '../names.ts';
 import { watchGossipFrames } from './gossip-frames.ts';
 import { getClientStore } from './relay-stores.ts';
@@ -35,7 +35,7 @@ const fingerprint = (method: unknown): string =>
 
 function createRouter() {
   const options = { names: createNames('test'), topics: [], maxMessageBytes: 1_000, heartbeatMs: 1_000 };
-  return gossipService(options)(components);
+  return createGossipService(options)(components);
 }
 
 test('the private methods of gossipsub are the ones that were reviewed', () => {

@@ -1,4 +1,4 @@
-/** libp2p has no option for what its peer store records, and each write locks, decodes and encodes a whole record. */
+/** Saves writes to libp2p's peer store, which has no option for that. Each locks, decodes and encodes a whole record. */
 import type { Libp2p } from '@libp2p/interface';
 
 /**

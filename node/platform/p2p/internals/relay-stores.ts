@@ -12,7 +12,10 @@ interface ServerStore {
   reserve(peer: PeerId, ...rest: unknown[]): unknown;
 }
 
-/** Homes make their reservations themselves, because the library's own search tries each relay only once. */
+/**
+ * Returns the transport's reservation store. Homes make their reservations themselves, because the library's own search
+ * tries each relay only once.
+ */
 export function getClientStore(transport: Transport): ClientStore {
   return (transport as Transport & { reservationStore: ClientStore }).reservationStore;
 }

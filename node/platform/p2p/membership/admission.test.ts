@@ -4,7 +4,7 @@ import type { KeyStatus } from '../interface.ts';
 import { testMembership } from '../testing/membership.ts';
 import { bytesOf, createTestCluster } from '../testing/nodes.ts';
 import { frameStream } from '../transport/frames.ts';
-import { proveKeys, provenKeys } from './credentials.ts';
+import { listProvenKeys, proveKeys } from './credentials.ts';
 import { fetchGenesis } from './fetch-genesis.ts';
 
 const cluster = createTestCluster();
@@ -16,14 +16,14 @@ test('a proof holds for one chain and one ordered pair of peers', () => {
   const member = testMembership('a', {});
   const pair = { from: 'A', to: 'B' };
   const proofs = proveKeys(member.signers, member.genesisRoot, pair);
-  expect(provenKeys(member, proofs, pair)).toEqual([member.signers[0]!.publicKey]);
+  expect(listProvenKeys(member, proofs, pair)).toEqual([member.signers[0]!.publicKey]);
   for (const other of [
     { from: 'C', to: 'B' },
     { from: 'A', to: 'C' },
     { from: 'B', to: 'A' },
   ])
-    expect(provenKeys(member, proofs, other)).toEqual([]);
-  expect(provenKeys({ ...member, genesisRoot: bytesOf('other', 32) }, proofs, pair)).toEqual([]);
+    expect(listProvenKeys(member, proofs, other)).toEqual([]);
+  expect(listProvenKeys({ ...member, genesisRoot: bytesOf('other', 32) }, proofs, pair)).toEqual([]);
 });
 
 test('without a handshake only the applicant protocol answers', async () => {

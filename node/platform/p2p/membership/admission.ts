@@ -7,7 +7,7 @@ import type { Node } from '../node.ts';
 import { createResponder, sendRequest } from '../requests/streams.ts';
 import type { Settings } from '../settings.ts';
 import { asError } from '../transport/frames.ts';
-import { genesisToken, Hello, proveKeys, provenKeys } from './credentials.ts';
+import { genesisToken, Hello, listProvenKeys, proveKeys } from './credentials.ts';
 
 export const ADMISSION_PROTOCOL_ID = '/wattmesh/admission/1';
 const LIMITS = { name: 'admission', maxRequestBytes: Hello.maxSize, maxResponseBytes: Hello.maxSize };
@@ -16,8 +16,8 @@ const HANDSHAKE_TIMEOUT_MS = 30_000;
 const MAX_NON_MEMBERS = 64;
 
 /**
- * `source`: holds the genesis and claims a longer chain, under keys unknown here. It may have joined while this node
- * was offline, so this node downloads from it and serves it nothing.
+ * What a peer has proven. A `source` holds the genesis and claims a longer chain, under keys unknown here. It may have
+ * joined while this node was offline, so this node downloads from it and serves it nothing.
  */
 export type PeerStanding = 'member' | 'source' | 'stranger';
 
@@ -30,7 +30,7 @@ const MAX_AGE_MS: Readonly<Record<PeerStanding, number>> = {
 export interface Admission {
   standing(connection: Connection): PeerStanding;
   /** Resolves when the handshake that this node started on the connection has ended. Never rejects. */
-  settled(connection: Connection): Promise<void>;
+  whenHandshakeEnds(connection: Connection): Promise<void>;
   /** Closes connections whose standing has changed or expired. */
   review(): void;
   /** Whether the last peer that answered a handshake refused this node. */
@@ -39,7 +39,7 @@ export interface Admission {
 
 export const OPEN_ADMISSION: Admission = {
   standing: () => 'member',
-  settled: async () => {},
+  whenHandshakeEnds: async () => {},
   review: () => {},
   isRefused: () => false,
 };
@@ -64,7 +64,7 @@ interface AdmissionState extends AdmissionParts {
   isRefused: boolean;
 }
 
-function ownHello({ membership, node }: AdmissionState, connection: Connection): Uint8Array {
+function encodeOwnHello({ membership, node }: AdmissionState, connection: Connection): Uint8Array {
   const pair = { from: node.peerId.toString(), to: connection.remotePeer.toString() };
   return encode(Hello, {
     refused: false,
@@ -81,7 +81,7 @@ function accept(state: AdmissionState, connection: Connection, hello: Hello | nu
   if (hello === null || session?.standing !== 'stranger') return false;
   const pair = { from: connection.remotePeer.toString(), to: node.peerId.toString() };
   if (!timingSafeEqual(hello.genesisToken, genesisToken(membership.genesisBytes, pair))) return false;
-  session.keys = provenKeys(membership, hello.proofs, pair);
+  session.keys = listProvenKeys(membership, hello.proofs, pair);
   const status = membership.statusOf(session.keys);
   if (status === 'current') session.standing = 'member';
   else if (status === 'unknown' && hello.work > membership.work()) session.standing = 'source';
@@ -100,7 +100,7 @@ async function sendHello(state: AdmissionState, connection: Connection): Promise
   try {
     const bytes = await sendRequest(
       connection,
-      ownHello(state, connection),
+      encodeOwnHello(state, connection),
       { ...LIMITS, timeoutMs: HANDSHAKE_TIMEOUT_MS },
       {
         protocolId: ADMISSION_PROTOCOL_ID,
@@ -128,8 +128,11 @@ function onOpen(state: AdmissionState, connection: Connection): void {
   if (connection.direction === 'outbound') session.handshake = sendHello(state, connection);
 }
 
-/** A source that turns out to be a member reconnects, because gossip starts only with a connection. */
-function closingReason({ membership, settings }: AdmissionState, session: Session): string | null {
+/**
+ * Says why a connection must be closed; null if it may stay. A source that turns out to be a member reconnects, because
+ * gossip starts only with a connection.
+ */
+function findReasonToClose({ membership, settings }: AdmissionState, session: Session): string | null {
   const { standing, keys, openedMs } = session;
   if (settings.now() - openedMs > MAX_AGE_MS[standing]) return 'membership not proven';
   if (standing === 'stranger') return null;
@@ -138,7 +141,7 @@ function closingReason({ membership, settings }: AdmissionState, session: Sessio
   return status === 'current' ? 'reconnecting as a member' : 'membership ended';
 }
 
-/** `node` must not have been started yet. */
+/** Runs the membership handshake on every new connection. `node` must not have been started yet. */
 export async function createAdmission(parts: AdmissionParts): Promise<Admission> {
   const { node, settings, stopping, penalise } = parts;
   const state: AdmissionState = { ...parts, sessions: new Map(), isRefused: false };
@@ -153,7 +156,7 @@ export async function createAdmission(parts: AdmissionParts): Promise<Admission>
     admit: () => true,
     penalise,
     async answer(peerId, bytes, connection) {
-      if (accept(state, connection, decode(Hello, bytes))) return ownHello(state, connection);
+      if (accept(state, connection, decode(Hello, bytes))) return encodeOwnHello(state, connection);
       settings.log('debug', 'non-member refused', { peerId });
       return encode(Hello, { ...Hello.defaultValue(), refused: true });
     },
@@ -162,12 +165,14 @@ export async function createAdmission(parts: AdmissionParts): Promise<Admission>
   return {
     standing(connection) {
       const session = sessions.get(connection);
-      return session === undefined || closingReason(state, session) !== null ? 'stranger' : session.standing;
+      return session === undefined || findReasonToClose(state, session) !== null
+        ? 'stranger'
+        : session.standing;
     },
-    settled: async (connection) => sessions.get(connection)?.handshake,
+    whenHandshakeEnds: async (connection) => sessions.get(connection)?.handshake,
     review() {
       for (const [connection, session] of sessions) {
-        const reason = closingReason(state, session);
+        const reason = findReasonToClose(state, session);
         if (reason === null) continue;
         const level = session.standing === 'stranger' ? 'debug' : 'info';
         settings.log(level, 'closing connection', { peerId: connection.remotePeer.toString(), reason });

@@ -33,23 +33,23 @@ export interface PeerPair {
   to: string;
 }
 
-function proofMessage(genesisRoot: Uint8Array, { from, to }: PeerPair): Uint8Array {
+function buildProofMessage(genesisRoot: Uint8Array, { from, to }: PeerPair): Uint8Array {
   const peers = createHash('sha256').update(`${from} ${to}`).digest();
   return Buffer.concat([Buffer.from(SIGNING_DOMAIN), genesisRoot, peers]);
 }
 
 export function proveKeys(signers: readonly Signer[], genesisRoot: Uint8Array, pair: PeerPair): KeyProofs {
-  const message = proofMessage(genesisRoot, pair);
+  const message = buildProofMessage(genesisRoot, pair);
   return signers.map((signer) => ({ key: signer.publicKey, signature: signer.sign(message) }));
 }
 
 /** The keys whose signatures are valid. */
-export function provenKeys(
+export function listProvenKeys(
   { verifier, genesisRoot }: { verifier: Verifier; genesisRoot: Uint8Array },
   proofs: KeyProofs,
   pair: PeerPair,
 ): Uint8Array[] {
-  const message = proofMessage(genesisRoot, pair);
+  const message = buildProofMessage(genesisRoot, pair);
   return proofs
     .filter(({ key, signature }) => verifySignature(verifier, { publicKey: key, message, signature }))
     .map(({ key }) => key);

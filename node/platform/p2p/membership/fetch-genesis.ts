@@ -58,7 +58,7 @@ export async function fetchGenesis(
       .catch(() => null);
     const request = options.request?.({ from: guest.peerId.toString(), to: peerId }) ?? new Uint8Array(0);
     const bytes = await askGenesis(connection, request, timeoutMs).catch(async (cause: unknown) => {
-      throw await refusal(place.text, await identified, cause);
+      throw await explainFailure(place.text, await identified, cause);
     });
     const identity = await identified;
     const supportsChain = (chain: string) =>
@@ -119,7 +119,7 @@ function askGenesis(connection: Connection, request: Uint8Array, timeoutMs: numb
   );
 }
 
-async function refusal(
+async function explainFailure(
   address: string,
   identity: IdentifyResult | null,
   cause: unknown,

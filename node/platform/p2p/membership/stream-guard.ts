@@ -13,11 +13,14 @@ function allowsSource({ protocol, direction }: Stream, downloadIds: readonly str
   return direction === 'inbound' ? protocol.startsWith('/meshsub/') : downloadIds.includes(protocol);
 }
 
-/** `downloadIds`: the protocols that may be requested from a source. */
+/**
+ * Refuses the streams that a peer's standing does not allow. `downloadIds`: the protocols that may be requested from a
+ * source.
+ */
 export function guardStreams(node: Node, admission: Admission, downloadIds: readonly string[]): void {
   const guard: StreamMiddleware = async (stream, connection, next) => {
     if (!PUBLIC_PROTOCOLS.includes(stream.protocol)) {
-      await admission.settled(connection);
+      await admission.whenHandshakeEnds(connection);
       const standing = admission.standing(connection);
       const isAllowed = standing === 'member' || (standing === 'source' && allowsSource(stream, downloadIds));
       if (!isAllowed) throw new Error(`${stream.protocol} is for members only`);

@@ -3,9 +3,9 @@ import type { LinkDirection, LinkPolicy, LinkShape } from '../interface.ts';
 import type { Penalties } from '../penalties.ts';
 import { type InboundOptions, limitInbound } from './inbound-limits.ts';
 
-/** Allows or denies links. Checks in order: link policy, admission, bans, connection limit. */
+/** Allows or denies links, by the link policy, the allowed peers, bans and connection limits. */
 export interface Gate {
-  /** Not admitted, banned, or denied by the link policy. */
+  /** Whether the peer is denied by the link policy, not among the allowed peers, or banned. */
   denies(peerId: string, direction: LinkDirection): boolean;
   /** Traffic shaping that the link policy applies to a peer. */
   shape(peerId: string): LinkShape | null;

@@ -22,7 +22,10 @@ export interface InboundOptions {
 
 type Handshakes = Map<MultiaddrConnection, { host: string | undefined; startedMs: number }>;
 
-/** One IPv6 line has a whole /64 network of addresses. */
+/**
+ * Names the host that a connection counts against: its IPv4 address, or its IPv6 /64 network, which one line has to
+ * itself.
+ */
 function identifyHost({ remoteAddr }: MultiaddrConnection): string | undefined {
   const [first] = remoteAddr.getComponents();
   if (first?.name !== 'ip6' || first.value!.startsWith('::ffff:')) return first?.value;

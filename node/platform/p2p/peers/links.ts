@@ -14,10 +14,13 @@ import type { Gate } from './gate.ts';
 import type { Liveness } from './liveness.ts';
 
 const IDENTIFY_WITHIN_MS = 60_000;
-/** A closed stream never reopens automatically. */
+/**
+ * The wait before a link whose gossip stream has closed is cut. It is short, because the stream never reopens by
+ * itself.
+ */
 const CLOSED_STREAM_MS = 2_000;
 const GOSSIP_WITHIN_MS = 20_000;
-const SETTLED_AFTER_MS = 10_000;
+const STABLE_AFTER_MS = 10_000;
 /** A new connection costs as much as many idle minutes, so a temporary link stays for a while after its last request. */
 const TEMPORARY_IDLE_MS = 300_000;
 const CIRCUIT_PROTOCOLS = '/libp2p/circuit/relay/';
@@ -33,7 +36,7 @@ interface Link {
   protocols: readonly string[];
   /** Resolves when the peer has identified itself or is gone. */
   readonly introduced: { promise: Promise<void>; resolve(): void };
-  isSettled: boolean;
+  isStable: boolean;
   isSilent: boolean;
   isTemporary: boolean;
   requestedAtMs: number;
@@ -41,7 +44,7 @@ interface Link {
 
 /** Tracks connected peers that are on our chain, and disconnects peers. */
 export interface Links {
-  /** False if the peer must be ignored; otherwise marks the peer as up. */
+  /** Marks a connected peer as up. Returns false instead if the peer must be ignored. */
   admit(peerId: string): boolean;
   isUp(peerId: string): boolean;
   upPeers(): string[];
@@ -60,10 +63,10 @@ export interface Links {
   /** Records a request from or to the host, which keeps a temporary link open. */
   noteRequest(peerId: string): void;
   isLoopback(peerId: string): boolean;
-  infos(): PeerInfo[];
+  describePeers(): PeerInfo[];
   penalise(peerId: string, points: number, reason: string): void;
   /** Closes every connection that the gate denies now. */
-  enforce(): void;
+  closeDenied(): void;
   cut(peerId: string, reason: string): void;
   /** Closes links that are unidentified, without gossip or no longer needed; resets the dial back-off of stable ones. */
   inspect(): void;
@@ -85,7 +88,7 @@ export interface LinkParts {
   onIntroduced(introduction: { peerId: string; protocols: readonly string[] }): void;
 }
 
-/** Subscribes to the node's events; `node` must not have been started yet. */
+/** Tracks links through the node's events. `node` must not have been started yet. */
 export function createLinks(parts: LinkParts): Links {
   const { settings, node, gate, admission, penalties, liveness } = parts;
   const { log, now } = settings;
@@ -97,7 +100,7 @@ export function createLinks(parts: LinkParts): Links {
   const cut = (peerId: string, reason: string): void => {
     for (const connection of connections(peerId)) connection.abort(new Error(reason));
   };
-  const linkOf = (peerId: string): Link => getOrInsert(links, peerId, () => createLink(now()));
+  const ensureLink = (peerId: string): Link => getOrInsert(links, peerId, () => createLink(now()));
   const update = (peerId: string, change: Partial<Link>): void => {
     const link = links.get(peerId);
     if (link !== undefined) Object.assign(link, change);
@@ -105,7 +108,7 @@ export function createLinks(parts: LinkParts): Links {
   const admit = (peerId: string): boolean => {
     const connection = open(peerId)[0];
     if (connection === undefined || gate.denies(peerId, connection.direction)) return false;
-    const link = linkOf(peerId);
+    const link = ensureLink(peerId);
     if (!link.up) {
       link.up = true;
       log('info', 'peer up', { peerId, address: connection.remoteAddr.toString() });
@@ -118,7 +121,7 @@ export function createLinks(parts: LinkParts): Links {
   const reviewSilence = (peerId: string): void =>
     updateSilence(parts, peerId, links.get(peerId), open(peerId));
 
-  followEvents(parts, { links, linkOf, admit, cut, reviewSilence });
+  followEvents(parts, { links, ensureLink, admit, cut, reviewSilence });
   return {
     admit,
     cut,
@@ -132,14 +135,14 @@ export function createLinks(parts: LinkParts): Links {
     whenIntroduced: async ({ remotePeer }) => links.get(remotePeer.toString())?.introduced.promise,
     markTemporary: (peerId) => update(peerId, { isTemporary: true }),
     noteRequest: (peerId) => update(peerId, { requestedAtMs: now() }),
-    isLoopback: (peerId) => open(peerId).some(overLoopback),
-    infos: () => upPeers().flatMap((id) => describe(parts, id, linkOf(id), open(id)[0])),
+    isLoopback: (peerId) => open(peerId).some(isOverLoopback),
+    describePeers: () => upPeers().flatMap((id) => describe(parts, id, ensureLink(id), open(id)[0])),
     penalise(peerId, points, reason) {
       const ban = penalties.add(peerId, points, reason);
       log('debug', 'peer penalised', { peerId, points, reason, total: penalties.points(peerId) });
       if (ban !== null) announceBan(parts, ban, cut);
     },
-    enforce() {
+    closeDenied() {
       for (const connection of node.getConnections()) {
         if (!gate.denies(connection.remotePeer.toString(), connection.direction)) continue;
         connection.abort(new Error('link denied'));
@@ -162,7 +165,7 @@ function createLink(nowMs: number): Link {
     connections: [],
     protocols: [],
     introduced: Promise.withResolvers<void>(),
-    isSettled: false,
+    isStable: false,
     isSilent: false,
     isTemporary: false,
     requestedAtMs: nowMs,
@@ -178,8 +181,8 @@ function updateSilence(parts: LinkParts, peerId: string, link: Link | undefined,
   const isSilent = open.every(parts.liveness.isSilent);
   if (link?.up !== true || open.length === 0 || link.isSilent === isSilent) return;
 
-  // Dials of a replacement count as failures until the link has settled again.
-  Object.assign(link, { isSilent, isSettled: false });
+  // Dials of a replacement count as failures until the link is stable again.
+  Object.assign(link, { isSilent, isStable: false });
   parts.settings.log('debug', isSilent ? 'peer silent' : 'peer answers again', { peerId });
   parts.onSilence({ peerId, isSilent });
 }
@@ -208,7 +211,7 @@ function announceBan(parts: LinkParts, ban: Ban, cut: Links['cut']): void {
   cut(ban.peerId, `banned: ${ban.reason}`);
 }
 
-function overLoopback(connection: Connection): boolean {
+function isOverLoopback(connection: Connection): boolean {
   return parseAddress(connection.remoteAddr.toString())?.loopback === true;
 }
 
@@ -233,7 +236,10 @@ function describe(parts: LinkParts, peerId: string, link: Link, connection?: Con
   ];
 }
 
-/** Forces a reconnect if the gossip stream failed to open: libp2p keeps the connection and gossipsub never retries. */
+/**
+ * Closes a link that is unidentified or without gossip for too long, and marks a lasting one as stable. If a gossip
+ * stream fails to open, libp2p keeps the connection and gossipsub never retries.
+ */
 function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['cut']): void {
   const { node, book, settings } = parts;
   const { now, log } = settings;
@@ -245,9 +251,9 @@ function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['c
   const stream = node.services.gossip.streamsOutbound.get(peerId);
   if (stream?.rawStream.status === 'open') {
     link.gossipMissingSinceMs = null;
-    if (link.isSettled || link.isSilent || now() - link.connectedAtMs <= SETTLED_AFTER_MS) return;
-    link.isSettled = true;
-    book.settle(peerId);
+    if (link.isStable || link.isSilent || now() - link.connectedAtMs <= STABLE_AFTER_MS) return;
+    link.isStable = true;
+    book.markStable(peerId);
     return;
   }
   // Sources get no gossip stream.
@@ -268,7 +274,7 @@ function moveGossip({ node, admission }: LinkParts, { up, connections }: Link): 
 
 interface LinkState {
   links: Map<string, Link>;
-  linkOf(peerId: string): Link;
+  ensureLink(peerId: string): Link;
   admit(peerId: string): boolean;
   cut(peerId: string, reason: string): void;
   reviewSilence(peerId: string): void;
@@ -281,26 +287,26 @@ function followEvents(parts: LinkParts, state: LinkState): void {
     const peerId = result.peerId.toString();
     if (result.protocols.includes(GUEST_PROTOCOL_ID)) {
       // A guest disconnects by itself; one that stays is closed by the identify timeout.
-      settings.log('debug', 'guest', { peerId, agent: printable(result.agentVersion) });
+      settings.log('debug', 'guest', { peerId, agent: sanitiseAgent(result.agentVersion) });
       return;
     }
     if (!result.protocols.includes(peersProtocol)) {
       settings.log('warn', 'peer of another chain', {
         peerId,
-        agent: printable(result.agentVersion),
+        agent: sanitiseAgent(result.agentVersion),
         missingProtocol: peersProtocol,
       });
-      book.foreign(peerId);
+      book.markOtherChain(peerId);
       state.cut(peerId, 'another chain');
       return;
     }
     const link = state.links.get(peerId);
     if (link === undefined) return;
 
-    link.agent = printable(result.agentVersion);
+    link.agent = sanitiseAgent(result.agentVersion);
     link.protocols = result.protocols.flatMap((id) => names.name(id) ?? []);
     link.introduced.resolve();
-    book.own(peerId, result.listenAddrs.map(String), overLoopback(result.connection));
+    book.recordAdvertised(peerId, result.listenAddrs.map(String), isOverLoopback(result.connection));
     book.classify(peerId, isFullNode(settings, link.protocols) === true);
     state.reviewSilence(peerId);
     if (state.admit(peerId)) parts.onIntroduced({ peerId, protocols: link.protocols });
@@ -309,7 +315,7 @@ function followEvents(parts: LinkParts, state: LinkState): void {
   // libp2p's own lookup would parse the peer id for every message.
   node.addEventListener('connection:open', ({ detail }) => {
     if (detail.status !== 'open') return;
-    const link = state.linkOf(detail.remotePeer.toString());
+    const link = state.ensureLink(detail.remotePeer.toString());
     // Direct connections first, because requests use the first.
     link.connections = [...link.connections, detail].sort((a, b) => Number(b.direct) - Number(a.direct));
   });
@@ -341,6 +347,6 @@ function followEvents(parts: LinkParts, state: LinkState): void {
   });
 }
 
-function printable(text: string | undefined): string {
+function sanitiseAgent(text: string | undefined): string {
   return (text ?? '').slice(0, MAX_AGENT_CHARS).replace(/[^\x20-\x7e]/g, '?');
 }

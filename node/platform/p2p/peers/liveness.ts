@@ -74,15 +74,18 @@ interface Line {
   readonly watched: Map<Connection, Watch>;
   readonly onChange: (connection: Connection) => void;
   packets: number;
-  /** Since the last packet on a connection that stands for the line. */
+  /** Since the last packet on a connection that reflects the node's own line. */
   quietSeconds: number;
   hasDialled: boolean;
 }
 
 const isDialled = ({ direct, direction }: Connection): boolean => direct && direction === 'outbound';
 
-/** A change of the public address breaks the dialled connections. A node without any relies on the accepted ones. */
-const standsForLine = (line: Line, connection: Connection): boolean =>
+/**
+ * Whether traffic on a connection shows that the node's own line works. A change of the public address breaks the
+ * dialled connections, so only those count, unless the node has none.
+ */
+const reflectsOwnLine = (line: Line, connection: Connection): boolean =>
   line.hasDialled ? isDialled(connection) : connection.direct;
 
 function updateBacklog(watch: Watch): void {
@@ -91,7 +94,7 @@ function updateBacklog(watch: Watch): void {
   watch.sentBytes = sentBytes;
 }
 
-/** Resolves when the ping has been answered or the connection has failed. Joins a ping that is open. */
+/** Sends a ping, or joins the open one. Resolves when it has been answered or the connection has failed. */
 function ping(watch: Watch, kind: OpenPing['kind']): Promise<void> {
   const { connection } = watch;
   const fail = (error: unknown): void => connection.abort(asError(error));
@@ -124,8 +127,11 @@ function runRound({ watched }: Line): void {
   }
 }
 
-/** Any packet shows that the connection moves, even if the ping's answer is queued behind a large response. */
-const countUnanswered = ({ ping, quietSeconds }: Watch): number =>
+/**
+ * Counts the seconds for which a ping has been due and nothing has arrived. Any packet resets them, because the answer
+ * may be queued behind a large response.
+ */
+const countUnansweredSeconds = ({ ping, quietSeconds }: Watch): number =>
   ping === null ? 0 : Math.min(ping.dueSeconds, quietSeconds);
 
 function countSecond(line: Line, watch: Watch): void {
@@ -140,7 +146,7 @@ function countSecond(line: Line, watch: Watch): void {
   if (watch.ping === null || watch.isSilent) return;
 
   const roundTripSeconds = Math.min(Math.floor((watch.connection.rtt ?? 0) / 500), MAX_ROUND_TRIP_SECONDS);
-  if (countUnanswered(watch) < SILENT_AFTER_SECONDS[watch.ping.kind] + roundTripSeconds) return;
+  if (countUnansweredSeconds(watch) < SILENT_AFTER_SECONDS[watch.ping.kind] + roundTripSeconds) return;
 
   watch.isSilent = true;
   line.onChange(watch.connection);
@@ -151,7 +157,7 @@ const isProbed = ({ ping }: Watch): boolean => ping?.kind === 'probe';
 /** Probes the connection that has been quiet the longest, which spares it its routine ping. */
 function probeLine(line: Line): void {
   const usable = [...line.watched.values()].filter(
-    ({ connection, isSilent }) => !isSilent && standsForLine(line, connection),
+    ({ connection, isSilent }) => !isSilent && reflectsOwnLine(line, connection),
   );
   if (usable.some(isProbed)) return;
 
@@ -170,7 +176,7 @@ function runSecond(line: Line): void {
     if (
       watch.ping?.kind === 'probe' &&
       !watch.ping.hasSpread &&
-      countUnanswered(watch) >= SPREAD_AFTER_SECONDS
+      countUnansweredSeconds(watch) >= SPREAD_AFTER_SECONDS
     ) {
       watch.ping.hasSpread = true;
       isInDoubt = true;
@@ -186,8 +192,8 @@ function runSecond(line: Line): void {
 }
 
 /**
- * A peer that connects again may have lost its earlier connection, or both sides dialled at once. The earlier one is
- * closed if it stays quiet while the new one answers.
+ * Closes a peer's earlier connection if it stays quiet while the new one answers. It may still be alive, as when both
+ * sides dialled at once.
  */
 function replaceIfDead(earlier: Watch, later: Connection, answered: Promise<void>): void {
   const { lastPacket } = earlier;
@@ -224,7 +230,7 @@ function startWatching(line: Line, connection: Connection): void {
     watch.quietSeconds = 0;
     watch.waitedSeconds = 0;
     watch.lastPacket = ++line.packets;
-    if (standsForLine(line, connection)) line.quietSeconds = 0;
+    if (reflectsOwnLine(line, connection)) line.quietSeconds = 0;
     if (!watch.isSilent) return;
 
     watch.isSilent = false;
@@ -265,7 +271,10 @@ async function watchRequest<T>(watch: Watch, answer: Promise<T>): Promise<T> {
   }
 }
 
-/** `node` must not have been started yet. `onChange` is called when a connection falls silent or answers again. */
+/**
+ * Watches all connections, and calls `onChange` when one falls silent or answers again. `node` must not have been
+ * started yet.
+ */
 export function watchLiveness(node: Node, onChange: Line['onChange']): Liveness {
   const line: Line = { watched: new Map(), onChange, packets: 0, quietSeconds: 0, hasDialled: false };
   const timers: NodeJS.Timeout[] = [];

@@ -37,7 +37,7 @@ function decodeHead(bytes: Buffer): FrameHead | null {
 }
 
 export interface FrameHandlers {
-  /** Decides before any memory is reserved for the payload; false skips the frame. */
+  /** Whether to read a frame or skip it. It is asked before any memory is reserved for the payload. */
   accepts(head: FrameHead): boolean;
   onFrame(head: FrameHead, payload: Uint8Array): void;
 }

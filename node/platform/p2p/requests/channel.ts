@@ -3,7 +3,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import type { Log, ProtocolLimits, RequestOptions } from '../interface.ts';
 import { POINTS } from '../penalties.ts';
 import { MAX_OPEN_REQUESTS } from '../settings.ts';
-import { type Fault, faultOf, READ_TIMEOUT_MS } from '../transport/frames.ts';
+import { classifyFault, type Fault, READ_TIMEOUT_MS } from '../transport/frames.ts';
 import { createFrameReader, encodeFrame, type FrameHead, type FrameReader } from './channel-frames.ts';
 import { startDeadline } from './deadline.ts';
 import { createSendQueue, type SendQueue } from './send-queue.ts';
@@ -14,7 +14,7 @@ const EMPTY = new Uint8Array(0);
 
 export interface Service {
   readonly limits: ProtocolLimits;
-  /** Null refuses the request. */
+  /** Resolves with the response, or with null to refuse the request. */
   answer(from: string, request: Uint8Array): Promise<Uint8Array | null>;
 }
 
@@ -79,7 +79,7 @@ export function createChannel(options: ChannelOptions): Channel {
     receive(state, data instanceof Uint8Array ? [data] : data),
   );
   stream.addEventListener('remoteCloseWrite', () => onEnd(state));
-  stream.addEventListener('close', ({ error }) => close(state, faultOf(error)));
+  stream.addEventListener('close', ({ error }) => close(state, classifyFault(error)));
   if (stream.status !== 'open' || stream.remoteWriteStatus !== 'writable') close(state, 'refused');
 
   return {
@@ -190,7 +190,9 @@ function acceptFrame(state: ChannelState, head: FrameHead): boolean {
   return isAccepted && state.closedBy === null;
 }
 
-/** An unknown id is no offence: its request may have timed out. */
+/**
+ * Whether a response is awaited and within its size limit. An unknown id is no offence: its request may have timed out.
+ */
 function acceptResponse(state: ChannelState, { id, payloadBytes }: FrameHead): boolean {
   const asked = state.asked.get(id);
   if (asked === undefined) return false;

@@ -5,9 +5,12 @@ import { watchPackets } from '../internals/connection.ts';
 
 /** The floor, 8 kbit/s: each byte received moves the deadline by a millisecond. */
 const FLOOR_BYTES_PER_MS = 1;
-/** A fast start buys no more than this, so a transfer that stops fails soon. */
+/** The furthest ahead that progress can move the deadline, so that a transfer that stops fails soon. */
 const MAX_STALL_MS = 15_000;
-/** An encrypted packet holds up to 64 KiB and shows nothing until it is complete, and another may be ahead of it. */
+/**
+ * The bytes that count as progress before the response is seen to begin. An encrypted packet holds up to 64 KiB and
+ * shows nothing until it is complete, and another may be ahead of it.
+ */
 const UNSEEN_BYTES = 131_072;
 
 export interface Deadline {
@@ -15,8 +18,9 @@ export interface Deadline {
 }
 
 /**
- * Progress is counted on the whole connection, below its encryption. So that gossip cannot keep an unanswered request
- * open, only `UNSEEN_BYTES` count until `isAnswering`, and then the response limit as well.
+ * Starts a request's timer, which arriving bytes extend if `followsProgress` is set. Progress is counted on the whole
+ * connection, below its encryption. So that gossip cannot keep an unanswered request open, only `UNSEEN_BYTES` count
+ * until `isAnswering`, and then the response limit as well.
  */
 export function startDeadline(
   connection: Connection,

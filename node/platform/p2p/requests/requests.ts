@@ -4,16 +4,16 @@ import type { RequestOptions } from '../interface.ts';
 import type { Names } from '../names.ts';
 import type { Node } from '../node.ts';
 import { CHANNEL_PROTOCOL, MAX_OPEN_REQUESTS, type Settings } from '../settings.ts';
-import { type Fault, faultOf, withDeadline } from '../transport/frames.ts';
+import { classifyFault, type Fault, withDeadline } from '../transport/frames.ts';
 import { type Channel, createChannel, type Service } from './channel.ts';
 import { createResponder, requestError, sendRequest } from './streams.ts';
 
 export interface Requests {
-  /** Serves a protocol of this chain in both ways. Call before the node starts. */
+  /** Serves a protocol of this chain, on channels and on streams. Call before the node starts. */
   serve(service: Service): Promise<void>;
   /** Serves a protocol on streams only, to those that `admit` allows. */
   serveStreams(protocolId: string, service: Service, admit: PeerLinks['admit']): Promise<void>;
-  /** Errors: see `Network.request`. */
+  /** Sends one request and resolves with its response. Errors: see `Network.request`. */
   send(
     connection: Connection,
     protocol: string,
@@ -46,7 +46,7 @@ interface RequestState extends RequestParts {
   readonly open: Set<Channel>;
 }
 
-/** `node` must not have been started yet. */
+/** Sets up the sending and serving of requests. `node` must not have been started yet. */
 export async function createRequests(parts: RequestParts): Promise<Requests> {
   const { settings, names, node, links, stopping } = parts;
   const { handlerTimeoutMs, log } = settings;
@@ -64,7 +64,7 @@ export async function createRequests(parts: RequestParts): Promise<Requests> {
   if (settings.usesChannels) {
     await node.handle(
       names.id(CHANNEL_PROTOCOL),
-      (stream, connection) => void adopt(state, stream, connection),
+      (stream, connection) => void attachChannel(state, stream, connection),
       {
         maxInboundStreams: 1,
       },
@@ -102,7 +102,10 @@ export async function createRequests(parts: RequestParts): Promise<Requests> {
   };
 }
 
-/** Only members share a channel: the stream guard tells by a stream's protocol what a source may be asked. */
+/**
+ * Whether requests to this peer may use a channel. Only members share one, because the stream guard cannot see which
+ * protocols a channel carries.
+ */
 function canUseChannel(
   { settings, isMember, links, channels }: RequestState,
   connection: Connection,
@@ -124,7 +127,7 @@ function askOverChannel(
   return withDeadline(options.timeoutMs, state.stopping, () => openChannel(state, connection)).then(
     (opened) =>
       opened.request(protocol, bytes, { ...options, timeoutMs: Math.max(1, dueMs - performance.now()) }),
-    faultOf,
+    classifyFault,
   );
 }
 
@@ -133,14 +136,14 @@ function openChannel(state: RequestState, connection: Connection): Promise<Chann
     state.opening.get(connection) ??
     connection
       .newStream(state.names.id(CHANNEL_PROTOCOL))
-      .then((stream) => adopt(state, stream, connection))
+      .then((stream) => attachChannel(state, stream, connection))
       .finally(() => state.opening.delete(connection));
 
   state.opening.set(connection, opening);
   return opening;
 }
 
-function adopt(state: RequestState, stream: Stream, connection: Connection): Channel {
+function attachChannel(state: RequestState, stream: Stream, connection: Connection): Channel {
   const { settings, services, isMember, links, channels, open } = state;
   const peerId = connection.remotePeer.toString();
   const channel = createChannel({

@@ -11,7 +11,7 @@ export interface QueuedFrame {
 }
 
 export interface SendQueue {
-  /** Resets the stream if the peer has stopped reading. Never throws. */
+  /** Queues a frame. Resets the stream if the peer has stopped reading. Never throws. */
   add(frame: QueuedFrame): void;
   /** Withdraws a frame unless it has been written. */
   remove(frame: QueuedFrame): void;
@@ -22,7 +22,7 @@ export function createSendQueue(stream: Stream): SendQueue {
   let stalled: NodeJS.Timeout | null = null;
 
   const giveUp = () => stream.abort(new Error('the peer does not read'));
-  /** A slow line needs longer than one timeout for a large frame, but takes a part of it in each. */
+  /** Resets the stream once a whole timeout passes without progress. A large frame may take several on a slow line. */
   const awaitProgress = (): void => {
     const leftBytes = stream.writeBufferLength;
     stalled = setTimeout(

@@ -5,8 +5,8 @@ import type { Log, ProtocolLimits, RequestOptions } from '../interface.ts';
 import { POINTS } from '../penalties.ts';
 import {
   asError,
+  classifyFault,
   type Fault,
-  faultOf,
   frameStream,
   READ_TIMEOUT_MS,
   WRITE_TIMEOUT_MS,
@@ -19,7 +19,7 @@ export interface ResponderOptions {
   handlerTimeoutMs: number;
   stopping: AbortSignal;
   log: Log;
-  /** False if the peer is not allowed; the stream is then reset. */
+  /** Whether the peer may be served; if not, the stream is reset. */
   admit(peerId: string): boolean;
   answer(from: string, request: Uint8Array, connection: Connection): Promise<Uint8Array | null>;
   penalise(peerId: string, points: number, reason: string): void;
@@ -39,7 +39,7 @@ export function createResponder(
       request = (await withDeadline(READ_TIMEOUT_MS, stopping, (signal) => frames.read({ signal }))).slice();
     } catch (error) {
       stream.abort(asError(error));
-      return reportRequestFault(options, connection, faultOf(error));
+      return reportRequestFault(options, connection, classifyFault(error));
     }
     try {
       const reply = await withDeadline(handlerTimeoutMs, stopping, () =>
@@ -54,7 +54,8 @@ export function createResponder(
       });
     } catch (error) {
       stream.abort(asError(error));
-      const ours = connection.status === 'open' && stream.status !== 'reset' && faultOf(error) !== 'stopped';
+      const ours =
+        connection.status === 'open' && stream.status !== 'reset' && classifyFault(error) !== 'stopped';
       log(ours ? 'error' : 'debug', 'request not answered', { protocol: limits.name, from, error });
     }
   };
@@ -104,7 +105,7 @@ export async function sendRequest(
     });
   } catch (error) {
     stream?.abort(asError(error));
-    const fault = faultOf(error);
+    const fault = classifyFault(error);
     if (fault === 'oversized') parts.penalise(POINTS.oversizedFrame, 'oversized response');
     throw requestError(fault, connection, protocolId, error);
   }

@@ -53,7 +53,7 @@ class DeadlineError extends Error {
   }
 }
 
-export function faultOf(error: unknown): Fault {
+export function classifyFault(error: unknown): Fault {
   if (error instanceof DeadlineError) return error.fault;
   return error instanceof Error ? (FAULTS[error.name] ?? 'failed') : 'failed';
 }

@@ -79,9 +79,9 @@ function batchWindowUpdate({ streams }: Muxer, frame: OutgoingData): OutgoingDat
 /** The bytes that each muxer has written, whether or not they have left the machine. */
 export const sentByMuxer = new WeakMap<Muxer, { sentBytes: number }>();
 
-/** Compatible with any other yamux. */
+/** Creates a yamux that joins writes and batches window updates. It works with any other yamux. */
 export function createMuxerFactory(): StreamMuxerFactory {
-  // `watchLiveness` pings only the silent connections.
+  // `watchLiveness` sends the pings, and spares busy connections most of them.
   const factory = yamux({ enableKeepAlive: false })();
 
   return {

@@ -4,7 +4,7 @@ import type { Ends, LinkFaults } from '../faults/faulty-transport.ts';
 import type { Traffic } from '../interface.ts';
 import { listPieces, StreamLayer } from './stream-layer.ts';
 
-/** A protector is libp2p's hook at this layer. This one leaves the bytes as they are. */
+/** The layer as a connection protector, which is libp2p's hook below encryption. It adds nothing to the bytes. */
 export interface Wire extends ConnectionProtector {
   traffic(): Traffic;
 }

@@ -10,7 +10,10 @@ export interface Service {
   readonly controlUrl: URL;
 }
 
-/** Any device on the network can answer, so none may direct the node to another host. */
+/**
+ * Parses an HTTP URL; null unless it is on `host`. Any device on the network can answer, so none may direct the node to
+ * another host.
+ */
 function parseUrlOnHost(text: string, host: string, base?: URL): URL | null {
   const url = URL.canParse(text, base?.href) ? new URL(text, base) : null;
   return url?.hostname === host && url.protocol === 'http:' ? url : null;

@@ -16,7 +16,7 @@ const MAX_DEVICES = 16;
 export interface Gateway extends Service {
   /** This machine's address on the router's network. */
   readonly localHost: string;
-  /** Null if the router tells none. */
+  /** The router's outside address; null if it reports none. */
   readonly outsideHost: string | null;
 }
 
@@ -46,7 +46,10 @@ async function fetchText(url: URL, options: RequestOptions, body?: string) {
   return { status: response.statusCode!, text, localHost };
 }
 
-/** Returns the answer's XML. `fields` must be in the standard's order, and are not escaped. */
+/**
+ * Calls an action of the router and returns the answer's XML. `fields` must be in the standard's order, and are not
+ * escaped.
+ */
 export async function callAction(
   { type, controlUrl }: Service,
   action: string,
@@ -68,7 +71,10 @@ export async function callAction(
   );
 }
 
-/** A router may list a service for each kind of line; the one in use has an outside address. */
+/**
+ * Reads a router's description and picks the service that forwards ports. A router may list a service for each kind of
+ * line; the one in use has an outside address.
+ */
 export async function openGateway(location: URL, signal: AbortSignal): Promise<Gateway> {
   const { text, localHost } = await fetchText(location, { signal });
   const services = readDescription(text, location);
@@ -97,7 +103,10 @@ function sendSearch(socket: Socket, version: number): void {
   socket.send(`${lines.join('\r\n')}\r\n\r\n`, SSDP.port, SSDP.host);
 }
 
-/** Routers answer to the port that asked, so any free one will do. Ends only with `signal` or a socket error. */
+/**
+ * Searches for routers from one local address. Routers answer to the port that asked, so any free one will do. Ends
+ * only with `signal` or a socket error.
+ */
 async function searchFrom(
   host: string,
   signal: AbortSignal,

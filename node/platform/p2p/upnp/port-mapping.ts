@@ -26,7 +26,10 @@ const REMEDIES = {
 } as const;
 
 export interface PortMapping {
-  /** Call once the node listens: a second node that finds the port busy must not remove the first one's mapping. */
+  /**
+   * Maps the ports and keeps renewing them. Call once the node listens: a second node that finds the port busy must not
+   * remove the first one's mapping.
+   */
   start(): void;
   stop(): Promise<void>;
   /** Why the last attempt failed; null after a success and before the first result. */
@@ -114,7 +117,7 @@ async function addMapping(
   }
 }
 
-/** Leaves a forward that another device or the router's owner has made. Never rejects. */
+/** Removes this node's forward, but none that another device or the router's owner has made. Never rejects. */
 async function removeMapping(mapping: Mapping, { log }: Settings): Promise<void> {
   const signal = AbortSignal.timeout(REMOVAL_TIMEOUT_MS);
   try {
@@ -141,7 +144,10 @@ function checkOutsideAddress({ outsideHost }: Gateway): PortMappingFailure | nul
   );
 }
 
-/** Records in `requested`, by outside port, every mapping that the router may have made. */
+/**
+ * Asks the router to forward each announced port. Records in `requested`, by outside port, every mapping that the
+ * router may have made.
+ */
 async function mapPorts(
   settings: Settings,
   requested: Map<number, Mapping>,
