@@ -6,78 +6,21 @@ import { describe, expect, it } from 'vitest';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
+const readPage = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+
+/** Captures a row's folder, without its group, and its last cell. */
+const FOLDER_ROW = /^\| `(?:node\/(?:\w+\/)?|(?=testnet\/))([\w/-]+)` \|.*\|(.*)\|$/gm;
+
 /**
  * Folder -> folders it may import besides `util` and `protocol`; `*` is any. A folder imports only rows above its own,
- * so the graph is acyclic. docs/architecture.md has the same table.
+ * so the graph is acyclic.
  */
-const MAY_IMPORT: Record<string, string> = {
-  util: '',
-  protocol: '',
-  market: '',
-  accounting: 'market',
-  consensus: 'market',
-  core: 'consensus market',
-  forecast: '',
-  household: '',
-  agent: 'forecast household market',
-  analytics: 'accounting household market',
-  time: '',
-  tariffs: 'forecast market time',
-  files: '',
-  tables: 'files time',
-  'meter-exports': 'tables time',
-  charts: '',
-  crypto: '',
-  storage: 'files time',
-  p2p: 'crypto time',
-  miner: 'time',
-  metering: 'files storage time',
-  feeds: 'files tables time',
-  rpc: 'accounting files tariffs',
-  metrics: '',
-  log: '',
-  config: 'files time',
-  feeder: 'config files tables',
-  community: 'config crypto feeder feeds files forecast household market meter-exports tables tariffs time',
-  store: 'config consensus core crypto files log market p2p rpc storage time',
-  roles:
-    'accounting agent analytics config consensus core crypto feeds files forecast household log market metering p2p rpc store tariffs time',
-  access: 'agent config core market miner p2p roles rpc store tariffs time',
-  setup: 'community config consensus core crypto files market metering p2p roles rpc store tariffs time',
-  warnings: 'access config consensus core files log market metering p2p roles rpc storage store tariffs time',
-  'testnet-support': 'analytics community config core files log market p2p roles rpc time',
-  api: 'access accounting agent analytics community config consensus core market metering p2p roles rpc setup store tariffs testnet-support time warnings',
-  host: 'access api community config core crypto files log market metrics miner p2p roles rpc setup storage store testnet-support time warnings',
-  proofs: 'consensus crypto market rpc',
-  reports:
-    'accounting agent analytics charts community consensus crypto files market proofs rpc tariffs time',
-  billing: 'accounting community feeds files market meter-exports reports rpc tables tariffs time',
-  simulation:
-    'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store time',
-  studies:
-    'accounting agent analytics charts community config consensus crypto feeder feeds files forecast household market p2p reports roles simulation tables tariffs time',
-  library: 'agent community consensus feeds market proofs roles rpc studies',
-  dashboard: 'accounting billing charts consensus market rpc',
-  'testnet/setup': 'community config feeds files p2p setup',
-  'testnet/launcher':
-    'community config feeds files market p2p reports rpc setup storage store testnet-support testnet/setup time',
-  'testnet/checks':
-    'accounting community config feeds household market reports rpc simulation testnet/setup time',
-  'testnet/network':
-    'community config files market p2p reports rpc testnet-support testnet/checks testnet/launcher',
-  'testnet/run':
-    'analytics community config crypto files market reports rpc studies testnet-support testnet/checks testnet/launcher testnet/network testnet/setup',
-  'testnet/kit':
-    'community config feeds files library market reports roles rpc testnet-support testnet/checks testnet/launcher testnet/network testnet/run testnet/setup',
-  'testnet/byzantine': 'consensus crypto market p2p rpc testnet/setup',
-  'testnet/chaos':
-    'community config files market reports rpc store testnet-support testnet/byzantine testnet/checks testnet/kit testnet/launcher testnet/network testnet/setup',
-  'testnet/deploy': '',
-  'testnet/compatibility': '',
-  'testnet/e2e': '',
-  'testnet/operations': '',
-  cli: '*',
-};
+const MAY_IMPORT = Object.fromEntries(
+  [...readPage('node/README.md').matchAll(FOLDER_ROW)].map(([, folder, cell]) => [
+    folder,
+    [...cell.matchAll(/`(.+?)`/g)].map(([, name]) => name),
+  ]),
+);
 const FOLDERS = Object.keys(MAY_IMPORT);
 /** Every other folder lies in a group, such as `node/chain/`. */
 const UNGROUPED = ['cli', 'library'];
@@ -168,7 +111,7 @@ function findSiblingFolders(path: string, target: string): [string, string] | nu
 function mayImport(folder: string, target: string): boolean {
   if (!FOLDERS.slice(0, FOLDERS.indexOf(folder) + 1).includes(target)) return false;
   const listed = MAY_IMPORT[folder]!;
-  return listed === '*' || [folder, 'util', 'protocol', ...listed.split(' ')].includes(target);
+  return listed.includes('*') || [folder, 'util', 'protocol', ...listed].includes(target);
 }
 
 const importsWhere = (matches: (file: SourceFile, target: string) => boolean) =>
@@ -188,13 +131,13 @@ const codeOf = (file: SourceFile) =>
     .replace(/`(?:[^`\\]|\\.)*`/g, '``');
 
 describe('tidy', () => {
-  it('has an import rule for every folder', () => {
+  it('has a row in node/README.md for every folder', () => {
     expect(sources.length).toBeGreaterThan(50);
     const nested = files.filter(({ path }) => /^(node|testnet)\/(?!testing\/).+\//.test(path));
     expect(new Set([...sources, ...nested].map(({ folder }) => folder))).toEqual(new Set(FOLDERS));
   });
 
-  it('imports downwards only', () => {
+  it('imports only what node/README.md allows', () => {
     expect(importsWhere(({ folder }, target) => !mayImport(folder, folderOf(target)))).toEqual([
       'node/platform/util/version.ts -> package.json',
     ]);
@@ -302,5 +245,42 @@ describe('tidy', () => {
       .map((file) => file.path.split('/').at(-1)!)
       .filter((name) => !/^[a-z0-9-]+(\.[a-z0-9-]+)*\.(ts|tsx|mjs)$/.test(name));
     expect(odd).toEqual([]);
+  });
+});
+
+describe('the diagram of imports in docs/architecture.md', () => {
+  const diagram = /## The code\s+```mermaid([^`]+)/.exec(readPage('docs/architecture.md'))[1];
+  const arrows = [...diagram.matchAll(/(\w+) -->(?:\|only (\w+)\|)? (\w+)/g)];
+
+  const findBox = (path: string) => /^node\/(?!cli|library)(\w+)/.exec(path)?.[1] ?? 'entry';
+  const imports = sources
+    .flatMap(({ path }) => graph.get(path).map((target) => ({ path, target })))
+    .map(({ path, target }) => ({ from: findBox(path), to: findBox(target), target }))
+    .filter(({ from, to, target }) => from !== to && target !== 'package.json');
+
+  it('names every folder in its box', () => {
+    const drawn = [...diagram.matchAll(/(\w+)\[".+<br>(.+)"\]/g)].flatMap(([, box, names]) =>
+      names.split(', ').map((name) => `${box}/${name}`),
+    );
+    const actual = sources.map(({ path, folder }) => `${findBox(path)}/${folder.split('/')[0]}`);
+
+    expect(new Set(drawn)).toEqual(new Set(actual));
+  });
+
+  it('draws only real imports, with true labels', () => {
+    for (const [arrow, from, only, to] of arrows) {
+      const along = imports.filter((each) => each.from === from && each.to === to);
+      const folders = [...new Set(along.map(({ target }) => folderOf(target)))];
+
+      expect(folders, arrow).not.toEqual([]);
+      if (only !== undefined) expect(folders, arrow).toEqual([only]);
+    }
+  });
+
+  it('has a path of arrows for every import', () => {
+    const edges = new Map<string, string[]>();
+    for (const [, from, , to] of arrows) edges.set(from, [...(edges.get(from) ?? []), to]);
+
+    expect(imports.filter(({ from, to }) => !reachable(from, edges).includes(to))).toEqual([]);
   });
 });

@@ -16,17 +16,8 @@ function* markdownIn(folder: string): Generator<string> {
     else if (entry.name.endsWith('.md')) yield path;
   }
 }
-const documents = ['README.md', ...markdownIn('docs')];
+const documents = ['README.md', 'node/README.md', 'node/platform/p2p/README.md', ...markdownIn('docs')];
 const written = documents.filter((path) => !path.startsWith('docs/reference/'));
-
-/** The import tables of the architecture page: each folder with the folders that it may import, space-separated. */
-function documentedImports(): [string, string][] {
-  const row = /^\| `(?:node\/(?:\w+\/)?|(?=testnet\/))([\w/-]+)` \|.*\|(.*)\|$/gm;
-  return [...read('docs/architecture.md').matchAll(row)].map(([, folder, cell]) => [
-    folder!,
-    [...cell!.matchAll(/`(.+?)`/g)].map(([, name]) => name).join(' '),
-  ]);
-}
 
 describe('the generated reference', () => {
   let pages: Map<string, string>;
@@ -87,33 +78,6 @@ describe('the generated reference', () => {
 });
 
 describe('the written documents', () => {
-  it('contain the import table of the tidy test', () => {
-    const source = /const MAY_IMPORT[^=]*= \{\n([\s\S]*?)\n\};/.exec(read('node/tidy.test.ts'))![1]!;
-    const rule = [...source.matchAll(/^ {2}'?([\w/-]+)'?:\s+'(.*)',/gm)].map(([, folder, names]) => [
-      folder,
-      names,
-    ]);
-    expect(rule.length).toBeGreaterThan(10);
-    expect(documentedImports()).toEqual(rule);
-  });
-
-  it('draw every folder in one group, above the groups that it imports', () => {
-    const page = read('docs/architecture.md');
-    const groups = [...page.matchAll(/^ {2}\w+\["<b>.+<br>(.+)"\]$/gm)].map(([, names]) =>
-      names!.split(', '),
-    );
-    const topOf = (folder: string) => folder.split('/')[0]!;
-    const level = (folder: string) => groups.findIndex((names) => names.includes(topOf(folder)));
-    const table = documentedImports();
-    expect(groups.flat().sort()).toEqual([...new Set(table.map(([folder]) => topOf(folder)))].sort());
-    const upward = table.flatMap(([folder, targets]) =>
-      (targets.match(/[\w/-]+/g) ?? [])
-        .filter((target) => level(target) < level(folder))
-        .map((target) => `${folder} -> ${target}`),
-    );
-    expect(upward).toEqual([]);
-  });
-
   it('link to headings that exist', () => {
     const anchorsOf = (path: string) =>
       [...read(path).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
