@@ -153,8 +153,9 @@ it('scans the month once if the tip changes during a read', async () => {
 it.each([1, null])('tells the home of member %s how long its sync will take', async (member) => {
   const syncProgress = () => ({ doneBps: 1299, remainingMs: 1_800_000 });
 
-  const { sync } = await documentOf(plain, member, { syncProgress })();
+  const { sync, figures } = await documentOf(plain, member, { syncProgress })();
   expect(sync).toEqual({ percentDone: 12, minutesLeft: 30, isLong: true });
+  expect(figures).toBe(member === null ? 'applicant' : 'starting');
 });
 
 it('tells a home that it has no peers, or that nothing becomes final', async () => {

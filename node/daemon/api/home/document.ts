@@ -57,13 +57,13 @@ function isCutOff(access: NodeAccess): boolean {
   return hasFellowMiners(access) && access.network.peers().length === 0;
 }
 
-function readSync(access: NodeAccess): Pick<HomeDocument, 'sync'> {
+function readSync(access: NodeAccess): HomeDocument['sync'] {
   const progress = access.syncProgress?.();
-  if (!progress || progress.remainingMs === null) return {};
+  if (!progress || progress.remainingMs === null) return undefined;
 
   const percentDone = Math.floor(progress.doneBps / 100);
   const minutesLeft = Math.max(1, Math.round(progress.remainingMs / MINUTE_MS));
-  return { sync: { percentDone, minutesLeft, isLong: isLongSync(progress) } };
+  return { percentDone, minutesLeft, isLong: isLongSync(progress) };
 }
 
 function listTasks(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
@@ -190,7 +190,10 @@ export function createHomeDocument(
     const { member } = access.config;
     const { timeZone, currency } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
     const state = tipState(access);
-    if (member === null || !isProven(state) || member >= state.memberCount()) {
+    const sync = readSync(access);
+
+    // During a sync the page shows only its progress, which must not wait until the receipts so far are summed.
+    if (member === null || sync !== undefined || !isProven(state) || member >= state.memberCount()) {
       const figures = member === null ? 'applicant' : 'starting';
       return {
         timeZone,
@@ -199,19 +202,12 @@ export function createHomeDocument(
         isSimulated: false,
         prices: [],
         tasks: isCutOff(access) ? ['offline'] : [],
-        ...readSync(access),
+        ...(sync && { sync }),
       };
     }
 
     const tasks = listTasks(access, member, warnings());
     const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : listPrices(access);
-    return {
-      timeZone,
-      currency,
-      prices,
-      tasks,
-      ...readSync(access),
-      ...(await readFigures(member, timeZone)),
-    };
+    return { timeZone, currency, prices, tasks, ...(await readFigures(member, timeZone)) };
   };
 }

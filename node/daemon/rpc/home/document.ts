@@ -92,7 +92,7 @@ export interface HomeSync {
 export interface HomeDocument {
   readonly timeZone: string;
   readonly currency: string;
-  /** `applicant`: the node has no member. `starting`: it has no verified state yet. */
+  /** `applicant`: the node has no member. `starting`: it has no verified state yet, or `sync` is set. */
   readonly figures: HomeFigures | 'applicant' | 'starting';
   readonly isSimulated: boolean;
   /** The cost of using a kWh in the coming day; empty if unknown. `private`: they would reveal the member's own tariff. */
