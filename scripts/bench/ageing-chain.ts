@@ -4,8 +4,6 @@
  */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { createFolder } from './ageing-node.ts';
 import { buildBody } from '../../node/chain/consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../node/chain/consensus/conflicts.ts';
 import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
@@ -18,10 +16,12 @@ import { headerMessage } from '../../node/chain/protocol/signing.ts';
 import type { Transaction } from '../../node/chain/protocol/types.ts';
 import { createChainStore } from '../../node/daemon/store/chain/chain-store.ts';
 import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
 import { openLevelStore } from '../../node/platform/storage/level-store.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
-import { createTraffic, createSigners, foundCommunity, MINERS } from './ageing-community.ts';
+import { createSigners, createTraffic, foundCommunity, MINERS } from './ageing-community.ts';
+import { createFolder } from './ageing-node.ts';
 import { fastWork } from './long-chain.ts';
 
 /** A block this deep is final when the miners take turns. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Level } from 'level';
-import { meterEvent } from '../../node/daemon/api/meters.ts';
+import { describeMeterReading } from '../../node/daemon/api/meters.ts';
 import { createRpcClient } from '../../node/daemon/rpc/client.ts';
 import type { RpcHandlers } from '../../node/daemon/rpc/schema/methods.ts';
 import { createRpcServer } from '../../node/daemon/rpc/server.ts';
@@ -160,7 +160,7 @@ async function startServer(dir: string, meters: readonly string[]) {
     log: () => {},
   });
   const { url } = await server.start();
-  gateway.onReading((reading) => server.emit('meter', meterEvent(reading)));
+  gateway.onReading((reading) => server.emit('meter', describeMeterReading(reading)));
   return {
     store,
     broker,

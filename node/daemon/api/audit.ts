@@ -7,20 +7,20 @@ import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { exportPredictions } from '../store/chain/audit-bundle.ts';
 import { verifyPredictions } from '../store/chain/verify-predictions.ts';
-import { newestPredictions, resultsDownFrom } from './history/price-log.ts';
-import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';
+import { findResultsDownFrom, listNewestPredictions } from './history/price-log.ts';
+import { asOf, isFinal, nameOf, type Queries, requireAccount } from './queries.ts';
 
 type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;
 
 const MAX_FAILURES = 20;
 
-async function list(
+async function listPredictions(
   queries: Queries,
   { toStep, limit }: Params<'audit_list'>,
 ): Promise<Result<'audit_list'>> {
   const { access } = queries;
   const to = toStep ?? Number.MAX_SAFE_INTEGER;
-  const issues = await newestPredictions(queries, { to, count: limit + 1 });
+  const issues = await listNewestPredictions(queries, { to, count: limit + 1 });
 
   return {
     items: issues.slice(0, limit).map((issue) => ({
@@ -41,7 +41,7 @@ async function list(
 }
 
 /** Verifies backwards from `toStep`, reading receipts from disk and bypassing the caches. */
-async function verify(
+async function verifyStoredPredictions(
   queries: Queries,
   { fromStep = 0, toStep = Number.MAX_SAFE_INTEGER, steps: most }: Params<'audit_verify'>,
 ): Promise<Result<'audit_verify'>> {
@@ -52,7 +52,7 @@ async function verify(
   const checked: number[] = [];
   const failures: Result<'audit_verify'>['failures'] = [];
   let predictions = 0;
-  for await (const node of resultsDownFrom(queries, toStep)) {
+  for await (const node of findResultsDownFrom(queries, toStep)) {
     if (checked.length >= most) break;
     const block = await verifyPredictions(genesis, access.store, node);
     if (block === null) continue;
@@ -89,9 +89,9 @@ async function exportBundle(
   { issuedStep, member }: Params<'audit_export'>,
 ): Promise<Result<'audit_export'>> {
   const { access, walk } = queries;
-  const account = member === undefined ? null : accountOf(access, member);
+  const account = member === undefined ? null : requireAccount(access, member);
   const bounds = issuedStep === undefined ? {} : { from: issuedStep, to: issuedStep };
-  const [issue] = await newestPredictions(queries, { ...bounds, count: 1 });
+  const [issue] = await listNewestPredictions(queries, { ...bounds, count: 1 });
   if (issue === undefined) {
     throw notFound(
       'PREDICTION',
@@ -115,8 +115,8 @@ async function exportBundle(
 
 export function auditHandlers(queries: Queries): AuditHandlers {
   return {
-    audit_list: (params) => list(queries, params),
-    audit_verify: (params) => verify(queries, params),
+    audit_list: (params) => listPredictions(queries, params),
+    audit_verify: (params) => verifyStoredPredictions(queries, params),
     audit_export: (params) => exportBundle(queries, params),
   };
 }

@@ -13,23 +13,27 @@ import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { AuthorityProposal, MinerChangeRow } from '../rpc/schema/authorities.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { accountOf, asOf } from './queries.ts';
-import { refusalOf } from './writes/refusals.ts';
+import { asOf, requireAccount } from './queries.ts';
+import { explainRefusal } from './writes/refusals.ts';
 
 type Proposal<K> = Extract<AuthorityProposal, { kind: K }>;
 
 export const tipAuthorities = (access: NodeAccess) => authoritiesOf(genesisOf(access), tipState(access));
 
-const minerRow = ({ member, key }: Miner) => ({ member: accountName(member), key: toHex(key) });
+const describeMiner = ({ member, key }: Miner) => ({ member: accountName(member), key: toHex(key) });
 
-function onlyIn(miners: readonly Miner[], others: readonly Miner[]) {
+function findMinerOnlyIn(miners: readonly Miner[], others: readonly Miner[]) {
   const found = miners.find(({ key }) => !others.some((other) => equalBytes(other.key, key)));
-  return found === undefined ? null : minerRow(found);
+  return found === undefined ? null : describeMiner(found);
 }
 
-export function minerChangeRow(set: ChangedSet): MinerChangeRow {
+export function describeMinerChange(set: ChangedSet): MinerChangeRow {
   const before = set.previous.miners;
-  return { height: heightOf(set), removed: onlyIn(before, set.miners), added: onlyIn(set.miners, before) };
+  return {
+    height: heightOf(set),
+    removed: findMinerOnlyIn(before, set.miners),
+    added: findMinerOnlyIn(set.miners, before),
+  };
 }
 
 export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthorities'> {
@@ -41,9 +45,12 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
   const { oracles, regulators, regulatorThreshold } = tipAuthorities(access);
 
   return {
-    miners: miners.map((miner) => ({ ...minerRow(miner), lastHeight: heights.get(miner.member) ?? null })),
+    miners: miners.map((miner) => ({
+      ...describeMiner(miner),
+      lastHeight: heights.get(miner.member) ?? null,
+    })),
     quorum: quorumOf(miners.length),
-    pendingMiners: pendingSets(chain.minerSchedule(tip)).map(minerChangeRow),
+    pendingMiners: pendingSets(chain.minerSchedule(tip)).map(describeMinerChange),
     oracles: oracles.flatMap((key, oracle) => (isKey(key) ? [{ oracle, key: toHex(key) }] : [])),
     regulators: regulators.map((key) => toHex(key)),
     regulatorThreshold,
@@ -51,49 +58,58 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
   };
 }
 
-function keyOf(hex: string | undefined): Uint8Array {
+function parseKey(hex: string | undefined): Uint8Array {
   if (hex === undefined) return NO_KEY;
   const key = fromHex(hex)!;
   // On the chain zero means "none", which would turn a replacement into a removal.
-  if (!isKey(key)) throw refusalOf({ code: 'REGISTER_KEY', message: 'a key cannot be zero' });
+  if (!isKey(key)) throw explainRefusal({ code: 'REGISTER_KEY', message: 'a key cannot be zero' });
   return key;
 }
 
-function miningKeyOf(access: NodeAccess, member: number): Uint8Array {
+function requireMiningKey(access: NodeAccess, member: number): Uint8Array {
   const miner = tipState(access)
     .miners()
     .find((held) => held.member === member);
   if (miner !== undefined) return miner.key;
 
-  throw refusalOf({
+  throw explainRefusal({
     code: 'AUTHORITY_UNKNOWN',
     message: `${accountName(member)} is not a miner, or is already being removed`,
   });
 }
 
-function minerChange(access: NodeAccess, { remove, add, key }: Proposal<'changeMiner'>): AuthorityChange {
-  const oldKey = remove === undefined ? NO_KEY : miningKeyOf(access, accountOf(access, remove));
+function buildMinerChange(
+  access: NodeAccess,
+  { remove, add, key }: Proposal<'changeMiner'>,
+): AuthorityChange {
+  const oldKey = remove === undefined ? NO_KEY : requireMiningKey(access, requireAccount(access, remove));
   const change = { role: AUTHORITY_ROLES.indexOf('miner'), oldKey, newKey: NO_KEY, member: 0, threshold: 0 };
   if (add === undefined) {
     if (key !== undefined) throw invalidParams('key: requires "add"');
     return change;
   }
 
-  const member = accountOf(access, add);
+  const member = requireAccount(access, add);
   const state = tipState(access);
   if (member >= state.memberCount()) throw invalidParams(`add: ${add} is not a member`);
   if (key === undefined && state.miners().some((miner) => miner.member === member)) {
-    throw refusalOf({ code: 'AUTHORITY_DUPLICATE', message: `${accountName(member)} is already a miner` });
+    throw explainRefusal({
+      code: 'AUTHORITY_DUPLICATE',
+      message: `${accountName(member)} is already a miner`,
+    });
   }
 
-  return { ...change, member, newKey: key === undefined ? state.member(member).key : keyOf(key) };
+  return { ...change, member, newKey: key === undefined ? state.member(member).key : parseKey(key) };
 }
 
-/** Throws AUTHORITY_LOCKOUT if a mistyped new key would permanently break the regulator's quorum. */
-function thresholdAfter(access: NodeAccess, proposal: Proposal<'changeRegulator'>): number {
+/**
+ * Chooses how many regulators must sign after a change. Throws AUTHORITY_LOCKOUT if a mistyped new key would
+ * permanently break that quorum.
+ */
+function chooseThreshold(access: NodeAccess, proposal: Proposal<'changeRegulator'>): number {
   const { regulators, regulatorThreshold } = tipAuthorities(access);
   const { add, remove, threshold = regulatorThreshold, force } = proposal;
-  const kept = regulators.filter((key) => !equalBytes(key, keyOf(remove))).length;
+  const kept = regulators.filter((key) => !equalBytes(key, parseKey(remove))).length;
   if (add === undefined || threshold !== kept + 1 || force) return threshold;
 
   throw new WattmeshError({
@@ -103,10 +119,10 @@ function thresholdAfter(access: NodeAccess, proposal: Proposal<'changeRegulator'
   });
 }
 
-export function authorityChange(access: NodeAccess, proposal: AuthorityProposal): AuthorityChange {
-  if (proposal.kind === 'changeMiner') return minerChange(access, proposal);
-  const keys = { oldKey: keyOf(proposal.remove), newKey: keyOf(proposal.add), member: 0 };
+export function buildAuthorityChange(access: NodeAccess, proposal: AuthorityProposal): AuthorityChange {
+  if (proposal.kind === 'changeMiner') return buildMinerChange(access, proposal);
+  const keys = { oldKey: parseKey(proposal.remove), newKey: parseKey(proposal.add), member: 0 };
   return proposal.kind === 'changeOracle'
     ? { ...keys, role: AUTHORITY_ROLES.indexOf('oracle'), threshold: 0 }
-    : { ...keys, role: AUTHORITY_ROLES.indexOf('regulator'), threshold: thresholdAfter(access, proposal) };
+    : { ...keys, role: AUTHORITY_ROLES.indexOf('regulator'), threshold: chooseThreshold(access, proposal) };
 }

@@ -19,8 +19,8 @@ import { CLEARING_RULES } from '../rpc/schema/shared.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
 import { readBlock } from './blocks.ts';
 import { requireStep } from './history/base.ts';
-import { clockOf, lookUp } from './history/branch.ts';
-import { blocksOfStep } from './history/step-blocks.ts';
+import { clockOf, lookUpBlocks } from './history/branch.ts';
+import { findStepBlocks } from './history/step-blocks.ts';
 import { openView } from './history/view.ts';
 import { asOf, limitToRun, type Queries } from './queries.ts';
 
@@ -42,13 +42,13 @@ export interface StepBook {
   readonly clearing: ClearingReceipt | null;
 }
 
-function orderIn(body: TransactionBody, transaction: string): StepOrder | null {
+function extractOrder(body: TransactionBody, transaction: string): StepOrder | null {
   const { account, sequence } = body;
   const terms = readOrderTerms(body);
   return terms && { account, sequence, ...terms, transaction };
 }
 
-function contractIn(body: TransactionBody, transaction: string): Contract | null {
+function extractContract(body: TransactionBody, transaction: string): Contract | null {
   if (kindOf(body) !== 'contract') return null;
   const { buyer, energyWh, priceMicroEurPerKwh } = payloadOf(body, 'contract');
   const parties = { seller: accountName(body.account), buyer: accountName(buyer) };
@@ -56,7 +56,7 @@ function contractIn(body: TransactionBody, transaction: string): Contract | null
 }
 
 /** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
-export async function stepBook(queries: Queries, step: number): Promise<StepBook> {
+export async function readStepBook(queries: Queries, step: number): Promise<StepBook> {
   const { access, walk } = queries;
   const orders = new Map<string, StepOrder>();
   const cancelled = new Set<string>();
@@ -67,15 +67,15 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
     requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
   }
 
-  const [cleared] = await blocksOfStep(queries, step, tip);
+  const [cleared] = await findStepBlocks(queries, step, tip);
   const clearing = cleared === undefined ? null : (await walk.digest(cleared)).steps.get(step)!.clearing;
-  for (const node of await lookUp(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
+  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
     for (const { body, signatures } of (await readBlock(access, node)).transactions) {
       if (body.step !== step) continue;
 
       const id = toHex(transactionId({ body, signatures }));
-      const order = orderIn(body, id);
-      const contract = contractIn(body, id);
+      const order = extractOrder(body, id);
+      const contract = extractContract(body, id);
       if (contract !== null) contracts.push(contract);
       if (order !== null) orders.set(`${order.account}/${order.sequence}`, order);
       else if (kindOf(body) === 'cancel')
@@ -90,7 +90,7 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
   return { step, orders: listed, cancelled: all.filter(isCancelled), contracts, clearing };
 }
 
-async function policyOf(queries: Queries, step: number): Promise<Policy> {
+async function readClearingPolicy(queries: Queries, step: number): Promise<Policy> {
   const view = await openView(queries);
   return (await view.policies(view.tip)).atClearing(step);
 }
@@ -102,7 +102,8 @@ interface Auctioned {
   readonly inForce: { auction: Auction; rule: number };
 }
 
-export async function auctionOf(queries: Queries, { step, orders, clearing }: StepBook): Promise<Auctioned> {
+/** Runs a step's auction under the rule in force. The result's `run` repeats it under another rule. */
+export async function runAuction(queries: Queries, { step, orders, clearing }: StepBook): Promise<Auctioned> {
   const { access } = queries;
   const genesis = genesisOf(access);
   const state = tipState(access);
@@ -113,14 +114,17 @@ export async function auctionOf(queries: Queries, { step, orders, clearing }: St
 
   const wholesaleMicroEurPerKwh =
     clearing?.wholesaleMicroEurPerKwh ?? genesis.params.defaultWholesaleMicroEurPerKwh;
-  const policy = clearing === null ? state.policy() : await policyOf(queries, step);
+  const policy = clearing === null ? state.policy() : await readClearingPolicy(queries, step);
   const terms = buildAuctionTerms(genesis, policy, { step, wholesaleMicroEurPerKwh, zones, orders });
   const book = buildBook(orders, step, zoneOf);
   return { book, terms, run: (rule) => rule(book, terms), inForce: callAuction(genesis.params, book, terms) };
 }
 
-/** Gains are measured against the members' stated limit prices, not their true valuation of the energy. */
-function compare(
+/**
+ * Sums an auction's energy and gains. Gains are measured against the members' stated limit prices, not their true
+ * valuation of the energy.
+ */
+function summariseAuction(
   book: Book,
   auction: Auction,
   given: { rule: Comparison['rule']; inForce: boolean },
@@ -161,9 +165,9 @@ const newestCleared = ({ access }: Queries): number =>
   limitToRun(access, Math.max(0, tipState(access).market().nextToClear - 1));
 const ruleName = (rule: number): Comparison['rule'] => CLEARING_RULES[rule] ?? 'posted-rate';
 
-async function tradedInAuction(queries: Queries, step: number): Promise<number> {
+async function sumAuctionWh(queries: Queries, step: number): Promise<number> {
   let tradedWh = 0;
-  for (const node of await blocksOfStep(queries, step)) {
+  for (const node of await findStepBlocks(queries, step)) {
     tradedWh += (await queries.walk.digest(node)).steps.get(step)?.auctionWh ?? 0;
   }
   return tradedWh;
@@ -173,9 +177,9 @@ export function bookHandlers(queries: Queries): BookHandlers {
   const { access } = queries;
   return {
     async market_getOrders({ step = newestCleared(queries) }) {
-      const found = await stepBook(queries, step);
+      const found = await readStepBook(queries, step);
       const { clearing } = found;
-      const { auction } = (await auctionOf(queries, found)).inForce;
+      const { auction } = (await runAuction(queries, found)).inForce;
       const state = tipState(access);
 
       return {
@@ -193,20 +197,20 @@ export function bookHandlers(queries: Queries): BookHandlers {
           transaction: order.transaction,
         })),
         contracts: [...found.contracts],
-        exact: clearing === null || auction.tradedWh === (await tradedInAuction(queries, step)),
+        exact: clearing === null || auction.tradedWh === (await sumAuctionWh(queries, step)),
         asOf: asOf(access),
       };
     },
     async market_compareRules({ step = newestCleared(queries) }) {
-      const found = await stepBook(queries, step);
-      const { book, run, inForce } = await auctionOf(queries, found);
+      const found = await readStepBook(queries, step);
+      const { book, run, inForce } = await runAuction(queries, found);
       const current = ruleName(found.clearing?.rule ?? inForce.rule);
 
       const rules = Object.entries(AUCTION_RULES).map(([name, rule]) =>
-        compare(book, run(rule), { rule: name as Comparison['rule'], inForce: name === current }),
+        summariseAuction(book, run(rule), { rule: name as Comparison['rule'], inForce: name === current }),
       );
       const posted = { rule: 'posted-rate' as const, inForce: true };
-      if (current === 'posted-rate') rules.push(compare(book, inForce.auction, posted));
+      if (current === 'posted-rate') rules.push(summariseAuction(book, inForce.auction, posted));
       return { step, rules, asOf: asOf(access) };
     },
   };

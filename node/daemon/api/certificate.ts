@@ -13,12 +13,15 @@ import { tipState } from '../access/node-access.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { MAX_FINALITY_HEADERS } from '../store/chain/finality-proofs.ts';
-import { blocksOfStep } from './history/step-blocks.ts';
-import { type Proven, proofRow } from './proofs.ts';
+import { findStepBlocks } from './history/step-blocks.ts';
+import { describeProof, type Proven } from './proofs.ts';
 import { asOf, type Queries } from './queries.ts';
-import { firstState } from './retention.ts';
+import { firstStateHeight } from './retention.ts';
 
-/** Throws CERTIFICATE_NOT_FOUND, or RPC_INVALID_PARAMS if the step was cleared by a rule other than `kda`. */
+/**
+ * Builds the certificate of a step, by default the latest cleared one. Throws CERTIFICATE_NOT_FOUND, or
+ * RPC_INVALID_PARAMS if the step was cleared by a rule other than `kda`.
+ */
 export async function getCertificate(
   queries: Queries,
   asked: { step?: number | undefined },
@@ -38,10 +41,10 @@ export async function getCertificate(
     throw invalidParams(`step: only kda auctions have a certificate; step ${step} used another rule`);
   }
 
-  const after = stateBeforeNext(queries, node, step);
+  const after = findClearingState(queries, node, step);
   if (after === null) throw missing(`the clearing state of step ${step} has been pruned`);
 
-  const parts = partsOf(after.state, step);
+  const parts = readAuctionInputs(after.state, step);
   const { trades } = receipts;
   const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });
   const proofs = [...proveClearing(cleared), ...proveParts(after, parts, step)];
@@ -52,7 +55,7 @@ export async function getCertificate(
     ...certificate,
     orders: orders.map(({ account, ...order }) => ({ member: accountName(account), ...order })),
     proofs: proofs.map((proven, i) =>
-      proofRow(queries, proven, {
+      describeProof(queries, proven, {
         headers: 0,
         finality: proven.node !== proofs[i - 1]?.node,
         maxFinalityHeaders,
@@ -70,7 +73,7 @@ interface Cleared {
 }
 
 async function findClearing(queries: Queries, step: number): Promise<Cleared | null> {
-  for (const node of await blocksOfStep(queries, step)) {
+  for (const node of await findStepBlocks(queries, step)) {
     const { receipts } = await queries.walk.receipts(node);
     const index = receipts.clearings.findIndex((clearing) => clearing.step === step);
     if (index >= 0) return { node, receipts, index };
@@ -78,17 +81,20 @@ async function findClearing(queries: Queries, step: number): Promise<Cleared | n
   return null;
 }
 
-/** The state after the clearing block, or a later one before the next clearing: terms change only at a clearing. */
-function stateBeforeNext({ access }: Queries, cleared: HeaderNode, step: number) {
+/**
+ * Finds a state with the terms under which a step cleared; null if none is kept. Any state before the next clearing
+ * will do, because terms change only at a clearing.
+ */
+function findClearingState({ access }: Queries, cleared: HeaderNode, step: number) {
   const { chain } = access.core;
-  const node = chain.mainChainAt(Math.max(cleared.height, firstState(chain, chain.finalOnDisk())));
+  const node = chain.mainChainAt(Math.max(cleared.height, firstStateHeight(chain, chain.finalOnDisk())));
   if (node === null) return null;
 
   const { state } = chain.execution(node);
   return state.market().nextToClear === step + 1 ? { node, state } : null;
 }
 
-function partsOf(state: StateStore, step: number) {
+function readAuctionInputs(state: StateStore, step: number) {
   const { gindex } = State.getPathInfo(['steps', step % STEP_RING]);
   const members = Array.from({ length: state.memberCount() }, (_, index) => state.member(index));
 
@@ -112,7 +118,7 @@ function proveClearing({ node, receipts, index }: Cleared): Proven[] {
 
 function proveParts(
   { node, state }: { node: HeaderNode; state: StateStore },
-  { book, members, policy, market }: ReturnType<typeof partsOf>,
+  { book, members, policy, market }: ReturnType<typeof readAuctionInputs>,
   step: number,
 ): Proven[] {
   const wanted = [

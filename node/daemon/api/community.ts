@@ -12,9 +12,9 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { firstHeightAt } from './history/branch.ts';
+import { findFirstHeightAt } from './history/branch.ts';
 import { sumStepsBefore } from './history/late-postings.ts';
-import { combine, outcomeOf, type Sums } from './history/sums.ts';
+import { combineSums, describeOutcome, type Sums } from './history/sums.ts';
 import type { View } from './history/view.ts';
 import { clampToStoredSteps, openView } from './history/view.ts';
 import { getOverview } from './overview.ts';
@@ -26,7 +26,7 @@ type Kpis = Result<'community_getKpis'>;
 /** Totals of a range of steps; the residual covers those that are settled. */
 async function sumSteps(queries: Queries, view: View, fromStep: number, toStep: number) {
   const start = await sumStepsBefore(queries, view, fromStep);
-  const until = async (step: number) => combine(await sumStepsBefore(queries, view, step), start, -1);
+  const until = async (step: number) => combineSums(await sumStepsBefore(queries, view, step), start, -1);
   const sums = await until(toStep + 1);
 
   const { nextToSettle } = view.state.market();
@@ -36,7 +36,7 @@ async function sumSteps(queries: Queries, view: View, fromStep: number, toStep: 
 
 function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
   const { market, posted, netImportWh } = sums;
-  const outcome = outcomeOf(sums);
+  const outcome = describeOutcome(sums);
   const relabelledWh = usesSeedLabels(chainName) ? market.auctionWh : 0;
 
   return {
@@ -62,14 +62,14 @@ function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
 }
 
 /** (P2P + auction + netting) / members' total purchases, rounded down; null without purchases. */
-function localShareBps({ p2pWh, auctionWh, nettedBoughtWh, gridBuyWh }: Totals): number | null {
+function computeLocalShareBps({ p2pWh, auctionWh, nettedBoughtWh, gridBuyWh }: Totals): number | null {
   const localWh = p2pWh + auctionWh + nettedBoughtWh;
   const boughtWh = localWh + gridBuyWh;
   return boughtWh === 0 ? null : Math.floor((localWh * BPS_ONE) / boughtWh);
 }
 
 /** Mean price that members paid per kWh, rounded down; null without purchases. */
-function communityPrice({ purchasedWh, paidNanoEur }: Totals): number | null {
+function computeCommunityPrice({ purchasedWh, paidNanoEur }: Totals): number | null {
   return purchasedWh === 0 ? null : Number(floorDiv(paidNanoEur, BigInt(purchasedWh)));
 }
 
@@ -93,14 +93,14 @@ function readBalances(state: StateStore): Kpis['balances'] {
 }
 
 /** Counts stored blocks by author: all of them, or those executed during the delivery of the given steps. */
-async function blocksPerMiner(
+async function countBlocksPerMiner(
   access: NodeAccess,
   view: View,
   { fromStep, toStep }: Params<'community_getKpis'>,
 ): Promise<Kpis['blocksPerMiner']> {
   const genesis = genesisOf(access);
   const heightBefore = (step: number) =>
-    firstHeightAt(access.core.chain, deliveryStartMs(genesis, step), view.tip) - 1;
+    findFirstHeightAt(access.core.chain, deliveryStartMs(genesis, step), view.tip) - 1;
   const start = await view.totals(fromStep === undefined ? view.base.node.height : heightBefore(fromStep));
   const end = await view.totals(toStep === undefined ? view.tip.height : heightBefore(toStep + 1));
 
@@ -124,7 +124,7 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const { state } = view;
       const { nextToSettle } = state.market();
       const { fromStep, toStep } = clampToStoredSteps(view, params);
-      const blocks = await blocksPerMiner(access, view, params);
+      const blocks = await countBlocksPerMiner(access, view, params);
       const { sums, residualWh } = await sumSteps(queries, view, fromStep, toStep);
       const { market: totals, netImportWh, sharedWh } = sums;
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
@@ -134,15 +134,15 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
         toStep,
         settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
         figures: computeFigures(sums, genesisOf(access).name),
-        outcome: outcomeOf(sums),
+        outcome: describeOutcome(sums),
         trades: totals.trades,
         energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
         importWh: totals.importWh,
         exportWh: totals.exportWh,
         residualWh,
-        localShareBps: localShareBps(totals),
+        localShareBps: computeLocalShareBps(totals),
         meteredLocalShareBps: netImportWh === 0 ? null : Math.floor((sharedWh * BPS_ONE) / netImportWh),
-        communityPriceMicroEurPerKwh: communityPrice(totals),
+        communityPriceMicroEurPerKwh: computeCommunityPrice(totals),
         feesNanoEur: moneyToJson(totals.feesOnTradesNanoEur + totals.sharingChargesNanoEur),
         bonusesNanoEur: moneyToJson(totals.bonusesNanoEur + totals.rewardsNanoEur),
         penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur + totals.leviesNanoEur + totals.marginNanoEur),

@@ -10,7 +10,7 @@ import { asOf, nameOf, type Queries } from './queries.ts';
 type DecisionHandlers = Pick<RpcHandlers, 'prosumer_getDecisions'>;
 type Decisions = Result<'prosumer_getDecisions'>;
 
-function stepOf(decision: Decision): Decisions['steps'][number] {
+function describeDecision(decision: Decision): Decisions['steps'][number] {
   const { step, loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, side } = decision;
   const { energyWh, contractedWh, limitMicroEurPerKwh, battery, reason } = decision;
   return {
@@ -29,7 +29,7 @@ function stepOf(decision: Decision): Decisions['steps'][number] {
   };
 }
 
-function negotiationOf(decision: NegotiationDecision): Decisions['negotiations'][number] {
+function describeNegotiation(decision: NegotiationDecision): Decisions['negotiations'][number] {
   const { atMs, step, kind, account, energyWh, priceMicroEurPerKwh, reason, others } = decision;
   return {
     atMs: Math.floor(atMs),
@@ -43,8 +43,8 @@ function negotiationOf(decision: NegotiationDecision): Decisions['negotiations']
   };
 }
 
-/** Up to `limit` items, oldest first: the first ones from `fromStep`, or the latest if it is absent. */
-function cut<T extends { readonly step: number }>(
+/** Selects up to `limit` items, oldest first: the first ones from `fromStep`, or the latest if it is absent. */
+function selectPage<T extends { readonly step: number }>(
   all: readonly T[],
   { fromStep, untilStep = Number.POSITIVE_INFINITY, limit }: Params<'prosumer_getDecisions'>,
 ): { items: readonly T[]; complete: boolean } {
@@ -64,11 +64,11 @@ function getDecisions(access: NodeAccess, params: Params<'prosumer_getDecisions'
   }
 
   const { kind } = params;
-  const steps = cut(kind === 'negotiation' ? [] : agent.decisions(), params);
-  const negotiations = cut(kind === 'step' ? [] : agent.negotiations(), params);
+  const steps = selectPage(kind === 'negotiation' ? [] : agent.decisions(), params);
+  const negotiations = selectPage(kind === 'step' ? [] : agent.negotiations(), params);
   return {
-    steps: steps.items.map(stepOf),
-    negotiations: negotiations.items.map(negotiationOf),
+    steps: steps.items.map(describeDecision),
+    negotiations: negotiations.items.map(describeNegotiation),
     ...(agent.controllerTally && { controller: { ...agent.controllerTally } }),
     complete: steps.complete && negotiations.complete,
     asOf: asOf(access),

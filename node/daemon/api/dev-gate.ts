@@ -7,8 +7,8 @@ import { type DevControls, genesisOf, type NodeAccess } from '../access/node-acc
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { Queries } from './queries.ts';
 
-/** Throws DEV_DISABLED. */
-function controls({ dev, config }: NodeAccess): DevControls {
+/** Returns the controls of a development node. Throws DEV_DISABLED on any other. */
+function requireDevControls({ dev, config }: NodeAccess): DevControls {
   if (dev !== undefined) return dev;
   throw new WattmeshError({
     code: 'DEV_DISABLED',
@@ -17,7 +17,8 @@ function controls({ dev, config }: NodeAccess): DevControls {
   });
 }
 
-function labFolder({ config, dataDir }: NodeAccess): string {
+/** Returns the folder of the running testnet that this node controls. Throws LAB_DISABLED if there is none. */
+function requireLabFolder({ config, dataDir }: NodeAccess): string {
   if (config.review) {
     throw new WattmeshError({
       code: 'LAB_DISABLED',
@@ -34,7 +35,7 @@ function labFolder({ config, dataDir }: NodeAccess): string {
   });
 }
 
-/** Throws LAB_DISABLED. */
+/** Checks that the node belongs to a testnet. Throws LAB_DISABLED. */
 function requireTestnet(access: NodeAccess): NodeAccess {
   if (isTestnetNode(access.dataDir, access.config, genesisOf(access))) return access;
   throw new WattmeshError({
@@ -44,17 +45,17 @@ function requireTestnet(access: NodeAccess): NodeAccess {
   });
 }
 
-/** Across machines, only full nodes have the list of all nodes. Throws LAB_DISABLED. */
+/** Checks that the node can list its testnet's nodes; across machines, only full nodes can. Throws LAB_DISABLED. */
 function requireNodeList(access: NodeAccess): NodeAccess {
   if (access.config.lab === null && !access.config.roles.includes('light')) return requireTestnet(access);
-  labFolder(access);
+  requireLabFolder(access);
   return access;
 }
 
 type GatedHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `dev_${string}` | `lab_${string}`>>;
 
-/** Runs `check` on every call, and `load` once after the first check that passes. */
-function lazy<Input, Loaded>(check: () => Input, load: (input: Input) => Promise<Loaded>) {
+/** Creates a loader that runs `check` on every call, and `load` once, after the first check that passes. */
+function createGatedLoader<Input, Loaded>(check: () => Input, load: (input: Input) => Promise<Loaded>) {
   let loaded: Promise<Loaded> | undefined;
   return () => {
     const input = check();
@@ -64,23 +65,23 @@ function lazy<Input, Loaded>(check: () => Input, load: (input: Input) => Promise
 }
 
 export function gatedDevHandlers(queries: Queries): GatedHandlers {
-  const dev = lazy(
-    () => controls(queries.access),
+  const dev = createGatedLoader(
+    () => requireDevControls(queries.access),
     async (input) => (await import('./dev/dev.ts')).devHandlers(input),
   );
-  const contracts = lazy(
-    () => controls(queries.access),
+  const contracts = createGatedLoader(
+    () => requireDevControls(queries.access),
     async () => (await import('./dev/contracts.ts')).contractHandlers(queries.access),
   );
-  const lab = lazy(
-    () => labFolder(queries.access),
+  const lab = createGatedLoader(
+    () => requireLabFolder(queries.access),
     async (folder) => (await import('./dev/lab.ts')).faultHandlers(folder),
   );
-  const survey = lazy(
+  const survey = createGatedLoader(
     () => requireNodeList(queries.access),
     async (access) => (await import('./dev/lab.ts')).surveyHandlers(access),
   );
-  const records = lazy(
+  const records = createGatedLoader(
     () => requireTestnet(queries.access),
     async (access) => (await import('./dev/records.ts')).recordHandlers(access),
   );

@@ -28,7 +28,7 @@ import type { PriceSlot } from '../../home/metering/home-assistant.ts';
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { policyAt } from './policy-json.ts';
 
-/** evcc polls hourly, and must still see a full day after some failed polls. */
+/** How far the rates reach: evcc polls hourly, and must still see a full day after some failed polls. */
 const HORIZON_MS = 36 * HOUR_MS;
 
 interface EvccRate {
@@ -40,7 +40,7 @@ interface EvccRate {
 }
 
 /** The newest on-chain prediction of a step. */
-function predictedPrice(state: StateStore, step: number): number | null {
+function findPredictedPrice(state: StateStore, step: number): number | null {
   for (let i = 0; i < PREDICTION_STEPS && i <= step; i++) {
     const price = state.forecastPrice(step - i, i);
     if (price !== null) return price;
@@ -49,7 +49,7 @@ function predictedPrice(state: StateStore, step: number): number | null {
 }
 
 /** The newest wholesale price; also known before the chain has settled a step. */
-export function openingWholesale(genesis: Genesis, state: StateStore): number {
+export function findNewestWholesale(genesis: Genesis, state: StateStore): number {
   const market = state.market();
   const step = market.nextToClear;
   const reported = establishReportedValues(state, step).wholesaleMicroEurPerKwh;
@@ -76,7 +76,7 @@ function forecastSteps(genesis: Genesis, state: StateStore, first: number, count
   const newest = rows.reduce((latest, row) => Math.max(latest, row.stepPlus1 - 1), 0);
   const observed: Series = (step) =>
     rowAt(rows, ring, step)?.observedMicroEurPerKwh ??
-    (step === newest ? openingWholesale(genesis, state) : null);
+    (step === newest ? findNewestWholesale(genesis, state) : null);
   const share: Series = (step) => rowAt(rows, ring, step)?.shareBps || null;
   const homes = sumRegisteredHomes(state);
 
@@ -89,7 +89,7 @@ function forecastSteps(genesis: Genesis, state: StateStore, first: number, count
   return wholesale.slice(0, count).map((wholesaleMicroEurPerKwh, i) => {
     const step = first + i;
     const policy = policyAt(current, pending, step);
-    const predicted = policy === current ? predictedPrice(state, step) : null;
+    const predicted = policy === current ? findPredictedPrice(state, step) : null;
     const tariff = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
 
     const asked = tariff.buyMicroEurPerKwh;
@@ -133,27 +133,33 @@ function buildSlots(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf
 
 type PricingAgent = Pick<Agent, 'prices'> | null;
 
-/** Prices for all steps or none: switching methods halfway would show a spurious price jump. */
-function agentPrices(agent: PricingAgent, first: number, count: number): EffectivePrices[] | null {
+/**
+ * Lists the agent's prices for `count` steps. Null unless it has all of them, because switching methods halfway would
+ * show a spurious price jump.
+ */
+function listAgentPrices(agent: PricingAgent, first: number, count: number): EffectivePrices[] | null {
   if (agent === null || first < 0) return null;
   const prices = Array.from({ length: count }, (_, i) => agent.prices(first + i));
   return prices.every((price) => price !== null) ? prices : null;
 }
 
 /** The prices that the member's agent plans with, for a day; empty before it has any. */
-export function memberForecast(genesis: Genesis, agent: PricingAgent, nowMs: number): PriceSlot[] {
-  return buildSlots(genesis, nowMs, DAY_MS, (first, count) => agentPrices(agent, first, count));
+export function buildMemberForecast(genesis: Genesis, agent: PricingAgent, nowMs: number): PriceSlot[] {
+  return buildSlots(genesis, nowMs, DAY_MS, (first, count) => listAgentPrices(agent, first, count));
 }
 
-/** The agent's prices if it has any, otherwise the community's. The latter throw LIGHT_DISABLED on a light node. */
-export function evccRates(
+/**
+ * Builds evcc's rates from the agent's prices, or else from the community's, for which a light node throws
+ * LIGHT_DISABLED.
+ */
+export function buildEvccRates(
   genesis: Genesis,
   state: StateStore,
   nowMs: number,
   { tariff = 'grid', agent = null }: { tariff?: 'grid' | 'feedin'; agent?: PricingAgent } = {},
 ): EvccRate[] {
   const pricesOf: StepPrices = (first, count) =>
-    agentPrices(agent, first, count) ?? forecastSteps(genesis, state, first, count);
+    listAgentPrices(agent, first, count) ?? forecastSteps(genesis, state, first, count);
   return buildSlots(genesis, nowMs, HORIZON_MS, pricesOf).map((slot) => ({
     start: slot.start,
     end: slot.end,

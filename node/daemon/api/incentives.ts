@@ -45,8 +45,8 @@ const RATE_NAMES = {
   sharedRewardMicroEurPerKwh: 'shared reward',
 } as const;
 
-/** One line per run of consecutive steps with the same rates and caps. */
-export function announcementLines(
+/** Formats an announcement, with one line per run of consecutive steps that have the same rates and caps. */
+export function formatAnnouncement(
   genesis: Genesis,
   state: StateStore,
   entries: readonly AnnouncedStep[],

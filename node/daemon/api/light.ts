@@ -4,9 +4,9 @@ import { notStoredError } from '../../chain/core/light/proven-state.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { findMethod, type RpcHandlers } from '../rpc/schema/methods.ts';
-import { baseOf } from './history/base.ts';
+import { loadBase } from './history/base.ts';
 
-/** Methods whose schema row has `light: false` throw LIGHT_DISABLED. */
+/** Restricts the handlers to a light node's data: a method without `light` in its schema row throws LIGHT_DISABLED. */
 export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers {
   const refuse = (method: string) => () => {
     throw notStoredError(`the data for ${method}`);
@@ -30,7 +30,7 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
 
       // The member's receipts must add up to the balance that was proven.
       const id = accountName(member);
-      const { firstStep } = await baseOf(access);
+      const { firstStep } = await loadBase(access);
       const statement = await all.prosumer_getStatement(
         { id, fromStep: firstStep, toStep: firstStep },
         context,

@@ -6,13 +6,13 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { stepBook } from './book.ts';
+import { readStepBook } from './book.ts';
 import { getCertificate } from './certificate.ts';
 import { prepareCancel } from './orders/cancel.ts';
 import { listOrders } from './orders/list.ts';
 import { estimateTariff, prepareOrder } from './orders/place.ts';
 import { asOf, type Queries } from './queries.ts';
-import { deliveringStep, stepStateOf } from './steps.ts';
+import { deliveringStep, readStepState } from './steps.ts';
 import { listTrades } from './trades.ts';
 import { handleSigning } from './writes/signing.ts';
 
@@ -61,7 +61,7 @@ async function readOrders(
   if (step >= state.market().nextToSettle) return { orders: state.orders(step) };
 
   try {
-    return { orders: (await stepBook(queries, step)).orders };
+    return { orders: (await readStepBook(queries, step)).orders };
   } catch (error) {
     if (!(error instanceof WattmeshError && MISSING_HISTORY.includes(error.code))) throw error;
     return { orders: [], unavailable: `${error.message}; ${error.remedy}` };
@@ -72,7 +72,7 @@ export function marketHandlers(queries: Queries): MarketHandlers {
   const { access } = queries;
   return {
     async market_getStep({ step }) {
-      const state = await stepStateOf(access, step ?? Math.max(0, deliveringStep(access)));
+      const state = await readStepState(access, step ?? Math.max(0, deliveringStep(access)));
       return { ...state, asOf: asOf(access) };
     },
     async market_getOrderBook({ step, depth }) {

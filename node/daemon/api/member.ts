@@ -10,11 +10,11 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
-import { meterStatus } from './meter-changes.ts';
+import { describeMeter } from './meter-changes.ts';
 import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
-import { waitingRegistrations } from './regulator/regulator.ts';
-import { refusalOf } from './writes/refusals.ts';
+import { listWaitingRegistrations } from './regulator/regulator.ts';
+import { explainRefusal } from './writes/refusals.ts';
 import { handleSigning, prepareWrite, requireMember, type Write } from './writes/signing.ts';
 import { lastOpenStep } from './writes/windows.ts';
 
@@ -23,25 +23,25 @@ type MemberHandlers = Pick<
   'member_status' | 'member_register' | 'member_appeal' | 'member_report'
 >;
 
-function register(access: NodeAccess): Write<Result<'member_register'>> {
+function prepareRegistration(access: NodeAccess): Write<Result<'member_register'>> {
   const duplicate = 'check its status: wattmesh member status';
   const { member: held } = access.config;
   if (held !== null) {
     const message = `this node is already member ${accountName(held)}`;
-    throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
+    throw explainRefusal({ code: 'TX_DUPLICATE', message }, duplicate);
   }
 
   const { signer, member } = householdOf(access);
   const body = registrationBody(member, lastOpenStep(access));
   if (submittedRegistration(access.core, member.key) !== null) {
     const message = 'a registration for this key is already pending';
-    throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
+    throw explainRefusal({ code: 'TX_DUPLICATE', message }, duplicate);
   }
 
   return prepareWrite(access, { body, signer, duplicate }, { registration: toHex(bodyRoot(body)) });
 }
 
-function appeal(
+function prepareAppeal(
   access: NodeAccess,
   { action, evidence }: { action: string; evidence: string },
 ): Write<Result<'member_appeal'>> {
@@ -58,14 +58,14 @@ function appeal(
   return prepareWrite(access, { body, signer, duplicate }, { member: accountName(account) });
 }
 
-function reportMiner(access: NodeAccess, name: string): Write<Result<'member_report'>> {
+function prepareMinerReport(access: NodeAccess, name: string): Write<Result<'member_report'>> {
   const { signer, account } = requireMember(access, 'report a miner');
 
   const author = accountFromName(name.toLowerCase());
   const payload = author === null ? undefined : access.core.chain.doubleSigned().get(author);
   if (payload === undefined) {
     const message = `since its start, this node has not seen two blocks of ${name} on one parent`;
-    throw refusalOf({ code: 'EVIDENCE_NONE', message });
+    throw explainRefusal({ code: 'EVIDENCE_NONE', message });
   }
 
   const body = createBody({ kind: 'evidence', step: lastOpenStep(access), account, sequence: 0, payload });
@@ -102,13 +102,13 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
       memberStatus: memberStatusOf(state.member(member), first),
       leaveStep: findDepartureStep(state, member),
       terms: { connectionW, pvWp, batteryWh, creditLimitNanoEur: String(creditLimitNanoEur) },
-      meter: meterStatus(access, member),
+      meter: describeMeter(access, member),
       suspendedUntilStep,
     };
   }
 
   if (key === null) return unknown;
-  const waiting = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
+  const waiting = listWaitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
   if (waiting !== undefined) {
     const registrationUntilStep = waiting.step + REGISTRATION_STEPS;
     return { ...unknown, status: 'registered', registration: toHex(waiting.id), registrationUntilStep };
@@ -121,8 +121,8 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
 export function memberHandlers({ access }: Queries): MemberHandlers {
   return {
     member_status: () => getStatus(access),
-    member_register: handleSigning(access, 'member_register', () => register(access)),
-    member_appeal: handleSigning(access, 'member_appeal', (params) => appeal(access, params)),
-    member_report: handleSigning(access, 'member_report', ({ miner }) => reportMiner(access, miner)),
+    member_register: handleSigning(access, 'member_register', () => prepareRegistration(access)),
+    member_appeal: handleSigning(access, 'member_appeal', (params) => prepareAppeal(access, params)),
+    member_report: handleSigning(access, 'member_report', ({ miner }) => prepareMinerReport(access, miner)),
   };
 }

@@ -10,9 +10,9 @@ import { type NodeAccess, tipState } from '../access/node-access.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { memberOfHome, registrationBody } from '../setup/admission/registration.ts';
 import { NO_METER_KEY, singleUseSigner } from '../setup/admission/without-node.ts';
-import { meterChangeOf, priceFinalReading } from './meter-changes.ts';
+import { buildMeterChange, priceFinalReading } from './meter-changes.ts';
 import type { Queries } from './queries.ts';
-import { leaveStepOf } from './regulator/membership-decrees.ts';
+import { chooseLeaveStep } from './regulator/membership-decrees.ts';
 import { handleSigning, prepareWrite, requireMember } from './writes/signing.ts';
 import { lastOpenStep } from './writes/windows.ts';
 
@@ -25,7 +25,8 @@ type Handlers = Pick<
   | 'regulator_priceFinalReading'
 >;
 
-const ownAccount = (access: NodeAccess): number => requireMember(access, 'change the membership').account;
+const requireOwnAccount = (access: NodeAccess): number =>
+  requireMember(access, 'change the membership').account;
 
 function prepareChange<K extends 'declare' | 'meter', Fields extends object>(
   access: NodeAccess,
@@ -33,7 +34,7 @@ function prepareChange<K extends 'declare' | 'meter', Fields extends object>(
   payload: Payloads[K],
   fields: Fields,
 ) {
-  const account = ownAccount(access);
+  const account = requireOwnAccount(access);
   const body = createBody({ kind, step: lastOpenStep(access), account, sequence: 0, payload });
 
   const duplicate = 'a member can make one such change per step: try again in the next step';
@@ -48,12 +49,12 @@ export function membershipHandlers(queries: Queries): Handlers {
   const { access } = queries;
   return {
     member_update: handleSigning(access, 'member_update', ({ pvWp, batteryWh }) =>
-      prepareChange(access, 'declare', buildAmendment(ownAccount(access), { pvWp, batteryWh }), {}),
+      prepareChange(access, 'declare', buildAmendment(requireOwnAccount(access), { pvWp, batteryWh }), {}),
     ),
     member_leave: handleSigning(access, 'member_leave', (departure) => {
-      const account = ownAccount(access);
+      const account = requireOwnAccount(access);
       const state = tipState(access);
-      const leaveStep = leaveStepOf(access, departure, findDepartureStep(state, account));
+      const leaveStep = chooseLeaveStep(access, departure, findDepartureStep(state, account));
 
       return prepareChange(access, 'declare', buildAmendment(account, { leaveStep }), {
         fromStep: leaveStep === NEVER ? null : leaveStep,
@@ -61,7 +62,7 @@ export function membershipHandlers(queries: Queries): Handlers {
       });
     }),
     member_recordMeter: handleSigning(access, 'member_recordMeter', (params) => {
-      const change = meterChangeOf(access, ownAccount(access), params);
+      const change = buildMeterChange(access, requireOwnAccount(access), params);
       return prepareChange(access, 'meter', change, { base: change.base });
     }),
     regulator_registerHome: handleSigning(access, 'regulator_registerHome', ({ home }) => {

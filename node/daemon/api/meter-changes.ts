@@ -10,12 +10,12 @@ import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { isWithin, settledMeter } from '../roles/metering/meter-anchor.ts';
 import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../roles/metering/meter-record.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { accountOf, asOf, type Queries } from './queries.ts';
-import { createActionList } from './regulator/regulator-actions.ts';
+import { asOf, type Queries, requireAccount } from './queries.ts';
+import { createActionLister } from './regulator/regulator-actions.ts';
 import { requireWholeChain } from './retention.ts';
-import { refusalOf } from './writes/refusals.ts';
+import { explainRefusal } from './writes/refusals.ts';
 
-const invalid = (message: string, remedy: string) =>
+const createMeterError = (message: string, remedy: string) =>
   new WattmeshError({ code: 'METER_RECORD', message, remedy });
 
 /** Throws unless `closing` is between `least` and `least + spanWh`. */
@@ -24,7 +24,7 @@ function checkClosing(closing: Registers, least: Registers, spanWh: number): voi
     if (closing[name] >= least[name] && closing[name] <= least[name] + spanWh) continue;
 
     const [given, from, to] = [closing[name], least[name], least[name] + spanWh].map((wh) => wh / 1000);
-    throw invalid(
+    throw createMeterError(
       `a closing ${name.slice(0, -2)} register of ${given} kWh does not fit the readings so far: expected ${from} to ${to} kWh`,
       'check the figure and its unit; if the meter has reset since its opening register, book a correction instead',
     );
@@ -32,7 +32,7 @@ function checkClosing(closing: Registers, least: Registers, spanWh: number): voi
 }
 
 /** The record for an opening or a replacement. Throws METER_RECORD, TX_VERSION. */
-export function meterChangeOf(
+export function buildMeterChange(
   access: NodeAccess,
   account: number,
   { opening, closing, correct }: Params<'member_recordMeter'>,
@@ -41,23 +41,32 @@ export function meterChangeOf(
   const settled = settledMeter(state, account);
   const { record } = settled;
   if (record === undefined)
-    throw refusalOf({ code: 'TX_VERSION', message: 'this chain has no meter records' });
+    throw explainRefusal({ code: 'TX_VERSION', message: 'this chain has no meter records' });
   if (access.config.metering === null) {
-    throw invalid('this node reads no meter', 'set "metering" in node.json; see docs/guides/meters.md');
+    throw createMeterError(
+      'this node reads no meter',
+      'set "metering" in node.json; see docs/guides/meters.md',
+    );
   }
 
   const isReplaced = record !== null && isReplacement(record);
   if (closing === undefined) {
     if (!isReplaced) return { closing: NO_ENERGY, opening, base: NO_ENERGY };
-    throw invalid('the first meter has been replaced', 'use: wattmesh member replace-meter --correct');
+    throw createMeterError(
+      'the first meter has been replaced',
+      'use: wattmesh member replace-meter --correct',
+    );
   }
 
   if (record === null) {
-    throw invalid('the old meter has no opening register', 'record it first: wattmesh member open-meter');
+    throw createMeterError(
+      'the old meter has no opening register',
+      'record it first: wattmesh member open-meter',
+    );
   }
-  if (correct && !isReplaced) throw invalid('no replacement is recorded', 'omit --correct');
+  if (correct && !isReplaced) throw createMeterError('no replacement is recorded', 'omit --correct');
   if (!correct && isReplaced && isWithin(record.closing, closing, 0)) {
-    throw invalid('this replacement is already recorded', 'add --correct to change its figures');
+    throw createMeterError('this replacement is already recorded', 'add --correct to change its figures');
   }
 
   const offset = offsetOf(correct ? { ...record, opening: record.closing } : record);
@@ -75,7 +84,7 @@ export function meterChangeOf(
   return { closing, opening, base: eachRegister((name) => closing[name] + offset[name]) };
 }
 
-export function meterStatus(access: NodeAccess, account: number): Result<'member_status'>['meter'] {
+export function describeMeter(access: NodeAccess, account: number): Result<'member_status'>['meter'] {
   const { metering } = access;
   const record = tipState(access)
     .meterRecords()
@@ -94,7 +103,7 @@ async function findDeparture(queries: Queries, account: number): Promise<number 
   const { status } = tipState(queries.access).member(account);
   if (status === STATUS.active) return null;
 
-  const list = createActionList(queries);
+  const list = createActionLister(queries);
   const filter = {
     member: accountName(account),
     kind: status === STATUS.left ? 'left' : 'expelled',
@@ -115,12 +124,12 @@ export async function priceFinalReading(
   params: Params<'regulator_priceFinalReading'>,
 ): Promise<Result<'regulator_priceFinalReading'>> {
   const { access } = queries;
-  const index = accountOf(access, params.member);
+  const index = requireAccount(access, params.member);
   const member = accountName(index);
   const untilStep = index < tipState(access).memberCount() ? await findDeparture(queries, index) : null;
   const state = tipState(access);
   if (untilStep === null || state.market().nextToSettle < untilStep) {
-    throw invalid(
+    throw createMeterError(
       `${member} has not left, or its last step is not settled`,
       'see: wattmesh regulator actions',
     );
@@ -129,7 +138,7 @@ export async function priceFinalReading(
   const settled = settledMeter(state, index);
   const fromStep = settled.nextStep;
   if (fromStep >= untilStep)
-    throw invalid(`${member} has sent its final reading`, 'nothing needs to be booked');
+    throw createMeterError(`${member} has sent its final reading`, 'nothing needs to be booked');
 
   const offset = settled.record ? offsetOf(settled.record) : NO_ENERGY;
   const last = eachRegister((name) => settled[name] - offset[name]);

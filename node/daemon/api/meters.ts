@@ -14,7 +14,7 @@ import type { Queries } from './queries.ts';
 type MeterHandlers = Pick<RpcHandlers, 'meters_list' | 'meters_latest' | 'meters_readings'>;
 
 /** A reading in its RPC and subscription form. */
-export function meterEvent({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {
+export function describeMeterReading({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {
   return reading;
 }
 
@@ -34,7 +34,7 @@ function listMeters(metering: Metering) {
       meterId,
       payload: map,
       filters: mappingOf(meter).filters,
-      latest: latest === null ? null : meterEvent(latest),
+      latest: latest === null ? null : describeMeterReading(latest),
       lastStep:
         close === null
           ? null
@@ -51,7 +51,7 @@ function listMeters(metering: Metering) {
 }
 
 /** The requested meter, by default the member's. Throws METER_NOT_FOUND. */
-function findMeter(metering: Metering | undefined, meterId: string | undefined) {
+function requireMeter(metering: Metering | undefined, meterId: string | undefined) {
   const known = metering?.gateway.meters.map((meter) => meter.meterId) ?? [];
   const wanted = meterId ?? known[0];
   if (metering !== undefined && wanted !== undefined && known.includes(wanted)) {
@@ -82,19 +82,19 @@ export function meterHandlers({ access }: Queries): MeterHandlers {
       };
     },
     meters_latest({ meterId }) {
-      const { store, wanted } = findMeter(access.metering, meterId);
+      const { store, wanted } = requireMeter(access.metering, meterId);
       const latest = store.latest(wanted);
-      return { reading: latest === null ? null : meterEvent(latest) };
+      return { reading: latest === null ? null : describeMeterReading(latest) };
     },
     async meters_readings({ meterId, limit }) {
-      const { store, wanted } = findMeter(access.metering, meterId);
+      const { store, wanted } = requireMeter(access.metering, meterId);
       const latest = store.latest(wanted);
       const readings: TopicData<'meter'>[] = [];
       if (latest === null) return { readings };
 
       const before = await store.readingAt(wanted, latest.atMs - HOUR_MS);
       const range = { after: before?.sequence ?? -1, through: latest.sequence };
-      for await (const reading of store.readings(wanted, range)) readings.push(meterEvent(reading));
+      for await (const reading of store.readings(wanted, range)) readings.push(describeMeterReading(reading));
       return { readings: readings.slice(-limit) };
     },
   };

@@ -12,18 +12,18 @@ type MiningHandlers = Pick<
 >;
 
 /** The member that this node mines as; null if it may not mine. */
-function author(access: NodeAccess): string | null {
+function findAuthorName(access: NodeAccess): string | null {
   const member = access.miner === null ? null : access.core.author();
   return member === null ? null : accountName(member);
 }
 
-/** A node without the role is on standby until the regulator makes it a miner. */
-function minerOf(access: NodeAccess): NodeAccess['miner'] {
-  return access.config.roles.includes('miner') || author(access) !== null ? access.miner : null;
+/** Finds the node's miner; null while it is on standby, without the role and without a seat from the regulator. */
+function findMiner(access: NodeAccess): NodeAccess['miner'] {
+  return access.config.roles.includes('miner') || findAuthorName(access) !== null ? access.miner : null;
 }
 
 function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
-  if (minerOf(access) === null) {
+  if (findMiner(access) === null) {
     throw new WattmeshError({
       code: 'MINING_DISABLED',
       message: 'this node has no miner',
@@ -38,12 +38,12 @@ function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
 export function miningHandlers({ access }: Queries): MiningHandlers {
   return {
     mining_getInfo() {
-      const stats = minerOf(access)?.stats() ?? null;
+      const stats = findMiner(access)?.stats() ?? null;
       const { blocksMined, blocksStale } = access.core.stats();
 
       return {
         enabled: stats !== null && access.core.mining(),
-        member: author(access),
+        member: findAuthorName(access),
         hashesPerSecond: Math.round(stats?.hashesPerSecond ?? 0),
         declaredHashesPerSecond:
           stats === null || stats.declaredHashesPerSecond === null

@@ -9,18 +9,21 @@ import { sum } from '../../platform/util/sums.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
-import { findBlocks, firstHeightOfStep } from './history/branch.ts';
-import { ofMember, outcomesIn } from './history/outcomes.ts';
-import { combine, outcomeOf, type Sums } from './history/sums.ts';
+import { findBlocks, findFirstHeightOfStep } from './history/branch.ts';
+import { narrowToMember, readOutcomes } from './history/outcomes.ts';
+import { combineSums, describeOutcome, type Sums } from './history/sums.ts';
 import { openView, type View } from './history/view.ts';
-import { accountOf, limitToRun, type Queries } from './queries.ts';
+import { limitToRun, type Queries, requireAccount } from './queries.ts';
 
 type HomeReader = ReturnType<typeof readHomes>;
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
 
-/** Load, PV and battery are given only if known for every member, since a partial sum would mislead. */
-function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: HomeReader | null) {
+/**
+ * Sums a step's energy flows. Load, PV and battery are null unless known for every member, since a partial sum would
+ * mislead.
+ */
+function describeEnergy({ step, sharedWh, members }: StepOutcome, homeOf: HomeReader | null) {
   const gridWh = sum(members.map((own) => own.netImportWh - Math.sign(own.netImportWh) * own.sharedWh));
   const homes = members.flatMap(({ member }) => homeOf?.(accountName(member), step) ?? []);
   if (homes.length < members.length) return { ...UNKNOWN, sharedWh, gridWh };
@@ -51,28 +54,31 @@ function describeCommunityStep({ step, community, members }: StepOutcome, homeOf
   };
 }
 
-function largestLossNanoEur({ members }: Sums, member: number | null): bigint {
+function findLargestLossNanoEur({ members }: Sums, member: number | null): bigint {
   const losses = (member === null ? Object.values(members) : [members[member]]).map(
     (own) => -(own?.savingNanoEur ?? 0n),
   );
   return losses.reduce((largest, loss) => (loss > largest ? loss : largest), 0n);
 }
 
-/** By default the latest day, which on a new chain is its first. */
+/** Chooses the steps to show: by default the latest day, which on a new chain is its first. */
 function chooseSteps(access: NodeAccess, view: View, { toStep, steps }: Params<'community_getOverview'>) {
   const length = steps ?? stepsPerDay(genesisOf(access));
   const lastStep = toStep ?? limitToRun(access, Math.max(view.state.market().nextToSettle, length) - 1);
   return { fromStep: Math.max(0, lastStep - length + 1), toStep: lastStep };
 }
 
-/** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND, LIGHT_DISABLED. */
+/**
+ * Returns the outcome of all stored steps, and the energy of each chosen step. Throws PROSUMER_NOT_FOUND,
+ * LIGHT_DISABLED.
+ */
 export async function getOverview(
   queries: Queries,
   params: Params<'community_getOverview'>,
 ): Promise<Result<'community_getOverview'>> {
   const { access } = queries;
   const genesis = genesisOf(access);
-  const member = params.member === undefined ? null : accountOf(access, params.member);
+  const member = params.member === undefined ? null : requireAccount(access, params.member);
 
   // A light node has only its own member's receipts, which would pass for the whole community's.
   const isLight = access.config.roles.includes('light');
@@ -83,14 +89,15 @@ export async function getOverview(
   const view = await openView(queries);
   const { firstStep } = view.base;
   const end = access.ending?.run ? (await view.boundary(view.lastStep + 1)).sums : (await view.totals()).sums;
-  const sums = combine(end, (await view.boundary(firstStep)).sums, -1);
+  const sums = combineSums(end, (await view.boundary(firstStep)).sums, -1);
 
   const { fromStep, toStep } = chooseSteps(access, view, params);
-  const from = await firstHeightOfStep(access, Math.max(firstStep, fromStep), view.tip);
+  const from = await findFirstHeightOfStep(access, Math.max(firstStep, fromStep), view.tip);
   const latest = new Map<number, StepOutcome>();
   for await (const node of findBlocks(access, TERMS.results, { from }, view.tip)) {
-    const all = (await outcomesIn(queries, node, view.policies)).filter(({ step }) => step >= firstStep);
-    for (const settled of member === null ? all : ofMember(all, member)) latest.set(settled.step, settled);
+    const all = (await readOutcomes(queries, node, view.policies)).filter(({ step }) => step >= firstStep);
+    for (const settled of member === null ? all : narrowToMember(all, member))
+      latest.set(settled.step, settled);
 
     // Steps settle in order.
     if (all.some(({ step }) => step >= toStep)) break;
@@ -104,16 +111,16 @@ export async function getOverview(
     return {
       step,
       calendarMs: calendarMs(genesis, step),
-      ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
+      ...(settled ? describeEnergy(settled, homeOf) : UNKNOWN),
       ...(settled && describeCommunityStep(settled, homeOf)),
     };
   });
 
-  const outcome = outcomeOf(sums, member);
+  const outcome = describeOutcome(sums, member);
   const fund = isLight ? null : view.state.systemBalance(FUND);
   return {
     outcome,
-    largestLossNanoEur: outcome.savingNanoEur === null ? null : String(largestLossNanoEur(sums, member)),
+    largestLossNanoEur: outcome.savingNanoEur === null ? null : String(findLargestLossNanoEur(sums, member)),
     fundNanoEur: fund === null ? null : String(fund.creditNanoEur - fund.debitNanoEur),
     day,
     asOf: view.asOf,

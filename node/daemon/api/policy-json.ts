@@ -21,19 +21,19 @@ type SharingChange = NonNullable<NonNullable<PolicyChange['tariff']>['sharing']>
 
 const WEEK = [0, 1, 2, 3, 4, 5, 6];
 
-function bandRow({ weekdays, ...band }: Band): PolicyRow['tariff']['bands'][number] {
+function describeBand({ weekdays, ...band }: Band): PolicyRow['tariff']['bands'][number] {
   return { weekdays: WEEK.filter((day) => (weekdays & (1 << day)) !== 0), ...band };
 }
 
-function tariffRow({ sharing, local, ...tariff }: Tariff): PolicyRow['tariff'] {
-  const row = { ...tariff, bands: tariff.bands.map(bandRow), ...(local && { local: localRow(local) }) };
+function describeTariff({ sharing, local, ...tariff }: Tariff): PolicyRow['tariff'] {
+  const row = { ...tariff, bands: tariff.bands.map(describeBand), ...(local && { local: localRow(local) }) };
   if (sharing === undefined) return row;
   const fundReserveNanoEur = String(sharing.fundReserveNanoEur);
   return { ...row, sharing: { ...sharing, key: SHARING_KEYS[sharing.key]!, fundReserveNanoEur } };
 }
 
 /** Shares by member number. A share for a non-member is rejected: it would go to the next member to join. */
-function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBps']>): number[] {
+function parseShares(access: NodeAccess, given: NonNullable<SharingChange['sharesBps']>): number[] {
   const shares = new Map(
     Array.isArray(given) ? given.map((bps, member) => [accountName(member), bps]) : Object.entries(given),
   );
@@ -49,25 +49,25 @@ function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBp
   return Array.isArray(given) ? given : [...members].map((name) => shares.get(name) ?? 0);
 }
 
-function changedSharing(access: NodeAccess, tariff: Tariff, change: SharingChange): SharingTerms {
+function applySharingChange(access: NodeAccess, tariff: Tariff, change: SharingChange): SharingTerms {
   const { key, sharesBps, fundReserveNanoEur, ...rest } = change;
   return {
     ...sharingTerms(genesisOf(access), tariff),
-    ...defined(rest),
+    ...omitUndefined(rest),
     ...(key === undefined ? {} : { key: SHARING_KEYS.indexOf(key) }),
-    ...(sharesBps === undefined ? {} : { sharesBps: sharesOf(access, sharesBps) }),
+    ...(sharesBps === undefined ? {} : { sharesBps: parseShares(access, sharesBps) }),
     ...(fundReserveNanoEur === undefined ? {} : { fundReserveNanoEur: BigInt(fundReserveNanoEur) }),
   };
 }
 
 /** The policy as it applies to a step, with the default sharing terms spelled out. */
-export function effectivePolicyRow(access: NodeAccess, policy: Policy, step: number): PolicyRow {
-  if (!rulesOfStep(tipState(access), step).hasExtensions) return policyRow(policy);
+export function describeEffectivePolicy(access: NodeAccess, policy: Policy, step: number): PolicyRow {
+  if (!rulesOfStep(tipState(access), step).hasExtensions) return describePolicy(policy);
   const sharing = sharingTerms(genesisOf(access), policy.tariff);
-  return policyRow({ ...policy, tariff: { ...policy.tariff, sharing } });
+  return describePolicy({ ...policy, tariff: { ...policy.tariff, sharing } });
 }
 
-export function policyRow(policy: Policy): PolicyRow {
+export function describePolicy(policy: Policy): PolicyRow {
   const { objective, bonusTiers, penaltyTiers, zoneFeeMicroEurPerKwh, tariff } = policy;
   const { aggregatorFeeBps, networkFeeBps, minerFeeShareBps } = policy;
 
@@ -79,12 +79,12 @@ export function policyRow(policy: Policy): PolicyRow {
     bonusTiers: bonusTiers.map((tier) => ({ ...tier })),
     penaltyTiers: penaltyTiers.map((tier) => ({ ...tier })),
     zoneFeeMicroEurPerKwh: [...zoneFeeMicroEurPerKwh],
-    tariff: tariffRow(tariff),
+    tariff: describeTariff(tariff),
   };
 }
 
 /** Applies a partial change to a policy; omitted fields keep their values. */
-export function changedPolicy(access: NodeAccess, policy: Policy, change: PolicyChange): Policy {
+export function applyPolicyChange(access: NodeAccess, policy: Policy, change: PolicyChange): Policy {
   const { objective, tariff, ...rest } = change;
   const { bands, local, ...others } = tariff ?? {};
   // Local terms can only be encoded after sharing terms.
@@ -95,19 +95,19 @@ export function changedPolicy(access: NodeAccess, policy: Policy, change: Policy
 
   return {
     ...policy,
-    ...defined(rest),
+    ...omitUndefined(rest),
     ...(objective === undefined ? {} : { objective: OBJECTIVE_NAMES.indexOf(objective) }),
     tariff: {
       ...policy.tariff,
-      ...defined(tariffRest),
+      ...omitUndefined(tariffRest),
       ...(bands === undefined ? {} : { bands: bands.map(bandOfRow) }),
-      ...(sharing === undefined ? {} : { sharing: changedSharing(access, policy.tariff, sharing) }),
+      ...(sharing === undefined ? {} : { sharing: applySharingChange(access, policy.tariff, sharing) }),
       ...(local === undefined ? {} : { local: localTermsOf(local) }),
     },
   };
 }
 
-function defined<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], undefined> } {
+function omitUndefined<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], undefined> } {
   const entries = Object.entries(value).filter(([, entry]) => entry !== undefined);
   return Object.fromEntries(entries) as { [K in keyof T]: Exclude<T[K], undefined> };
 }

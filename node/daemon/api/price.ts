@@ -12,8 +12,13 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { type IssuedPrediction, newestPredictions, predictionOf, realisedOf } from './history/price-log.ts';
-import { accountOf, asOf, nameOf, type Queries } from './queries.ts';
+import {
+  type IssuedPrediction,
+  listNewestPredictions,
+  readPrediction,
+  readRealisedPrice,
+} from './history/price-log.ts';
+import { asOf, nameOf, type Queries, requireAccount } from './queries.ts';
 import { deliveringStep } from './steps.ts';
 
 type PriceHandlers = Pick<
@@ -26,15 +31,16 @@ type Explained = Result<'price_explain'>['factors'][number];
 /** Maximum number of issued predictions searched for a target step. */
 const MAX_TARGET_PREDICTIONS = 128;
 
-function accountAsked({ access }: Queries, member: string | undefined): number {
-  return member === undefined ? NOBODY : accountOf(access, member);
+/** Resolves the parameter `member`. Without it the call is about the community, whose account is `NOBODY`. */
+function resolveAccount({ access }: Queries, member: string | undefined): number {
+  return member === undefined ? NOBODY : requireAccount(access, member);
 }
 
-function shownName(account: number): string | null {
+function nameMember(account: number): string | null {
   return account === NOBODY ? null : nameOf(account);
 }
 
-function noPrediction(message: string): Error {
+function createNoPredictionError(message: string): Error {
   return notFound(
     'PREDICTION',
     message,
@@ -47,18 +53,18 @@ async function requireNewest(
   queries: Queries,
   account: number,
 ): Promise<{ issue: IssuedPrediction; prediction: Prediction }> {
-  const [issue] = await newestPredictions(queries, { count: 1 });
-  const prediction = issue === undefined ? null : await predictionOf(queries, issue, account);
+  const [issue] = await listNewestPredictions(queries, { count: 1 });
+  const prediction = issue === undefined ? null : await readPrediction(queries, issue, account);
   if (issue !== undefined && prediction !== null) return { issue, prediction };
 
-  throw noPrediction(
+  throw createNoPredictionError(
     issue === undefined
       ? 'no step has been settled yet'
       : `${nameOf(account)} had no prediction after step ${issue.step}`,
   );
 }
 
-function pointOf({ access }: Queries, prediction: Prediction, i: number): Point {
+function describePoint({ access }: Queries, prediction: Prediction, i: number): Point {
   const step = prediction.firstTargetStep + i;
   return {
     step,
@@ -72,19 +78,19 @@ async function getCurrent(
   queries: Queries,
   { member }: Params<'price_getCurrent'>,
 ): Promise<Result<'price_getCurrent'>> {
-  const account = accountAsked(queries, member);
+  const account = resolveAccount(queries, member);
   const latest = await requireNewest(queries, account);
 
   const step = Math.max(0, deliveringStep(queries.access));
   // A chain's first steps have no prediction: fall back to the first target.
   const { prediction, i } = (await findTarget(queries, account, { step })) ?? { ...latest, i: 0 };
   return {
-    member: shownName(account),
+    member: nameMember(account),
     issuedStep: prediction.issuedStep,
-    now: pointOf(queries, prediction, i),
+    now: describePoint(queries, prediction, i),
     settled: {
       step: latest.issue.step,
-      priceMicroEurPerKwh: await realisedOf(queries, latest.issue, account),
+      priceMicroEurPerKwh: await readRealisedPrice(queries, latest.issue, account),
     },
     asOf: asOf(queries.access),
   };
@@ -102,19 +108,19 @@ async function findTarget(
   { issuedStep, step }: Wanted,
 ): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number } | null> {
   const bounds = issuedStep === undefined ? {} : { from: issuedStep, to: issuedStep };
-  for (const issue of await newestPredictions(queries, { ...bounds, count: MAX_TARGET_PREDICTIONS })) {
+  for (const issue of await listNewestPredictions(queries, { ...bounds, count: MAX_TARGET_PREDICTIONS })) {
     const first = issue.community.firstTargetStep;
     const i = (step ?? first) - first;
     if (i < 0 || i >= PREDICTION_STEPS) continue;
 
-    const prediction = await predictionOf(queries, issue, account);
+    const prediction = await readPrediction(queries, issue, account);
     if (prediction !== null) return { issue, prediction, i };
   }
 
   return null;
 }
 
-/** As `findTarget`. Throws PREDICTION_NOT_FOUND. */
+/** Finds the newest prediction of a target step. Throws PREDICTION_NOT_FOUND. */
 async function requireTarget(
   queries: Queries,
   account: number,
@@ -125,22 +131,22 @@ async function requireTarget(
 
   const whose = account === NOBODY ? 'of the community' : `for ${nameOf(account)}`;
   const target = wanted.step === undefined ? 'any step' : `step ${wanted.step}`;
-  throw noPrediction(`no prediction ${whose} covers ${target}`);
+  throw createNoPredictionError(`no prediction ${whose} covers ${target}`);
 }
 
 async function getForecast(
   queries: Queries,
   { member, cheapest }: Params<'price_getForecast'>,
 ): Promise<Result<'price_getForecast'>> {
-  const account = accountAsked(queries, member);
+  const account = resolveAccount(queries, member);
   const { prediction } = await requireNewest(queries, account);
-  const points = prediction.pricesMicroEurPerKwh.map((_, i) => pointOf(queries, prediction, i));
+  const points = prediction.pricesMicroEurPerKwh.map((_, i) => describePoint(queries, prediction, i));
   const ascending = [...points].sort(
     (a, b) => a.priceMicroEurPerKwh - b.priceMicroEurPerKwh || a.step - b.step,
   );
 
   return {
-    member: shownName(account),
+    member: nameMember(account),
     issuedStep: prediction.issuedStep,
     points,
     cheapest: ascending.slice(0, cheapest),
@@ -152,19 +158,19 @@ async function getHistory(
   queries: Queries,
   { member, toStep, limit }: Params<'price_getHistory'>,
 ): Promise<Result<'price_getHistory'>> {
-  const account = accountAsked(queries, member);
+  const account = resolveAccount(queries, member);
   // A step is first predicted up to a day of target steps in advance.
-  const issues = await newestPredictions(queries, { to: toStep, count: limit + 1 + PREDICTION_STEPS });
+  const issues = await listNewestPredictions(queries, { to: toStep, count: limit + 1 + PREDICTION_STEPS });
 
   const items: Result<'price_getHistory'>['items'] = [];
   for (const issue of issues.slice(0, limit)) {
     const { settled } = issue.inputs;
     const before = issues.find(({ community }) => community.firstTargetStep === issue.step);
-    const predicted = before === undefined ? null : await predictionOf(queries, before, account);
+    const predicted = before === undefined ? null : await readPrediction(queries, before, account);
     items.push({
       step: issue.step,
       calendarMs: calendarMs(genesisOf(queries.access), issue.step),
-      priceMicroEurPerKwh: await realisedOf(queries, issue, account),
+      priceMicroEurPerKwh: await readRealisedPrice(queries, issue, account),
       predictedMicroEurPerKwh: predicted?.pricesMicroEurPerKwh[0] ?? null,
       wholesaleMicroEurPerKwh: settled.observedMicroEurPerKwh,
       temperatureCentiC: settled.temperatureCentiC,
@@ -174,7 +180,7 @@ async function getHistory(
 
   const next = issues[limit];
   return {
-    member: shownName(account),
+    member: nameMember(account),
     items,
     nextToStep: next?.step ?? null,
     asOf: asOf(queries.access),
@@ -195,7 +201,7 @@ function addError(errors: Errors, predicted: number, realised: number): void {
   errors.shareBps += errorBps(predicted, realised);
 }
 
-function meanOf({ count, apartMicroEurPerKwh, shareBps }: Errors) {
+function averageErrors({ count, apartMicroEurPerKwh, shareBps }: Errors) {
   return {
     maeMicroEurPerKwh: count === 0 ? null : Math.round(apartMicroEurPerKwh / count),
     errorBps: count === 0 ? null : Math.round(shareBps / count),
@@ -206,13 +212,13 @@ async function getAccuracy(
   queries: Queries,
   { member, steps }: Params<'price_getAccuracy'>,
 ): Promise<Result<'price_getAccuracy'>> {
-  const account = accountAsked(queries, member);
+  const account = resolveAccount(queries, member);
   const perDay = stepsPerDay(genesisOf(queries.access));
-  const issues = await newestPredictions(queries, { count: steps + 2 * PREDICTION_STEPS + perDay });
+  const issues = await listNewestPredictions(queries, { count: steps + 2 * PREDICTION_STEPS + perDay });
 
   const realised = new Map<number, number>();
   for (const issue of issues) {
-    const price = await realisedOf(queries, issue, account);
+    const price = await readRealisedPrice(queries, issue, account);
     if (price !== null) realised.set(issue.step, price);
   }
 
@@ -230,7 +236,7 @@ async function getAccuracy(
   let last: number | undefined;
   for (const issue of [...issues].reverse()) {
     last = realised.get(issue.step) ?? last;
-    const prediction = await predictionOf(queries, issue, account);
+    const prediction = await readPrediction(queries, issue, account);
     if (prediction === null || last === undefined) continue;
 
     for (const [i, row] of horizons.entries()) {
@@ -251,17 +257,17 @@ async function getAccuracy(
   }
 
   return {
-    member: shownName(account),
+    member: nameMember(account),
     fromStep,
     toStep,
     horizons: horizons.map(({ horizon, model, last, sameTime, modelSameTime }) => ({
       horizon,
       predictions: model.count,
-      model: meanOf(model),
-      last: meanOf(last),
+      model: averageErrors(model),
+      last: averageErrors(last),
       sameTimePredictions: sameTime.count,
-      sameTime: meanOf(sameTime),
-      modelSameTime: meanOf(modelSameTime),
+      sameTime: averageErrors(sameTime),
+      modelSameTime: averageErrors(modelSameTime),
     })),
     asOf: asOf(queries.access),
   };
@@ -289,7 +295,7 @@ async function explain(
   queries: Queries,
   { member, step, issuedStep }: Params<'price_explain'>,
 ): Promise<Result<'price_explain'>> {
-  const account = accountAsked(queries, member);
+  const account = resolveAccount(queries, member);
   const { issue, prediction, i } = await requireTarget(queries, account, { step, issuedStep });
   const { inputs, node } = issue;
   const { params } = genesisOf(queries.access);
@@ -320,7 +326,7 @@ async function explain(
   }
 
   return {
-    member: shownName(account),
+    member: nameMember(account),
     issuedStep: issue.step,
     step: prediction.firstTargetStep + i,
     calendarMs: calendarMs(genesisOf(queries.access), prediction.firstTargetStep + i),

@@ -18,12 +18,12 @@ import type { Params, Result } from '../rpc/schema/methods.ts';
 import { proveAuthors } from '../store/chain/author-proofs.ts';
 import { MAX_FINALITY_HEADERS, proveFinality, readFinalityPage } from '../store/chain/finality-proofs.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
-import { headerOf } from './blocks.ts';
+import { describeHeader } from './blocks.ts';
 import { blocksFrom, findBlocks } from './history/branch.ts';
-import { blocksOfStep } from './history/step-blocks.ts';
-import { accountOf, asOf, confirmations, isFinal, type Queries } from './queries.ts';
-import { actionTerm } from './regulator/regulator-actions.ts';
-import { firstState, requireWholeChain } from './retention.ts';
+import { findStepBlocks } from './history/step-blocks.ts';
+import { asOf, countConfirmations, isFinal, type Queries, requireAccount } from './queries.ts';
+import { chooseActionTerm } from './regulator/regulator-actions.ts';
+import { firstStateHeight, requireWholeChain } from './retention.ts';
 import { findTrade } from './trades.ts';
 import { findIncluded } from './transactions.ts';
 
@@ -37,13 +37,16 @@ export interface Proven {
   proof: BranchProof;
 }
 
-/** Throws TRADE_NOT_FOUND, TX_NOT_FOUND, SETTLEMENT_NOT_FOUND, ACTION_NOT_FOUND, PROSUMER_NOT_FOUND. */
+/**
+ * Proves the subject that the call names. Throws TRADE_NOT_FOUND, TX_NOT_FOUND, SETTLEMENT_NOT_FOUND, ACTION_NOT_FOUND,
+ * PROSUMER_NOT_FOUND.
+ */
 export async function getProof(queries: Queries, asked: Asked): Promise<Result<'chain_getProof'>> {
-  return proofRow(queries, await prove(queries, asked), asked);
+  return describeProof(queries, await prove(queries, asked), asked);
 }
 
 /** A proof in its RPC form, with its block's header and up to `headers` following headers. */
-export function proofRow(
+export function describeProof(
   queries: Queries,
   proven: Proven,
   {
@@ -54,7 +57,7 @@ export function proofRow(
 ): Result<'chain_getProof'> {
   const { access } = queries;
   const { subject, node, encoded, proof } = proven;
-  const following = headersAbove(queries, node, headers);
+  const following = listHeadersAbove(queries, node, headers);
 
   return {
     subject,
@@ -64,12 +67,12 @@ export function proofRow(
     branch: proof.branch.map((sibling) => toHex(sibling)),
     blockHash: node.idHex,
     blockHeight: node.height,
-    header: headerOf(node),
-    following: following.map(headerOf),
+    header: describeHeader(node),
+    following: following.map(describeHeader),
     genesisRoot: toHex(access.core.chain.rules.genesisRoot),
-    ...authorsOf(queries, [node, ...following]),
-    ...(finality ? finalityOf(queries, node, maxFinalityHeaders) : {}),
-    confirmations: confirmations(access, node),
+    ...buildAuthorProofs(queries, [node, ...following]),
+    ...(finality ? buildFinalityProof(queries, node, maxFinalityHeaders) : {}),
+    confirmations: countConfirmations(access, node),
     final: isFinal(access, node),
     asOf: asOf(access),
   };
@@ -85,7 +88,7 @@ function prove(queries: Queries, asked: Asked): Promise<Proven> | Proven {
 }
 
 /** Up to `count` headers following a main-chain block. */
-function headersAbove({ access }: Queries, node: HeaderNode, count: number): HeaderNode[] {
+function listHeadersAbove({ access }: Queries, node: HeaderNode, count: number): HeaderNode[] {
   const { chain } = access.core;
   const top = chain.mainChainAt(Math.min(node.height + count, chain.tip().height));
   // A reorganisation may have removed the block from the main chain since it was found.
@@ -93,7 +96,7 @@ function headersAbove({ access }: Queries, node: HeaderNode, count: number): Hea
   return [...blocksFrom(chain, node.height + 1, top)];
 }
 
-function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]) {
+function buildAuthorProofs({ access }: Queries, nodes: readonly HeaderNode[]) {
   const { miners, minerChanges } = proveAuthors(genesisOf(access), nodes);
   return {
     miners: miners.map(({ index, encoded, branch }) => ({
@@ -105,7 +108,7 @@ function authorsOf({ access }: Queries, nodes: readonly HeaderNode[]) {
   };
 }
 
-function finalityOf({ access }: Queries, node: HeaderNode, maxHeaders = MAX_FINALITY_HEADERS) {
+function buildFinalityProof({ access }: Queries, node: HeaderNode, maxHeaders = MAX_FINALITY_HEADERS) {
   const proof = proveFinality(genesisOf(access), node, access.core.chain.tip(), maxHeaders);
   return typeof proof === 'string' ? { finalityMissing: proof } : { finality: encodeFinality(proof) };
 }
@@ -176,8 +179,8 @@ async function proveSettlement(
   queries: Queries,
   { step, member }: NonNullable<Asked['settlement']>,
 ): Promise<Proven> {
-  const account = accountOf(queries.access, member);
-  const nodes = await blocksOfStep(queries, step);
+  const account = requireAccount(queries.access, member);
+  const nodes = await findStepBlocks(queries, step);
 
   // The last of a step's blocks is the one that settled it, if any did.
   const node = nodes.at(-1);
@@ -202,7 +205,7 @@ async function proveSettlement(
 
 async function proveAction(queries: Queries, given: NonNullable<Asked['action']>): Promise<Proven> {
   const { access, walk } = queries;
-  const member = given.member === undefined ? null : accountOf(access, given.member);
+  const member = given.member === undefined ? null : requireAccount(access, given.member);
   const id = given.id === undefined ? null : fromHex(given.id)!;
   const fits = (action: RegulatorAction) =>
     (member === null || action.member === member) &&
@@ -211,7 +214,7 @@ async function proveAction(queries: Queries, given: NonNullable<Asked['action']>
       equalBytes(action.transaction, id) ||
       equalBytes(RegulatorAction.hashTreeRoot(action), id));
 
-  const term = id === null ? actionTerm(given.kind) : TERMS.id(id);
+  const term = id === null ? chooseActionTerm(given.kind) : TERMS.id(id);
   for await (const node of findBlocks(access, term, { order: 'desc' })) {
     const { receipts } = await walk.receipts(node);
     const index = receipts.actions.findLastIndex(fits);
@@ -234,13 +237,13 @@ async function proveAction(queries: Queries, given: NonNullable<Asked['action']>
 }
 
 /** The block whose state is requested. Throws RPC_INVALID_PARAMS if this node cannot rebuild that state. */
-function stateNode({ access }: Queries, height: NamedHeight | undefined): HeaderNode {
+function chooseStateBlock({ access }: Queries, height: NamedHeight | undefined): HeaderNode {
   const { chain } = access.core;
   const final = chain.final().height;
   const tip = chain.tip().height;
 
   // Block 0 is unsigned, so it proves nothing.
-  const first = Math.max(1, firstState(chain));
+  const first = Math.max(1, firstStateHeight(chain));
   const asked = height ?? (final === first ? 'final' : 'latest');
   // The final block on disk can lag behind this one, and its state is then gone.
   const wanted = typeof asked === 'number' ? asked : { final, latest: tip }[asked];
@@ -255,8 +258,8 @@ function stateNode({ access }: Queries, height: NamedHeight | undefined): Header
 
 function proveBalance(queries: Queries, { account: name, height }: NonNullable<Asked['balance']>): Proven {
   const { chain } = queries.access.core;
-  const node = stateNode(queries, height);
-  const account = accountOf(queries.access, name);
+  const node = chooseStateBlock(queries, height);
+  const account = requireAccount(queries.access, name);
   const { state } = chain.execution(node);
   const { header } = node.signed;
 
@@ -275,7 +278,7 @@ function proveBalance(queries: Queries, { account: name, height }: NonNullable<A
 }
 
 function provePolicy(queries: Queries, { height }: NonNullable<Asked['policy']>): Proven {
-  const node = stateNode(queries, height);
+  const node = chooseStateBlock(queries, height);
   const { state } = queries.access.core.chain.execution(node);
   const proof = proveState(node.signed.header, state.tree(), { subject: 'policy', index: 0 });
   return { subject: 'policy', node, encoded: encode(Policy, state.policy()), proof };

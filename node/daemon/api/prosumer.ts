@@ -11,19 +11,19 @@ import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { listTestnetHomes } from './names.ts';
-import { accountOf, asOf, type Queries } from './queries.ts';
+import { asOf, type Queries, requireAccount } from './queries.ts';
 
 type ProsumerHandlers = Pick<RpcHandlers, 'prosumer_list' | 'prosumer_listNames' | 'prosumer_get'>;
 type Prosumer = Result<'prosumer_list'>['items'][number];
 
-interface Reading {
+interface TipContext {
   state: StateStore;
   /** The first step that still takes orders. */
   openStep: number;
   miners: ReadonlySet<number>;
 }
 
-function read(access: NodeAccess): Reading {
+function readTipContext(access: NodeAccess): TipContext {
   const state = tipState(access);
   return {
     state,
@@ -37,7 +37,7 @@ export function memberStatusOf(member: { status: number; suspendedUntilStep: num
   return member.suspendedUntilStep > openStep ? 'suspended' : 'active';
 }
 
-function prosumerOf({ state, openStep, miners }: Reading, index: number): Prosumer {
+function describeProsumer({ state, openStep, miners }: TipContext, index: number): Prosumer {
   const member = state.member(index);
   const account = state.account(index);
 
@@ -64,7 +64,7 @@ function prosumerOf({ state, openStep, miners }: Reading, index: number): Prosum
   };
 }
 
-function startOf(cursor: string | undefined): number {
+function parseCursor(cursor: string | undefined): number {
   if (cursor === undefined) return 0;
   const account = accountFromName(cursor);
   if (account === null || isSystemAccount(account)) throw invalidParams('cursor: invalid for this method');
@@ -74,26 +74,26 @@ function startOf(cursor: string | undefined): number {
 export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
   return {
     prosumer_list({ neighbourhood, limit, cursor }) {
-      const reading = read(access);
+      const tip = readTipContext(access);
       const items: Prosumer[] = [];
       let nextCursor: string | null = null;
-      for (let index = startOf(cursor); index < reading.state.memberCount(); index++) {
+      for (let index = parseCursor(cursor); index < tip.state.memberCount(); index++) {
         const isWanted =
-          neighbourhood === undefined || reading.state.member(index).neighbourhood === neighbourhood;
+          neighbourhood === undefined || tip.state.member(index).neighbourhood === neighbourhood;
         if (!isWanted) continue;
 
         if (items.length === limit) {
           nextCursor = accountName(index);
           break;
         }
-        items.push(prosumerOf(reading, index));
+        items.push(describeProsumer(tip, index));
       }
 
       return { items, nextCursor, asOf: asOf(access) };
     },
     prosumer_listNames: () => ({ items: listTestnetHomes(genesisOf(access)), asOf: asOf(access) }),
     prosumer_get({ id }) {
-      const index = accountOf(access, id);
+      const index = requireAccount(access, id);
       if (isSystemAccount(index)) {
         throw notFound(
           'PROSUMER',
@@ -102,11 +102,11 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
         );
       }
 
-      const reading = read(access);
-      const member = reading.state.member(index);
-      const account = reading.state.account(index);
+      const tip = readTipContext(access);
+      const member = tip.state.member(index);
+      const account = tip.state.account(index);
       return {
-        ...prosumerOf(reading, index),
+        ...describeProsumer(tip, index),
         key: toHex(member.key),
         meterKey: toHex(member.meterKey),
         heating: member.heating,

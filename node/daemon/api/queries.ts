@@ -16,7 +16,7 @@ import { listTestnetHomes } from './names.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
 
 const MAX_SUMMARIES = 1024;
-/** Cached outcomes of one member in one step. */
+/** The size of the cache of outcomes, in steps times members. */
 const MAX_MEMBER_OUTCOMES = 20_000;
 
 export type BlockSummary = Result<'chain_getBlocks'>['items'][number];
@@ -29,7 +29,10 @@ export interface Queries {
   readonly outcomes: Lru<string, StepOutcome>;
 }
 
-/** A run's chain goes on until its last step is final. Those idle steps are shown only to a caller who names them. */
+/**
+ * Limits a step to the last one of a finished run. The chain goes on until that is final, and those idle steps are
+ * shown only to a caller who names them.
+ */
 export function limitToRun({ ending }: NodeAccess, step: number): number {
   return ending?.run ? Math.min(step, ending.run.steps - 1) : step;
 }
@@ -59,8 +62,8 @@ export function resolveHeight(chain: Chain, height: NamedHeight | undefined): nu
   return height === 'final' ? chain.finalOnDisk().height : height;
 }
 
-/** 1 for the tip; 0 for a block that is not on the main chain. */
-export function confirmations(access: NodeAccess, node: HeaderNode): number {
+/** Counts a block and those above it: 1 for the tip, and 0 off the main chain. */
+export function countConfirmations(access: NodeAccess, node: HeaderNode): number {
   const { chain } = access.core;
   return chain.mainChainAt(node.height) === node ? chain.tip().height - node.height + 1 : 0;
 }
@@ -85,8 +88,8 @@ export function findAccount(access: NodeAccess, name: string): number | null {
   return member === null ? null : accountFromName(member);
 }
 
-/** Number of a member or system account. Throws PROSUMER_NOT_FOUND. */
-export function accountOf(access: NodeAccess, name: string): number {
+/** Resolves a name to the number of a member or system account. Throws PROSUMER_NOT_FOUND. */
+export function requireAccount(access: NodeAccess, name: string): number {
   const account = findAccount(access, name);
   if (account !== null && (isSystemAccount(account) || account < tipState(access).memberCount())) {
     return account;

@@ -3,13 +3,13 @@ import { isProven } from '../../chain/core/light/proven-state.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { hasFellowMiners, reportSync } from '../access/sync-report.ts';
 
-/** A light node is ready once a full node has sent it the state at the tip. */
+/** Lists why a light node is not ready. It needs the state at the tip from a full node. */
 function listLightReasons({ core: { chain, sync } }: NodeAccess): string[] {
   if (sync.status().cause === 'no-peers') return ['no full node among the peers'];
   return isProven(chain.execution(chain.tip()).state) ? [] : ['no state received from a full node yet'];
 }
 
-/** A full node needs mesh peers, from which it hears of the other miners' blocks. */
+/** Lists why a full node is not ready. It needs mesh peers, from which it hears of the other miners' blocks. */
 function listFullReasons(access: NodeAccess): string[] {
   if (!hasFellowMiners(access)) return [];
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { addTotals, digestReceipts, residualWh, zeroTotals } from '../../chain/accounting/digest.ts';
 import { type Receipts, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
 import { toHex } from '../../platform/util/bytes.ts';
-import { receiptsOf } from './blocks.ts';
-import { clockOf, firstHeightAt } from './history/branch.ts';
+import { describeReceipts } from './blocks.ts';
+import { clockOf, findFirstHeightAt } from './history/branch.ts';
 import { createReceiptWalk } from './receipt-walk.ts';
 import { createFixture } from './testing/access.ts';
 
@@ -99,7 +99,10 @@ it('gives every number of a settlement line under its own name', () => {
   const line = Object.fromEntries(names.map((name, i) => [name, 100 + i]));
   const { member, flags, reasons, ...numbers } = line;
 
-  const { settlements } = receiptsOf({ ...EMPTY, settlements: [{ ...line, flags: 1, reasons: 0 }] }, []);
+  const { settlements } = describeReceipts(
+    { ...EMPTY, settlements: [{ ...line, flags: 1, reasons: 0 }] },
+    [],
+  );
 
   expect(settlements).toEqual([{ ...numbers, member: 'p-0101', substituted: true, reasons: [] }]);
 });
@@ -122,11 +125,11 @@ describe('receipt walk', () => {
     const { chain } = fixture.core;
     for (let height = 1; height <= chain.tip().height; height++) {
       const clockMs = clockOf(chain.mainChainAt(height)!);
-      const first = firstHeightAt(chain, clockMs);
+      const first = findFirstHeightAt(chain, clockMs);
       expect(clockOf(chain.mainChainAt(first)!)).toBe(clockMs);
       expect(first === 1 || clockOf(chain.mainChainAt(first - 1)!) < clockMs).toBe(true);
     }
-    expect(firstHeightAt(chain, Number.MAX_SAFE_INTEGER)).toBe(chain.tip().height + 1);
+    expect(findFirstHeightAt(chain, Number.MAX_SAFE_INTEGER)).toBe(chain.tip().height + 1);
 
     let reads = 0;
     const { store } = fixture.access;

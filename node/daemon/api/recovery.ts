@@ -13,13 +13,13 @@ import {
   signCheckpoint,
 } from '../store/recovery/checkpoint.ts';
 import { storeAccepted } from '../store/recovery/files.ts';
-import { getAuthorities, minerChangeRow } from './authorities.ts';
+import { describeMinerChange, getAuthorities } from './authorities.ts';
 import { asOf, type Queries } from './queries.ts';
-import { ownKey } from './regulator/decrees.ts';
+import { requireRegulatorKey } from './regulator/decrees.ts';
 
 type Inspection = Result<'recovery_inspectFile'>;
 
-function statusOf(
+function determineStatus(
   { isSynced, pending, missing }: CheckpointReview,
   isAccepted: boolean,
 ): Inspection['status'] {
@@ -34,10 +34,10 @@ function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
 
   return {
     file,
-    status: statusOf(review, chain.checkpoints.has(fromHex(file.blockHash)!)),
+    status: determineStatus(review, chain.checkpoints.has(fromHex(file.blockHash)!)),
     height: review.height,
     finalHeight: chain.finalOnDisk().height,
-    changes: review.pending.map(minerChangeRow),
+    changes: review.pending.map(describeMinerChange),
     signedBy: review.signedBy.map((key) => toHex(key)),
     missing: review.missing,
     asOf: asOf(access),
@@ -46,7 +46,10 @@ function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
 
 export function authorityHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof authorityMethods> {
   const sign = (file: CheckpointFile, confirmMinersLost = false) =>
-    inspect(access, signCheckpoint(access.core.chain, file, ownKey(access).signer, { confirmMinersLost }));
+    inspect(
+      access,
+      signCheckpoint(access.core.chain, file, requireRegulatorKey(access).signer, { confirmMinersLost }),
+    );
   return {
     regulator_getAuthorities: () => getAuthorities(access),
     recovery_createFile: ({ confirmMinersLost }) => sign(newCheckpoint(access.core.chain), confirmMinersLost),

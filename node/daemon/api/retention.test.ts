@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Chain } from '../../chain/core/chain.ts';
-import { firstKept, requireKept } from './retention.ts';
+import { firstKeptHeight, requireKept } from './retention.ts';
 
 const chainFrom = (base: number) => ({ baseHeight: () => base }) as Chain;
 
 it('reports the oldest retained height when an older one is requested', () => {
-  expect([firstKept(chainFrom(0)), firstKept(chainFrom(128))]).toEqual([0, 129]);
+  expect([firstKeptHeight(chainFrom(0)), firstKeptHeight(chainFrom(128))]).toEqual([0, 129]);
   expect(() => requireKept(chainFrom(128), 128)).toThrow(
     'block 128 is unavailable: this node stores blocks from height 129',
   );

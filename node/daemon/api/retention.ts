@@ -7,19 +7,19 @@ export const ARCHIVE_REMEDY =
   'query an archive node: one with chain.start "genesis" and chain.keepBlocks null';
 
 /** Lowest stored block height; 0 on an archive node. */
-export function firstKept(chain: Chain): number {
+export function firstKeptHeight(chain: Chain): number {
   const base = chain.baseHeight();
   return base === 0 ? 0 : base + 1;
 }
 
 /** Lowest height whose state a full node can execute again. While finality is stalled, it is above the final block. */
-export function firstState(chain: Chain, final = chain.final()): number {
+export function firstStateHeight(chain: Chain, final = chain.final()): number {
   return Math.max(final.height, chain.lowestFork());
 }
 
-/** Throws HISTORY_NOT_KEPT if early blocks are missing, since an item that was not found may be in one of them. */
+/** Checks that the node stores every block, before `subject` is reported as not found. Throws HISTORY_NOT_KEPT. */
 export function requireWholeChain(chain: Chain, subject: string): void {
-  const firstHeight = firstKept(chain);
+  const firstHeight = firstKeptHeight(chain);
   if (firstHeight === 0) return;
 
   throw new WattmeshError({
@@ -32,7 +32,7 @@ export function requireWholeChain(chain: Chain, subject: string): void {
 
 /** Throws HISTORY_NOT_KEPT if the block and receipts at a height are below the stored range. */
 export function requireKept(chain: Chain, height: number): void {
-  const first = firstKept(chain);
+  const first = firstKeptHeight(chain);
   if (height >= first || height === 0) return;
 
   throw new WattmeshError({

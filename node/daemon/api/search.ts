@@ -9,10 +9,10 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { tipState } from '../access/node-access.ts';
 import { ID_DIGITS, parseHeight, parseIdPrefix } from '../rpc/block-names.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { readBlock, receiptsOf } from './blocks.ts';
+import { describeReceipts, readBlock } from './blocks.ts';
 import { blockAt, blocksFrom } from './history/branch.ts';
 import { asOf, findAccount, isFinal, nameOf, type Queries, resolveHeight } from './queries.ts';
-import { firstKept, requireKept } from './retention.ts';
+import { firstKeptHeight, requireKept } from './retention.ts';
 import { timelineHandlers } from './timeline/timeline.ts';
 
 type Found = Omit<Result<'chain_search'>, 'asOf'>;
@@ -20,19 +20,22 @@ type Match = Found['items'][number];
 type Kind = Match['kind'];
 
 const MAX_MATCHES = 10;
-/** Each index entry costs the read of a block. */
+/** How many index entries a search follows. Each costs the read of a block. */
 const MAX_INDEX_ENTRIES = 32;
 const MAX_SCANNED_HEADERS = 4096;
 /** Hashes are printed with at least this many digits, so a number this long may be one as well as a height. */
 const PRINTED_DIGITS = 10;
 
-const matchBlock = ({ idHex, height }: HeaderNode): Match => ({
+const describeBlockMatch = ({ idHex, height }: HeaderNode): Match => ({
   kind: 'block',
   id: idHex,
   blockHeight: height,
 });
 
-/** Hashes begin with zeros. Where only a block is asked for, a short number stays a height: scripts pad theirs. */
+/**
+ * Whether a query may be the start of an id: it is long, or begins with a zero, as block hashes do. Where only a block
+ * is asked for, a short number stays a height, because scripts pad theirs.
+ */
 function looksLikeId({ query, kind }: Params<'chain_search'>): boolean {
   return query.length >= PRINTED_DIGITS || (kind !== 'block' && query.startsWith('0'));
 }
@@ -48,7 +51,7 @@ function findByHeight(chain: Chain, query: string, mayBeId: boolean): Match[] {
   }
 
   const node = chain.mainChainAt(height);
-  return node === null ? [] : [matchBlock(node)];
+  return node === null ? [] : [describeBlockMatch(node)];
 }
 
 function findMember({ access }: Queries, name: string): Match[] {
@@ -57,11 +60,14 @@ function findMember({ access }: Queries, name: string): Match[] {
   return [{ kind: 'member', id: nameOf(account), blockHeight: null }];
 }
 
-/** The archive finds a header by the end of its hash, so a prefix finds only those that are still in memory. */
+/**
+ * Finds blocks by their hash or its start. The archive finds a header by the end of its hash, so a prefix finds only
+ * those that are still in memory.
+ */
 function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
   if (prefix.length === ID_DIGITS) {
     const node = chain.node(prefix);
-    return { items: node === undefined ? [] : [matchBlock(node)], limits: [] };
+    return { items: node === undefined ? [] : [describeBlockMatch(node)], limits: [] };
   }
 
   const from = Math.max(
@@ -73,7 +79,7 @@ function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
   const limit = `A shortened hash finds only blocks from height ${from}; give an older block's height or whole hash.`;
 
   return {
-    items: nodes.filter(({ idHex }) => idHex.startsWith(prefix)).map(matchBlock),
+    items: nodes.filter(({ idHex }) => idHex.startsWith(prefix)).map(describeBlockMatch),
     limits: from > 1 ? [limit] : [],
   };
 }
@@ -82,7 +88,7 @@ function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
 async function listContents({ access, walk }: Queries, node: HeaderNode): Promise<Match[]> {
   const { transactions } = await readBlock(access, node);
   const { receipts, tradeIds } = await walk.receipts(node);
-  const { trades, actions } = receiptsOf(receipts, tradeIds());
+  const { trades, actions } = describeReceipts(receipts, tradeIds());
   const blockHeight = node.height;
   const place = { blockHeight, blockHash: node.idHex, final: isFinal(access, node) };
 
@@ -103,7 +109,7 @@ async function findInBlocks(queries: Queries, prefix: string): Promise<Found> {
   const { chain } = queries.access.core;
   const tip = chain.tip();
   const heights = await queries.access.store.index.findIdPrefix(prefix, MAX_INDEX_ENTRIES + 1);
-  const first = firstKept(chain);
+  const first = firstKeptHeight(chain);
 
   const items: Match[] = [];
   for (const height of new Set(heights.slice(0, MAX_INDEX_ENTRIES))) {
@@ -140,7 +146,7 @@ function findOutsideBlocks({ access: { core } }: Queries, prefix: string): Match
     .filter(({ id }) => id.startsWith(prefix));
 }
 
-/** A whole id also finds a transaction that was dropped, or that only another node of the testnet has. */
+/** Finds a transaction by its whole id, even if it was dropped or only another node of the testnet has it. */
 async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
   try {
     const { block } = await timelineHandlers(queries).tx_getTimeline(

@@ -14,9 +14,9 @@ import { genesisOf, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
-import { feederCheckOf } from './blocks.ts';
-import { outcomesIn, totalOutcome } from './history/outcomes.ts';
-import { blocksOfStep } from './history/step-blocks.ts';
+import { describeFeederCheck } from './blocks.ts';
+import { readOutcomes, sumOutcomes } from './history/outcomes.ts';
+import { findStepBlocks } from './history/step-blocks.ts';
 import { openView } from './history/view.ts';
 import { limitToRun, queriesOf } from './queries.ts';
 
@@ -27,8 +27,8 @@ export function deliveringStep(access: NodeAccess): number {
   return limitToRun(access, Math.max(-1, stepAt(genesisOf(access), access.core.clockMs())));
 }
 
-/** Derived from the next block's market clock and the steps settled at the tip. */
-export function phaseOf(access: NodeAccess, step: number): StepPhase {
+/** Determines a step's phase from the next block's market clock and the steps settled at the tip. */
+export function determinePhase(access: NodeAccess, step: number): StepPhase {
   const genesis = genesisOf(access);
   const clockMs = access.core.clockMs();
   if (step < tipState(access).market().nextToSettle) return 'settled';
@@ -41,8 +41,8 @@ export function phaseOf(access: NodeAccess, step: number): StepPhase {
   return clockMs < readings.untilMs ? 'readings' : 'settlement';
 }
 
-/** Throws RPC_INVALID_PARAMS if the step's timestamps exceed the safe integer range. */
-export async function stepStateOf(access: NodeAccess, step: number): Promise<StepState> {
+/** Reads a step's phase, windows and results. Throws RPC_INVALID_PARAMS if its timestamps are no safe integers. */
+export async function readStepState(access: NodeAccess, step: number): Promise<StepState> {
   const genesis = genesisOf(access);
   const readings = readingWindow(genesis, step);
   if (!Number.isSafeInteger(readings.untilMs) || !Number.isSafeInteger(calendarMs(genesis, step))) {
@@ -52,7 +52,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   const state = tipState(access);
   const market = state.market();
   const openOrders = state.orders(step).filter((order) => order.energyWh > 0).length;
-  const phase = phaseOf(access, step);
+  const phase = determinePhase(access, step);
   const { totals, clearing, feederCheck, settled } = await sumStep(access, step);
   const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
 
@@ -69,12 +69,12 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
     orders: clearing?.orders ?? openOrders,
     trades: totals.trades,
     energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
-    ...(settled && { outcome: totalOutcome([settled]), settlementBlockHash: settled.blockHash }),
+    ...(settled && { outcome: sumOutcomes([settled]), settlementBlockHash: settled.blockHash }),
     wholesaleMicroEurPerKwh: clearing?.wholesaleMicroEurPerKwh ?? null,
     temperatureCentiC: clearing?.temperatureCentiC ?? null,
     isObserved: clearing === null ? null : clearing.staleFlags === 0,
     zonePrices: (clearing?.zonePrices ?? []).map((price) => ({ ...price })),
-    feederCheck: feederCheck === null ? null : feederCheckOf(feederCheck),
+    feederCheck: feederCheck === null ? null : describeFeederCheck(feederCheck),
   };
 }
 
@@ -82,7 +82,7 @@ async function sumStep(access: NodeAccess, step: number) {
   const queries = queriesOf(access);
   const { walk } = queries;
   const view = await openView(queries);
-  const nodes = await blocksOfStep(queries, step, view.tip);
+  const nodes = await findStepBlocks(queries, step, view.tip);
 
   const totals = zeroTotals();
   let clearing: ClearingReceipt | null = null;
@@ -95,7 +95,7 @@ async function sumStep(access: NodeAccess, step: number) {
     feederCheck ??= part.feederCheck;
   }
 
-  const outcomes = nodes.length === 0 ? [] : await outcomesIn(queries, nodes.at(-1)!, view.policies);
+  const outcomes = nodes.length === 0 ? [] : await readOutcomes(queries, nodes.at(-1)!, view.policies);
   const settled = outcomes.find((outcome) => outcome.step === step);
   return { totals, clearing, feederCheck, settled };
 }

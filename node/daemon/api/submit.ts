@@ -15,20 +15,23 @@ import { checkNext } from '../store/chain/next-block.ts';
 import { checkSync } from './writes/windows.ts';
 
 interface SubmitOptions {
-  /** Absent: one of the node's own roles wrote it. */
+  /** The client's request; absent if one of the node's own roles wrote the transaction. */
   readonly client?: ClientWrite;
   readonly explain: (refusal: Violation) => WattmeshError;
 }
 
-/** Returns the id of the now durable transaction. Throws NODE_NOT_IN_SYNC, or the code of the outbox's refusal. */
+/**
+ * Stores a transaction in the outbox, and returns its id once it is durable. Throws NODE_NOT_IN_SYNC, or the code of
+ * the outbox's refusal.
+ */
 export async function storeWrite(
   access: NodeAccess,
   transaction: Transaction,
   { client, explain }: SubmitOptions,
 ): Promise<string> {
-  // Repeating a promise makes no new one.
-  const isPromised = access.core.outbox?.get(transactionIdHex(transaction))?.status === 'waiting';
-  if (!isPromised) checkSync(access, transaction.body);
+  // The outbox has already accepted a waiting transaction, so repeating it needs no sync.
+  const isWaiting = access.core.outbox?.get(transactionIdHex(transaction))?.status === 'waiting';
+  if (!isWaiting) checkSync(access, transaction.body);
 
   const { idHex, violation } = await access.submit(transaction, client);
   if (violation !== null) throw explain(violation);

@@ -7,10 +7,10 @@ import { tipState } from '../access/node-access.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
 import { readSummary } from './blocks.ts';
-import { reorganisationOf } from './chain.ts';
-import { firstListedStep } from './history/step-blocks.ts';
+import { describeReorganisation } from './chain.ts';
+import { findFirstListedStep } from './history/step-blocks.ts';
 import { queriesOf } from './queries.ts';
-import { phaseOf, stepStateOf } from './steps.ts';
+import { determinePhase, readStepState } from './steps.ts';
 
 export interface Events {
   /** Notifies subscribers of new blocks, changed steps and reorganisations, in order. */
@@ -30,7 +30,7 @@ export function createEvents(
   const announce = async (notice: Extract<Notice, { type: 'tip' }>): Promise<void> => {
     const [latest] = access.reorgs();
     if (notice.disconnected.length > 0 && latest !== undefined) {
-      server.emit('reorg', reorganisationOf(latest));
+      server.emit('reorg', describeReorganisation(latest));
     }
 
     for (const { node } of notice.connected) {
@@ -38,9 +38,9 @@ export function createEvents(
       server.emit('newBlock', await readSummary(queriesOf(access), node));
     }
 
-    for (const step of changedSteps(access, phases)) {
-      if (hasClients() && step >= (await firstListedStep(access)))
-        server.emit('newStep', await stepStateOf(access, step));
+    for (const step of updatePhases(access, phases)) {
+      if (hasClients() && step >= (await findFirstListedStep(access)))
+        server.emit('newStep', await readStepState(access, step));
     }
   };
 
@@ -51,15 +51,15 @@ export function createEvents(
   };
 }
 
-/** Steps whose phase has changed since the last call, oldest first. */
-function changedSteps(access: NodeAccess, phases: Map<number, StepPhase>): number[] {
+/** Updates `phases`, and returns the steps whose phase has changed, oldest first. */
+function updatePhases(access: NodeAccess, phases: Map<number, StepPhase>): number[] {
   const { end } = openSteps(access.core.chain.rules.genesis, access.core.clockMs());
   const settled = tipState(access).market().nextToSettle;
   const first = Math.min(settled, ...phases.keys());
 
   const changed: number[] = [];
   for (let step = first; step < end; step++) {
-    const phase = phaseOf(access, step);
+    const phase = determinePhase(access, step);
     if (phases.get(step) !== phase) changed.push(step);
     if (phase === 'settled') phases.delete(step);
     else phases.set(step, phase);

@@ -6,10 +6,10 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
-import { tradeOf } from './blocks.ts';
-import { findBlocks, lookUp } from './history/branch.ts';
-import { blocksOfStep } from './history/step-blocks.ts';
-import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
+import { describeTrade } from './blocks.ts';
+import { findBlocks, lookUpBlocks } from './history/branch.ts';
+import { findStepBlocks } from './history/step-blocks.ts';
+import { asOf, isFinal, type Queries, requireAccount } from './queries.ts';
 import type { BlockReceipts } from './receipt-walk.ts';
 import { requireWholeChain } from './retention.ts';
 
@@ -55,13 +55,17 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
     if ((await walk.digest(node)).tradeCount === 0) continue;
 
     const entry = await walk.receipts(node);
-    for (const index of indices(entry, node.height === start?.height ? start.index : null, isAscending)) {
+    for (const index of listTradeIndices(
+      entry,
+      node.height === start?.height ? start.index : null,
+      isAscending,
+    )) {
       if (!matches(entry.receipts.trades[index]!)) continue;
       if (items.length === filter.limit) {
         nextCursor = encodeCursor({ height: node.height, hash: node.idHex, index });
         return { items, nextCursor, asOf: asOf(access) };
       }
-      items.push(rowOf(queries, node, { entry, index }));
+      items.push(describeMinedTrade(queries, node, { entry, index }));
     }
   }
 
@@ -77,20 +81,20 @@ async function* findCandidates(
   const { access } = queries;
   const { step, order } = filter;
   // Throws for a pruned step.
-  if (step !== undefined) await blocksOfStep(queries, step);
+  if (step !== undefined) await findStepBlocks(queries, step);
 
   const bounds = order === 'asc' ? { from: start?.height } : { to: start?.height };
-  yield* findBlocks(access, narrowestTerm(queries, filter), { ...bounds, order });
+  yield* findBlocks(access, chooseNarrowestTerm(queries, filter), { ...bounds, order });
 }
 
-function narrowestTerm({ access }: Queries, { step, member, kind }: Filter): Uint8Array {
+function chooseNarrowestTerm({ access }: Queries, { step, member, kind }: Filter): Uint8Array {
   if (step !== undefined) return TERMS.step(step);
   const ofKind = kind === undefined ? null : TRADE_KINDS.indexOf(kind);
-  if (member !== undefined) return TERMS.account(accountOf(access, member));
+  if (member !== undefined) return TERMS.account(requireAccount(access, member));
   return ofKind === null ? TERMS.results : TERMS.tradeKind(ofKind);
 }
 
-function indices(entry: BlockReceipts, start: number | null, isAscending: boolean): number[] {
+function listTradeIndices(entry: BlockReceipts, start: number | null, isAscending: boolean): number[] {
   const all = Array.from({ length: entry.receipts.trades.length }, (_, index) => index);
   if (isAscending) return all.filter((index) => start === null || index >= start);
   return all.filter((index) => start === null || index <= start).reverse();
@@ -99,7 +103,7 @@ function indices(entry: BlockReceipts, start: number | null, isAscending: boolea
 function createMatcher(queries: Queries, filter: Filter): (trade: Trade) => boolean {
   const { step } = filter;
   const kind = filter.kind === undefined ? null : TRADE_KINDS.indexOf(filter.kind);
-  const account = filter.member === undefined ? null : accountOf(queries.access, filter.member);
+  const account = filter.member === undefined ? null : requireAccount(queries.access, filter.member);
 
   return (trade) =>
     (step === undefined || trade.step === step) &&
@@ -107,14 +111,14 @@ function createMatcher(queries: Queries, filter: Filter): (trade: Trade) => bool
     (account === null || trade.seller === account || trade.buyer === account);
 }
 
-function rowOf(
+function describeMinedTrade(
   queries: Queries,
   node: HeaderNode,
   { entry, index }: { entry: BlockReceipts; index: number },
 ): Page['items'][number] {
   const id = entry.tradeId(index);
   return {
-    ...tradeOf(entry.receipts.trades[index]!, id),
+    ...describeTrade(entry.receipts.trades[index]!, id),
     blockHash: node.idHex,
     blockHeight: node.height,
     final: isFinal(queries.access, node),
@@ -126,7 +130,7 @@ export async function findTrade(
   queries: Queries,
   id: string,
 ): Promise<{ node: HeaderNode; index: number; entry: BlockReceipts } | null> {
-  for (const node of await lookUp(queries.access, TERMS.id(fromHex(id)!))) {
+  for (const node of await lookUpBlocks(queries.access, TERMS.id(fromHex(id)!))) {
     const entry = await queries.walk.receipts(node);
     const index = entry.tradeIds().indexOf(id);
     if (index >= 0) return { node, index, entry };

@@ -11,14 +11,14 @@ import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
 import { readBlock } from './blocks.ts';
-import { lookUp } from './history/branch.ts';
-import { confirmations, isFinal, type Queries } from './queries.ts';
+import { lookUpBlocks } from './history/branch.ts';
+import { countConfirmations, isFinal, type Queries } from './queries.ts';
 import { requireWholeChain } from './retention.ts';
 
 type TransactionRow = NonNullable<Result<'tx_getTimeline'>['transaction']>;
 type Status = Result<'tx_get'>['status'];
 
-export function transactionOf(transaction: TransactionValue): TransactionRow {
+export function describeTransaction(transaction: TransactionValue): TransactionRow {
   const { body, signatures } = transaction;
   return {
     id: toHex(transactionId(transaction)),
@@ -47,33 +47,33 @@ export async function findIncluded(queries: Queries, idHex: string): Promise<Inc
   const last = access.transactionStatus(idHex);
   const hint = last.status === 'included' ? chain.node(last.blockHash) : undefined;
   if (hint !== undefined && chain.mainChainAt(hint.height) === hint) {
-    const found = await findIn(queries, hint, idHex);
+    const found = await findInBlock(queries, hint, idHex);
     if (found !== null) return found;
   }
 
-  for (const node of await lookUp(access, TERMS.id(fromHex(idHex)!))) {
-    const found = await findIn(queries, node, idHex);
+  for (const node of await lookUpBlocks(access, TERMS.id(fromHex(idHex)!))) {
+    const found = await findInBlock(queries, node, idHex);
     if (found !== null) return found;
   }
 
   return null;
 }
 
-async function findIn(queries: Queries, node: HeaderNode, idHex: string): Promise<Included | null> {
+async function findInBlock(queries: Queries, node: HeaderNode, idHex: string): Promise<Included | null> {
   const { transactions } = await readBlock(queries.access, node);
   const index = transactions.findIndex((transaction) => toHex(transactionId(transaction)) === idHex);
   return index < 0 ? null : { node, index, transactions };
 }
 
 /** Confirmation status of an included transaction. */
-export function statusIn({ access }: Queries, node: HeaderNode): Status {
+export function determineMinedStatus({ access }: Queries, node: HeaderNode): Status {
   if (isFinal(access, node)) return 'final';
   const { confirmationDepth } = access.core.chain.rules.genesis.params;
-  return confirmations(access, node) >= confirmationDepth ? 'confirmed' : 'included';
+  return countConfirmations(access, node) >= confirmationDepth ? 'confirmed' : 'included';
 }
 
 /** The error for an id that is in neither the mempool nor the chain. Throws HISTORY_NOT_KEPT if blocks are missing. */
-export function unknownTransaction(access: NodeAccess, id: string): Error {
+export function explainUnknownTransaction(access: NodeAccess, id: string): Error {
   if (access.core.outbox?.get(id)?.status === 'unknown') {
     return notFound(
       'TX',

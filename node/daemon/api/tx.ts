@@ -10,10 +10,15 @@ import { reviewDecrees } from '../access/waiting-writes.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { findFinalWithoutBlock, listOutbox, mayStillTakeEffect } from './outbox.ts';
-import { asOf, confirmations, findAccount, type Queries } from './queries.ts';
+import { asOf, countConfirmations, findAccount, type Queries } from './queries.ts';
 import { submitChecked } from './submit.ts';
 import { timelineHandlers } from './timeline/timeline.ts';
-import { findIncluded, statusIn, transactionOf, unknownTransaction } from './transactions.ts';
+import {
+  describeTransaction,
+  determineMinedStatus,
+  explainUnknownTransaction,
+  findIncluded,
+} from './transactions.ts';
 
 type TxHandlers = Pick<
   RpcHandlers,
@@ -33,11 +38,11 @@ function decodeTransaction(hex: string): Transaction {
 
 type Row = Awaited<ReturnType<RpcHandlers['tx_get']>>;
 
-async function get(queries: Queries, id: string): Promise<Row> {
+async function getTransaction(queries: Queries, id: string): Promise<Row> {
   const { access } = queries;
   const pending = access.core.mempool.get(id);
   if (pending !== undefined) {
-    const row = transactionOf(pending.transaction);
+    const row = describeTransaction(pending.transaction);
     const nowhere = { blockHash: null, blockHeight: null, confirmations: 0 };
     return { ...row, status: 'pending', ...nowhere, asOf: asOf(access) };
   }
@@ -45,11 +50,11 @@ async function get(queries: Queries, id: string): Promise<Row> {
   const kept = findFinalWithoutBlock(access, id);
   if (kept !== null) {
     return {
-      ...transactionOf(kept.entry.transaction),
+      ...describeTransaction(kept.entry.transaction),
       status: 'final',
       blockHash: kept.block.idHex,
       blockHeight: kept.block.height,
-      confirmations: kept.header === null ? 0 : confirmations(access, kept.header),
+      confirmations: kept.header === null ? 0 : countConfirmations(access, kept.header),
       asOf: asOf(access),
     };
   }
@@ -58,17 +63,17 @@ async function get(queries: Queries, id: string): Promise<Row> {
   if (included !== null) {
     const { node, index, transactions } = included;
     return {
-      ...transactionOf(transactions[index]!),
-      status: statusIn(queries, node),
+      ...describeTransaction(transactions[index]!),
+      status: determineMinedStatus(queries, node),
       blockHash: node.idHex,
       blockHeight: node.height,
-      confirmations: confirmations(access, node),
+      confirmations: countConfirmations(access, node),
       asOf: asOf(access),
     };
   }
 
   const last = access.transactionStatus(id);
-  if (last.status !== 'dropped') throw unknownTransaction(access, id);
+  if (last.status !== 'dropped') throw explainUnknownTransaction(access, id);
   throw new WattmeshError({
     code: 'TX_DROPPED',
     message: `the transaction was dropped: ${last.violation.message}`,
@@ -90,13 +95,13 @@ export function txHandlers(queries: Queries): TxHandlers {
       // Resubmission is idempotent: a client that lost the response may retry.
       const last = access.transactionStatus(id);
       const node = last.status === 'included' ? access.core.chain.node(last.blockHash) : undefined;
-      if (node !== undefined && confirmations(access, node) > 0)
-        return { id, status: statusIn(queries, node) };
+      if (node !== undefined && countConfirmations(access, node) > 0)
+        return { id, status: determineMinedStatus(queries, node) };
 
       return { id: await submitChecked(access, transaction), status: 'pending' };
     },
     ...timelineHandlers(queries),
-    tx_get: ({ id }) => get(queries, id),
+    tx_get: ({ id }) => getTransaction(queries, id),
     tx_getOutbox: (params) => listOutbox(access, params),
     tx_getPending({ limit, account }) {
       const number = account === undefined ? null : findAccount(access, account);
@@ -109,7 +114,7 @@ export function txHandlers(queries: Queries): TxHandlers {
 
       return {
         items: entries.slice(0, limit).map(({ transaction, idHex, receivedMs }) => ({
-          ...transactionOf(transaction),
+          ...describeTransaction(transaction),
           receivedMs: Math.floor(receivedMs),
           invalid: reviews.get(idHex)?.broken?.code,
           behindGap: reviews.get(idHex)?.isBehindGap,

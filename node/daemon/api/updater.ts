@@ -11,7 +11,10 @@ type Log = Record<'info' | 'warn', (fields: object, message: string) => void>;
 
 const PROGRESS_BLOCKS = 128 * TOTALS_INTERVAL;
 
-/** Call `update` at the start and when the tip moves. It logs a failure and retries at the next record's height. */
+/**
+ * Creates the task that sums the totals, and then prunes a light node. Call `update` at the start and when the tip
+ * moves. It logs a failure, and retries at the next record's height.
+ */
 export function createTotalsUpdater(access: NodeAccess, log: Log) {
   const { chain } = access.core;
   const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);

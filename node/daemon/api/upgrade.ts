@@ -11,12 +11,12 @@ import type { UpgradeFile, upgradeMethods } from '../rpc/schema/upgrade.ts';
 import { verifyUpgradeFile } from '../store/upgrade/signatures.ts';
 import { chainName } from './node.ts';
 import { asOf, type Queries } from './queries.ts';
-import { ownKey } from './regulator/decrees.ts';
-import { refusalOf } from './writes/refusals.ts';
+import { requireRegulatorKey } from './regulator/decrees.ts';
+import { explainRefusal } from './writes/refusals.ts';
 
 type Inspection = Result<'upgrade_inspectFile'>;
 
-function statusOf(access: NodeAccess, file: UpgradeFile, missing: number): Inspection['status'] {
+function determineStatus(access: NodeAccess, file: UpgradeFile, missing: number): Inspection['status'] {
   if (stateVersion(tipState(access)) >= file.version) return 'activated';
   if (missing > 0) return 'partly-signed';
   return access.upgrade?.file()?.fromStep === file.fromStep ? 'installed' : 'signed';
@@ -29,7 +29,7 @@ function inspect(access: NodeAccess, file: UpgradeFile): Inspection {
   return {
     file,
     chainName: chainName(access),
-    status: statusOf(access, file, missing),
+    status: determineStatus(access, file, missing),
     signedBy: signedBy.map((key) => toHex(key)),
     missing,
     activationMs,
@@ -39,11 +39,11 @@ function inspect(access: NodeAccess, file: UpgradeFile): Inspection {
 }
 
 function sign(access: NodeAccess, file: UpgradeFile): Inspection {
-  const signature = ownKey(access).signer.sign(verifyUpgradeFile(access.core, file).message);
+  const signature = requireRegulatorKey(access).signer.sign(verifyUpgradeFile(access.core, file).message);
   return inspect(access, { ...file, signatures: [...new Set([...file.signatures, toHex(signature)])] });
 }
 
-function create(access: NodeAccess, fromStep: number): Inspection {
+function createFile(access: NodeAccess, fromStep: number): Inspection {
   const state = tipState(access);
   const current = stateVersion(state);
   if (rulesOfState(state).schedulesUpgrades) {
@@ -58,7 +58,7 @@ function create(access: NodeAccess, fromStep: number): Inspection {
   const genesis = genesisOf(access);
   const earliest = openSteps(genesis, access.core.clockMs()).end + 1 + genesis.params.timeLockSteps;
   if (fromStep < earliest) {
-    throw refusalOf({
+    throw explainRefusal({
       code: 'UPGRADE_TIME_LOCK',
       message: `step ${fromStep} is too early; step ${earliest} is the earliest`,
     });
@@ -76,7 +76,7 @@ function create(access: NodeAccess, fromStep: number): Inspection {
 
 export function upgradeHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof upgradeMethods> {
   return {
-    upgrade_createFile: ({ fromStep }) => create(access, fromStep),
+    upgrade_createFile: ({ fromStep }) => createFile(access, fromStep),
     upgrade_signFile: ({ file }) => sign(access, file),
     upgrade_inspectFile: ({ file }) => inspect(access, file),
     async upgrade_installFile({ file }) {

@@ -18,7 +18,7 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { createRng } from '../../platform/util/rng.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { healthOf } from '../api/node.ts';
+import { reportHealth } from '../api/node.ts';
 import { readChain } from '../store/chain/open-chain.ts';
 import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
 import { createTestPeer, SILENT, startTestNode } from './testing/node.ts';
@@ -57,7 +57,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
       bytes: encode(BlockAnnouncement, announce(block)),
     });
   const health = () =>
-    healthOf({
+    reportHealth({
       network: { peers: () => [{}], meshPeers: () => [{}] },
       config: { chain: {} },
       core: node.core,

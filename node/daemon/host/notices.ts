@@ -5,7 +5,7 @@ import { senderNameOf } from '../../chain/market/sender-name.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../../chain/protocol/codec.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { reportTip } from '../../platform/time/launcher-link.ts';
-import { reorganisationOf } from '../api/chain.ts';
+import { describeReorganisation } from '../api/chain.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
 
@@ -86,7 +86,7 @@ export function onNotice(node: LiveNode, notice: Notice): void {
 
   node.journal?.onTip();
   if (notice.disconnected.length > 0)
-    node.journal?.note({ event: 'reorganised', reorg: reorganisationOf(node.history.reorgs()[0]!) });
+    node.journal?.note({ event: 'reorganised', reorg: describeReorganisation(node.history.reorgs()[0]!) });
 
   const tip = core.chain.tip();
   const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };

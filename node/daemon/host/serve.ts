@@ -11,12 +11,12 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
-import { evccRates, memberForecast } from '../api/evcc.ts';
-import { createHomeDocument } from '../api/home/document.ts';
+import { buildEvccRates, buildMemberForecast } from '../api/evcc.ts';
+import { createHomeDocumentReader } from '../api/home/document.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
-import { meterEvent } from '../api/meters.ts';
-import { healthOf } from '../api/node.ts';
+import { describeMeterReading } from '../api/meters.ts';
+import { reportHealth } from '../api/node.ts';
 import { createEvents } from '../api/subscriptions.ts';
 import { createTotalsUpdater } from '../api/updater.ts';
 import { createSolarLog } from '../roles/member/solar-log.ts';
@@ -103,7 +103,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const monitor = await startWarningMonitor(access, log, hostWarnings);
   const unrecorded = withWarnings(createHandlers(access), monitor);
   const handlers = given.history?.recordAnswers(unrecorded) ?? unrecorded;
-  const document = createHomeDocument(access, () => monitor.report().warnings);
+  const document = createHomeDocumentReader(access, () => monitor.report().warnings);
 
   const server = createRpcServer({
     host: config.rpc.host,
@@ -115,10 +115,10 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     tokenPath: folder.token,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
-    health: () => healthOf(access),
+    health: () => reportHealth(access),
     hasPrivateRates: await hasOwnTariff(access),
     evccRates: (tariff) =>
-      evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
+      buildEvccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
         tariff,
         agent: access.agent,
       }),
@@ -149,7 +149,9 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const events = createEvents(access, server, (error) =>
     log.warn({ err: error }, 'subscribers missed events'),
   );
-  const stopReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
+  const stopReadings = access.metering?.onReading((reading) =>
+    server.emit('meter', describeMeterReading(reading)),
+  );
   const stopSolar = recordSolar(given);
 
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
@@ -201,6 +203,6 @@ function showFigures(access: NodeAccess): void {
     priceUntilMs: calendarNow(genesis, dueMs + genesis.params.stepMs),
     balanceNanoEur: creditNanoEur - debitNanoEur,
     currency: declaredLocale(access).currency,
-    forecast: access.agent ? memberForecast(genesis, access.agent, metering.nowMs()) : undefined,
+    forecast: access.agent ? buildMemberForecast(genesis, access.agent, metering.nowMs()) : undefined,
   });
 }

@@ -11,10 +11,14 @@ import { computeMemberOutcomes } from '../../../node/chain/accounting/step-outco
 import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import { compareTransactions } from '../../../node/chain/protocol/codec.ts';
 import { Receipts } from '../../../node/chain/protocol/receipts.ts';
-import { receiptsOf } from '../../../node/daemon/api/blocks.ts';
-import { ofMember, totalOutcome } from '../../../node/daemon/api/history/outcomes.ts';
-import { readingOf, rowOf, totalsOf } from '../../../node/daemon/api/statements/statement-rows.ts';
-import { transactionOf } from '../../../node/daemon/api/transactions.ts';
+import { describeReceipts } from '../../../node/daemon/api/blocks.ts';
+import { narrowToMember, sumOutcomes } from '../../../node/daemon/api/history/outcomes.ts';
+import {
+  describeLine,
+  describeReading,
+  describeTotals,
+} from '../../../node/daemon/api/statements/statement-rows.ts';
+import { describeTransaction } from '../../../node/daemon/api/transactions.ts';
 import {
   executeReferenceBlock,
   referenceClockMs,
@@ -128,8 +132,8 @@ function compareMembers(chain) {
   const differences = state.members.map((_, member) => {
     const all = postLines(chain, member);
     const posted = all.filter(({ line }) => isSettled(line));
-    const totals = totalsOf(posted.map(({ line }) => line));
-    const later = totalsOf(all.flatMap(({ line }) => (isSettled(line) ? [] : line))).amountNanoEur;
+    const totals = describeTotals(posted.map(({ line }) => line));
+    const later = describeTotals(all.flatMap(({ line }) => (isSettled(line) ? [] : line))).amountNanoEur;
     const readings = settlements.filter((line) => line.member === member);
 
     const stated = {
@@ -142,9 +146,9 @@ function compareMembers(chain) {
       closingNanoEur: totals.amountNanoEur,
       laterNanoEur: later,
       balanceNanoEur: String(balanceNanoEur(state, member)),
-      lines: posted.map((each) => rowOf({}, each)),
-      readings: readings.map((line) => readingOf({}, {}, line)),
-      outcome: totalOutcome(ofMember(outcomes, member)),
+      lines: posted.map((each) => describeLine({}, each)),
+      readings: readings.map((line) => describeReading({}, {}, line)),
+      outcome: sumOutcomes(narrowToMember(outcomes, member)),
     };
     const lines = booked.filter((line) => line.member === member && isSettled(line));
     const account = {
@@ -166,9 +170,11 @@ it('the model reads every transaction, and expects the receipts and statements t
   const kinds = CHAINS.flatMap(([version, seed]) => {
     const chain = drawChain(version, seed);
     for (const { transactions, receipts } of chain.blocks) {
-      expect(parseTransactions({ transactions: transactions.map(transactionOf) })).toEqual(transactions);
+      expect(parseTransactions({ transactions: transactions.map(describeTransaction) })).toEqual(
+        transactions,
+      );
       expect(
-        findDifference(receiptsOf(receipts, Object.keys(receipts.trades)), expectReceipts(receipts)),
+        findDifference(describeReceipts(receipts, Object.keys(receipts.trades)), expectReceipts(receipts)),
       ).toBeNull();
     }
     return compareMembers(chain);

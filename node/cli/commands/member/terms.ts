@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { localeOf } from '../../../chain/protocol/locale.ts';
-import { policyRow } from '../../../daemon/api/policy-json.ts';
+import { describePolicy } from '../../../daemon/api/policy-json.ts';
 import { policyChangeLines, policyTextFields, startText } from '../../../daemon/rpc/policy-text.ts';
 import { PublicTerms } from '../../../daemon/setup/admission/messages.ts';
 import { policyOfTerms } from '../../../daemon/setup/admission/terms.ts';
@@ -32,7 +32,7 @@ export function termsLines({
   let before = current;
   const changes = scheduled.flatMap(({ fromMs, policy: json }) => {
     const policy = policyOfTerms(json);
-    const lines = policyChangeLines(policyRow(before), policyRow(policy));
+    const lines = policyChangeLines(describePolicy(before), describePolicy(policy));
     before = policy;
     if (lines.length === 0) return [];
     return [`From ${startText(fromMs, localeOf(policy).timeZone)}:`, ...lines.map((line) => `  ${line}`)];
@@ -42,7 +42,7 @@ export function termsLines({
       ['community', name],
       ['metering interval', `${stepNominalMs / 60_000} minutes`],
       ['usual credit limit', `${moneyText(defaults.creditLimitNanoEur)} ${localeOf(current).currency}`],
-      ...policyTextFields(policyRow(current)),
+      ...policyTextFields(describePolicy(current)),
     ]),
     ...changes,
     ...EXPLANATION,

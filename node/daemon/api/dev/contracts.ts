@@ -10,12 +10,15 @@ import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { nextBlock } from '../../store/chain/next-block.ts';
-import { accountOf } from '../queries.ts';
+import { requireAccount } from '../queries.ts';
 
-/** The step's window alone limits the contract. */
+/** The expiry height of a drafted contract, so that only its step's window limits it. */
 const LAST_HEIGHT = 0xffff_ffff;
 
-/** The agents count upwards. If every number is taken, the chain's rule refuses the first. */
+/**
+ * Finds the highest free sequence number, because the agents take the lowest. If all are taken it returns 0, which the
+ * chain refuses.
+ */
 function findFreeSequence(quota: number, taken: { has(sequence: number): boolean }): number {
   let sequence = quota - 1;
   while (sequence > 0 && taken.has(sequence)) sequence--;
@@ -34,7 +37,7 @@ function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): 
   const { core } = access;
   const genesis = genesisOf(access);
   const { step, energyWh, priceMicroEurPerKwh } = given;
-  const [seller, buyer] = [accountOf(access, given.seller), accountOf(access, given.buyer)];
+  const [seller, buyer] = [requireAccount(access, given.seller), requireAccount(access, given.buyer)];
 
   // A window that is not open yet would hide every other violation.
   const context = nextBlock(core, Math.max(core.clockMs(), orderWindow(genesis, step).fromMs));

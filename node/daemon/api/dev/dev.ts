@@ -5,16 +5,16 @@ import type { RpcHandlers } from '../../rpc/schema/methods.ts';
 
 type DevHandlers = Pick<RpcHandlers, 'dev_getLinks' | 'dev_setLinks' | 'dev_setClockSkew'>;
 
-function linksOf({ links }: DevControls) {
+function describeLinks({ links }: DevControls) {
   return { rules: links().map((rule) => ({ ...rule, peers: [...rule.peers] })) };
 }
 
 export function devHandlers(dev: DevControls): DevHandlers {
   return {
-    dev_getLinks: () => linksOf(dev),
+    dev_getLinks: () => describeLinks(dev),
     dev_setLinks({ rules }) {
       dev.setLinks(rules);
-      return linksOf(dev);
+      return describeLinks(dev);
     },
     dev_setClockSkew({ skewMs }) {
       dev.setClockSkew(skewMs);

@@ -37,7 +37,7 @@ type RecordHandlers = Pick<
 >;
 
 const METERS_LIMIT_MS = 60_000;
-/** Keep a response within its size limit. An outbox keeps no more settled entries either. */
+/** These limits keep a response within its size. An outbox holds no more settled writes either. */
 const MAX_WRITES = 4096;
 const MAX_GOSSIP_PERIODS = 1000;
 const MAX_TALKS = 4096;
@@ -55,7 +55,10 @@ function withholdPrivate(model: HomeModel): {
   };
 }
 
-/** Folders of earlier releases hold the whole community file, so it is filtered again here. */
+/**
+ * Describes the testnet as far as the caller may see it. Folders of earlier releases hold the whole community file, so
+ * it is filtered again here.
+ */
 function describeTestnet({ dataDir, config }: NodeAccess, hasToken: boolean): Result<'lab_getTestnet'> {
   const { manifest, urls, steps = null } = readDescription(dataDir, config.lab);
   const plan = manifest.community;
@@ -103,7 +106,7 @@ function readRecord(
   };
 }
 
-/** `name` is that of a stopped node; undefined: this node. */
+/** Finds the data folder of the stopped node `name`, or without a name that of this node. */
 function findFolder({ dataDir, config }: NodeAccess, name: string | undefined): string {
   return name === undefined ? dataDir : processFolder(resolve(dataDir, config.lab!), name);
 }
@@ -130,7 +133,7 @@ function readHistory(
   };
 }
 
-/** It ends with the disturbance that the node will record on its return. Throws NODE_UNKNOWN. */
+/** Reads a stopped node's journal, and adds the disturbance that it will record on its return. Throws NODE_UNKNOWN. */
 async function readStoppedJournal(access: NodeAccess, name: string): Promise<JournalContent> {
   const { dataDir, config } = access;
   if (config.lab === null || !describeTestnet(access, false).stopped?.includes(name)) {
@@ -165,7 +168,10 @@ function hasOwnPrices(access: NodeAccess, name: string | undefined): boolean {
   return feeds.seed !== String(deriveSeed(BigInt(manifest.seed), 'weather'));
 }
 
-/** A running agent's log lacks the steps before its start, and a stopped node has only its journal. */
+/**
+ * Lists a node's negotiations, from its agent's log and its journal. The log lacks the steps before the agent's start,
+ * and a stopped node has only its journal.
+ */
 function listTalks(access: NodeAccess, entries: JournalContent['entries'], name: string | undefined): Talk[] {
   const logged = name === undefined ? (access.agent?.negotiations() ?? []).map(describeTalk) : [];
   const steps = new Set(logged.map(({ step }) => step));
@@ -198,7 +204,7 @@ function readActivity(
   };
 }
 
-/** Throws NODE_UNREACHABLE. */
+/** Fetches the homes' records from a remote meter simulator. Throws NODE_UNREACHABLE. */
 async function askMeters(url: string, { fromStep, steps }: StepRange): Promise<string> {
   try {
     const signal = AbortSignal.timeout(METERS_LIMIT_MS);
@@ -215,7 +221,7 @@ async function askMeters(url: string, { fromStep, steps }: StepRange): Promise<s
   }
 }
 
-/** The meters keep the homes' counters, so a node that was down has lost none. */
+/** Fetches the homes' records from the simulated meters, which keep them even while a home's node is down. */
 async function fetchHomesText({ dataDir, config: { lab } }: NodeAccess, range: StepRange): Promise<string> {
   if (lab !== null) return readHomesText(processFolder(resolve(dataDir, lab), METERS), range);
 

@@ -11,7 +11,7 @@ import type { Result } from '../../rpc/schema/methods.ts';
 type Timeline = Result<'tx_getTimeline'>;
 
 const ANSWER_LIMIT_MS = 3000;
-/** The node that got furthest with a transaction is the one to quote. */
+/** The statuses, furthest first. The answer is that of the node that got furthest with the transaction. */
 const PROGRESS: readonly Timeline['status'][] = [
   'final',
   'confirmed',
@@ -36,7 +36,7 @@ async function askNode(dataDir: string, id: string): Promise<Timeline | 'unknown
   }
 }
 
-/** Throws TX_NOT_FOUND, naming the nodes that did not answer. */
+/** Asks the other nodes for a transaction's timeline. Throws TX_NOT_FOUND, naming those that did not answer. */
 export async function askOtherNodes(folder: string, askedNode: string, id: string): Promise<Timeline> {
   const names = readdirSync(join(folder, 'nodes'))
     .filter((name) => name !== askedNode)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fakeNode } from '../../../chain/consensus/testing/helpers.ts';
 import { Block } from '../../../chain/protocol/types.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
-import { receiptsOf } from '../blocks.ts';
+import { describeReceipts } from '../blocks.ts';
 import { findBlocks } from '../history/branch.ts';
 import { createEvents } from '../subscriptions.ts';
 import { chain, createNode, getBlock, state, toCalendarMs, toClockMs } from '../testing/small-market.ts';
@@ -240,7 +240,7 @@ it('the receipts of a block keep every amount and flag in its own field', () => 
     emptyRanges: [{ first: 3, end: 8 }],
   };
 
-  expect(receiptsOf(receipts, ['trade 0'])).toMatchObject({
+  expect(describeReceipts(receipts, ['trade 0'])).toMatchObject({
     trades: [
       {
         ...trade,

@@ -12,8 +12,8 @@ import { buildAmendment, CHANGE, NEVER } from '../../../chain/protocol/membershi
 import { toHex } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { temporaryFolder } from '../../rpc/testing/server.ts';
-import { createHomeDocument } from '../home/document.ts';
-import { readingOf, rowOf, totalsOf } from '../statements/statement-rows.ts';
+import { createHomeDocumentReader } from '../home/document.ts';
+import { describeLine, describeReading, describeTotals } from '../statements/statement-rows.ts';
 import { labelSimulated } from '../statements/statement-simulated.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import {
@@ -116,7 +116,7 @@ it.each([
 
   expect((await node.call('prosumer_get', { id: '1' })).status).toBe(status);
   expect((await node.call('member_status')).memberStatus).toBe(status);
-  expect((await createHomeDocument(node.access, () => [])()).tasks).toEqual(tasks);
+  expect((await createHomeDocumentReader(node.access, () => [])()).tasks).toEqual(tasks);
 });
 
 it.each([
@@ -128,7 +128,7 @@ it.each([
   ['CLOCK_WRONG', 'clock'],
   ['PROTOCOL_UNSUPPORTED', 'update'],
 ])('the warning %s gives a household the task %s', async (code, task) => {
-  expect(await createHomeDocument(createNode().access, () => [{ code }])()).toMatchObject({
+  expect(await createHomeDocumentReader(createNode().access, () => [{ code }])()).toMatchObject({
     tasks: [task],
     isSimulated: false,
   });
@@ -279,11 +279,11 @@ it('the rows and totals of a statement keep every amount in its own field', () =
   };
   const line = { ...amounts, counterparty: 2, tariff: null };
 
-  expect(rowOf({}, { node: {}, line })).toMatchObject(jsonOf(amounts));
-  expect(totalsOf([line])).toMatchObject(jsonOf(amounts));
+  expect(describeLine({}, { node: {}, line })).toMatchObject(jsonOf(amounts));
+  expect(describeTotals([line])).toMatchObject(jsonOf(amounts));
 
   const reading = { correctedWh: 1, bonusBps: 2, penaltyBps: 3 };
-  expect(readingOf({}, {}, reading)).toMatchObject(reading);
+  expect(describeReading({}, {}, reading)).toMatchObject(reading);
 });
 
 it('readings count as simulated from the first step of a period until before its last', async () => {

@@ -11,7 +11,7 @@ import { Transaction } from '../../../chain/protocol/types.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { queuePosition } from '../../access/waiting-writes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
-import { nextSequence, withLatestExpiry } from '../regulator/decree-queue.ts';
+import { findNextSequence, postponeExpiry } from '../regulator/decree-queue.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import {
@@ -138,7 +138,7 @@ it.each([
   ['policy', { fromStep: 8 }, 7],
   ['announce', { entries: [{ step: 20 }, { step: 30 }] }, 18],
 ])('co-signers of %s with %j have until step %i', (kind, payload, step) => {
-  expect(withLatestExpiry(createNode().access, decree(kind, { step: 7, sequence: 0 }, payload)).step).toBe(
+  expect(postponeExpiry(createNode().access, decree(kind, { step: 7, sequence: 0 }, payload)).step).toBe(
     step,
   );
 });
@@ -259,7 +259,7 @@ it('sequence numbers wrap around', () => {
   const { access } = createNode({ state: { market: () => ({ adminSequence: 65_535 }) } });
 
   expect([65_534, 65_535, 0].map((sequence) => queuePosition(access, sequence))).toEqual([-1, 0, 1]);
-  expect([65_533, 65_535].map((after) => nextSequence(access, after))).toEqual([65_535, 0]);
+  expect([65_533, 65_535].map((after) => findNextSequence(access, after))).toEqual([65_535, 0]);
 });
 
 it("admits a household with the founders' credit limit, or with the one that the regulator names", async () => {

@@ -42,8 +42,8 @@ async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
   return { node, state, firstStep };
 }
 
-/** Returns the same object until pruning moves the base. */
-export async function baseOf(access: NodeAccess): Promise<Base> {
+/** Loads the start of the node's history. It returns the same object until pruning moves the base. */
+export async function loadBase(access: NodeAccess): Promise<Base> {
   const { chain } = access.core;
   const height = chain.baseHeight();
   const isKnown = () => bases.get(access)?.node.height === height;
@@ -56,7 +56,7 @@ export async function baseOf(access: NodeAccess): Promise<Base> {
   return bases.get(access)!;
 }
 
-/** Throws HISTORY_NOT_KEPT. */
+/** Checks that the node stores a step. Throws HISTORY_NOT_KEPT. */
 export function requireStep({ node, firstStep }: Base, step: number): void {
   if (step >= firstStep) return;
   throw new WattmeshError({

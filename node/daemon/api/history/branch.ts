@@ -31,8 +31,8 @@ export function* blocksFrom(chain: Chain, from: number, tip = chain.tip()): Gene
   for (let height = from; height <= tip.height; height++) yield blockAt(chain, tip, height);
 }
 
-/** Height of the first stored block executed at or after a market clock; above the tip: none yet. */
-export function firstHeightAt(chain: Chain, clockMs: number, tip = chain.tip()): number {
+/** Finds the first stored block executed at or after a market clock; the tip's height plus one if there is none yet. */
+export function findFirstHeightAt(chain: Chain, clockMs: number, tip = chain.tip()): number {
   const isEarlier = (height: number): boolean => clockOf(blockAt(chain, tip, height)) < clockMs;
   return partitionPoint(chain.baseHeight() + 1, tip.height + 1, isEarlier);
 }
@@ -58,8 +58,8 @@ export async function* findBlocks(
   }
 }
 
-/** Like `findBlocks`, but in a single read, for rare terms. */
-export async function lookUp(
+/** Lists the stored blocks that may match a rare index term. Unlike `findBlocks`, it reads the index only once. */
+export async function lookUpBlocks(
   { core: { chain }, store }: NodeAccess,
   term: Uint8Array,
   tip = chain.tip(),
@@ -69,7 +69,11 @@ export async function lookUp(
 }
 
 /** The lowest height that can hold receipts of a step or of a later one. */
-export async function firstHeightOfStep(access: NodeAccess, step: number, tip: HeaderNode): Promise<number> {
+export async function findFirstHeightOfStep(
+  access: NodeAccess,
+  step: number,
+  tip: HeaderNode,
+): Promise<number> {
   const { chain } = access.core;
   // Postings made before the market opened belong to step 0.
   if (step === 0) return chain.baseHeight() + 1;
@@ -77,8 +81,8 @@ export async function firstHeightOfStep(access: NodeAccess, step: number, tip: H
   const startMs = deliveryStartMs(chain.rules.genesis, step);
   if (clockOf(tip) < startMs) return tip.height + 1;
 
-  const [cleared] = await lookUp(access, TERMS.step(step), tip);
+  const [cleared] = await lookUpBlocks(access, TERMS.step(step), tip);
   const isFirst =
     cleared && clockOf(cleared) >= startMs && clockOf(blockAt(chain, tip, cleared.height - 1)) < startMs;
-  return isFirst ? cleared.height : firstHeightAt(chain, startMs, tip);
+  return isFirst ? cleared.height : findFirstHeightAt(chain, startMs, tip);
 }

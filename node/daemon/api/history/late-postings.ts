@@ -1,9 +1,9 @@
-/** Rewards and penalties are booked after the step that they answer, but the figures count them in that step. */
+/** Counts rewards and penalties in the step that they answer, although they are booked later. */
 
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { Queries } from '../queries.ts';
 import { blockAt, blocksFrom } from './branch.ts';
-import { firstRecord } from './member-blocks.ts';
+import { findFirstRecordHeight } from './member-blocks.ts';
 import { TOTALS_INTERVAL } from './running-totals.ts';
 import type { Sums } from './sums.ts';
 import type { View } from './view.ts';
@@ -23,7 +23,7 @@ export async function sumStepsBefore({ access, walk }: Queries, view: View, step
   for (let from = startHeight; !isComplete && seenNanoEur < allNanoEur && from <= view.tip.height; ) {
     // The next posting may be years away. The totals tell between which two records it lies.
     const heights = { from, to: view.tip.height };
-    const to = await firstRecord(view, heights, (totals) => sumPosted(totals.sums) > seenNanoEur);
+    const to = await findFirstRecordHeight(view, heights, (totals) => sumPosted(totals.sums) > seenNanoEur);
     const first = Math.max(from, to - TOTALS_INTERVAL + 1);
 
     for (const node of blocksFrom(chain, first, blockAt(chain, view.tip, to))) {

@@ -10,7 +10,7 @@ import type { View } from './view.ts';
 type Heights = { from: number; to: number };
 
 /** First height in the range whose stored totals satisfy `passes`, else `to`. The predicate must be monotonic. */
-export async function firstRecord(
+export async function findFirstRecordHeight(
   view: View,
   { from, to }: Heights,
   passes: (totals: RunningTotals) => boolean,
@@ -26,7 +26,7 @@ export async function firstRecord(
 }
 
 /** A height above which a departed member is affected only by payments and corrections. */
-async function lastActiveHeight(
+async function findLastActiveHeight(
   genesis: Genesis,
   view: View,
   member: number,
@@ -35,7 +35,7 @@ async function lastActiveHeight(
   const activity = ({ sums, blocksByAuthor }: RunningTotals) =>
     (sums.members[member]?.settledSteps ?? 0) + (blocksByAuthor[member] ?? 0);
   const total = activity(await view.totals());
-  const idle = await firstRecord(view, heights, (totals) => activity(totals) === total);
+  const idle = await findFirstRecordHeight(view, heights, (totals) => activity(totals) === total);
 
   // Steps that were still open at that time can still forfeit a deposit.
   const step = Math.max(
@@ -45,8 +45,8 @@ async function lastActiveHeight(
   return Math.min(heights.to, Math.max(idle, (await view.boundary(step)).endHeight));
 }
 
-/** Includes every block between two heights that has a line or a reading of the member. */
-export async function* memberBlocks(
+/** Yields the blocks between two heights that may have a line or a reading of the member. */
+export async function* findMemberBlocks(
   genesis: Genesis,
   view: View,
   member: number,
@@ -54,11 +54,11 @@ export async function* memberBlocks(
 ): AsyncGenerator<HeaderNode> {
   if (from > to) return;
 
-  const seen = await firstRecord(view, { from, to }, ({ sums }) => member in sums.members);
+  const seen = await findFirstRecordHeight(view, { from, to }, ({ sums }) => member in sums.members);
   const first = Math.max(from, seen - TOTALS_INTERVAL);
   const last = isStillBilled(view.state, member)
     ? to
-    : await lastActiveHeight(genesis, view, member, { from: first, to });
+    : await findLastActiveHeight(genesis, view, member, { from: first, to });
 
   yield* view.blocks('results', first, last);
   yield* view.blocks('billing', last + 1, to);

@@ -12,9 +12,9 @@ import { genesisOf } from '../../access/node-access.ts';
 import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
-import { blocksFrom, firstHeightAt, lookUp } from './branch.ts';
+import { blocksFrom, findFirstHeightAt, lookUpBlocks } from './branch.ts';
 import type { PolicyHistory } from './statement-policies.ts';
-import { addOutcome, outcomeOf, zeroSums } from './sums.ts';
+import { addOutcome, describeOutcome, zeroSums } from './sums.ts';
 
 /** The block that cleared a step; the settling block itself if no stored block did. */
 async function findClearingBlock(
@@ -28,16 +28,16 @@ async function findClearingBlock(
     return null;
   };
 
-  const indexed = await among(await lookUp(access, TERMS.step(step), settled));
+  const indexed = await among(await lookUpBlocks(access, TERMS.step(step), settled));
   if (indexed !== null) return indexed;
 
   // Outcomes feed the stored totals, so scan the blocks instead of trusting a missing index entry.
-  const first = firstHeightAt(chain, deliveryStartMs(genesisOf(access), step), settled);
+  const first = findFirstHeightAt(chain, deliveryStartMs(genesisOf(access), step), settled);
   return (await among(blocksFrom(chain, first, settled))) ?? settled;
 }
 
-/** The steps that a block settled, ascending. `policies` is called only for some version 5 steps. */
-export async function outcomesIn(
+/** Reads the outcomes of the steps that a block settled, ascending. Only some steps of protocol 5 call `policies`. */
+export async function readOutcomes(
   queries: Queries,
   node: HeaderNode,
   policies: (node: HeaderNode) => PolicyHistory | Promise<PolicyHistory>,
@@ -91,15 +91,15 @@ export async function outcomesIn(
 }
 
 /** The steps in which a member was settled, reduced to its part. */
-export function ofMember(steps: readonly StepOutcome[], member: number): StepOutcome[] {
+export function narrowToMember(steps: readonly StepOutcome[], member: number): StepOutcome[] {
   return steps.flatMap(({ community: _, ...step }) => {
     const own = step.members.find((entry) => entry.member === member);
     return own ? [{ ...step, sharedWh: own.sharedWh, nettedWh: own.nettedWh, members: [own] }] : [];
   });
 }
 
-export function totalOutcome(steps: readonly StepOutcome[]): SharingOutcome {
+export function sumOutcomes(steps: readonly StepOutcome[]): SharingOutcome {
   const sums = zeroSums();
   for (const step of steps) addOutcome(sums, step);
-  return outcomeOf(sums);
+  return describeOutcome(sums);
 }

@@ -9,9 +9,9 @@ import { createLru, type Lru } from '../../../platform/util/lru.ts';
 import { tipState } from '../../access/node-access.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import { limitToRun, type Queries } from '../queries.ts';
-import { baseOf } from './base.ts';
-import { findBlocks, lookUp } from './branch.ts';
-import { blocksOfStep } from './step-blocks.ts';
+import { loadBase } from './base.ts';
+import { findBlocks, lookUpBlocks } from './branch.ts';
+import { findStepBlocks } from './step-blocks.ts';
 import { openView } from './view.ts';
 
 /** Number of blocks whose issued predictions are cached. */
@@ -31,7 +31,10 @@ export interface IssuedPrediction {
 
 const logs = new WeakMap<Queries, Lru<string, readonly IssuedPrediction[]>>();
 
-function predictionsIn(node: HeaderNode, { predictions, predictionInputs }: Receipts): IssuedPrediction[] {
+function extractPredictions(
+  node: HeaderNode,
+  { predictions, predictionInputs }: Receipts,
+): IssuedPrediction[] {
   return predictionInputs.map((inputs, inputsIndex) => {
     const isOf = ({ issuedStep }: Prediction) => issuedStep === inputs.issuedStep;
     const firstPrediction = predictions.findIndex(isOf);
@@ -47,20 +50,20 @@ async function loadPredictions(queries: Queries, node: HeaderNode): Promise<read
   const known = log.get(node.idHex);
   if (known !== undefined) return known;
 
-  const made = predictionsIn(node, (await queries.walk.receipts(node)).receipts);
+  const made = extractPredictions(node, (await queries.walk.receipts(node)).receipts);
   log.set(node.idHex, made);
   return made;
 }
 
-/** Blocks with receipts, newest first, starting no earlier than the settlement of a step. */
-export async function* resultsDownFrom(queries: Queries, step: number): AsyncGenerator<HeaderNode> {
+/** Yields the blocks with receipts, newest first, from the one that settled a step or a later one. */
+export async function* findResultsDownFrom(queries: Queries, step: number): AsyncGenerator<HeaderNode> {
   const { access } = queries;
   const { chain } = access.core;
   const tip = chain.tip();
 
   let to = tip.height;
   if (step < tipState(access).market().nextToSettle) {
-    const settled = (await lookUp(access, TERMS.step(step), tip)).at(-1);
+    const settled = (await lookUpBlocks(access, TERMS.step(step), tip)).at(-1);
     const view = await openView(queries);
     // The index lacks the steps of an outage.
     to = settled?.height ?? (await view.boundary(Math.max(step + 1, view.base.firstStep))).endHeight;
@@ -70,15 +73,15 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
 }
 
 /** Up to `count` issued predictions for the steps `from` to `to`, newest first. */
-export async function newestPredictions(
+export async function listNewestPredictions(
   queries: Queries,
   asked: { from?: number; to?: number | undefined; count: number },
 ): Promise<IssuedPrediction[]> {
   const { from = 0, to = limitToRun(queries.access, Number.MAX_SAFE_INTEGER), count } = asked;
   const found: IssuedPrediction[] = [];
-  const first = Math.max(from, (await baseOf(queries.access)).firstStep);
+  const first = Math.max(from, (await loadBase(queries.access)).firstStep);
 
-  for await (const node of resultsDownFrom(queries, to)) {
+  for await (const node of findResultsDownFrom(queries, to)) {
     if (found.length >= count) break;
     const issues = await loadPredictions(queries, node);
     for (let k = issues.length - 1; k >= 0; k--) {
@@ -92,7 +95,7 @@ export async function newestPredictions(
 }
 
 /** An account's prediction in an `IssuedPrediction`; null if it was not an active member then. */
-export async function predictionOf(
+export async function readPrediction(
   queries: Queries,
   issue: IssuedPrediction,
   account: number,
@@ -106,14 +109,14 @@ export async function predictionOf(
 /**
  * Price per kWh that an account paid in a settled step; null without purchases. For the community, the recorded price.
  */
-export async function realisedOf(
+export async function readRealisedPrice(
   queries: Queries,
   issue: IssuedPrediction,
   account: number,
 ): Promise<number | null> {
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
 
-  const blocks = await Promise.all((await blocksOfStep(queries, issue.step)).map(queries.walk.receipts));
+  const blocks = await Promise.all((await findStepBlocks(queries, issue.step)).map(queries.walk.receipts));
   return realisedPrice(
     sumPurchases(
       blocks.map(({ receipts }) => receipts),

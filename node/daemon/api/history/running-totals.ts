@@ -14,12 +14,12 @@ import { readTotals, writeTotals } from '../../store/chain/index/totals-record.t
 import type { Queries } from '../queries.ts';
 import type { Base } from './base.ts';
 import { blockAt, blocksFrom } from './branch.ts';
-import { outcomesIn } from './outcomes.ts';
+import { readOutcomes } from './outcomes.ts';
 import { readEntries } from './statement-entries.ts';
-import { type PolicyHistory, policiesAtBase } from './statement-policies.ts';
-import { addOutcome, combine, convertOldSums, memberSums, type Sums, zeroSums } from './sums.ts';
+import { createHistoryAtBase, type PolicyHistory } from './statement-policies.ts';
+import { addOutcome, combineSums, convertOldSums, ensureMemberSums, type Sums, zeroSums } from './sums.ts';
 
-/** Pruning stops at snapshots, so the base always has a record from which the totals continue. */
+/** The blocks between two records. Pruning stops at snapshots, so the base always has a record to continue from. */
 export const TOTALS_INTERVAL = SNAPSHOT_INTERVAL;
 const MAX_CACHED = 32;
 
@@ -37,7 +37,7 @@ export interface RunningTotals {
   readonly policyHeights: readonly number[];
 }
 
-/** Valid for one base. Caches are by block id. */
+/** What summing keeps in memory for one base. Its caches are keyed by block id. */
 export interface Accumulator {
   readonly queries: Queries;
   readonly base: Base;
@@ -63,10 +63,10 @@ export function createAccumulator(queries: Queries, base: Base): Accumulator {
   };
 }
 
-function initialTotals({ node, state }: Base): RunningTotals {
+function createInitialTotals({ node, state }: Base): RunningTotals {
   const sums = zeroSums();
   for (const [member, { creditNanoEur, debitNanoEur }] of (state?.accounts() ?? []).entries()) {
-    memberSums(sums, member).amountNanoEur = creditNanoEur - debitNanoEur;
+    ensureMemberSums(sums, member).amountNanoEur = creditNanoEur - debitNanoEur;
   }
 
   return {
@@ -80,7 +80,7 @@ function initialTotals({ node, state }: Base): RunningTotals {
 }
 
 /** The policy history up to a block. `policyHeights` comes from that block or a descendant. */
-export async function policiesAt(
+export async function loadPolicyHistory(
   { queries, base, policies, atBase }: Accumulator,
   node: HeaderNode,
   policyHeights: readonly number[],
@@ -95,7 +95,7 @@ export async function policiesAt(
     unread.unshift(changed);
   }
 
-  history ??= policiesAtBase(queries, base, atBase?.origin === 0 && atBase.policyHeights.length === 0);
+  history ??= createHistoryAtBase(queries, base, atBase?.origin === 0 && atBase.policyHeights.length === 0);
   for (const changed of unread) {
     history = history.copy();
     await history.follow(changed);
@@ -105,7 +105,7 @@ export async function policiesAt(
   return history;
 }
 
-const isEmpty = ({ emptyRoot }: Accumulator, node: HeaderNode): boolean =>
+const hasNoReceipts = ({ emptyRoot }: Accumulator, node: HeaderNode): boolean =>
   equalBytes(node.signed.header.body.receiptsRoot, emptyRoot);
 
 async function computeSums(
@@ -117,22 +117,26 @@ async function computeSums(
   const steps = new Map<number, Sums>();
   const at = (step: number) => getOrInsert(steps, step, zeroSums);
 
-  const history = await policiesAt(accumulator, node, policyHeights);
+  const history = await loadPolicyHistory(accumulator, node, policyHeights);
   const { members, linesOf } = await readEntries(queries, node, history);
   for (const member of members()) {
     for (const { step, kind, amountNanoEur } of linesOf(member)) {
-      memberSums(at(step), member).amountNanoEur += amountNanoEur;
+      ensureMemberSums(at(step), member).amountNanoEur += amountNanoEur;
       if (kind === 'reward') at(step).posted.reward += amountNanoEur;
       if (kind === 'penalty') at(step).posted.penalty -= amountNanoEur;
     }
   }
 
   for (const [step, part] of (await queries.walk.digest(node)).steps) addTotals(at(step).market, part);
-  for (const outcome of await outcomesIn(queries, node, () => history)) addOutcome(at(outcome.step), outcome);
+  for (const outcome of await readOutcomes(queries, node, () => history))
+    addOutcome(at(outcome.step), outcome);
   return steps;
 }
 
-/** The light nodes of a process hold the same receipts. Two blocks may have equal receipts, so the id is kept too. */
+/**
+ * Sums that the light nodes of a process share, as they do their receipts. Two blocks may have equal receipts, so the
+ * id is kept too.
+ */
 const sharedSums = new WeakMap<Receipts, { idHex: string; steps: Map<number, Sums> }>();
 
 async function computeSumsOnce(
@@ -158,12 +162,12 @@ async function computeSumsOnce(
 }
 
 /** One block's contribution to the sums, by step. */
-export async function sumsIn(
+export async function sumBlock(
   accumulator: Accumulator,
   node: HeaderNode,
   policyHeights: readonly number[],
 ): Promise<ReadonlyMap<number, Sums>> {
-  if (isEmpty(accumulator, node)) return new Map();
+  if (hasNoReceipts(accumulator, node)) return new Map();
 
   const steps =
     accumulator.parts.get(node.idHex) ?? (await computeSumsOnce(accumulator, node, policyHeights));
@@ -180,7 +184,7 @@ async function addBlock(
     ...before.blocksByAuthor,
     [node.author]: (before.blocksByAuthor[node.author] ?? 0) + 1,
   };
-  if (isEmpty(accumulator, node)) return { ...before, blocksByAuthor };
+  if (hasNoReceipts(accumulator, node)) return { ...before, blocksByAuthor };
 
   const { receipts } = await accumulator.queries.walk.receipts(node);
   const { actions, settlements, emptyRanges } = receipts;
@@ -189,10 +193,10 @@ async function addBlock(
   );
   const policyHeights = changesPolicy ? [...before.policyHeights, node.height] : before.policyHeights;
 
-  const parts = await sumsIn(accumulator, node, policyHeights);
+  const parts = await sumBlock(accumulator, node, policyHeights);
   return {
     origin: before.origin,
-    sums: [...parts.values()].reduce((sum, part) => combine(sum, part, 1), before.sums),
+    sums: [...parts.values()].reduce((sum, part) => combineSums(sum, part, 1), before.sums),
     nextToSettle: Math.max(
       before.nextToSettle,
       (settlements.at(-1)?.step ?? -1) + 1,
@@ -208,8 +212,8 @@ async function addBlock(
 }
 
 /**
- * A full node replaces records of an old format by summing again, from genesis or from the state at its base. A light
- * node has no such state, so it converts them as it reads, and leaves them on disk as they are.
+ * Reads the totals stored for a block; null if they must be summed again. A full node does that for records of an old
+ * format. A light node lacks the state at its base, so it converts them as it reads, and leaves them on disk.
  */
 function readRecord({ queries, base }: Accumulator, node: HeaderNode): Promise<RunningTotals | null> {
   const canSumAgain = base.node.height === 0 || base.state !== null;
@@ -220,7 +224,7 @@ function readRecord({ queries, base }: Accumulator, node: HeaderNode): Promise<R
 async function findNearestTotals(accumulator: Accumulator, top: HeaderNode) {
   const { queries, base } = accumulator;
   const { core } = queries.access;
-  accumulator.atBase ??= (await readRecord(accumulator, base.node)) ?? initialTotals(base);
+  accumulator.atBase ??= (await readRecord(accumulator, base.node)) ?? createInitialTotals(base);
 
   for (let height = top.height; height > base.node.height; ) {
     const node = blockAt(core.chain, top, height);
@@ -250,8 +254,8 @@ async function accumulate(accumulator: Accumulator, top: HeaderNode, onRecord?: 
   return totals;
 }
 
-/** Writes the missing records on the way. Throws if receipts are missing or corrupt. */
-export function totalsAt(
+/** Sums the totals up to a block, and writes the missing records. Throws if receipts are missing or corrupt. */
+export function sumTotalsUpTo(
   accumulator: Accumulator,
   node: HeaderNode,
   onRecord?: (height: number) => void,

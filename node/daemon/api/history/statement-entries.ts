@@ -16,21 +16,21 @@ import type { Transaction } from '../../../chain/protocol/types.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { notFound } from '../../rpc/errors.ts';
 import { readBlock } from '../blocks.ts';
-import { baseOf } from '../history/base.ts';
-import { blocksFrom, firstHeightAt } from '../history/branch.ts';
-import { accountOf, type Queries } from '../queries.ts';
+import { loadBase } from '../history/base.ts';
+import { blocksFrom, findFirstHeightAt } from '../history/branch.ts';
+import { type Queries, requireAccount } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import type { PolicyHistory } from './statement-policies.ts';
 
-/** Throws PROSUMER_NOT_FOUND, also for a system account. */
-export function memberOf(access: NodeAccess, id: string): number {
-  const member = accountOf(access, id);
+/** Resolves a name to a member's account number. Throws PROSUMER_NOT_FOUND, also for a system account. */
+export function requireMemberAccount(access: NodeAccess, id: string): number {
+  const member = requireAccount(access, id);
   if (!isSystemAccount(member)) return member;
   throw notFound('PROSUMER', `${id} is not a member`, 'community_getKpis has the balances of such accounts');
 }
 
 /** Transactions from the commit window of a step until the block that cleared it. */
-async function transactionsBefore(
+async function readTransactionsBefore(
   access: NodeAccess,
   step: number,
   cleared: HeaderNode,
@@ -39,14 +39,14 @@ async function transactionsBefore(
   const all: Transaction[] = [];
   const { chain } = access.core;
 
-  for (const node of blocksFrom(chain, firstHeightAt(chain, fromMs, cleared), cleared)) {
+  for (const node of blocksFrom(chain, findFirstHeightAt(chain, fromMs, cleared), cleared)) {
     if (node.height === cleared.height) break;
     all.push(...(await readBlock(access, node)).transactions);
   }
   return all;
 }
 
-/** `history` must have followed the block. */
+/** Reads what a block books, from which `linesOf` builds a member's lines. `history` must have followed the block. */
 export async function readEntries(queries: Queries, node: HeaderNode, history: PolicyHistory) {
   const { access, walk } = queries;
   const genesis = genesisOf(access);
@@ -55,11 +55,11 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
   const sealed: { step: number; transactions: Transaction[]; earlier: SealedEntry[] }[] = [];
   for (const { step, unrevealed } of receipts.clearings) {
     if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
-    const { state, node: base } = await baseOf(access);
+    const { state, node: base } = await loadBase(access);
     // If pruning has passed the block or moved the base meanwhile, sealed orders would be missed.
     requireKept(access.core.chain, Math.min(node.height, base.height + 1));
     const earlier = state === null ? [] : listHiddenOrders({ state }, step);
-    sealed.push({ step, earlier, transactions: await transactionsBefore(access, step, node) });
+    sealed.push({ step, earlier, transactions: await readTransactionsBefore(access, step, node) });
   }
 
   const linesOf = (member: number): Line[] => {

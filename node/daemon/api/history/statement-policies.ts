@@ -16,7 +16,7 @@ export interface PolicyHistory {
   follow(node: HeaderNode): Promise<void>;
   /** The policy under which a step cleared, as of the last processed block. */
   atClearing(step: number): Policy;
-  /** False from the first policy whose transaction is missing, as on a light node. */
+  /** Whether a step's policy is known. It is not from the first missing policy transaction on, as on a light node. */
   isKnown(step: number): boolean;
   /** Every policy in force up to the last processed block, newest first. */
   known(): readonly Policy[];
@@ -49,12 +49,12 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
         const kind = ACTION_KINDS[action.kind];
         if (kind === 'policy') {
           const { transactions } = await readBlock(queries.access, node);
-          const ordered = transactions.find(({ body }) => equalBytes(bodyRoot(body), action.transaction));
-          if (ordered === undefined || kindOf(ordered.body) !== 'policy') continue;
-          waiting.push(payloadOf(ordered.body, 'policy'));
+          const decree = transactions.find(({ body }) => equalBytes(bodyRoot(body), action.transaction));
+          if (decree === undefined || kindOf(decree.body) !== 'policy') continue;
+          waiting.push(payloadOf(decree.body, 'policy'));
         } else if (kind === 'policy-in-force') {
-          // Of several for one step the last applies. Before version 7, each of the others has a receipt too,
-          // and a repeated receipt also replaces a policy for another step that came in between.
+          // Of the policies scheduled for one step, the last applies. Before protocol 7 each of them has a receipt, so a
+          // further receipt enacts that last policy again, even if one for another step came in between.
           const isDue = ({ fromStep }: Scheduled): boolean => fromStep === action.fromStep;
           const entry = waiting.findLast(isDue) ?? enacted.findLast(isDue);
           if (entry === undefined) {
@@ -77,7 +77,11 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
 }
 
 /** The history before the first stored block. `isUnchanged`: no earlier block has scheduled a policy. */
-export function policiesAtBase(queries: Queries, { node, state }: Base, isUnchanged = false): PolicyHistory {
+export function createHistoryAtBase(
+  queries: Queries,
+  { node, state }: Base,
+  isUnchanged = false,
+): PolicyHistory {
   if (node.height === 0 || (state === null && isUnchanged)) return createPolicyHistory(queries);
   if (state === null) return createPolicyHistory(queries, { ...AT_GENESIS, unknownFromStep: 0 });
   const enacted = [{ fromStep: 0, policy: state.policy() }];

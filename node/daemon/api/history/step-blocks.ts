@@ -3,26 +3,26 @@ import { stepAt } from '../../../chain/market/windows.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
-import { baseOf, requireStep } from './base.ts';
-import { clockOf, lookUp } from './branch.ts';
+import { loadBase, requireStep } from './base.ts';
+import { clockOf, lookUpBlocks } from './branch.ts';
 
-/** The first step that `blocksOfStep` supports. With sealed orders it can precede the base's first step. */
-export async function firstListedStep(access: NodeAccess): Promise<number> {
-  const { state, node, firstStep } = await baseOf(access);
+/** The first step that `findStepBlocks` supports. With sealed orders it can precede the base's first step. */
+export async function findFirstListedStep(access: NodeAccess): Promise<number> {
+  const { state, node, firstStep } = await loadBase(access);
   const uncleared = state?.market().nextToClear ?? stepAt(genesisOf(access), clockOf(node)) + 1;
   return Math.min(firstStep, uncleared);
 }
 
 /** The blocks that cleared and settled a step, oldest first. Throws HISTORY_NOT_KEPT. */
-export async function blocksOfStep(
+export async function findStepBlocks(
   { access, walk }: Queries,
   step: number,
   tip?: HeaderNode,
 ): Promise<HeaderNode[]> {
-  if (step < (await firstListedStep(access))) requireStep(await baseOf(access), step);
+  if (step < (await findFirstListedStep(access))) requireStep(await loadBase(access), step);
 
   const nodes: HeaderNode[] = [];
-  for (const node of await lookUp(access, TERMS.step(step), tip)) {
+  for (const node of await lookUpBlocks(access, TERMS.step(step), tip)) {
     if ((await walk.digest(node)).steps.has(step)) nodes.push(node);
   }
 

@@ -39,7 +39,10 @@ export const zeroSums = (): Sums => ({
   members: {},
 });
 
-/** Sums that a light node stored up to release 0.4.0. The payments stay mixed, which no method of a light node reads. */
+/**
+ * Converts sums that a light node stored up to release 0.4.0. Those merged several kinds of payment, which stay merged:
+ * no method of a light node reads them.
+ */
 export function convertOldSums(old: Sums): Sums {
   const { feesNanoEur, ...market } = old.market as Totals & { feesNanoEur: bigint };
   return { ...zeroSums(), ...old, market: { ...zeroTotals(), ...market, feesOnTradesNanoEur: feesNanoEur } };
@@ -48,7 +51,7 @@ export function convertOldSums(old: Sums): Sums {
 export const amountOf = (sums: Sums, member: number): bigint => sums.members[member]?.amountNanoEur ?? 0n;
 
 /** The member's entry, created if absent. */
-export function memberSums(sums: Sums, member: number): MemberSums {
+export function ensureMemberSums(sums: Sums, member: number): MemberSums {
   sums.members[member] ??= { ...ZERO_MEMBER };
   return sums.members[member];
 }
@@ -64,7 +67,7 @@ function combineFields<K extends string, T extends Record<K, number | bigint>>(a
 }
 
 /** `a + sign * b`; neither is changed. */
-export function combine(a: Sums, b: Sums, sign: 1 | -1): Sums {
+export function combineSums(a: Sums, b: Sums, sign: 1 | -1): Sums {
   const members = { ...a.members };
   for (const [key, part] of Object.entries(b.members)) {
     members[Number(key)] = combineFields(members[Number(key)] ?? ZERO_MEMBER, part, sign);
@@ -86,7 +89,7 @@ export function addOutcome(sums: Sums, step: StepOutcome): void {
 
   for (const outcome of step.members) {
     const { member, costNanoEur, standAloneNanoEur, sharedWh, nettedWh, isEstimated } = outcome;
-    const own = memberSums(sums, member);
+    const own = ensureMemberSums(sums, member);
     own.costNanoEur += costNanoEur;
     own.savingNanoEur += (standAloneNanoEur ?? 0n) - costNanoEur;
     own.sharedWh += sharedWh;
@@ -100,7 +103,7 @@ export function addOutcome(sums: Sums, step: StepOutcome): void {
 }
 
 /** The outcome for the community, or for one member. */
-export function outcomeOf(sums: Sums, member: number | null = null): SharingOutcome {
+export function describeOutcome(sums: Sums, member: number | null = null): SharingOutcome {
   const own = member === null ? null : (sums.members[member] ?? ZERO_MEMBER);
   const settled = (own ? [own] : Object.values(sums.members)).filter(({ settledSteps }) => settledSteps > 0);
   const total = settled.reduce((sum, part) => combineFields(sum, part, 1), ZERO_MEMBER);

@@ -4,19 +4,19 @@ import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { concernsBilling, hasResults, TERMS } from '../../store/chain/index/terms.ts';
 import { limitToRun, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
-import { type Base, baseOf, requireStep } from './base.ts';
-import { blockAt, blocksFrom, findBlocks, firstHeightOfStep } from './branch.ts';
+import { type Base, loadBase, requireStep } from './base.ts';
+import { blockAt, blocksFrom, findBlocks, findFirstHeightOfStep } from './branch.ts';
 import {
   type Accumulator,
   createAccumulator,
-  policiesAt,
+  loadPolicyHistory,
   type RunningTotals,
-  sumsIn,
+  sumBlock,
+  sumTotalsUpTo,
   TOTALS_INTERVAL,
-  totalsAt,
 } from './running-totals.ts';
 import type { PolicyHistory } from './statement-policies.ts';
-import { combine, type Sums } from './sums.ts';
+import { combineSums, type Sums } from './sums.ts';
 
 /** The boundary between earlier steps and those from a given step on. Their block ranges overlap slightly. */
 interface Boundary {
@@ -35,10 +35,10 @@ export interface View {
   readonly asOf: { height: number; hash: string };
   /** The last cleared step, or the last of a finished run. */
   readonly lastStep: number;
-  /** Default: at the tip. */
+  /** Sums the totals up to a height, by default the tip's. */
   totals(height?: number, onRecord?: (height: number) => void): Promise<RunningTotals>;
   policies(node: HeaderNode): Promise<PolicyHistory>;
-  /** Throws HISTORY_NOT_KEPT. */
+  /** Finds the boundary before a step. Throws HISTORY_NOT_KEPT. */
   boundary(step: number): Promise<Boundary>;
   /** The blocks with a term between two heights, inclusive. Throws INDEX_DAMAGED at the end if one was missing. */
   blocks(term: keyof RunningTotals['indexed'], from: number, to: number): AsyncIterable<HeaderNode>;
@@ -47,7 +47,10 @@ export interface View {
 /** Views of one base share an accumulator, and thereby its caches. */
 const accumulators = new WeakMap<Base, Accumulator>();
 
-/** Subtracts from later totals: adding to earlier ones would need blocks that may be pruned. */
+/**
+ * Finds the boundary before a step. It subtracts from later totals, because adding to earlier ones would need blocks
+ * that may be pruned.
+ */
 async function findBoundary(accumulator: Accumulator, view: View, step: number): Promise<Boundary> {
   const { access } = accumulator.queries;
   const { chain } = access.core;
@@ -56,7 +59,7 @@ async function findBoundary(accumulator: Accumulator, view: View, step: number):
   if (step === 0) return { sums: (await view.totals(0)).sums, startHeight: 1, endHeight: 0 };
 
   // The search stops at the base. If pruning has moved it during the query, the step may have begun earlier.
-  const startHeight = await firstHeightOfStep(access, step, tip);
+  const startHeight = await findFirstHeightOfStep(access, step, tip);
   if (startHeight <= chain.baseHeight() + 1) requireKept(chain, view.base.node.height + 1);
 
   // Earlier steps can settle after this one began, so go from record to record until they all have.
@@ -71,8 +74,8 @@ async function findBoundary(accumulator: Accumulator, view: View, step: number):
   // Those totals also hold parts of this step and later ones, all from the blocks of the overlap.
   let { sums } = totals;
   for (const node of blocksFrom(chain, startHeight, blockAt(chain, tip, endHeight))) {
-    for (const [partStep, part] of await sumsIn(accumulator, node, totals.policyHeights)) {
-      if (partStep >= step) sums = combine(sums, part, -1);
+    for (const [partStep, part] of await sumBlock(accumulator, node, totals.policyHeights)) {
+      if (partStep >= step) sums = combineSums(sums, part, -1);
     }
   }
 
@@ -110,7 +113,7 @@ async function* readIndexedBlocks(
 
 export async function openView(queries: Queries): Promise<View> {
   const { chain } = queries.access.core;
-  const base = await baseOf(queries.access);
+  const base = await loadBase(queries.access);
   const accumulator = accumulators.get(base) ?? createAccumulator(queries, base);
   accumulators.set(base, accumulator);
 
@@ -122,8 +125,9 @@ export async function openView(queries: Queries): Promise<View> {
     state,
     lastStep: limitToRun(queries.access, state.market().nextToClear - 1),
     asOf: { height: tip.height, hash: tip.idHex },
-    totals: (height = tip.height, onRecord) => totalsAt(accumulator, blockAt(chain, tip, height), onRecord),
-    policies: async (node) => policiesAt(accumulator, node, (await view.totals()).policyHeights),
+    totals: (height = tip.height, onRecord) =>
+      sumTotalsUpTo(accumulator, blockAt(chain, tip, height), onRecord),
+    policies: async (node) => loadPolicyHistory(accumulator, node, (await view.totals()).policyHeights),
     boundary: (step) => findBoundary(accumulator, view, step),
     blocks: (term, from, to) => readIndexedBlocks(queries, view, term, from, to),
   };

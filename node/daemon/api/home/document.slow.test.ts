@@ -134,7 +134,7 @@ it('gives the same energy when it continues from an earlier request', async () =
 });
 
 it('scans the month once if the tip changes during a read', async () => {
-  const scan = vi.spyOn(outcomes, 'outcomesIn');
+  const scan = vi.spyOn(outcomes, 'readOutcomes');
   onTestFinished(() => scan.mockRestore());
   const { chain } = plain.access.core;
   let tip = chain.mainChainAt(chain.tip().height - 1)!;

@@ -19,7 +19,7 @@ import type { HomeDocument, HomeFigures, HomePrice, HomeRun, HomeTask } from '..
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { ownCreditWarnings } from '../../warnings/credit.ts';
 import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
-import { evccRates } from '../evcc.ts';
+import { buildEvccRates } from '../evcc.ts';
 import type { Sums } from '../history/sums.ts';
 import { openView } from '../history/view.ts';
 import { memberStatusOf } from '../prosumer.ts';
@@ -33,7 +33,9 @@ const CACHED_BOUNDARIES = 32;
 /** The power for which the best hours are priced: about that of a washing machine in its first hour. */
 const APPLIANCE_W = 1000;
 
-/** Excludes credit warnings: a regulator's node raises the same codes for other members. */
+/**
+ * The task that each warning sets. Credit warnings are absent: a regulator's node raises them for other members too.
+ */
 const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   METER_DISCONNECTED: 'meter',
   READING_REFUSED: 'meter',
@@ -81,19 +83,19 @@ function listTasks(access: NodeAccess, member: number, warnings: readonly Warnin
   const status = memberStatusOf(state.member(member), openSteps(genesis, access.core.clockMs()).first);
   if (status !== 'active') tasks.add(status === 'suspended' ? 'suspended' : 'ended');
 
-  const isOrdered = state
+  const isExpulsionPending = state
     .pendingChanges()
     .some(
       (change) =>
         change.member === member && (change.kind === CHANGE.expulsion || change.kind === CHANGE.appealed),
     );
-  if (isOrdered) tasks.add('expulsion');
+  if (isExpulsionPending) tasks.add('expulsion');
 
   return [...tasks];
 }
 
-/** The cost of running an appliance: the part that the home's own surplus covers costs what selling it would earn. */
-function withOwnSurplus(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
+/** Prices the use of an appliance: the part that the home's own surplus covers costs what selling it would earn. */
+function priceApplianceUse(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
   return {
     prices(step) {
       const prices = agent.prices(step);
@@ -108,10 +110,10 @@ function withOwnSurplus(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
 
 function listPrices(access: NodeAccess): HomePrice[] {
   const genesis = genesisOf(access);
-  const agent = access.agent && withOwnSurplus(access.agent, genesis.params.stepNominalMs);
+  const agent = access.agent && priceApplianceUse(access.agent, genesis.params.stepNominalMs);
 
   try {
-    return evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), { agent })
+    return buildEvccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), { agent })
       .slice(0, DAY_MS / QUARTER_MS)
       .map(({ start, value }) => ({ startMs: Date.parse(start), perKwh: value }));
   } catch (error) {
@@ -141,7 +143,10 @@ function describeRun(access: NodeAccess, member: number): HomeRun | undefined {
 
 type Read = Pick<HomeDocument, 'isSimulated'> & { figures: HomeFigures };
 
-/** Requests at one tip share one read of the history. Reads run sequentially, so each continues from the last. */
+/**
+ * Creates the reader of the page's figures. Requests at one tip share one read of the history, and reads run
+ * sequentially, so that each continues from the last.
+ */
 function createFigureReader(access: NodeAccess): (member: number, timeZone: string) => Promise<Read> {
   const queries = queriesOf(access);
   const readEnergy = createEnergyReader();
@@ -179,8 +184,8 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
   };
 }
 
-/** The returned function throws BILLING_FILE, HISTORY_NOT_KEPT, INDEX_DAMAGED. */
-export function createHomeDocument(
+/** Creates the reader of the document, which throws BILLING_FILE, HISTORY_NOT_KEPT or INDEX_DAMAGED. */
+export function createHomeDocumentReader(
   access: NodeAccess,
   warnings: () => readonly Warning[],
 ): () => Promise<HomeDocument> {

@@ -10,8 +10,8 @@ import { sum } from '../../../platform/util/sums.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import { readSolarLog, solarWh } from '../../roles/member/solar-log.ts';
 import type { HomeEnergy } from '../../rpc/home/document.ts';
-import { firstHeightOfStep } from '../history/branch.ts';
-import { outcomesIn } from '../history/outcomes.ts';
+import { findFirstHeightOfStep } from '../history/branch.ts';
+import { readOutcomes } from '../history/outcomes.ts';
 import type { Subject } from './months.ts';
 
 interface MeteredStep {
@@ -35,7 +35,7 @@ async function readSteps({ queries, view, member }: Subject, node: HeaderNode): 
   const lines = receipts.settlements.filter((line) => line.member === member);
   if (lines.length === 0) return [];
 
-  const outcomes = await outcomesIn(queries, node, view.policies);
+  const outcomes = await readOutcomes(queries, node, view.policies);
   return lines.map(({ step, importWh, exportWh, correctedWh }) => {
     const { members } = outcomes.find((outcome) => outcome.step === step)!;
     const { sharedWh } = members.find((own) => own.member === member)!;
@@ -45,7 +45,10 @@ async function readSteps({ queries, view, member }: Subject, node: HeaderNode): 
 }
 
 /** The panels' output in these steps, from a local testnet's record or the home's reports; null: unknown. */
-function outputWh({ queries: { access }, member }: Subject, steps: readonly MeteredStep[]): number | null {
+function readPvOutputWh(
+  { queries: { access }, member }: Subject,
+  steps: readonly MeteredStep[],
+): number | null {
   const { config, dataDir } = access;
   if (config.lab !== null) {
     const homeOf = readHomes(resolve(dataDir, config.lab));
@@ -59,9 +62,14 @@ function outputWh({ queries: { access }, member }: Subject, steps: readonly Mete
   return solarWh(samples, startMs(steps[0]!.step), startMs(steps.at(-1)!.step + 1));
 }
 
-function sunOf(subject: Subject, steps: readonly MeteredStep[], exportWh: number): HomeEnergy['sunWh'] {
+/** Computes how much of its panels' output the home kept, or says why that is unknown. */
+function computeOwnSolarUse(
+  subject: Subject,
+  steps: readonly MeteredStep[],
+  exportWh: number,
+): HomeEnergy['sunWh'] {
   if (subject.view.state.member(subject.member).pvWp === 0) return 'no-panels';
-  const pvWh = outputWh(subject, steps);
+  const pvWh = readPvOutputWh(subject, steps);
   // More export than output: the reports are wrong, or a battery sold energy that it had bought.
   return pvWh === null || pvWh < exportWh ? 'unmeasured' : pvWh - exportWh;
 }
@@ -75,7 +83,7 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
     const known =
       progress?.key === key && progress.height <= view.tip.height && progress.height >= view.base.node.height
         ? progress
-        : { key, height: (await firstHeightOfStep(queries.access, fromStep, view.tip)) - 1, steps: [] };
+        : { key, height: (await findFirstHeightOfStep(queries.access, fromStep, view.tip)) - 1, steps: [] };
 
     // Steps of final blocks are kept for the next request; the others may be reorganised.
     const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
@@ -93,7 +101,7 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
       fromGridWh: Math.max(0, total('importWh') - total('receivedWh')),
       toNeighboursWh: total('suppliedWh'),
       toGridWh: total('exportWh') - total('suppliedWh'),
-      sunWh: sunOf(subject, steps, total('exportWh')),
+      sunWh: computeOwnSolarUse(subject, steps, total('exportWh')),
     };
   };
 }

@@ -22,8 +22,8 @@ import type { HomeAccount, HomeMonth, HomeSaving } from '../../rpc/home/document
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 import { readFinalSavings } from '../../store/chain/final-savings.ts';
-import { firstHeightOfStep } from '../history/branch.ts';
-import { amountOf, combine, outcomeOf, type Sums } from '../history/sums.ts';
+import { findFirstHeightOfStep } from '../history/branch.ts';
+import { amountOf, combineSums, describeOutcome, type Sums } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { limitToRun, type Queries } from '../queries.ts';
 
@@ -52,8 +52,8 @@ interface Ledger {
   readonly corrections: readonly Booked[];
 }
 
-/** Newest first. */
-function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
+/** Lists the latest months that have stored and settled steps, newest first. */
+function listRecentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
   const genesis = genesisOf(queries.access);
   const spans: MonthSpan[] = [];
   let untilStep = limitToRun(queries.access, view.state.market().nextToSettle - 1) + 1;
@@ -73,7 +73,7 @@ async function readLedger({ queries, view, member }: Subject, fromStep: number):
   const { genesis, genesisRoot } = queries.access.core.chain.rules;
 
   const postings: Line[] = [];
-  const from = await firstHeightOfStep(queries.access, fromStep, view.tip);
+  const from = await findFirstHeightOfStep(queries.access, fromStep, view.tip);
   for await (const node of view.blocks('billing', from, view.tip.height)) {
     const { receipts } = await queries.walk.receipts(node);
     const lines = buildPostingLines({ genesis, member }, receipts.actions);
@@ -85,7 +85,7 @@ async function readLedger({ queries, view, member }: Subject, fromStep: number):
 }
 
 /** The ledger's charge for a span: its own lines plus its corrections, whenever they were booked. */
-function chargedFor({ postings, corrections }: Ledger, span: Span, linesNanoEur: bigint): bigint {
+function computeCharge({ postings, corrections }: Ledger, span: Span, linesNanoEur: bigint): bigint {
   const booked = postings.filter(({ step }) => step >= span.fromStep && step < span.untilStep);
   const parts = corrections.filter((entry) => overlaps(entry, span)).map((entry) => partIn(entry, span));
   return sumBooked(booked) - linesNanoEur - sumBooked(parts);
@@ -94,7 +94,10 @@ function chargedFor({ postings, corrections }: Ledger, span: Span, linesNanoEur:
 const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
   corrections.some((entry) => entry.purpose === 'clearing' && overlaps(entry, span));
 
-/** A clearing leaves whole cents. Any other amount is a revised settlement that has not been invoiced yet. */
+/**
+ * Whether a month's charge has been invoiced. Its clearing leaves whole cents, so any other amount is a revised
+ * settlement that awaits its invoice.
+ */
 const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
   span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
 
@@ -118,16 +121,16 @@ function chooseSaving(
   return { basis: 'provisional', standAloneNanoEur, savingNanoEur };
 }
 
-/** Null if the member has no settled step in the span. */
+/** Reads a month's saving and invoiced amount; null if the member has no settled step in it. */
 async function readMonth(subject: Subject, ledger: Ledger, span: MonthSpan): Promise<HomeMonth | null> {
   const { queries, member, sumsBefore } = subject;
   const genesis = genesisOf(queries.access);
-  const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
-  const outcome = outcomeOf(sums, member);
+  const sums = combineSums(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
+  const outcome = describeOutcome(sums, member);
   if (outcome.members === 0) return null;
 
   const finals = readFinalSavings(dataFolder(queries.access.dataDir).billing, span.month);
-  const charged = chargedFor(ledger, span, amountOf(sums, member));
+  const charged = computeCharge(ledger, span, amountOf(sums, member));
   const saving = chooseSaving(ledger, span, outcome, finals[accountName(member)]);
 
   // A substituted reading can be 0, which must not be shown as a measurement.
@@ -155,9 +158,9 @@ async function sumRevisions(
   const revisions = own.slice(own.findLastIndex(({ purpose }) => purpose === 'clearing') + 1);
   if (!isCleared(ledger, span) || revisions.length === 0) return 0n;
 
-  const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
+  const sums = combineSums(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
   // An invoice that equals the ledger's charge books no further clearing.
-  if (isInvoiced(ledger, span, chargedFor(ledger, span, amountOf(sums, member)))) return 0n;
+  if (isInvoiced(ledger, span, computeCharge(ledger, span, amountOf(sums, member)))) return 0n;
   return -sumBooked(revisions.map((entry) => partIn(entry, span)));
 }
 
@@ -173,18 +176,21 @@ async function readAccount(
   const invoiced = spans.find((span) => isCleared(ledger, span));
   if (invoiced === undefined) return { openNanoEur: null, notInvoicedNanoEur: String(owed) };
 
-  const later = combine((await view.totals()).sums, await sumsBefore(invoiced.untilStep), -1);
+  const later = combineSums((await view.totals()).sums, await sumsBefore(invoiced.untilStep), -1);
   const since = { fromStep: invoiced.untilStep, untilStep: Number.POSITIVE_INFINITY };
-  let notInvoiced = chargedFor(ledger, since, amountOf(later, member));
+  let notInvoiced = computeCharge(ledger, since, amountOf(later, member));
   for (const span of spans) notInvoiced += await sumRevisions(subject, ledger, span);
   return { openNanoEur: String(owed - notInvoiced), notInvoicedNanoEur: String(notInvoiced) };
 }
 
-/** `latest` is the span of the first month. Throws BILLING_FILE. */
+/**
+ * Reads the member's recent months, newest first, and its account. `latest` is the span of the newest month. Throws
+ * BILLING_FILE.
+ */
 export async function readMonths(
   subject: Subject,
 ): Promise<{ months: HomeMonth[]; latest: MonthSpan | undefined; account: HomeAccount }> {
-  const spans = recentMonths(subject);
+  const spans = listRecentMonths(subject);
   const ledger = await readLedger(subject, spans.at(-1)?.fromStep ?? subject.view.base.firstStep);
 
   const months: HomeMonth[] = [];

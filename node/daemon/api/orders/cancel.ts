@@ -13,14 +13,14 @@ import { reportSync } from '../../access/sync-report.ts';
 import { notFound, rejected } from '../../rpc/errors.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { asOf, type Queries } from '../queries.ts';
-import { findIncluded, statusIn } from '../transactions.ts';
+import { determineMinedStatus, findIncluded } from '../transactions.ts';
 import { requireMember, signBody, type Write } from '../writes/signing.ts';
 import { readOwnClockMs } from '../writes/windows.ts';
 
 const ORDER_KINDS: readonly TransactionKind[] = ['order', 'sealedOrder', 'reveal'];
 const LIST_ORDERS = 'list the orders of this member: wattmesh market orders';
 
-async function findBody(queries: Queries, id: string): Promise<TransactionBody> {
+async function requireBody(queries: Queries, id: string): Promise<TransactionBody> {
   const { mempool, outbox } = queries.access.core;
   const held = outbox?.get(id) ?? mempool.get(id);
   if (held !== undefined) return held.transaction.body;
@@ -30,8 +30,11 @@ async function findBody(queries: Queries, id: string): Promise<TransactionBody> 
   return included.transactions[included.index]!.body;
 }
 
-/** Why the order is certain not to trade; null if it may. A cancellation would hit whichever order has its number. */
-function explainGone({ core: { outbox } }: NodeAccess, id: string): Violation | null {
+/**
+ * Says why an order is certain not to trade; null if it may. Cancelling such an order would withdraw whichever one now
+ * has its number.
+ */
+function explainWhyGone({ core: { outbox } }: NodeAccess, id: string): Violation | null {
   const entry = outbox?.get(id);
   const dropped = entry === undefined ? null : explainDrop(entry);
   if (entry?.status !== 'invalid' || dropped?.code === 'TX_DUPLICATE') return dropped;
@@ -58,7 +61,7 @@ function checkOrder(access: NodeAccess, id: string, body: TransactionBody): void
     );
   }
 
-  const gone = explainGone(access, id);
+  const gone = explainWhyGone(access, id);
   if (gone !== null)
     throw refuse(`there is nothing to cancel, because the order was dropped: ${gone.message}`);
 }
@@ -83,7 +86,7 @@ export async function prepareCancel(
 ): Promise<Write<Result<'market_cancelOrder'>>> {
   const { access } = queries;
   const { signer } = requireMember(access, 'cancel an order');
-  const order = await findBody(queries, orderId);
+  const order = await requireBody(queries, orderId);
   const { step } = order;
 
   // Signatures are deterministic, so a second call finds the first one's cancellation.
@@ -102,7 +105,7 @@ export async function prepareCancel(
   };
 
   const isMined = included !== null;
-  const status = isMined ? statusIn(queries, included.node) : 'pending';
+  const status = isMined ? determineMinedStatus(queries, included.node) : 'pending';
   const warnings = isMined ? [] : listRisks(access, order);
   const answer = { id, status, orderId, step, warnings, asOf: asOf(access) };
   return { transactions: isMined ? [] : [transaction], answer, explain };

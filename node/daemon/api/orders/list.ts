@@ -16,9 +16,9 @@ import { invalidParams } from '../../rpc/errors.ts';
 import type { Params, Result, RpcContext } from '../../rpc/schema/methods.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import { readBlock } from '../blocks.ts';
-import { stepBook } from '../book.ts';
-import { lookUp } from '../history/branch.ts';
-import { accountOf, asOf, type Queries } from '../queries.ts';
+import { readStepBook } from '../book.ts';
+import { lookUpBlocks } from '../history/branch.ts';
+import { asOf, type Queries, requireAccount } from '../queries.ts';
 import { followTrade } from '../timeline/trade.ts';
 
 type Row = Result<'market_listOrders'>['items'][number];
@@ -32,7 +32,7 @@ interface Sighting {
   readonly reason?: string | undefined;
 }
 
-/** The steps whose blocks are searched without being named. */
+/** How many of the latest steps are searched if the call names none. */
 const RECENT_STEPS = 24;
 
 const isMined = ({ status }: Sighting): boolean => status === 'included' || status === 'final';
@@ -40,8 +40,11 @@ const isMined = ({ status }: Sighting): boolean => status === 'included' || stat
 const concernsOrders = (body: TransactionBody, account: number): boolean =>
   body.account === account && KINDS[kindOf(body)].quota === 'orders';
 
-/** Null if the node has pruned the blocks, or is a light node without a state. The outbox still knows its own orders. */
-async function ifKept<T>(reading: Promise<T>): Promise<T | null> {
+/**
+ * Awaits a read of the chain; null if the node has pruned the blocks, or is a light node without a state. The outbox
+ * still knows its own orders.
+ */
+async function readIfKept<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;
   } catch (error) {
@@ -73,7 +76,7 @@ function listHeld({ core: { mempool, outbox } }: NodeAccess, account: number): S
 
 async function listMined(access: NodeAccess, account: number, step: number): Promise<Sighting[]> {
   const mined: Sighting[] = [];
-  for (const node of await lookUp(access, TERMS.transactionsOfStep(step))) {
+  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step))) {
     for (const transaction of (await readBlock(access, node)).transactions) {
       const { body } = transaction;
       if (body.step !== step || !concernsOrders(body, account)) continue;
@@ -84,7 +87,7 @@ async function listMined(access: NodeAccess, account: number, step: number): Pro
 }
 
 async function readFill(queries: Queries, { id, body }: Sighting): Promise<Outcome> {
-  const clearing = (await ifKept(followTrade(queries, body, id)))?.clearing;
+  const clearing = (await readIfKept(followTrade(queries, body, id)))?.clearing;
   if (!clearing) return { state: 'closed' };
 
   const { lines, unfilled, combined } = clearing;
@@ -106,8 +109,8 @@ async function readFill(queries: Queries, { id, body }: Sighting): Promise<Outco
   return { state: 'closed', priceMicroEurPerKwh, note };
 }
 
-/** `related` are the transactions with the order's step and number. */
-async function findOutcome(
+/** Determines what became of an order. `related` are the transactions with its step and number. */
+async function determineOutcome(
   queries: Queries,
   order: Sighting,
   related: readonly Sighting[],
@@ -132,7 +135,7 @@ async function findOutcome(
   };
 }
 
-/** Until its reveal is mined, only the holder of the token sees a sealed order's terms. */
+/** Finds an order's side, energy and limit. Until a sealed order's reveal is mined, they need the token. */
 function findTerms(
   { sealed }: NodeAccess,
   order: Sighting,
@@ -157,7 +160,7 @@ async function describeOrder(
   const { step, sequence, account } = order.body;
   const related = ofStep.filter(({ body }) => body.sequence === sequence);
   const terms = findTerms(queries.access, order, related, context);
-  const outcome = await findOutcome(queries, order, related);
+  const outcome = await determineOutcome(queries, order, related);
 
   return {
     id: order.id,
@@ -187,7 +190,7 @@ export async function listOrders(
   context: RpcContext,
 ): Promise<Result<'market_listOrders'>> {
   const { access } = queries;
-  const account = given.member === undefined ? access.config.member : accountOf(access, given.member);
+  const account = given.member === undefined ? access.config.member : requireAccount(access, given.member);
   if (account === null) throw invalidParams('member: this node is not a member, so name one');
   if (access.store.isLight && account !== access.config.member) throw notStoredError("other members' orders");
 
@@ -199,7 +202,7 @@ export async function listOrders(
 
     const seen = [
       ...held.filter(({ body }) => body.step === step),
-      ...((await ifKept(listMined(access, account, step))) ?? []),
+      ...((await readIfKept(listMined(access, account, step))) ?? []),
     ];
     const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
     const orders = ofStep
@@ -211,6 +214,6 @@ export async function listOrders(
   }
 
   // A named step that was pruned throws here, rather than seem empty.
-  if (given.step !== undefined && items.length === 0) await stepBook(queries, given.step);
+  if (given.step !== undefined && items.length === 0) await readStepBook(queries, given.step);
   return { member: accountName(account), items, asOf: asOf(access) };
 }

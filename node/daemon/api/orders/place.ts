@@ -18,7 +18,7 @@ import { precheckReveal } from '../../roles/member/sealed-orders.ts';
 import { scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import { openingWholesale } from '../evcc.ts';
+import { findNewestWholesale } from '../evcc.ts';
 import { policyAt } from '../policy-json.ts';
 import { requireMember, signBody, type Write } from '../writes/signing.ts';
 import { checkSync, listOpenSteps } from '../writes/windows.ts';
@@ -45,7 +45,7 @@ const explain = (refusal: Violation): WattmeshError => rejected(refusal, REMEDIE
 export function estimateTariff(access: NodeAccess, step: number) {
   const [genesis, state] = [genesisOf(access), tipState(access)];
   const { current, entries } = scheduleOf(state.policy(), state.pendingPolicies());
-  const wholesaleMicroEurPerKwh = openingWholesale(genesis, state);
+  const wholesaleMicroEurPerKwh = findNewestWholesale(genesis, state);
   return stepPrices(genesis, policyAt(current, entries, step), { step, wholesaleMicroEurPerKwh });
 }
 
@@ -98,7 +98,7 @@ function tryStep(
   return ifStored(() => precheckReveal(core, sealed, order, applyWaiting(access, sent))) ?? order;
 }
 
-/** Counts mined, waiting and sealed orders, but no contracts. */
+/** Whether the member has a mined, waiting or sealed order on the other side. Contracts do not count. */
 function hasOppositeOrder(access: NodeAccess, account: number, step: number, side: number): boolean {
   const { core, sealed } = access;
   const mined = tipState(access)
@@ -115,8 +115,8 @@ function hasOppositeOrder(access: NodeAccess, account: number, step: number, sid
 }
 
 /**
- * Tries the latest open step first, because its window closes last. If all refuse, the reason is that of the latest one
- * in which the member has no order on the other side.
+ * Builds the order for the latest open step that takes it, because that window closes last. If all refuse, it returns
+ * the reason of the latest one in which the member has no order on the other side.
  */
 function tryOpenSteps(
   access: NodeAccess,

@@ -18,18 +18,18 @@ import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
-import { announcementLines } from '../incentives.ts';
+import { formatAnnouncement } from '../incentives.ts';
 
 /** Formats a non-negative amount without rounding, in the community's currency. */
-export function exactAmountText(state: StateStore, nanoEur: bigint): string {
+export function formatExactAmount(state: StateStore, nanoEur: bigint): string {
   const digits = String(nanoEur).padStart(10, '0');
   return `${digits.slice(0, -9)}.${digits.slice(-9).replace(/0{1,7}$/, '')} ${localeOf(state.policy()).currency}`;
 }
 
-function postingLine(state: StateStore, posting: Posting): string {
+function formatPosting(state: StateStore, posting: Posting): string {
   const { kind, account, amountNanoEur, reference, fromStep, untilStep, importWh, exportWh } = posting;
   return [
-    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${exactAmountText(state, amountNanoEur)}`,
+    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${formatExactAmount(state, amountNanoEur)}`,
     untilStep > fromStep && `steps ${fromStep} to ${untilStep - 1}`,
     (importWh !== 0 || exportWh !== 0) && `import ${importWh} Wh, export ${exportWh} Wh`,
     reference !== 0n && `reference hash ${referenceHex(reference)}`,
@@ -38,7 +38,7 @@ function postingLine(state: StateStore, posting: Posting): string {
     .join(', ');
 }
 
-function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendment): string[] {
+function formatAmendment(genesis: Genesis, state: StateStore, amendment: Amendment): string[] {
   const { pvWp, batteryWh, connectionW, creditLimitNanoEur, meterKey, leaveStep } = selectedFields(amendment);
   const leaves = leaveStep !== undefined && leaveStep !== NEVER;
   const { timeZone } = localeOf(state.policy());
@@ -49,7 +49,7 @@ function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendmen
     pvWp !== undefined && `PV ${pvWp} Wp`,
     batteryWh !== undefined && `battery ${batteryWh} Wh`,
     connectionW !== undefined && `connection ${connectionW} W`,
-    creditLimitNanoEur !== undefined && `credit limit ${exactAmountText(state, creditLimitNanoEur)}`,
+    creditLimitNanoEur !== undefined && `credit limit ${formatExactAmount(state, creditLimitNanoEur)}`,
     meterKey !== undefined && `meter key ${toHex(meterKey)}, after the time lock`,
     leaveStep === NEVER && 'departure cancelled',
     leaves && `not billed from step ${leaveStep} (${timeOf(leaveStep)} ${timeZone}), or later if signed late`,
@@ -57,7 +57,7 @@ function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendmen
   ].flatMap((line) => (line ? [`${accountName(amendment.member)}: ${line}`] : []));
 }
 
-function admissionLines(state: StateStore, body: TransactionBody): string[] {
+function formatAdmission(state: StateStore, body: TransactionBody): string[] {
   const { registration, terms } = readAdmission(body);
   const found = state.registrations().find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return [`registration ${toHex(registration)}`];
@@ -66,11 +66,11 @@ function admissionLines(state: StateStore, body: TransactionBody): string[] {
   return [
     `registration ${toHex(registration)}`,
     `key ${toHex(key)}`,
-    `connection ${connectionW} W, credit limit ${exactAmountText(state, creditLimitNanoEur)}`,
+    `connection ${connectionW} W, credit limit ${formatExactAmount(state, creditLimitNanoEur)}`,
   ];
 }
 
-function authorityLines(state: StateStore, change: AuthorityChange): string[] {
+function formatAuthorityChange(state: StateStore, change: AuthorityChange): string[] {
   const { oldKey, newKey, member, threshold } = change;
   const role = AUTHORITY_ROLES[change.role];
   const holder = state.miners().find(({ key }) => equalBytes(key, oldKey))?.member;
@@ -84,20 +84,22 @@ function authorityLines(state: StateStore, change: AuthorityChange): string[] {
   ].filter((line) => line !== false);
 }
 
-function fieldLines(value: unknown, path = ''): string[] {
+function formatFields(value: unknown, path = ''): string[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return [`${path}: ${path === 'member' ? accountName(Number(value)) : JSON.stringify(value)}`];
   }
-  return Object.entries(value).flatMap(([name, field]) => fieldLines(field, path ? `${path}.${name}` : name));
+  return Object.entries(value).flatMap(([name, field]) =>
+    formatFields(field, path ? `${path}.${name}` : name),
+  );
 }
 
-/** For a policy, see `policyDetails`. */
-export function decreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
+/** Formats a decree's effects as lines of text. For a policy, see `formatPolicyDetails`. */
+export function formatDecreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
   const kind = kindOf(body);
-  if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => postingLine(state, entry));
-  if (kind === 'amend') return amendmentLines(genesis, state, payloadOf(body, kind));
-  if (kind === 'admit' || kind === 'admitWithLimit') return admissionLines(state, body);
-  if (kind === 'announce') return announcementLines(genesis, state, payloadOf(body, kind).entries);
-  if (kind === 'authority') return authorityLines(state, payloadOf(body, kind));
-  return fieldLines(jsonOf(body.payload.value));
+  if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => formatPosting(state, entry));
+  if (kind === 'amend') return formatAmendment(genesis, state, payloadOf(body, kind));
+  if (kind === 'admit' || kind === 'admitWithLimit') return formatAdmission(state, body);
+  if (kind === 'announce') return formatAnnouncement(genesis, state, payloadOf(body, kind).entries);
+  if (kind === 'authority') return formatAuthorityChange(state, payloadOf(body, kind));
+  return formatFields(jsonOf(body.payload.value));
 }

@@ -12,12 +12,12 @@ const DecreeFile = new ContainerType({
   transactions: new ListCompositeType(Transaction, MAX_PENDING),
   /** Partly signed policy transactions that come first. */
   earlier: new ListCompositeType(Transaction, MAX_PENDING),
-  /** `basisOf` the schedule that a policy change assumes; empty if checking the sequence number suffices. */
+  /** The hash of the schedule that a policy change assumes; empty if checking the sequence number suffices. */
   basis: new ByteListType(32),
 });
 export type DecreeFile = ValueOf<typeof DecreeFile>;
 
-/** "WMD1". A bare transaction starts with the offset 8. */
+/** Marks a file: "WMD1" in hex. A bare transaction starts with the offset 8. */
 const PREFIX = '574d4431';
 export const NO_BASIS = new Uint8Array();
 
@@ -41,7 +41,7 @@ function parse(hex: string): DecreeFile | null {
   return policies.every(({ body }) => kindOf(body) === 'policy') ? file : null;
 }
 
-/** `hex` is in lower case, without a prefix. Throws TX_MALFORMED, COSIGN_KIND. */
+/** Decodes a file from lower-case hex without `0x`. Throws TX_MALFORMED, COSIGN_KIND. */
 export function decodeDecreeFile(hex: string): DecreeFile {
   const file = parse(hex);
   if (file === null) {

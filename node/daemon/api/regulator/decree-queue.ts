@@ -7,16 +7,16 @@ import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { queuePosition, reviewDecrees, tryDecrees } from '../../access/waiting-writes.ts';
-import { refusalOf } from '../writes/refusals.ts';
+import { explainRefusal } from '../writes/refusals.ts';
 
-/** Leaves out decrees that have become invalid: the next one may take their number. */
-export function waitingDecrees(access: NodeAccess): TransactionBody[] {
+/** Lists the decrees in the mempool, except those that have become invalid: a new one may take their number. */
+export function listWaitingDecrees(access: NodeAccess): TransactionBody[] {
   return reviewDecrees(access).flatMap(({ body, broken }) => (broken === null ? [body] : []));
 }
 
 /** The lowest free sequence number; with `after`, the lowest free one following it. */
-export function nextSequence(access: NodeAccess, after?: number): number {
-  const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
+export function findNextSequence(access: NodeAccess, after?: number): number {
+  const taken = new Set(listWaitingDecrees(access).map(({ sequence }) => sequence));
   let sequence = tipState(access).market().adminSequence;
   if (after !== undefined && queuePosition(access, after) >= 0) sequence = (after + 1) % DECREE_SEQUENCES;
   while (taken.has(sequence)) sequence = (sequence + 1) % DECREE_SEQUENCES;
@@ -24,7 +24,7 @@ export function nextSequence(access: NodeAccess, after?: number): number {
 }
 
 /** Postpones the expiry by up to `steps`, as far as the protocol and the decree's own dates allow. */
-export function withLatestExpiry(
+export function postponeExpiry(
   access: NodeAccess,
   body: TransactionBody,
   steps = Number.POSITIVE_INFINITY,
@@ -53,9 +53,9 @@ export function withLatestExpiry(
   return { ...body, step: Math.max(body.step, step) };
 }
 
-/** Throws if new decrees fail after the waiting ones, or would invalidate one that waits behind them. */
+/** Checks new decrees together with the waiting ones. Throws if they fail, or invalidate one that waits behind them. */
 export function checkInTurn(access: NodeAccess, bodies: readonly TransactionBody[]): void {
-  const waiting = waitingDecrees(access).filter(
+  const waiting = listWaitingDecrees(access).filter(
     (other) => !bodies.some((body) => equalBytes(bodyRoot(other), bodyRoot(body))),
   );
   const failures = tryDecrees(access, [...waiting, ...bodies]);
@@ -65,7 +65,7 @@ export function checkInTurn(access: NodeAccess, bodies: readonly TransactionBody
   const own = bodies.findLast((body) => failures.has(body));
   const { code, message } = failures.get(own ?? [...failures.keys()][0]!)!;
   const isValidAlone = code !== 'ADMIN_SEQUENCE' && tryDecrees(access, bodies).size === 0;
-  throw refusalOf({
+  throw explainRefusal({
     code,
     message: isValidAlone ? `${message}, counting the actions that are already submitted` : message,
   });

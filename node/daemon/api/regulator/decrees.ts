@@ -15,26 +15,26 @@ import { genesisOf, tipState } from '../../access/node-access.ts';
 import type { PolicySchedule } from '../../roles/policy/schedule.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import { authorityChange, tipAuthorities } from '../authorities.ts';
-import { changedPolicy, policyAt } from '../policy-json.ts';
-import { accountOf, asOf } from '../queries.ts';
-import { refusalOf } from '../writes/refusals.ts';
+import { buildAuthorityChange, tipAuthorities } from '../authorities.ts';
+import { applyPolicyChange, policyAt } from '../policy-json.ts';
+import { asOf, requireAccount } from '../queries.ts';
+import { explainRefusal } from '../writes/refusals.ts';
 import type { Write } from '../writes/signing.ts';
 import { checkSync, lastOpenStep } from '../writes/windows.ts';
-import { decreeDetails } from './decree-details.ts';
+import { formatDecreeDetails } from './decree-details.ts';
 import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
-import { checkInTurn, nextSequence, withLatestExpiry } from './decree-queue.ts';
-import { membershipBody } from './membership-decrees.ts';
+import { checkInTurn, findNextSequence, postponeExpiry } from './decree-queue.ts';
+import { buildMembershipBody } from './membership-decrees.ts';
 import {
+  buildPolicyBodies,
+  buildScheduleBefore,
   checkPolicyFile,
   checkPolicyTurn,
   entryOf,
-  openPolicies,
-  policyBodies,
-  scheduleBefore,
+  listOpenPolicies,
 } from './policy-decrees.ts';
-import { policyDetails } from './policy-details.ts';
-import { tariffPayload } from './tariff-proposals.ts';
+import { formatPolicyDetails } from './policy-details.ts';
+import { buildTariffPayload } from './tariff-proposals.ts';
 
 type Decree = Result<'regulator_propose'>;
 type Proposal = Params<'regulator_propose'>['action'];
@@ -58,8 +58,8 @@ interface OwnKey {
   regulator: number;
 }
 
-/** Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
-export function ownKey(access: NodeAccess): OwnKey {
+/** Returns this node's regulator key and its index. Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
+export function requireRegulatorKey(access: NodeAccess): OwnKey {
   const signer = access.regulator;
   if (signer === undefined) {
     throw new WattmeshError({
@@ -79,7 +79,7 @@ export function ownKey(access: NodeAccess): OwnKey {
   });
 }
 
-function summaryOf(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
+function summariseDecree(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
   const kind = kindOf(body);
   if (kind === 'policy') return { kind, fromStep: payloadOf(body, kind).fromStep };
   if (kind === 'upgrade') {
@@ -94,7 +94,7 @@ function summaryOf(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
 
 const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
 
-function cancellation(access: NodeAccess): Upgrade {
+function buildUpgradeCancellation(access: NodeAccess): Upgrade {
   const state = tipState(access);
   if (state.schedule().pending.length > 0) return { version: stateVersion(state), fromStep: CANCELLED };
 
@@ -116,7 +116,7 @@ function buildBody(
     case 'post':
     case 'updateMember':
     case 'endMembership':
-      return membershipBody(access, proposal, place);
+      return buildMembershipBody(access, proposal, place);
     case 'suspend': {
       const { untilStep } = proposal;
       // That step may begin before inclusion, which would turn the suspension into a lift.
@@ -124,24 +124,24 @@ function buildBody(
         throw invalidParams(`untilStep: the suspension must end after step ${place.step}`);
       }
 
-      const member = accountOf(access, proposal.member);
+      const member = requireAccount(access, proposal.member);
       const payload = { member, untilStep, evidence: bytesOf(proposal.evidence) };
       return createBody({ kind: 'suspend', ...place, payload });
     }
     case 'lift': {
-      const member = accountOf(access, proposal.member);
+      const member = requireAccount(access, proposal.member);
       const payload = { member, untilStep: LIFTED, evidence: NO_EVIDENCE };
       return createBody({ kind: 'suspend', ...place, payload });
     }
     case 'expel': {
       const payload = {
-        member: accountOf(access, proposal.member),
+        member: requireAccount(access, proposal.member),
         evidence: bytesOf(proposal.evidence),
       };
       return createBody({ kind: 'expel', ...place, payload });
     }
     case 'rotateKey': {
-      const payload = { member: accountOf(access, proposal.member), key: bytesOf(proposal.key) };
+      const payload = { member: requireAccount(access, proposal.member), key: bytesOf(proposal.key) };
       return createBody({ kind: 'rotateKey', ...place, payload });
     }
     case 'upgrade': {
@@ -151,7 +151,7 @@ function buildBody(
     case 'changeMiner':
     case 'changeOracle':
     case 'changeRegulator':
-      return createBody({ kind: 'authority', ...place, payload: authorityChange(access, proposal) });
+      return createBody({ kind: 'authority', ...place, payload: buildAuthorityChange(access, proposal) });
     case 'announce': {
       const entries = proposal.entries.map((entry) => ({
         step: entry.step,
@@ -162,20 +162,20 @@ function buildBody(
       return createBody({ kind: 'announce', ...place, payload: { entries } });
     }
     case 'cancelUpgrade':
-      return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
+      return createBody({ kind: 'upgrade', ...place, payload: buildUpgradeCancellation(access) });
     case 'tariff':
     case 'calendar':
       return createBody({
         kind: 'policy',
         ...place,
-        payload: tariffPayload(access, proposal, place.step, schedule),
+        payload: buildTariffPayload(access, proposal, place.step, schedule),
       });
     case 'policy': {
       const { timeLockSteps } = genesisOf(access).params;
       // Count from the last step in which the decree can be included, so the time lock always holds.
       const fromStep = proposal.fromStep ?? place.step + timeLockSteps;
       const base = policyAt(schedule.current, schedule.entries, fromStep);
-      const payload = { policy: changedPolicy(access, base, proposal.change), fromStep };
+      const payload = { policy: applyPolicyChange(access, base, proposal.change), fromStep };
       return createBody({ kind: 'policy', ...place, payload });
     }
   }
@@ -202,11 +202,11 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
 /** The checks that do not depend on other decrees. Throws the violation with a remedy, or ADMIT_POSITION. */
 function checkDecree(access: NodeAccess, body: TransactionBody): void {
   const unsupported = checkTransactionVersion(tipState(access), body);
-  if (unsupported !== null) throw refusalOf(unsupported);
-  if (summaryOf(body).kind === 'admit') checkPosition(access, body);
+  if (unsupported !== null) throw explainRefusal(unsupported);
+  if (summariseDecree(body).kind === 'admit') checkPosition(access, body);
 
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
-    throw refusalOf({
+    throw explainRefusal({
       code: 'TX_WINDOW_CLOSED',
       message: `the transaction expired at the start of step ${body.step}`,
     });
@@ -217,18 +217,22 @@ const messageOf = (access: NodeAccess, body: TransactionBody): Uint8Array =>
   transactionMessage(access.core.chain.rules.genesisRoot, body);
 
 const scheduleOfFile = (access: NodeAccess, { transactions, earlier }: DecreeFile): PolicySchedule =>
-  scheduleBefore(access, transactions[0]!.body.sequence, earlier);
+  buildScheduleBefore(access, transactions[0]!.body.sequence, earlier);
 
 const isPolicyFile = (file: DecreeFile): boolean => kindOf(actionOf(file).body) === 'policy';
 
-/** Throws COSIGN_SIGNATURE, POLICY_STALE or the code of the rule that a transaction violates. */
+/**
+ * Checks a file's signatures and transactions. Throws COSIGN_SIGNATURE, POLICY_STALE or the code of the rule that a
+ * transaction violates.
+ */
 function checkFile(access: NodeAccess, file: DecreeFile): void {
   const signers = file.transactions.map((transaction) =>
     verifyVotes(access, transaction)
       .map(({ regulator }) => regulator)
       .join(),
   );
-  if (new Set(signers).size > 1) throw badSignature('the transactions of this action have different signers');
+  if (new Set(signers).size > 1)
+    throw createSignatureError('the transactions of this action have different signers');
 
   for (const { body } of [...file.transactions].reverse()) checkDecree(access, body);
   checkInTurn(
@@ -249,25 +253,25 @@ function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
-    ...summaryOf(body),
+    ...summariseDecree(body),
     step: body.step,
     sequence: body.sequence,
     transaction: encodeDecreeFile(isSingleAndSigned ? { ...file, earlier: [], basis: NO_BASIS } : file),
     signedBy: votes.map(({ regulator }) => toHex(regulators[regulator]!)),
     missing,
     details: isPolicyFile(file)
-      ? policyDetails(
+      ? formatPolicyDetails(
           access,
           scheduleOfFile(access, file),
           file.transactions.map((signed) => entryOf(signed.body)),
         )
-      : decreeDetails(genesisOf(access), tipState(access), body),
+      : formatDecreeDetails(genesisOf(access), tipState(access), body),
     expiresAtMs: orderWindow(genesisOf(access), body.step).untilMs,
     asOf: asOf(access),
   };
 }
 
-/** Checks and signs the file. It is submitted if it then has all its signatures. */
+/** Checks and signs a file. The write has transactions to submit only if no signature is missing. */
 function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Write<Decree> {
   checkSync(access, actionOf(given).body);
   checkFile(access, given);
@@ -283,10 +287,10 @@ function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFi
 
   const file = { ...given, transactions };
   const answer = describeDecree(access, file);
-  if (answer.missing > 0) return { transactions: [], answer, explain: refusalOf };
+  if (answer.missing > 0) return { transactions: [], answer, explain: explainRefusal };
 
   if (isPolicyFile(file)) checkPolicyTurn(access, file);
-  return { transactions, answer, explain: refusalOf };
+  return { transactions, answer, explain: explainRefusal };
 }
 
 /** By how many steps to postpone a decree's expiry: a day, or as many as possible for co-signers. */
@@ -301,34 +305,40 @@ function chooseLeadSteps(access: NodeAccess, draft: TransactionBody): number {
   return needsCosigners ? most : Math.min(most, Math.ceil(stepsPerDay(genesis)));
 }
 
-export function propose(access: NodeAccess, proposal: Proposal, after?: string): Write<Decree> {
-  const own = ownKey(access);
+export function prepareProposal(access: NodeAccess, proposal: Proposal, after?: string): Write<Decree> {
+  const own = requireRegulatorKey(access);
   const previous = after === undefined ? undefined : decodeDecreeFile(after);
-  const earlier = previous === undefined ? [] : openPolicies(access, previous);
+  const earlier = previous === undefined ? [] : listOpenPolicies(access, previous);
   // The new decree copies from these, so a regulator must have signed them.
   for (const transaction of earlier) {
-    if (verifyVotes(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
+    if (verifyVotes(access, transaction).length === 0)
+      throw createSignatureError('the earlier action is unsigned');
   }
 
-  const sequence = nextSequence(access, previous && actionOf(previous).body.sequence);
-  const schedule = scheduleBefore(access, sequence, earlier);
+  const sequence = findNextSequence(access, previous && actionOf(previous).body.sequence);
+  const schedule = buildScheduleBefore(access, sequence, earlier);
   const draft = buildBody(access, proposal, sequence, schedule);
 
-  const body = withLatestExpiry(access, draft, chooseLeadSteps(access, draft));
+  const body = postponeExpiry(access, draft, chooseLeadSteps(access, draft));
   const { bodies, basis } =
-    kindOf(body) === 'policy' ? policyBodies(access, schedule, body) : { bodies: [body], basis: NO_BASIS };
+    kindOf(body) === 'policy'
+      ? buildPolicyBodies(access, schedule, body)
+      : { bodies: [body], basis: NO_BASIS };
   const transactions = bodies.map((unsigned) => ({ body: unsigned, signatures: [] }));
   return sign(access, own, { transactions, earlier, basis });
 }
 
-const badSignature = (message: string): WattmeshError =>
+const createSignatureError = (message: string): WattmeshError =>
   new WattmeshError({
     code: 'COSIGN_SIGNATURE',
     message,
     remedy: "use the other regulator's transaction, complete and unmodified",
   });
 
-/** Sorted by regulator index. Throws COSIGN_SIGNATURE for an unknown or duplicate signer. */
+/**
+ * Verifies a transaction's signatures, and sorts them by regulator index. Throws COSIGN_SIGNATURE for an unknown or
+ * duplicate signer.
+ */
 function verifyVotes(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
   const { verifier } = access.core.chain.rules;
   const message = messageOf(access, body);
@@ -339,7 +349,9 @@ function verifyVotes(access: NodeAccess, { body, signatures }: Transaction): Vot
       verifySignature(verifier, { publicKey, message, signature }),
     );
     if (regulator < 0 || votes.some((vote) => vote.regulator === regulator))
-      throw badSignature(`signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`);
+      throw createSignatureError(
+        `signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`,
+      );
     votes.push({ regulator, signature });
   }
 
@@ -352,6 +364,6 @@ export function review(access: NodeAccess, hex: string): Decree {
   return describeDecree(access, file);
 }
 
-export function cosign(access: NodeAccess, hex: string): Write<Decree> {
-  return sign(access, ownKey(access), decodeDecreeFile(hex));
+export function prepareCosigning(access: NodeAccess, hex: string): Write<Decree> {
+  return sign(access, requireRegulatorKey(access), decodeDecreeFile(hex));
 }

@@ -13,15 +13,15 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params } from '../../rpc/schema/methods.ts';
-import { accountOf } from '../queries.ts';
+import { requireAccount } from '../queries.ts';
 import { lastOpenStep } from '../writes/windows.ts';
-import { exactAmountText } from './decree-details.ts';
+import { formatExactAmount } from './decree-details.ts';
 
 type Proposal<K> = Extract<Params<'regulator_propose'>['action'], { kind: K }>;
 type Place = Omit<TransactionBody, 'payload'>;
 
 /** The first unbilled step, or `NEVER` to cancel. `scheduled` is the step of a pending departure. */
-export function leaveStepOf(
+export function chooseLeaveStep(
   access: NodeAccess,
   { fromDate, fromStep, cancel }: Params<'member_leave'>,
   scheduled: number | null,
@@ -51,7 +51,7 @@ export function leaveStepOf(
   );
 }
 
-/** A household gets more credit than the median founder only if the regulator specifies the amount. */
+/** Refuses a household that asks for more credit than the median founder has; the regulator must name such a limit. */
 function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void {
   const state = tipState(access);
   const requested = state.registrations().find(({ id }) => equalBytes(id, registration))?.member;
@@ -65,12 +65,12 @@ function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void
 
   throw new WattmeshError({
     code: 'ADMIT_CREDIT_LIMIT',
-    message: `the household asks for a credit limit of ${exactAmountText(state, requested.creditLimitNanoEur)}, above the usual ${exactAmountText(state, usual)}`,
+    message: `the household asks for a credit limit of ${formatExactAmount(state, requested.creditLimitNanoEur)}, above the usual ${formatExactAmount(state, usual)}`,
     remedy: 'name the limit to grant: --credit-limit AMOUNT',
   });
 }
 
-function admissionBody(access: NodeAccess, proposal: Proposal<'admit'>, place: Place): TransactionBody {
+function buildAdmissionBody(access: NodeAccess, proposal: Proposal<'admit'>, place: Place): TransactionBody {
   const registration = fromHex(proposal.registration)!;
   if (proposal.creditLimitNanoEur === undefined) {
     checkRequestedLimit(access, registration);
@@ -81,28 +81,28 @@ function admissionBody(access: NodeAccess, proposal: Proposal<'admit'>, place: P
   return createBody({ kind: 'admitWithLimit', ...place, payload: { registration, creditLimitNanoEur } });
 }
 
-export function membershipBody(
+export function buildMembershipBody(
   access: NodeAccess,
   proposal: Proposal<'admit' | 'post' | 'updateMember' | 'endMembership'>,
   place: Place,
 ): TransactionBody {
   const state = tipState(access);
-  if (proposal.kind === 'admit') return admissionBody(access, proposal, place);
+  if (proposal.kind === 'admit') return buildAdmissionBody(access, proposal, place);
 
   if (proposal.kind === 'post') {
     const entries = proposal.entries.map((entry) => ({
       ...entry,
       kind: POSTING_KINDS.indexOf(entry.kind),
-      account: accountOf(access, entry.account),
+      account: requireAccount(access, entry.account),
       amountNanoEur: BigInt(entry.amountNanoEur),
       reference: entry.reference === undefined ? 0n : hashReference(state.genesisRoot, entry.reference),
     }));
     return createBody({ kind: 'post', ...place, payload: { entries } });
   }
 
-  const member = accountOf(access, proposal.member);
+  const member = requireAccount(access, proposal.member);
   if (proposal.kind === 'endMembership') {
-    const leaveStep = leaveStepOf(access, proposal, findDepartureStep(state, member));
+    const leaveStep = chooseLeaveStep(access, proposal, findDepartureStep(state, member));
     return createBody({ kind: 'amend', ...place, payload: buildAmendment(member, { leaveStep }) });
   }
 

@@ -8,30 +8,30 @@ import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.t
 import { queuePosition } from '../../access/waiting-writes.ts';
 import { type PolicySchedule, scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
-import { refusalOf } from '../writes/refusals.ts';
+import { explainRefusal } from '../writes/refusals.ts';
 import { actionOf, type DecreeFile, NO_BASIS } from './decree-file.ts';
-import { nextSequence, waitingDecrees } from './decree-queue.ts';
-import { basisOf, carryForward, revertsPending } from './policy-schedule.ts';
+import { findNextSequence, listWaitingDecrees } from './decree-queue.ts';
+import { carryForward, hashBasis, revertsPending } from './policy-schedule.ts';
 
 const isPolicy = (body: TransactionBody): boolean => kindOf(body) === 'policy';
 
 export const entryOf = (body: TransactionBody): PendingPolicy => payloadOf(body, 'policy');
 
 /** The policy transactions of a file that may still be included. */
-export function openPolicies(access: NodeAccess, { earlier, transactions }: DecreeFile): Transaction[] {
+export function listOpenPolicies(access: NodeAccess, { earlier, transactions }: DecreeFile): Transaction[] {
   return [...earlier, ...transactions].filter(
     ({ body }) => isPolicy(body) && queuePosition(access, body.sequence) >= 0,
   );
 }
 
 /** The schedule after including the decrees before `sequence`, taken from the mempool or else from `earlier`. */
-export function scheduleBefore(
+export function buildScheduleBefore(
   access: NodeAccess,
   sequence: number,
   earlier: readonly Transaction[],
 ): PolicySchedule {
   const state = tipState(access);
-  const known = [...earlier.map(({ body }) => body), ...waitingDecrees(access)];
+  const known = [...earlier.map(({ body }) => body), ...listWaitingDecrees(access)];
   const byTurn = new Map(known.map((body) => [queuePosition(access, body.sequence), body]));
 
   const queued = [...byTurn]
@@ -45,7 +45,7 @@ export function scheduleBefore(
  * The transactions and the basis of a policy change. The latest step comes first, so that a partly included change
  * starts late instead of being undone. All transactions expire together.
  */
-export function policyBodies(
+export function buildPolicyBodies(
   access: NodeAccess,
   schedule: PolicySchedule,
   body: TransactionBody,
@@ -56,7 +56,7 @@ export function policyBodies(
 
   let sequence = body.sequence;
   const bodies = entries.map((payload, index) => {
-    if (index > 0) sequence = nextSequence(access, sequence);
+    if (index > 0) sequence = findNextSequence(access, sequence);
     return createBody({ kind: 'policy', step: body.step, account: 0, sequence, payload });
   });
 
@@ -64,12 +64,15 @@ export function policyBodies(
     bodies.length === 1 &&
     queuePosition(access, body.sequence) === 0 &&
     !revertsPending(genesis, schedule, change);
-  return { bodies, basis: isPlain ? NO_BASIS : basisOf(schedule, change.fromStep) };
+  return { bodies, basis: isPlain ? NO_BASIS : hashBasis(schedule, change.fromStep) };
 }
 
-const stale = (message: string) => refusalOf({ code: 'POLICY_STALE', message });
+const createStaleError = (message: string) => explainRefusal({ code: 'POLICY_STALE', message });
 
-/** The schedule shown to signers is correct only for files shaped by `policyBodies`. Throws TX_MALFORMED. */
+/**
+ * Checks that a file has the shape that `buildPolicyBodies` gives it, because only then do signers see the right
+ * schedule. Throws TX_MALFORMED.
+ */
 function checkShape(access: NodeAccess, { transactions, earlier, basis }: DecreeFile): void {
   const isInOrder = transactions.slice(1).every(({ body }, i) => {
     const before = transactions[i]!.body;
@@ -86,49 +89,57 @@ function checkShape(access: NodeAccess, { transactions, earlier, basis }: Decree
   );
 }
 
-/** `schedule` is the schedule before the file applies. Throws TX_MALFORMED, POLICY_STALE, ADMIN_FULL. */
+/**
+ * Checks that a policy change fits `schedule`, the schedule before it, and the waiting changes. Throws TX_MALFORMED,
+ * POLICY_STALE, ADMIN_FULL.
+ */
 export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: PolicySchedule): void {
   const genesis = genesisOf(access);
   const change = entryOf(actionOf(file).body);
   checkShape(access, file);
 
   if (file.basis.length > 0) {
-    if (!equalBytes(file.basis, basisOf(schedule, change.fromStep)))
-      throw stale('the schedule of tariffs and policies is not the one that this change was proposed for');
+    if (!equalBytes(file.basis, hashBasis(schedule, change.fromStep)))
+      throw createStaleError(
+        'the schedule of tariffs and policies is not the one that this change was proposed for',
+      );
   } else if (revertsPending(genesis, schedule, change)) {
-    throw stale('this change would undo a scheduled change of the tariff or policy');
+    throw createStaleError('this change would undo a scheduled change of the tariff or policy');
   } else if (carryForward(genesis, schedule, change).length > 0) {
-    throw stale('a tariff or policy that is scheduled for a later date would undo this change');
+    throw createStaleError('a tariff or policy that is scheduled for a later date would undo this change');
   }
 
   const own = file.transactions.map(({ body }) => body);
-  const others = waitingDecrees(access).filter(
+  const others = listWaitingDecrees(access).filter(
     (body) => isPolicy(body) && !own.some((mine) => equalBytes(bodyRoot(mine), bodyRoot(body))),
   );
   if (
     others.some(({ sequence }) => queuePosition(access, sequence) > queuePosition(access, own[0]!.sequence))
   )
-    throw stale('a change that follows this one is already submitted, and may undo it');
+    throw createStaleError('a change that follows this one is already submitted, and may undo it');
 
   const count = tipState(access).pendingPolicies().length + others.length + own.length;
   if (count > MAX_PENDING) {
-    throw refusalOf({
+    throw explainRefusal({
       code: 'ADMIN_FULL',
       message: `with this change ${count} policies would be pending; the limit is ${MAX_PENDING}`,
     });
   }
 }
 
-/** Call before submitting: another decree could fill a sequence gap and change the basis. Throws POLICY_ORDER. */
+/**
+ * Checks, before a change is submitted, that no earlier sequence number is free: another decree could take it and alter
+ * the basis. Throws POLICY_ORDER.
+ */
 export function checkPolicyTurn(access: NodeAccess, { transactions }: DecreeFile): void {
   const own = transactions.map(({ body }) => body);
   const taken = new Set(
-    [...waitingDecrees(access), ...own].map(({ sequence }) => queuePosition(access, sequence)),
+    [...listWaitingDecrees(access), ...own].map(({ sequence }) => queuePosition(access, sequence)),
   );
 
   for (let turn = 0; turn < queuePosition(access, own.at(-1)!.sequence); turn++) {
     if (taken.has(turn)) continue;
-    throw refusalOf({
+    throw explainRefusal({
       code: 'POLICY_ORDER',
       message: 'this change follows an action that is not fully signed yet',
     });

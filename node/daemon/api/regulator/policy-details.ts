@@ -5,19 +5,21 @@ import type { PendingPolicy } from '../../../chain/protocol/state.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { type PolicySchedule, policyStartMs } from '../../roles/policy/schedule.ts';
 import { policyChangeLines, scheduleLines, startText } from '../../rpc/policy-text.ts';
-import { effectivePolicyRow, policyAt } from '../policy-json.ts';
+import { describeEffectivePolicy, policyAt } from '../policy-json.ts';
 import { withEntries } from './policy-schedule.ts';
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-/** Derived only from the signed entries, never from the proposer's description. */
-export function policyDetails(
+/**
+ * Formats the changes and the resulting schedule, from the signed entries and never from the proposer's description.
+ */
+export function formatPolicyDetails(
   access: NodeAccess,
   before: PolicySchedule,
   signed: readonly PendingPolicy[],
 ): string[] {
   const after = withEntries(before, signed);
-  const rowOf = ({ policy, fromStep }: PendingPolicy) => effectivePolicyRow(access, policy, fromStep);
+  const rowOf = ({ policy, fromStep }: PendingPolicy) => describeEffectivePolicy(access, policy, fromStep);
   const dateOf = ({ policy, fromStep }: PendingPolicy) =>
     `${startText(policyStartMs(genesisOf(access), fromStep), localeOf(policy).timeZone)} (step ${fromStep})`;
 

@@ -12,20 +12,20 @@ import { type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { Regulator } from '../../roles/policy/regulator.ts';
 import { tipAuthorities } from '../authorities.ts';
 import { readBlock } from '../blocks.ts';
-import { blockAt, blocksFrom, firstHeightAt } from '../history/branch.ts';
+import { blockAt, blocksFrom, findFirstHeightAt } from '../history/branch.ts';
 import { createReceiptWalk, type ReceiptWalk } from '../receipt-walk.ts';
 import { storeWrite } from '../submit.ts';
-import { refusalOf } from '../writes/refusals.ts';
+import { explainRefusal } from '../writes/refusals.ts';
 import { signBody } from '../writes/signing.ts';
 import { hasMissedWindow } from '../writes/windows.ts';
-import { waitingDecrees } from './decree-queue.ts';
-import { ownKey } from './decrees.ts';
+import { listWaitingDecrees } from './decree-queue.ts';
+import { requireRegulatorKey } from './decrees.ts';
 
 /** Returns a reader of the actions above a height. It reads each block once, however long finality is stalled. */
 function trackActions(chain: Chain, walk: ReceiptWalk) {
   /** Ascending: the blocks with actions, and those that a reorganisation can still replace. */
   let read: { node: HeaderNode; actions: readonly RegulatorAction[] }[] = [];
-  // Only actions ordered by this process matter, and they cannot end up in a deeper block.
+  // Only actions decreed by this process matter, and they cannot end up in a deeper block.
   const startHeight = chain.tip().height - MAX_REORG_DEPTH;
 
   return async (aboveHeight: number, tip: HeaderNode): Promise<RegulatorAction[]> => {
@@ -65,7 +65,7 @@ function trackAnnouncements(access: NodeAccess, note: (body: TransactionBody) =>
       const clockMs = access.core.clockMs();
       const { first, end } = findAnnounceableSteps(genesis, clockMs);
       const sinceMs = clockMs - (end - first + 1) * genesis.params.stepMs;
-      read = blockAt(chain, tip, firstHeightAt(chain, sinceMs, tip) - 1);
+      read = blockAt(chain, tip, findFirstHeightAt(chain, sinceMs, tip) - 1);
     }
 
     read = rewindToBranch(chain, read, tip);
@@ -83,7 +83,7 @@ function trackAnnouncements(access: NodeAccess, note: (body: TransactionBody) =>
  */
 export function followChain(access: NodeAccess, regulator: Regulator): () => Promise<void> {
   const { chain } = access.core;
-  const { signer } = ownKey(access);
+  const { signer } = requireRegulatorKey(access);
   if (tipAuthorities(access).regulatorThreshold > 1 || access.config.roles.includes('light')) {
     throw new WattmeshError({
       code: 'POLICY_UNSUPPORTED',
@@ -127,13 +127,13 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
 
     // One batch at a time keeps the sequence numbers free of gaps. Decrees queued behind an expired one need its number
     // to be reused.
-    const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
+    const taken = new Set(listWaitingDecrees(access).map(({ sequence }) => sequence));
     if (taken.has(tipState(access).market().adminSequence)) return;
 
     for (const body of regulator.decrees(tipState(access), access.core.clockMs(), unconfirmed)) {
       // A later tip issues it again.
       if (taken.has(body.sequence) || hasMissedWindow(access, body)) return;
-      await storeWrite(access, signBody(access, signer, body), { explain: refusalOf });
+      await storeWrite(access, signBody(access, signer, body), { explain: explainRefusal });
     }
   };
 }

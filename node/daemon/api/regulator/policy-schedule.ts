@@ -15,7 +15,7 @@ import { policyAt } from '../policy-json.ts';
 type Grant = Pick<Genesis, 'grantNanoEur'>;
 
 /** The settings that can change independently, with defaults in place of absent terms. */
-function settingsOf(genesis: Grant, { tariff, ...policy }: Policy) {
+function extractSettings(genesis: Grant, { tariff, ...policy }: Policy) {
   const { sharing: _, local, ...prices } = tariff;
   const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps, ...terms } = sharingTerms(genesis, tariff);
 
@@ -34,10 +34,10 @@ function settingsOf(genesis: Grant, { tariff, ...policy }: Policy) {
     locale: local === undefined ? null : { currency: local.currency, calendar: local.calendar },
   };
 }
-type Settings = ReturnType<typeof settingsOf>;
+type Settings = ReturnType<typeof extractSettings>;
 type Name = keyof Settings;
 
-function policyOf(settings: Settings, hasSharing: boolean): Policy {
+function assemblePolicy(settings: Settings, hasSharing: boolean): Policy {
   const { bands, networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps, ...withoutBands } = settings;
   const { feedInMicroEurPerKwh, sharedMicroEurPerKwh, ...withoutPrices } = withoutBands;
   const { locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } = withoutPrices;
@@ -89,15 +89,15 @@ const TARIFF_PRICES: readonly Name[] = [
 const isSame = (a: Settings, b: Settings, name: Name): boolean =>
   isDeepStrictEqual(jsonOf(a[name]), jsonOf(b[name]));
 
-const differences = (a: Settings, b: Settings): Name[] =>
+const listDifferences = (a: Settings, b: Settings): Name[] =>
   (Object.keys(a) as Name[]).filter((name) => !isSame(a, b, name));
 
 /**
  * The settings that an entry sets instead of copying. New energy prices imply a whole tariff, which is never merged
  * with another.
  */
-function statedBy(before: Settings, entry: Settings): Name[] {
-  const names = differences(before, entry);
+function listStatedSettings(before: Settings, entry: Settings): Name[] {
+  const names = listDifferences(before, entry);
   if (!names.includes('bands')) return names;
 
   const local: Name[] = entry.locale === null ? [] : ['locale', 'currencyScale'];
@@ -110,22 +110,22 @@ export function carryForward(
   schedule: PolicySchedule,
   change: PendingPolicy,
 ): PendingPolicy[] {
-  const changed = settingsOf(genesis, change.policy);
-  let before = settingsOf(genesis, policyAt(schedule.current, schedule.entries, change.fromStep));
-  let carried = differences(before, changed);
+  const changed = extractSettings(genesis, change.policy);
+  let before = extractSettings(genesis, policyAt(schedule.current, schedule.entries, change.fromStep));
+  let carried = listDifferences(before, changed);
 
   const replacements: PendingPolicy[] = [];
   for (const { fromStep, policy } of schedule.entries) {
     if (fromStep <= change.fromStep) continue;
 
-    const entry = settingsOf(genesis, policy);
-    const stated = statedBy(before, entry);
+    const entry = extractSettings(genesis, policy);
+    const stated = listStatedSettings(before, entry);
     carried = carried.filter((name) => !stated.includes(name));
     if (carried.length === 0) break;
 
     const merged = { ...entry, ...Object.fromEntries(carried.map((name) => [name, changed[name]])) };
     const hasSharing = [policy, change.policy].some(({ tariff }) => tariff.sharing !== undefined);
-    replacements.push({ fromStep, policy: policyOf(merged, hasSharing) });
+    replacements.push({ fromStep, policy: assemblePolicy(merged, hasSharing) });
     before = entry;
   }
 
@@ -136,11 +136,11 @@ export function carryForward(
 export function revertsPending(genesis: Grant, schedule: PolicySchedule, change: PendingPolicy): boolean {
   const due = schedule.entries.filter(({ fromStep }) => fromStep <= change.fromStep);
   const earlier = [schedule.current, ...due.map(({ policy }) => policy)].map((policy) =>
-    settingsOf(genesis, policy),
+    extractSettings(genesis, policy),
   );
 
-  const changed = settingsOf(genesis, change.policy);
-  return differences(earlier.pop()!, changed).some((name) =>
+  const changed = extractSettings(genesis, change.policy);
+  return listDifferences(earlier.pop()!, changed).some((name) =>
     earlier.some((old) => isSame(old, changed, name)),
   );
 }
@@ -149,7 +149,7 @@ export const withEntries = (schedule: PolicySchedule, added: readonly PendingPol
   scheduleOf(schedule.current, [...schedule.entries, ...added]);
 
 /** A digest of everything a change at `fromStep` depends on. It is stable while earlier entries take effect. */
-export function basisOf({ current, entries }: PolicySchedule, fromStep: number): Uint8Array {
+export function hashBasis({ current, entries }: PolicySchedule, fromStep: number): Uint8Array {
   const base = { fromStep, policy: policyAt(current, entries, fromStep) };
   const hash = createHash('sha256');
   for (const entry of [base, ...entries.filter((later) => later.fromStep > fromStep)]) {

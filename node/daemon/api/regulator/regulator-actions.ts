@@ -11,9 +11,9 @@ import type { NodeAccess } from '../../access/node-access.ts';
 import { tipState } from '../../access/node-access.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
-import { postingFieldOf, readBlock } from '../blocks.ts';
+import { buildPostingField, readBlock } from '../blocks.ts';
 import { findBlocks } from '../history/branch.ts';
-import { accountOf, asOf, isFinal, type Queries } from '../queries.ts';
+import { asOf, isFinal, type Queries, requireAccount } from '../queries.ts';
 import { decodeCursor, encodeCursor } from '../trades.ts';
 
 type Filter = Params<'regulator_listActions'>;
@@ -28,7 +28,7 @@ function isZero(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0);
 }
 
-function pendingChangesOf(state: StateStore): Page['pending'] {
+function listPendingChanges(state: StateStore): Page['pending'] {
   const communityWide = (kind: 'policy' | 'upgrade', pending: readonly { fromStep: number }[]) =>
     pending.map(({ fromStep }) => ({ kind, member: null, fromStep, action: null, key: null }));
 
@@ -47,9 +47,9 @@ function pendingChangesOf(state: StateStore): Page['pending'] {
 
 async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
   const { member, fromStep, untilStep } = action;
-  const isOrdered = !isZero(action.transaction);
+  const hasTransaction = !isZero(action.transaction);
   const root = toHex(action.transaction);
-  const { transactions } = isOrdered ? await readBlock(access, node) : { transactions: [] };
+  const { transactions } = hasTransaction ? await readBlock(access, node) : { transactions: [] };
   const transaction = transactions.find(({ body }) => toHex(bodyRoot(body)) === root);
 
   return {
@@ -57,9 +57,9 @@ async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAc
     member: member === NOBODY ? null : accountName(member),
     fromStep,
     untilStep,
-    action: isOrdered ? root : null,
+    action: hasTransaction ? root : null,
     transaction: transaction === undefined ? null : transactionIdHex(transaction),
-    ...postingFieldOf(action),
+    ...buildPostingField(action),
     blockHash: node.idHex,
     blockHeight: node.height,
     final: isFinal(access, node),
@@ -79,14 +79,14 @@ const BILLING_KINDS: readonly Filter['kind'][] = [
 ];
 
 /** The narrowest index term for a kind of action: under a policy file, nearly every step has some action. */
-export function actionTerm(kind: Filter['kind']): Uint8Array {
+export function chooseActionTerm(kind: Filter['kind']): Uint8Array {
   return BILLING_KINDS.includes(kind) ? TERMS.billing : TERMS.actions;
 }
 
-export function createActionList(queries: Queries): (filter: Filter) => Promise<Page> {
+export function createActionLister(queries: Queries): (filter: Filter) => Promise<Page> {
   const { access, walk } = queries;
   return async (filter) => {
-    const account = filter.member === undefined ? null : accountOf(access, filter.member);
+    const account = filter.member === undefined ? null : requireAccount(access, filter.member);
     const isWanted = (action: RegulatorAction) =>
       (account === null || action.member === account) &&
       (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
@@ -95,13 +95,13 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
     const items: Row[] = [];
     const page = (nextCursor: string | null): Page => ({
       items,
-      pending: pendingChangesOf(tipState(access)),
+      pending: listPendingChanges(tipState(access)),
       nextCursor,
       asOf: asOf(access),
     });
 
     let scanned = 0;
-    for await (const node of findBlocks(access, actionTerm(filter.kind), {
+    for await (const node of findBlocks(access, chooseActionTerm(filter.kind), {
       to: start?.height,
       order: 'desc',
     })) {

@@ -12,11 +12,11 @@ import { moneyToJson } from '../../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';
-import { effectivePolicyRow } from '../policy-json.ts';
+import { describeEffectivePolicy } from '../policy-json.ts';
 import { asOf, type Queries } from '../queries.ts';
 import { findAnswer, handleSigning } from '../writes/signing.ts';
-import { cosign, propose, review } from './decrees.ts';
-import { createActionList } from './regulator-actions.ts';
+import { prepareCosigning, prepareProposal, review } from './decrees.ts';
+import { createActionLister } from './regulator-actions.ts';
 
 type RegulatorHandlers = Pick<
   RpcHandlers,
@@ -31,12 +31,14 @@ type RegulatorHandlers = Pick<
 >;
 
 /** Registrations that the regulator may still admit, oldest first. */
-export function waitingRegistrations(state: StateStore): Registration[] {
+export function listWaitingRegistrations(state: StateStore): Registration[] {
   const { nextToClear } = state.market();
   return state.registrations().filter(({ step }) => step + REGISTRATION_STEPS > nextToClear);
 }
 
-function registrationRow(registration: Registration): Result<'regulator_listRegistrations'>['items'][number] {
+function describeRegistration(
+  registration: Registration,
+): Result<'regulator_listRegistrations'>['items'][number] {
   const { id, step, member } = registration;
   const { key, meterKey, heating, status: _, suspendedUntilStep: __, creditLimitNanoEur, ...home } = member;
 
@@ -62,7 +64,7 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       const { regulators, regulatorThreshold } = tipAuthorities(access);
 
       return {
-        ...effectivePolicyRow(access, state.policy(), state.market().nextToClear),
+        ...describeEffectivePolicy(access, state.policy(), state.market().nextToClear),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
         regulatorThreshold,
         regulators: regulators.map((key) => toHex(key)),
@@ -71,22 +73,25 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
         pending: state.pendingPolicies().map(({ fromStep, policy }) => ({
           fromStep,
           fromMs: policyStartMs(genesisOf(access), fromStep),
-          policy: effectivePolicyRow(access, policy, fromStep),
+          policy: describeEffectivePolicy(access, policy, fromStep),
         })),
         asOf: asOf(access),
       };
     },
     regulator_listRegistrations() {
-      return { items: waitingRegistrations(tipState(access)).map(registrationRow), asOf: asOf(access) };
+      return {
+        items: listWaitingRegistrations(tipState(access)).map(describeRegistration),
+        asOf: asOf(access),
+      };
     },
     regulator_listIncentives: () => listIncentives(access),
-    regulator_listActions: createActionList(queries),
+    regulator_listActions: createActionLister(queries),
     regulator_propose: handleSigning(access, 'regulator_propose', ({ action, after }) =>
-      propose(access, action, after),
+      prepareProposal(access, action, after),
     ),
     regulator_review: ({ transaction }) => review(access, transaction),
     regulator_cosign: handleSigning(access, 'regulator_cosign', ({ transaction }) =>
-      cosign(access, transaction),
+      prepareCosigning(access, transaction),
     ),
     async regulator_getAnswer({ id, inputHash }) {
       const answer = await findAnswer<Result<'regulator_propose'>>(access, { id, digest: inputHash });

@@ -18,9 +18,9 @@ import { invalidParams, limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { findMilestone } from '../../store/chain/milestones.ts';
 import { readBlock } from '../blocks.ts';
-import { type Base, baseOf, requireStep } from '../history/base.ts';
-import { blocksFrom, clockOf, firstHeightAt } from '../history/branch.ts';
-import { changedPolicy, policyRow } from '../policy-json.ts';
+import { type Base, loadBase, requireStep } from '../history/base.ts';
+import { blocksFrom, clockOf, findFirstHeightAt } from '../history/branch.ts';
+import { applyPolicyChange, describePolicy } from '../policy-json.ts';
 import type { Queries } from '../queries.ts';
 
 type Asked = Params<'regulator_simulatePolicy'>;
@@ -35,19 +35,19 @@ const BLOCKS_PER_TURN = 4;
 /** Nodes with a replay in progress. Each runs one at a time, because a replay occupies a CPU core. */
 const busy = new WeakSet<NodeAccess>();
 
-function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
+function buildAskedPolicy(access: NodeAccess, { change }: Asked): Policy {
   if (change.tariff?.sharing !== undefined && !rulesOfState(tipState(access)).hasExtensions) {
     throw invalidParams('change: tariff.sharing needs a chain on protocol 6', { reason: 'TX_VERSION' });
   }
 
-  const policy = changedPolicy(access, tipState(access).policy(), change);
+  const policy = applyPolicyChange(access, tipState(access).policy(), change);
   const broken = checkPolicy(policy);
   if (broken !== null) throw invalidParams(`change: ${broken.message}`, { reason: broken.code });
   return policy;
 }
 
 /** The newest stored state from before the first compared step opened for orders and the one before it cleared. */
-export async function startOf(
+export async function findReplayStart(
   { core: { chain }, store }: NodeAccess,
   base: Base,
   fromStep: number,
@@ -56,7 +56,7 @@ export async function startOf(
 
   const { genesis } = chain.rules;
   const beforeMs = Math.min(orderWindow(genesis, fromStep).fromMs, deliveryStartMs(genesis, fromStep - 1));
-  const upTo = firstHeightAt(chain, beforeMs) - 1;
+  const upTo = findFirstHeightAt(chain, beforeMs) - 1;
   const nodeAt = (height: number): HeaderNode => chain.mainChainAt(height)!;
   return (await findMilestone(store.raw, nodeAt, { above: base.node.height, upTo })) ?? base;
 }
@@ -79,14 +79,14 @@ function createReplays(
       toStep,
     });
 
-  return { actual: replayUnder(null), simulated: replayUnder(askedPolicy(access, asked)) };
+  return { actual: replayUnder(null), simulated: replayUnder(buildAskedPolicy(access, asked)) };
 }
 
-/** Throws POLICY_REPLAY_TOO_LARGE. */
+/** Checks that a replay needs at most `maxBlocks` blocks. Throws POLICY_REPLAY_TOO_LARGE. */
 function checkLength(access: NodeAccess, start: Start, { toStep }: Asked, maxBlocks: number): void {
   const { chain } = access.core;
   const settledMs = toStep === undefined ? Infinity : readingWindow(genesisOf(access), toStep).untilMs;
-  const length = Math.min(chain.tip().height, firstHeightAt(chain, settledMs)) - start.node.height;
+  const length = Math.min(chain.tip().height, findFirstHeightAt(chain, settledMs)) - start.node.height;
   if (length <= maxBlocks) return;
 
   throw limitExceeded(
@@ -107,11 +107,11 @@ export async function simulatePolicy(
 ): Promise<Answer> {
   // Only the node's chain and store are used.
   const access = chainAndStore as NodeAccess;
-  const base = await baseOf(access);
+  const base = await loadBase(access);
   if (given.toStep !== undefined) requireStep(base, given.toStep);
   const asked = { ...given, fromStep: Math.max(given.fromStep, base.firstStep) };
 
-  const start = await startOf(access, base, asked.fromStep);
+  const start = await findReplayStart(access, base, asked.fromStep);
   const both = createReplays(access, start, asked);
   checkLength(access, start, asked, maxBlocks);
 
@@ -137,7 +137,7 @@ export async function simulatePolicy(
   }
 
   const exact = equalBytes(both.actual.stateRoot(), last.signed.header.body.stateRoot);
-  const rows = rowsOf(differenceOf(both));
+  const rows = describeDifference(differenceOf(both));
   const { steps } = both.actual.tally();
   return {
     fromStep: asked.fromStep,
@@ -146,62 +146,62 @@ export async function simulatePolicy(
     blocks,
     exact,
     policy: {
-      actual: policyRow(both.actual.policy()),
-      simulated: policyRow(both.simulated.policy()),
+      actual: describePolicy(both.actual.policy()),
+      simulated: describePolicy(both.simulated.policy()),
     },
     ...rows,
     asOf: { height: last.height, hash: last.idHex },
   };
 }
 
-function sideOf(tally: MemberTally): Answer['members'][number]['actual'] {
+function describeTally(tally: MemberTally): Answer['members'][number]['actual'] {
   return jsonOf(tally) as unknown as Answer['members'][number]['actual'];
 }
 
-function money({ actual, simulated }: { actual: bigint; simulated: bigint }) {
+function describeAmounts({ actual, simulated }: { actual: bigint; simulated: bigint }) {
   return { actual: moneyToJson(actual), simulated: moneyToJson(simulated) };
 }
 
-/** Shares and ratios are strings with six decimals, because JSON clients might round floats differently. */
-function kpiOf(value: number | bigint | null): string | null {
+/** Formats a KPI as a string. Shares and ratios get six decimals, because clients might round floats differently. */
+function formatKpi(value: number | bigint | null): string | null {
   if (value === null) return null;
   return typeof value === 'bigint' || Number.isInteger(value) ? value.toString() : value.toFixed(6);
 }
 
-function suspensionRows(list: readonly PolicySuspension[]) {
+function describeSuspensions(list: readonly PolicySuspension[]) {
   return list.map(({ member, ...rest }) => ({ member: accountName(member), ...rest }));
 }
 
-function rowsOf(difference: PolicyDifference) {
+function describeDifference(difference: PolicyDifference) {
   const { fundNanoEur, bonusesNanoEur, penaltiesNanoEur, rewarded, penalised, suspensions } = difference;
   return {
-    fundNanoEur: money(fundNanoEur),
-    bonusesNanoEur: money(bonusesNanoEur),
-    bonusesDueNanoEur: money(difference.bonusesDueNanoEur),
-    penaltiesNanoEur: money(penaltiesNanoEur),
+    fundNanoEur: describeAmounts(fundNanoEur),
+    bonusesNanoEur: describeAmounts(bonusesNanoEur),
+    bonusesDueNanoEur: describeAmounts(difference.bonusesDueNanoEur),
+    penaltiesNanoEur: describeAmounts(penaltiesNanoEur),
     rewarded,
     penalised,
     kpis: difference.kpis.map(({ key, unit, actual, simulated }) => ({
       key,
       unit,
-      actual: kpiOf(actual),
-      simulated: kpiOf(simulated),
+      actual: formatKpi(actual),
+      simulated: formatKpi(simulated),
     })),
     members: difference.members.map(({ member, actual, simulated }) => ({
       member: accountName(member),
       changeNanoEur: moneyToJson(simulated.billNanoEur - actual.billNanoEur),
-      actual: sideOf(actual),
-      simulated: sideOf(simulated),
+      actual: describeTally(actual),
+      simulated: describeTally(simulated),
     })),
     suspensions: {
-      actual: suspensionRows(suspensions.actual),
-      simulated: suspensionRows(suspensions.simulated),
+      actual: describeSuspensions(suspensions.actual),
+      simulated: describeSuspensions(suspensions.simulated),
     },
     refused: difference.refused.map((row) => ({ ...row })),
   };
 }
 
-/** The handler throws POLICY_REPLAY_BUSY too. */
+/** Creates the handler, which runs one replay at a time and otherwise throws POLICY_REPLAY_BUSY. */
 export function simulatePolicyHandlers({ access }: Queries): Pick<RpcHandlers, 'regulator_simulatePolicy'> {
   return {
     async regulator_simulatePolicy(asked) {

@@ -7,7 +7,7 @@ import { statementLines } from '../../../outputs/reports/statement/text.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import { calendarWarnings } from '../../warnings/calendar.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
-import { tariffPayload } from './tariff-proposals.ts';
+import { buildTariffPayload } from './tariff-proposals.ts';
 
 const startMs = Date.parse('2027-03-31T18:00+01:00');
 const LONDON = { timeZone: 'Europe/London', currency: 'GBP', startMs };
@@ -25,7 +25,7 @@ const chainWith = (
 ) => plannedChain(steps, { params, policy: { tariff } });
 const { access } = chainWith();
 const payloadAt = (node, proposal) =>
-  tariffPayload(node, proposal, 1, { current: tipState(node).policy(), entries: [] });
+  buildTariffPayload(node, proposal, 1, { current: tipState(node).policy(), entries: [] });
 
 it('bills a scheduled tariff from local midnight, in local time and currency', async () => {
   const tariff = '{ networkPerKwh: 0.1, vatPercent: 5, wholesale: { exchangeRate: 0.8 } }';

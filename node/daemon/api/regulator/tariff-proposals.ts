@@ -25,10 +25,10 @@ import { policyAt } from '../policy-json.ts';
 
 type Proposal = Extract<Params<'regulator_propose'>['action'], { kind: 'tariff' | 'calendar' }>;
 
-/** A pending policy cannot be withdrawn, so a mistyped year is refused. */
+/** How far ahead a tariff may start. A pending policy cannot be withdrawn, so a mistyped year is refused. */
 const MAX_YEARS_AHEAD = 5;
 
-/** The zone and currency can be set once: balances and closed months depend on them. */
+/** Chooses a tariff's time zone and currency. They can be set only once: balances and closed months depend on them. */
 function chooseLocale(policies: readonly Policy[], proposal: Proposal): Locale {
   const fixed = policies.find(({ tariff }) => tariff.local !== undefined);
   const locale = { ...localeOf(fixed ?? policies[0]!) };
@@ -85,7 +85,7 @@ function parseTariff(text: string, currency: string): TariffSpec {
   return parsed.data;
 }
 
-function withNewCalendar(tariff: Tariff, startMs: number, holidays: string[] | undefined): Tariff {
+function renewCalendar(tariff: Tariff, startMs: number, holidays: string[] | undefined): Tariff {
   const { local } = tariff;
   if (local === undefined) {
     throw invalidParams('this chain uses built-in central European time, which does not expire');
@@ -98,8 +98,8 @@ function withNewCalendar(tariff: Tariff, startMs: number, holidays: string[] | u
   return { ...tariff, local: { ...local, calendar } };
 }
 
-/** `openStep` is the last step in which the transaction can reach a block. */
-export function tariffPayload(
+/** Builds the new policy and its first step. `openStep` is the last step in which the transaction can reach a block. */
+export function buildTariffPayload(
   access: NodeAccess,
   proposal: Proposal,
   openStep: number,
@@ -113,7 +113,7 @@ export function tariffPayload(
 
   if (proposal.kind === 'calendar') {
     return {
-      policy: { ...base, tariff: withNewCalendar(base.tariff, startMs, proposal.holidays) },
+      policy: { ...base, tariff: renewCalendar(base.tariff, startMs, proposal.holidays) },
       fromStep,
     };
   }

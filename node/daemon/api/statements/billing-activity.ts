@@ -5,12 +5,12 @@ import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
+import { narrowToMember, readOutcomes, sumOutcomes } from '../history/outcomes.ts';
 import { readEntries } from '../history/statement-entries.ts';
 import type { PolicyHistory } from '../history/statement-policies.ts';
 import type { Queries } from '../queries.ts';
 import type { KeptStep } from './kept-steps.ts';
-import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
+import { describeLine, describeReading, describeTotals, type Posted } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 
 type Asked = Params<'billing_getActivity'>;
@@ -26,7 +26,7 @@ interface Account {
   departedStep: number | null;
 }
 
-function meteredOf({ step, importWh, exportWh, sharing }: Reading): Activity['metered'] {
+function describeMetered({ step, importWh, exportWh, sharing }: Reading): Activity['metered'] {
   if (sharing === undefined) return [];
   const { metering, buyMicroEurPerKwh, sellMicroEurPerKwh } = sharing;
   return [
@@ -43,18 +43,18 @@ async function buildActivity(
   const { member, posted, readings, joinedStep, departedStep } = account;
   const within = posted.filter(({ line }) => line.step < untilStep);
   const actual = readings.filter(({ substituted }) => !substituted);
-  const settled = ofMember(steps, member);
+  const settled = narrowToMember(steps, member);
 
   const isItemised = detail === 'lines';
   // Labelling reads block bodies, so for totals only the page's first and last reading are sampled.
   const sample = isItemised ? readings : [...actual.slice(0, 1), ...actual.slice(-1)];
   const labelled = await labelSimulated(queries.access, member, sample);
 
-  const rows = (entries: Posted[]) => entries.map((entry) => rowOf(queries, entry));
+  const rows = (entries: Posted[]) => entries.map((entry) => describeLine(queries, entry));
   return {
     member: accountName(member),
-    totals: totalsOf(within.map(({ line }) => line)),
-    outcome: totalOutcome(settled),
+    totals: describeTotals(within.map(({ line }) => line)),
+    outcome: sumOutcomes(settled),
     importWh: readings.reduce((sum, { importWh, correctedWh }) => sum + importWh - correctedWh, 0),
     exportWh: readings.reduce((sum, { exportWh }) => sum + exportWh, 0),
     substitutedSteps: readings.length - actual.length,
@@ -65,9 +65,9 @@ async function buildActivity(
     postings: rows(posted.filter(({ line }) => line.posting !== undefined && line.counterparty !== FUND)),
     lines: isItemised ? rows(within) : [],
     readings: isItemised
-      ? labelled.readings.map((reading, i) => ({ ...reading, outcome: totalOutcome([settled[i]!]) }))
+      ? labelled.readings.map((reading, i) => ({ ...reading, outcome: sumOutcomes([settled[i]!]) }))
       : [],
-    metered: detail === 'meters' ? actual.flatMap(meteredOf) : [],
+    metered: detail === 'meters' ? actual.flatMap(describeMetered) : [],
   };
 }
 
@@ -112,9 +112,10 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
       const { settlements, actions } = entries.receipts;
       addActions(actions);
       const settled = settlements.filter(isAsked);
-      for (const line of settled) accounts.get(line.member)?.readings.push(readingOf(queries, node, line));
+      for (const line of settled)
+        accounts.get(line.member)?.readings.push(describeReading(queries, node, line));
       if (settled.length > 0) {
-        steps.push(...(await outcomesIn(queries, node, () => history)).filter(isAsked));
+        steps.push(...(await readOutcomes(queries, node, () => history)).filter(isAsked));
       }
     },
     async items(): Promise<Activity[]> {

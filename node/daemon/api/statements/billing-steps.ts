@@ -20,7 +20,7 @@ import { readBlock } from '../blocks.ts';
 import type { Base } from '../history/base.ts';
 import { clockOf } from '../history/branch.ts';
 import { asOf } from '../queries.ts';
-import { startOf } from '../regulator/simulate-policy.ts';
+import { findReplayStart } from '../regulator/simulate-policy.ts';
 import { ARCHIVE_REMEDY, requireKept } from '../retention.ts';
 
 type Page = Result<'billing_getSteps'>;
@@ -54,7 +54,7 @@ async function startReplay(access: NodeAccess, base: Base, fromStep: number): Pr
   }
 
   const genesis = genesisOf(access);
-  const start = await startOf(access, base, fromStep);
+  const start = await findReplayStart(access, base, fromStep);
   const state = start.state?.fork() ?? createGenesisState(genesis);
   return {
     nextStep: fromStep,
@@ -65,8 +65,16 @@ async function startReplay(access: NodeAccess, base: Base, fromStep: number): Pr
   };
 }
 
-/** Throws BILLING_MISMATCH if execution does not give the stored state root. */
-async function advance(access: NodeAccess, replay: Replay, untilStep: number, limits: Limits): Promise<void> {
+/**
+ * Executes blocks until the steps before `untilStep` are settled or the page is full. Throws BILLING_MISMATCH if that
+ * does not give the stored state root.
+ */
+async function advanceReplay(
+  access: NodeAccess,
+  replay: Replay,
+  untilStep: number,
+  limits: Limits,
+): Promise<void> {
   const { chain } = access.core;
   let work = replay.steps.reduce((sum, { readings }) => sum + readings.length, 0);
   for (let blocks = 0; blocks < limits.blocks && work < limits.readings; blocks++) {
@@ -94,7 +102,10 @@ async function advance(access: NodeAccess, replay: Replay, untilStep: number, li
   });
 }
 
-function readingRow({ gap, ...reading }: RecordedReading): Page['items'][number]['readings'][number] {
+function describeRecordedReading({
+  gap,
+  ...reading
+}: RecordedReading): Page['items'][number]['readings'][number] {
   if (gap === undefined) return reading;
 
   const { openLevy: levy, ...rest } = gap;
@@ -104,14 +115,14 @@ function readingRow({ gap, ...reading }: RecordedReading): Page['items'][number]
   };
 }
 
-function itemsOf(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'policies'> {
+function describeSteps(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'policies'> {
   const policies: Policy[] = [];
   const items = steps.map(({ policy, savingsNanoEur: _, ...step }) => {
     if (policies.length === 0 || !Policy.equals(policies.at(-1)!, policy)) policies.push(policy);
     return {
       ...step,
       policy: policies.length - 1,
-      readings: step.readings.map(readingRow),
+      readings: step.readings.map(describeRecordedReading),
       fundBeforeNanoEur: moneyToJson(step.fundBeforeNanoEur),
       fundAfterNanoEur: moneyToJson(step.fundAfterNanoEur),
     };
@@ -120,8 +131,10 @@ function itemsOf(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'policies'>
   return { items, policies: policies.map((policy) => toHex(encode(Policy, policy))) };
 }
 
-/** The range must be stored and settled in final blocks. */
-export async function recordedPage(
+/**
+ * Replays one page of steps, resuming a paused replay if it can. The range must be stored and settled in final blocks.
+ */
+export async function replayStepsPage(
   access: NodeAccess,
   base: Base,
   { fromStep, untilStep }: Params<'billing_getSteps'>,
@@ -131,7 +144,7 @@ export async function recordedPage(
   paused.set(access, waiting);
   const at = waiting.findIndex(({ nextStep }) => nextStep === fromStep);
   const replay = at < 0 ? await startReplay(access, base, fromStep) : waiting.splice(at, 1)[0]!;
-  await advance(access, replay, untilStep, limits);
+  await advanceReplay(access, replay, untilStep, limits);
 
   const most = Math.ceil(limits.readings / replay.state.memberCount());
   const steps = replay.steps.splice(
@@ -144,7 +157,7 @@ export async function recordedPage(
   if (replay.nextStep < untilStep && waiting.push(replay) > MAX_PAUSED) waiting.shift();
 
   return {
-    ...itemsOf(steps),
+    ...describeSteps(steps),
     grantNanoEur: moneyToJson(genesisOf(access).grantNanoEur),
     savingsNanoEur: (steps[0]?.savingsNanoEur ?? []).map(moneyToJson),
     nextStep: replay.nextStep,

@@ -17,16 +17,16 @@ import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { readBillingRecords } from '../../store/light/kept-records.ts';
 import { requireStep } from '../history/base.ts';
-import { blockAt, firstHeightOfStep } from '../history/branch.ts';
-import { memberOf } from '../history/statement-entries.ts';
-import { amountOf, combine } from '../history/sums.ts';
+import { blockAt, findFirstHeightOfStep } from '../history/branch.ts';
+import { requireMemberAccount } from '../history/statement-entries.ts';
+import { amountOf, combineSums } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import { asOf, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import { createActivityPage } from './billing-activity.ts';
-import { recordedPage } from './billing-steps.ts';
+import { replayStepsPage } from './billing-steps.ts';
 import { findFirstStatementStep, type KeptStep, readKeptStep, splitBalance } from './kept-steps.ts';
 
 /** A page covers at most `blocks`, and about `readings` settlement lines. */
@@ -37,7 +37,7 @@ function finalHeightOf({ access }: Queries, { tip, base }: View): number {
   return Math.max(base.node.height, Math.min(tip.height, access.core.chain.finalOnDisk().height));
 }
 
-/** Throws HISTORY_NOT_KEPT, BILLING_NOT_FINAL. */
+/** Checks that a range of steps is stored, and settled in final blocks. Throws HISTORY_NOT_KEPT, BILLING_NOT_FINAL. */
 async function requireFinal(
   queries: Queries,
   view: View,
@@ -53,7 +53,7 @@ async function requireFinal(
   });
 }
 
-/** Throws DATE_INVALID. */
+/** Returns the steps of a month, by default the month of the latest final step. Throws DATE_INVALID. */
 async function getPeriod(queries: Queries, asked: string | undefined): Promise<Result<'billing_getPeriod'>> {
   const { access } = queries;
   const genesis = genesisOf(access);
@@ -87,8 +87,8 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
   };
 }
 
-/** By member id; empty unless the range is that of a month's final settlement. */
-function finalSavings(
+/** Loads the savings of a month's final settlement, by member id; empty unless the range is that settlement's. */
+function loadFinalSavings(
   { access }: Queries,
   { fromStep, untilStep }: Params<'billing_getSteps'>,
 ): Record<string, FinalSaving> {
@@ -101,9 +101,9 @@ function finalSavings(
   return Object.fromEntries(Object.entries(savings).filter(([, saving]) => saving.untilStep === untilStep));
 }
 
-const cursorOf = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
+const encodeCursor = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
 
-function cursorError(): WattmeshError {
+function createCursorError(): WattmeshError {
   return new WattmeshError({
     code: 'BILLING_CURSOR',
     message: 'the chain or the node changed while the pages were read',
@@ -112,13 +112,13 @@ function cursorError(): WattmeshError {
 }
 
 /** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
-function heightAfter(chain: Chain, cursor: string): number {
+function findHeightAfter(chain: Chain, cursor: string): number {
   const height = Number.parseInt(cursor, 10);
   requireKept(chain, height + 1);
 
   const node = chain.mainChainAt(height);
-  if (node !== null && cursorOf(node) === cursor) return height + 1;
-  throw cursorError();
+  if (node !== null && encodeCursor(node) === cursor) return height + 1;
+  throw createCursorError();
 }
 
 /** A page without the fields that only the ledger knows. */
@@ -127,7 +127,10 @@ interface Page {
   readonly nextCursor: string | null;
 }
 
-/** Pages end at final blocks, so they are safe from reorganisations. The last page adds activity after the period. */
+/**
+ * Reads a page of activity from blocks. Pages end at final blocks, so they are safe from reorganisations. The last one
+ * adds the activity after the period.
+ */
 async function readBlockPage(
   queries: Queries,
   view: View,
@@ -143,7 +146,9 @@ async function readBlockPage(
   const { stepMs, spacingMs } = genesisOf(access).params;
   const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
   const from =
-    cursor === undefined ? await firstHeightOfStep(access, fromStep, tip) : heightAfter(chain, cursor);
+    cursor === undefined
+      ? await findFirstHeightOfStep(access, fromStep, tip)
+      : findHeightAfter(chain, cursor);
   const to = Math.min(lastHeight, from + Math.min(length, limits.blocks) - 1);
   const isLast = to === lastHeight;
 
@@ -153,14 +158,14 @@ async function readBlockPage(
     for await (const node of blocks) await page.add(node, await view.policies(node));
   }
 
-  return { page, nextCursor: isLast ? null : cursorOf(blockAt(chain, tip, to)) };
+  return { page, nextCursor: isLast ? null : encodeCursor(blockAt(chain, tip, to)) };
 }
 
-/** Has the form of a block's cursor: the last height that was read (0: none yet), and the next step in hex. */
+/** Encodes a position in the form of a block's cursor: the last height read (0: none yet), and the next step in hex. */
 const encodePrunedCursor = (step: number, height = 0): string =>
   `${height}:${step.toString(16).padStart(64, '0')}`;
 
-/** A period that begins in a light node's pruned steps: first pages of those, then pages of blocks. */
+/** Reads a page of a period that begins in a light node's pruned steps. Those come first, and then the blocks. */
 async function readPrunedPage(
   queries: Queries,
   view: View,
@@ -173,14 +178,15 @@ async function readPrunedPage(
   const [height, fromStep] = [Number.parseInt(position, 10), Number.parseInt(position.slice(-64), 16)];
 
   if (fromStep === firstStep && height <= view.tip.height) {
-    const cursor = height === 0 ? undefined : cursorOf(blockAt(queries.access.core.chain, view.tip, height));
+    const cursor =
+      height === 0 ? undefined : encodeCursor(blockAt(queries.access.core.chain, view.tip, height));
     const rest = { ...params, fromStep, untilStep: Math.max(fromStep, params.untilStep), cursor };
     const { page, nextCursor } = await readBlockPage(queries, view, rest, { members: [member], limits });
     return { page, nextCursor: nextCursor && encodePrunedCursor(firstStep, Number.parseInt(nextCursor, 10)) };
   }
 
   // If the base has moved, the blocks after the cursor no longer hold all remaining lines.
-  if (height > 0 || fromStep < params.fromStep || fromStep > firstStep) throw cursorError();
+  if (height > 0 || fromStep < params.fromStep || fromStep > firstStep) throw createCursorError();
 
   const page = createActivityPage(queries, params, [member]);
   const untilStep = Math.min(
@@ -209,7 +215,7 @@ async function sumLaterLines(queries: Queries, view: View, step: number, only: n
     return () => later;
   }
 
-  const sums = combine((await view.totals()).sums, (await view.boundary(step)).sums, -1);
+  const sums = combineSums((await view.totals()).sums, (await view.boundary(step)).sums, -1);
   return (member: number) => amountOf(sums, member);
 }
 
@@ -219,7 +225,7 @@ async function getActivity(
   limits: typeof PAGE,
 ): Promise<Result<'billing_getActivity'>> {
   const { access } = queries;
-  const only = params.member === undefined ? null : memberOf(access, params.member);
+  const only = params.member === undefined ? null : requireMemberAccount(access, params.member);
   const view = await openView(queries);
   const { state, base } = view;
   const firstStep = only === null ? base.firstStep : await findFirstStatementStep(queries, view, only);
@@ -233,7 +239,7 @@ async function getActivity(
 
   const isLast = nextCursor === null;
   const laterOf = isLast ? await sumLaterLines(queries, view, params.untilStep, only) : () => 0n;
-  const finals = isLast ? finalSavings(queries, params) : {};
+  const finals = isLast ? loadFinalSavings(queries, params) : {};
 
   const items = (await page.items()).map((item, i) => {
     const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
@@ -253,7 +259,7 @@ export function billingHandlers(
     async billing_getSteps(params) {
       const view = await openView(queries);
       await requireFinal(queries, view, params);
-      return recordedPage(queries.access, view.base, params, limits);
+      return replayStepsPage(queries.access, view.base, params, limits);
     },
     billing_getPeriod: ({ month }) => getPeriod(queries, month),
     billing_getActivity: (params) => getActivity(queries, params, limits),

@@ -11,7 +11,7 @@ import type { Queries } from '../queries.ts';
 import { ARCHIVE_REMEDY } from '../retention.ts';
 import type { Posted } from './statement-rows.ts';
 
-/** It cannot be computed again, so later releases must read this shape. */
+/** One step of the statement, as stored. It cannot be computed again, so later releases must read this shape. */
 export interface KeptStep {
   readonly step: number;
   openingNanoEur: bigint;
@@ -37,7 +37,7 @@ export function writeKeptSteps(
   return access.store.raw.write(ops, { sync: true });
 }
 
-/** Throws HISTORY_NOT_KEPT, STORE_RECORD_DAMAGED. */
+/** Reads the record of a pruned step. Throws HISTORY_NOT_KEPT, STORE_RECORD_DAMAGED. */
 export async function readKeptStep({ access }: Queries, member: number, step: number): Promise<KeptStep> {
   const kept = await readKeptRecord<KeptStep>(access.store.raw, member, step);
   if (kept !== null) return kept;

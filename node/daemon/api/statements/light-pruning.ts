@@ -9,18 +9,18 @@ import { genesisOf } from '../../access/node-access.ts';
 import { concernsBilling } from '../../store/chain/index/terms.ts';
 import { firstUnopenedStep } from '../history/base.ts';
 import { blockAt, clockOf } from '../history/branch.ts';
-import { ofMember, outcomesIn } from '../history/outcomes.ts';
+import { narrowToMember, readOutcomes } from '../history/outcomes.ts';
 import { TOTALS_INTERVAL } from '../history/running-totals.ts';
 import { readEntries } from '../history/statement-entries.ts';
 import type { View } from '../history/view.ts';
 import type { Queries } from '../queries.ts';
 import { type KeptStep, splitBalance, writeKeptSteps } from './kept-steps.ts';
-import { readingOf } from './statement-rows.ts';
+import { describeReading } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 
 const STEPS_PER_BATCH = 256;
 
-/** Null: the base stays. */
+/** Chooses the highest block up to which the node can prune; null if the base stays. */
 async function chooseBase({ access }: Queries, view: View, keepBlocks: number): Promise<HeaderNode | null> {
   const { chain } = access.core;
   const stride = computePruningStride(keepBlocks);
@@ -57,11 +57,11 @@ async function collectSteps(
     const { readings } = await labelSimulated(
       access,
       member,
-      own.map((line) => readingOf(queries, node, line)),
+      own.map((line) => describeReading(queries, node, line)),
     );
 
     for (const reading of readings) steps.get(reading.step)?.readings.push(reading);
-    for (const outcome of ofMember(await outcomesIn(queries, node, view.policies), member)) {
+    for (const outcome of narrowToMember(await readOutcomes(queries, node, view.policies), member)) {
       steps.get(outcome.step)?.settled.push(outcome);
     }
 
@@ -81,7 +81,7 @@ async function collectSteps(
   return [...steps.values()];
 }
 
-/** Null: the node has no account yet. */
+/** Finds the node's member by its key, or else in its settings; null if it has no account yet. */
 function findOwnMember({ access: { config, signer } }: Queries, { state }: View): number | null {
   for (let member = 0; signer !== null && member < state.memberCount(); member++) {
     if (equalBytes(state.member(member).key, signer.publicKey)) return member;
@@ -89,7 +89,10 @@ function findOwnMember({ access: { config, signer } }: Queries, { state }: View)
   return config.member;
 }
 
-/** Does nothing on a full node. If the statement cannot be stored, it throws and deletes nothing. */
+/**
+ * Stores the statement of a light node's old blocks, then deletes them. If storing fails, it throws and deletes
+ * nothing. It does nothing on a full node.
+ */
 export async function pruneLightNode(queries: Queries, view: View): Promise<void> {
   const { access } = queries;
   const { store, config, core } = access;

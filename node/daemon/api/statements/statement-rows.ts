@@ -8,7 +8,7 @@ import { reasonNames } from '../../../chain/market/policies/decisions.ts';
 import { type SettlementLine, SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { incentivesField, sharingOf } from '../blocks.ts';
+import { buildIncentivesField, describeSharing } from '../blocks.ts';
 import { isFinal, nameOf, type Queries } from '../queries.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
@@ -19,7 +19,7 @@ export interface Posted {
   line: Line;
 }
 
-function placeOf({ access }: Queries, node: Posted['node']) {
+function describePlace({ access }: Queries, node: Posted['node']) {
   return {
     blockHeight: node.height,
     blockHash: node.idHex,
@@ -31,7 +31,7 @@ function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tarif
   return jsonOf(parts) as unknown as NonNullable<Statement['totals']['tariff']>;
 }
 
-export function rowOf(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
+export function describeLine(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
   return {
     ...line,
     counterparty: nameOf(line.counterparty),
@@ -41,11 +41,11 @@ export function rowOf(queries: Queries, { node, line }: Posted): Statement['line
     penaltyNanoEur: moneyToJson(line.penaltyNanoEur),
     amountNanoEur: moneyToJson(line.amountNanoEur),
     tariff: line.tariff === null ? null : partsToJson(line.tariff),
-    ...placeOf(queries, node),
+    ...describePlace(queries, node),
   };
 }
 
-export function readingOf(
+export function describeReading(
   queries: Queries,
   node: HeaderNode,
   line: SettlementLine,
@@ -62,13 +62,13 @@ export function readingOf(
     bonusBps,
     penaltyBps,
     reasons: reasonNames(line.reasons),
-    ...(line.sharing && { sharing: sharingOf(line.sharing) }),
-    ...incentivesField(line.incentives),
-    ...placeOf(queries, node),
+    ...(line.sharing && { sharing: describeSharing(line.sharing) }),
+    ...buildIncentivesField(line.incentives),
+    ...describePlace(queries, node),
   };
 }
 
-export function totalsOf(lines: readonly Line[]): Statement['totals'] {
+export function describeTotals(lines: readonly Line[]): Statement['totals'] {
   const totals = sumLines(lines);
 
   return {

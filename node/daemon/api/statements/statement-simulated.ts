@@ -14,14 +14,17 @@ import {
   readSimulatedPeriods,
 } from '../../warnings/simulated-home.ts';
 import { readBlock } from '../blocks.ts';
-import { lookUp } from '../history/branch.ts';
+import { lookUpBlocks } from '../history/branch.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 type Reading = Statement['readings'][number];
 
 const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })) });
 
-/** Simulation over MQTT is not recorded on the chain: only the member's node and its local testnet can detect it. */
+/**
+ * Reads when a member's home was simulated over MQTT. The chain does not record that, so only the member's node and its
+ * local testnet know.
+ */
 function readPeriods({ config, dataDir }: NodeAccess, member: number): Periods {
   if (member === config.member) return readSimulatedPeriods(dataDir);
   if (config.lab === null) return [];
@@ -32,13 +35,13 @@ function readPeriods({ config, dataDir }: NodeAccess, member: number): Periods {
   return node === undefined ? [] : readSimulatedPeriods(resolve(dataDir, config.lab, 'nodes', node.name));
 }
 
-/** A home simulated inside a node attests readings that have no telemetry behind them. */
+/** Whether a reading was attested without telemetry, as those of a home simulated inside its node are. */
 async function lacksTelemetry(
   access: NodeAccess,
   member: number,
   { step, blockHeight }: Reading,
 ): Promise<boolean> {
-  for (const node of (await lookUp(access, TERMS.transactionsOfStep(step))).reverse()) {
+  for (const node of (await lookUpBlocks(access, TERMS.transactionsOfStep(step))).reverse()) {
     if (node.height > blockHeight) continue;
     for (const { body } of (await readBlock(access, node)).transactions) {
       if (kindOf(body) !== 'reading' || body.account !== member || body.step !== step) continue;
@@ -49,7 +52,7 @@ async function lacksTelemetry(
   return false;
 }
 
-/** A statement without any actual reading takes the home's current label. */
+/** Labels each reading, and the statement as a whole. One without any actual reading takes the home's current label. */
 export async function labelSimulated(
   access: NodeAccess,
   member: number,

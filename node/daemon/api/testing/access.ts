@@ -73,8 +73,13 @@ export interface Fixture {
   as(own: Partial<NodeAccess>): Pick<Fixture, 'call' | 'fail'>;
 }
 
-/** With custom regulators members do not trade: their transactions would be signed for the original genesis. */
-function regulatedBy(community: SimCommunity, { regulators, threshold = 1 }: FixtureOptions): SimCommunity {
+/**
+ * Gives a community other regulators. Its members then do not trade, because they would sign for the original genesis.
+ */
+function replaceRegulators(
+  community: SimCommunity,
+  { regulators, threshold = 1 }: FixtureOptions,
+): SimCommunity {
   if (regulators === undefined) return community;
   const genesis = {
     ...community.document.genesis,
@@ -89,7 +94,7 @@ export async function createFixture(seed: number, options: FixtureOptions = {}):
   await installHasher();
   const size = { members: NODES, miners: NODES, version: options.version ?? VERSIONS.at(-1)! };
   const drawn = createSimCommunity({ seed: BigInt(seed), ...size, signerFromSeed });
-  const community = regulatedBy(drawn, options);
+  const community = replaceRegulators(drawn, options);
   const records = new Map<string, Uint8Array>();
   const store = createChainStore(createMemoryStore(records), 0n);
   store.index.enable();
@@ -98,7 +103,7 @@ export async function createFixture(seed: number, options: FixtureOptions = {}):
   const batches: PersistBatch[] = [];
   const note = (notice: Notice): void => {
     if (notice.type === 'tip') {
-      batches.push(batchOf(core(), notice));
+      batches.push(buildBatch(core(), notice));
       for (const { node, execution } of notice.connected) {
         executed.set(node.idHex, { node, receipts: execution.receipts });
       }
@@ -120,7 +125,7 @@ export async function createFixture(seed: number, options: FixtureOptions = {}):
     observer: { onNotice: ({ index }, notice) => (index === 0 ? note(notice) : undefined) },
   });
   const core = () => simulation.machines[0]!.core!;
-  const fakes = fakeParts(simulation, core);
+  const fakes = createFakeParts(simulation, core);
   const access = {
     ...fakes.parts,
     core: core(),
@@ -181,7 +186,7 @@ function callers(dispatcher: Dispatcher): Pick<Fixture, 'call' | 'fail'> {
   };
 }
 
-function batchOf(core: Core, notice: Extract<Notice, { type: 'tip' }>): PersistBatch {
+function buildBatch(core: Core, notice: Extract<Notice, { type: 'tip' }>): PersistBatch {
   const tip = core.chain.tip();
   return {
     batch: 0,
@@ -199,7 +204,7 @@ function batchOf(core: Core, notice: Extract<Notice, { type: 'tip' }>): PersistB
 }
 
 /** Fakes for the parts of `NodeAccess` other than the chain. */
-function fakeParts(simulation: Simulation, core: () => Core) {
+function createFakeParts(simulation: Simulation, core: () => Core) {
   const damage: DamageRecord[] = [];
   const unready: string[] = [];
   let shutdowns = 0;

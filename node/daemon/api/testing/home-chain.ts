@@ -9,7 +9,7 @@ import { decree } from '../../../chain/market/testing/helpers.ts';
 import { POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import { createHomeDocument } from '../home/document.ts';
+import { createHomeDocumentReader } from '../home/document.ts';
 import { plannedChain } from './planned-chain.ts';
 
 const GIVEN = { params: { calendarStartMs: Date.parse('2027-10-31T20:00+01:00') } };
@@ -46,9 +46,9 @@ export function documentOf(
   { access }: ReturnType<typeof plannedChain>,
   member: number | null,
   { warnings = [], ...own }: Partial<NodeAccess> & { warnings?: Warning[] } = {},
-): ReturnType<typeof createHomeDocument> {
+): ReturnType<typeof createHomeDocumentReader> {
   const config = { ...access.config, member, household: null, metering: null };
   const network = { peers: () => [{}] } as unknown as NodeAccess['network'];
   const node = { ...access, network, config, agent: null, nowMs: access.core.clockMs, ...own };
-  return createHomeDocument(node, () => warnings);
+  return createHomeDocumentReader(node, () => warnings);
 }

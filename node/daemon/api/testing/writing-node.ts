@@ -93,7 +93,7 @@ async function openNode(
   };
 }
 
-/** Pass an earlier node's `records` to restart it, with its outbox and an empty chain. */
+/** Starts the node. With an earlier node's `records` it restarts that one, with its outbox and an empty chain. */
 export async function startWritingNode(given: TestCommunity = {}, records = new Map<string, Uint8Array>()) {
   const { rules, genesisState } = createTestChain({
     version: 7,

@@ -4,12 +4,17 @@ import { resolve } from 'node:path';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { findFinalWithoutBlock, mayStillTakeEffect } from '../outbox.ts';
 import { asOf, type Queries } from '../queries.ts';
-import { findIncluded, statusIn, transactionOf, unknownTransaction } from '../transactions.ts';
+import {
+  describeTransaction,
+  determineMinedStatus,
+  explainUnknownTransaction,
+  findIncluded,
+} from '../transactions.ts';
 import { describeBlock, followTrade } from './trade.ts';
 
 type Timeline = Result<'tx_getTimeline'>;
 
-/** Null if this node does not know the transaction. */
+/** Reads what this node knows of a transaction; null if nothing. */
 async function readTimeline(queries: Queries, id: string): Promise<Timeline | null> {
   const { access } = queries;
   const { chain, mempool, outbox } = access.core;
@@ -28,7 +33,7 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
     node: access.config.name,
     askedNode: access.config.name,
     otherBranch: false,
-    transaction: transaction === undefined ? null : transactionOf(transaction),
+    transaction: transaction === undefined ? null : describeTransaction(transaction),
     receivedMs: receivedMs === undefined ? null : Math.floor(receivedMs),
     orphaned: reorg
       ? { atMs: Math.floor(reorg.atMs), depth: reorg.depth, forkHeight: reorg.fork.height }
@@ -43,7 +48,7 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
   if (kept !== null) return { ...known, status: 'final', block: kept.header && describeBlock(kept.header) };
 
   if (included !== null) {
-    const status = statusIn(queries, included.node);
+    const status = determineMinedStatus(queries, included.node);
     const trade = await followTrade(queries, transaction!.body, id);
     return { ...known, status, block: describeBlock(included.node), trade };
   }
@@ -67,7 +72,7 @@ export function timelineHandlers(queries: Queries): Pick<RpcHandlers, 'tx_getTim
       if (own !== null) return own;
 
       const { dev, lab, name } = access.config;
-      if (local || !dev || lab === null) throw unknownTransaction(access, id);
+      if (local || !dev || lab === null) throw explainUnknownTransaction(access, id);
       const { askOtherNodes } = await import('../dev/timeline.ts');
       const found = await askOtherNodes(resolve(access.dataDir, lab), name, id);
 

@@ -10,11 +10,11 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { auctionOf, type StepBook, type StepOrder, stepBook } from '../book.ts';
-import { blocksOfStep } from '../history/step-blocks.ts';
+import { readStepBook, runAuction, type StepBook, type StepOrder } from '../book.ts';
+import { findStepBlocks } from '../history/step-blocks.ts';
 import { nameOf, type Queries } from '../queries.ts';
 import { statementHandlers } from '../statements/statement.ts';
-import { stepStateOf } from '../steps.ts';
+import { readStepState } from '../steps.ts';
 
 type Trade = NonNullable<Result<'tx_getTimeline'>['trade']>;
 type TradeClearing = Omit<NonNullable<Trade['clearing']>, 'block'>;
@@ -24,7 +24,7 @@ type Cause = Omit<Unfilled, 'energyWh'>;
 
 const TRADING_KINDS = ['order', 'sealedOrder', 'reveal', 'contract'];
 
-const because = (reason: Cause['reason']): Cause => ({ reason, bestMicroEurPerKwh: null });
+const createCause = (reason: Cause['reason']): Cause => ({ reason, bestMicroEurPerKwh: null });
 
 export function describeBlock({ height, idHex, author, timestampMs }: HeaderNode) {
   return { height, hash: idHex, author: nameOf(author), timestampMs };
@@ -44,8 +44,8 @@ function pickBest({ side }: StepOrder, prices: readonly number[]): number | null
   return side === BID ? Math.min(...prices) : Math.max(...prices);
 }
 
-/** Null unless the order's limit missed the auction's price. */
-function compareWithPrice(order: StepOrder, price: number | null, bestLeft: number | null): Cause | null {
+/** Gives the auction's price as the cause of an unfilled order; null unless the order's limit missed it. */
+function explainMissedPrice(order: StepOrder, price: number | null, bestLeft: number | null): Cause | null {
   if (price === null || !isBeyondLimit(order, price)) return null;
 
   const { limitMicroEurPerKwh } = order;
@@ -60,7 +60,7 @@ function compareWithPrice(order: StepOrder, price: number | null, bestLeft: numb
 /** Why the auction left part of an order. `zone` is its member's. */
 function explainRest(order: StepOrder, zone: number, orders: readonly StepOrder[], auction: Auction): Cause {
   const isOpposite = ({ side }: StepOrder) => side !== order.side;
-  if (!orders.some(isOpposite)) return because('no-counterparty');
+  if (!orders.some(isOpposite)) return createCause('no-counterparty');
 
   const left = orders.filter((other, row) => isOpposite(other) && other.energyWh > auction.filledWh[row]!);
   const best = pickBest(
@@ -73,10 +73,10 @@ function explainRest(order: StepOrder, zone: number, orders: readonly StepOrder[
     order.side === BID ? fill.buyerPriceMicroEurPerKwh : fill.sellerPriceMicroEurPerKwh,
   );
   const price = paid.length === 0 ? null : (auction.zonePriceMicroEurPerKwh[zone] ?? pickBest(order, paid));
-  const missed = compareWithPrice(order, price, best);
+  const missed = explainMissedPrice(order, price, best);
   if (missed !== null) return missed;
 
-  if (best === null) return because('used-up');
+  if (best === null) return createCause('used-up');
   if (!isBeyondLimit(order, best)) return { reason: 'not-matched', bestMicroEurPerKwh: best };
   return { reason: 'price', bestMicroEurPerKwh: best, limitMicroEurPerKwh: order.limitMicroEurPerKwh };
 }
@@ -84,13 +84,13 @@ function explainRest(order: StepOrder, zone: number, orders: readonly StepOrder[
 /** What the step's published prices alone tell about an unfilled order. */
 async function explainByPrices({ access }: Queries, step: number, order: StepOrder): Promise<Cause> {
   const { neighbourhood } = tipState(access).member(order.account);
-  const own = (await stepStateOf(access, step)).zonePrices.find(({ zone }) => zone === neighbourhood);
-  return compareWithPrice(order, own?.priceMicroEurPerKwh ?? null, null) ?? because(null);
+  const own = (await readStepState(access, step)).zonePrices.find(({ zone }) => zone === neighbourhood);
+  return explainMissedPrice(order, own?.priceMicroEurPerKwh ?? null, null) ?? createCause(null);
 }
 
 /**
- * Receipts name members, not orders, so the auction is run again to find the order's share of the member's `lines`.
- * Null if that run differs from the receipts.
+ * Finds an order's share of its member's `lines` by running the auction again, because receipts name members, not
+ * orders. Null if that run differs from the receipts.
  */
 async function replayAuction(
   queries: Queries,
@@ -105,9 +105,9 @@ async function replayAuction(
       ? book.orders
       : book.orders.filter((other) => mayTrade(other, state.member(other.account), book.step));
   if (orders.length !== book.clearing!.orders) return null;
-  if (!orders.includes(order)) return makeOutcome(order.energyWh, [], because('suspended'));
+  if (!orders.includes(order)) return makeOutcome(order.energyWh, [], createCause('suspended'));
 
-  const { inForce, terms } = await auctionOf(queries, { ...book, orders });
+  const { inForce, terms } = await runAuction(queries, { ...book, orders });
   const fills = inForce.auction.fills
     .map(({ buyerIndex, sellerIndex, energyWh }) => ({
       of: orders[order.side === BID ? buyerIndex : sellerIndex]!,
@@ -119,7 +119,7 @@ async function replayAuction(
 
   const zone = state.member(order.account).neighbourhood;
   const cause = isTradingClosed(terms)
-    ? because('trading-closed')
+    ? createCause('trading-closed')
     : explainRest(order, zone, orders, inForce.auction);
 
   return makeOutcome(
@@ -135,7 +135,7 @@ async function followOrder(
   order: StepOrder,
   all: Lines,
 ): Promise<TradeClearing> {
-  if (book.cancelled.includes(order)) return makeOutcome(order.energyWh, [], because('cancelled'));
+  if (book.cancelled.includes(order)) return makeOutcome(order.energyWh, [], createCause('cancelled'));
 
   // A light node holds only its own member's orders, so it cannot run the auction.
   const lines = all.filter(({ kind }) => kind === (order.side === BID ? 'auction-purchase' : 'auction-sale'));
@@ -157,10 +157,12 @@ function followContract(body: TransactionBody, all: Lines): TradeClearing {
       sold.energyWh === energyWh &&
       sold.priceMicroEurPerKwh === priceMicroEurPerKwh,
   );
-  return makeOutcome(energyWh, line === undefined ? [] : [line], because(null));
+  return makeOutcome(energyWh, line === undefined ? [] : [line], createCause(null));
 }
 
-/** Null for a transaction that is neither an order nor a contract. Throws HISTORY_NOT_KEPT. */
+/**
+ * Follows an order or contract through clearing and settlement; null for other transactions. Throws HISTORY_NOT_KEPT.
+ */
 export async function followTrade(
   queries: Queries,
   body: TransactionBody,
@@ -172,8 +174,8 @@ export async function followTrade(
   const { step, account, sequence } = body;
   const genesis = genesisOf(queries.access);
   const isSettled = step < tipState(queries.access).market().nextToSettle;
-  const blocks = await blocksOfStep(queries, step);
-  const book = await stepBook(queries, step);
+  const blocks = await findStepBlocks(queries, step);
+  const book = await readStepBook(queries, step);
 
   const order = [...book.orders, ...book.cancelled].find(
     (held) => held.account === account && held.sequence === sequence,
@@ -197,7 +199,7 @@ export async function followTrade(
     if (kind === 'contract') return followContract(body, lines);
     if (order !== undefined) return followOrder(queries, book, order, lines);
     const deposit = lines.filter(({ receiptId }) => receiptId === id);
-    return { lines: deposit, combined: false, unfilled: { energyWh: 0, ...because('not-revealed') } };
+    return { lines: deposit, combined: false, unfilled: { energyWh: 0, ...createCause('not-revealed') } };
   };
 
   const settlement = {

@@ -4,7 +4,7 @@ import type { Violation } from '../../../chain/market/violation.ts';
 import { rejected } from '../../rpc/errors.ts';
 
 /** Remedies by violation code. */
-const NEXT: Readonly<Record<string, string>> = {
+const REMEDIES: Readonly<Record<string, string>> = {
   REGISTER_FULL: 'wait until the regulator has admitted others, and register again: wattmesh member register',
   REGISTER_MEMBER: 'correct "household.home" in node.json, start the node again, and register again',
   REGISTER_KEY: 'specify an ed25519 public key as 64 hex digits',
@@ -44,10 +44,10 @@ const NEXT: Readonly<Record<string, string>> = {
 };
 
 /** The error for a rejected transaction, with its remedy. */
-export function refusalOf(
+export function explainRefusal(
   violation: Violation,
   duplicate = 'list pending actions: wattmesh regulator actions',
 ) {
   if (violation.code === 'TX_DUPLICATE') return rejected(violation, duplicate);
-  return rejected(violation, NEXT[violation.code]);
+  return rejected(violation, REMEDIES[violation.code]);
 }

@@ -18,12 +18,12 @@ import type { Params, Result } from '../../rpc/schema/methods.ts';
 import type { SigningMethod } from '../../rpc/signing-methods.ts';
 import { asOf } from '../queries.ts';
 import { storeWrite } from '../submit.ts';
-import { refusalOf } from './refusals.ts';
+import { explainRefusal } from './refusals.ts';
 import { checkSync, requireState } from './windows.ts';
 
-/** Signed and validated, but not yet stored. */
+/** The transactions of a call and its answer: signed and validated, but not yet stored. */
 export interface Write<Answer> {
-  /** Empty if nothing is left to submit, such as for a decree that awaits co-signers. */
+  /** What to submit; empty for a decree that awaits co-signers, for example. */
   readonly transactions: readonly Transaction[];
   readonly answer: Answer;
   /** The error for a refusal by the outbox, or by a light node's peers. */
@@ -58,7 +58,7 @@ export function prepareWrite<Fields extends object>(
   { body, signer, duplicate }: { body: TransactionBody; signer: Signer; duplicate: string },
   fields: Fields,
 ) {
-  const explain = (refusal: Violation): WattmeshError => refusalOf(refusal, duplicate);
+  const explain = (refusal: Violation): WattmeshError => explainRefusal(refusal, duplicate);
 
   checkSync(access, body);
   const foreseen = checkWrite(access, body);
@@ -91,7 +91,7 @@ async function commit<Answer>(
   return answer;
 }
 
-/** The schema has put the parameters in its own order, and filled in their defaults. */
+/** Hashes a call, to recognise its repetition. The schema has ordered its parameters and filled in their defaults. */
 function hashCall(method: SigningMethod, params: object): string {
   return createHash('sha256')
     .update(JSON.stringify([method, params]))

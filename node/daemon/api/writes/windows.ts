@@ -11,10 +11,10 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { hasFellowMiners, reportSync } from '../../access/sync-report.ts';
 
-/** A stalled chain needs these, and its next block has the old market clock. */
+/** The kinds that need no sync: a stalled chain needs them, and its next block has the old market clock. */
 const REPAIRS: ReadonlySet<TransactionKind> = new Set(['authority', 'upgrade']);
 
-/** The node's wall clock; its peers', if it is stuck because its own is slow. */
+/** Reads the node's wall clock, corrected to its peers' if it is so slow that it stops the sync. */
 export function readOwnClockMs(access: NodeAccess): number {
   const ownMs = access.nowMs() + (access.dev?.clockSkewMs() ?? 0);
   const offset = access.clockOffset?.();
@@ -22,7 +22,7 @@ export function readOwnClockMs(access: NodeAccess): number {
   return isSlow ? ownMs - offset.offsetMs : ownMs;
 }
 
-/** A sole miner's tip is the chain's, whatever its peers do. */
+/** Whether the chain may be ahead of this node. A sole miner's tip is the chain's, whatever its peers do. */
 function mayBeBehind(access: NodeAccess): boolean {
   return hasFellowMiners(access) && reportSync(access).state !== 'in-sync';
 }
@@ -37,7 +37,7 @@ function createSyncError(access: NodeAccess, consequence: string): WattmeshError
   });
 }
 
-/** Throws NODE_NOT_IN_SYNC on a light node that no full node has answered since its start. */
+/** Checks that the node has a state, which a light node lacks until a full node answers. Throws NODE_NOT_IN_SYNC. */
 export function requireState(access: NodeAccess): void {
   if (!isProven(tipState(access))) throw createSyncError(access, 'has received no state since its start');
 }
@@ -55,7 +55,7 @@ export function hasMissedWindow(access: NodeAccess, body: TransactionBody): bool
   return readOwnClockMs(access) >= windowOf(access.core.chain.rules, body).untilMs && mayBeBehind(access);
 }
 
-/** Throws NODE_NOT_IN_SYNC if the tip is too old to judge a transaction's window or number. */
+/** Checks that the tip is recent enough to judge a transaction's window and number. Throws NODE_NOT_IN_SYNC. */
 export function checkSync(access: NodeAccess, body: TransactionBody): void {
   const kind = kindOf(body);
   if (isUrgent({ body }) || REPAIRS.has(kind)) return;

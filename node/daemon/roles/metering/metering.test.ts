@@ -10,7 +10,7 @@ import { MeterConfig } from '../../../inputs/config/metering-config.ts';
 import { type NodeConfig, NodeConfig as NodeConfigSchema } from '../../../inputs/config/node-config.ts';
 import { loadVerifier, signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
-import { meterEvent, meterHandlers, percentile99 } from '../../api/meters.ts';
+import { describeMeterReading, meterHandlers, percentile99 } from '../../api/meters.ts';
 import type { Queries } from '../../api/queries.ts';
 import { calendarNow, type Metering, type MeteringOptions, meterSources, startMetering } from './metering.ts';
 
@@ -99,7 +99,7 @@ describe('metering of a node', () => {
         log: silent,
       });
       const events: unknown[] = [];
-      metering.onReading((reading) => events.push(meterEvent(reading)));
+      metering.onReading((reading) => events.push(describeMeterReading(reading)));
       publisher.publish({ sequence: 1, atMs: T0, importWh: 10, exportWh: 2, powerW: -5 });
       expect(await publisher.settled(30_000)).toBe(true);
       await publisher.close();
