@@ -18,6 +18,7 @@ import { createLightServer } from './light-server.ts';
 import { followPacked, PACKED_FOLLOW } from './packed-follow.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 import { verifyHeaders } from './verify.ts';
+import { proveState, verifyBranch } from '../../../chain/protocol/proof.ts';
 
 const MEMBER = 2;
 /** Index of the member's account among the parts of a state. */
@@ -105,6 +106,24 @@ function marketView(core: Parameters<typeof viewOf>[0]) {
 }
 
 describe('a light node', () => {
+  it("rebuilds the tree for a proof of its balance or the policy, which equals a full node's", async () => {
+    const { light } = await follow(openLight(), { a: null });
+    const tip = fixture.core.chain.tip();
+    const { header } = tip.signed;
+    const full = fixture.core.chain.execution(tip).state;
+    const { state } = light.chain.execution(light.chain.tip());
+
+    for (const place of [
+      { subject: 'balance', index: MEMBER },
+      { subject: 'policy', index: 0 },
+    ]) {
+      const proof = proveState(header, state.tree(), place);
+      expect(proof).toEqual(proveState(header, full.tree(), place));
+      expect(verifyBranch({ ...proof, root: tip.id })).toBe(true);
+    }
+    expect(state.root()).toEqual(full.root());
+  });
+
   it("reaches a full node's tip, with the same market view for its member", async () => {
     const { light, penalties, effects } = await follow(openLight(), { a: null, b: null });
     const { core } = fixture;
