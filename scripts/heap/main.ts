@@ -11,10 +11,12 @@ import { median } from '../bench/interface.ts';
 
 /** The last cache to fill holds the statuses of 50 000 transactions. */
 const FILLING_TRANSACTIONS = 52_000;
-const STEPS_PER_SAMPLE = 100;
+const STEPS_PER_SAMPLE = 50;
 /** The medians of two periods of this many samples are compared, because the window of headers moves in segments. */
 const SAMPLES_PER_PERIOD = 5;
 const MAX_GROWTH = 0.01;
+/** Added to the agents' trades, so that the statuses fill soon after each node's outbox. */
+const PAYMENTS_PER_STEP = 14;
 
 const work = mkdtempSync(join(tmpdir(), 'wattmesh-heap-'));
 const answerPath = join(work, 'live-bytes');
@@ -37,17 +39,37 @@ async function measureLiveMb({ dir }: Testnet): Promise<number> {
   return Number(readFileSync(answerPath, 'utf8')) / 1e6;
 }
 
+async function postPayments(net: Testnet, step: number): Promise<void> {
+  const regulator = findTestnet(net.dir).manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
+  const { call, member } = net.node(regulator.name);
+
+  for (let i = 0; i < PAYMENTS_PER_STEP; i++) {
+    const entry = { kind: 'payment' as const, account: member!, amountNanoEur: '1000', reference: `${step}-${i}` };
+    await call('regulator_propose', { action: { kind: 'post', entries: [entry] } });
+  }
+}
+
+/** Returns the last settled step, which may lie beyond the goal. */
+async function tradeUntil(net: Testnet, goal: number): Promise<number> {
+  for (;;) {
+    const { settledStep } = await net.advance({ steps: 1 });
+    if (settledStep >= goal) return settledStep;
+
+    await postPayments(net, settledStep);
+  }
+}
+
 /** Prints every sample, and returns those taken with full caches. */
 async function collectSamples(net: Testnet): Promise<number[]> {
   // A block that replaces another repeats its transactions, so each height counts once.
   const counts: number[] = [];
-  await net.node('n01').subscribe('newBlock', ({ height, transactionCount }) => {
-    counts[height] = transactionCount;
+  await net.node('n01').subscribe('newBlock', ({ data }) => {
+    counts[data.height] = data.transactionCount;
   });
 
   const samples: number[] = [];
-  while (samples.length < 2 * SAMPLES_PER_PERIOD) {
-    const { settledStep } = await net.advance({ steps: STEPS_PER_SAMPLE });
+  for (let goal = STEPS_PER_SAMPLE; samples.length < 2 * SAMPLES_PER_PERIOD; goal += STEPS_PER_SAMPLE) {
+    const settledStep = await tradeUntil(net, goal);
     const liveMb = await measureLiveMb(net);
     const transactions = counts.reduce((sum, count) => sum + count, 0);
 
@@ -67,7 +89,7 @@ function judgeGrowth(samples: readonly number[]): void {
 }
 
 await preloadProbe();
-const net = await startTestnet({ miners: 2, prosumers: 2, singleProcess: true, seed: '42' });
+const net = await startTestnet({ miners: 2, prosumers: 1, singleProcess: true, seed: '42' });
 try {
   judgeGrowth(await collectSamples(net));
 } finally {

@@ -118,10 +118,12 @@ async function expectNothingLost(dir: string, broker: 'embedded' | 'mosquitto'):
     onKill: (target, number) => deaths.push(`${target} ${number}`),
   });
   expect(deaths).toHaveLength(KILLS * (mosquitto === null ? 2 : 3));
-  const { last, dropped } = JSON.parse(simulator.newest()) as {
+  const { last, dropped, waiting } = JSON.parse(simulator.newest()) as {
     last: Record<string, number>;
     dropped: number;
+    waiting: number;
   };
+  expect(waiting, 'readings still in the spool when the simulator timed out').toBe(0);
   expect(dropped).toBe(0);
   const made = Object.values(last).reduce((sum, count) => sum + count, 0);
   expect(made).toBeGreaterThan(100);
