@@ -22,7 +22,6 @@ const RUN = {
   seed: '91007',
   steps: 24,
   members: 12,
-  warmUpDays: 1,
   overview: {
     fromMs: Date.UTC(2025, 7, 15, 7),
     untilMs: Date.UTC(2025, 7, 16, 7),
@@ -76,7 +75,7 @@ Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.
 Checks     All 28 passed.
 Report     /run/report.html
 Explore    npx wattmesh testnet open
-Try seeds  npx wattmesh simulate objectives --preset demo --warm-up-days 1
+Try seeds  npx wattmesh simulate objectives --preset demo
 `);
 });
 
@@ -88,6 +87,11 @@ it.each([
     'No clear effect: the estimate does not match this run.',
     regulate(30_000, { metered: { sharedWh: 1 } }),
     true,
+  ],
+  [
+    'No clear effect: without a warm-up, run for at least 7 days.',
+    regulate(30_000, { hasColdStart: true }),
+    false,
   ],
   ['Its effect was not measured.', regulate(0, { effect: null }), false],
 ])('says "%s"', (sentence, regulator, advisesSeeds) => {
@@ -135,13 +139,10 @@ it.each([
   [
     { members: 100, preset: 'turin-100' },
     { date: '2025-01-15', protectMembers: false, seed: '7', out: 'x' },
-    'objectives --date 2025-01-15 --no-protect-members --preset turin-100 --warm-up-days 1 --seeds 10',
+    'objectives --date 2025-01-15 --no-protect-members --preset turin-100 --seeds 10',
   ],
-  [
-    { warmUpDays: 0, steps: 48 },
-    { config: 'a b.json' },
-    "objectives --config 'a b.json' --steps 48 --warm-up-days 0",
-  ],
+  [{ steps: 48 }, { config: 'a b.json' }, "objectives --config 'a b.json' --steps 48"],
+  [{}, { warmUpDays: 3 }, 'objectives --warm-up-days 3 --preset demo'],
   [
     { customPolicy: {} },
     { policy: './mine.mjs' },

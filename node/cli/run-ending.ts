@@ -11,7 +11,7 @@ import type { RunResult } from '../outputs/reports/run-sentences.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { printLine, printNote } from './output.ts';
 
-type Finished = RunResult & Pick<Summary, 'strategy' | 'steps' | 'members' | 'warmUpDays' | 'customPolicy'>;
+type Finished = RunResult & Pick<Summary, 'strategy' | 'steps' | 'members' | 'customPolicy'>;
 
 /** The options with which the user started the run. */
 export type ChosenOptions = RunOptions<'simulate run'> & Pick<RunOptions<'testnet run'>, 'miners' | 'agents'>;
@@ -64,7 +64,6 @@ export function suggestComparison(run: Finished, options: ChosenOptions | null):
     return formatCommand('simulate objectives', {
       ...pickOptions(given, 'simulate objectives'),
       steps: isSet('config') ? run.steps : options.steps,
-      warmUpDays: run.warmUpDays,
       seeds: run.members > MAX_SMALL_MEMBERS ? FEWER_SEEDS : undefined,
     });
   }

@@ -56,6 +56,7 @@ it('simulate run --market-only prints the summary that it saves, and a report in
   const tradedWh = Number(summary.kpis.boughtContractWh) + Number(summary.kpis.boughtAuctionWh);
   expect([code, summary.steps, JSON.parse(out)]).toEqual([0, 2, summary]);
   expect(err).toMatch(new RegExp(`^traded between members +${(tradedWh / 1000).toFixed(3)} kWh`, 'm'));
+  expect(err).toContain('No clear effect: without a warm-up');
   expect(render.mock.calls[0][2]).toBe('it');
 });
 

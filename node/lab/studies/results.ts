@@ -10,6 +10,7 @@ import { createGridUseTally } from '../../home/analytics/kpi/grid-use.ts';
 import type { KpiReferences, KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import { createKpiTally } from '../../home/analytics/kpi/kpi-tally.ts';
 import { createMeteredTally } from '../../home/analytics/kpi/metered.ts';
+import { hasColdStart } from '../../home/analytics/kpi/placebo.ts';
 import { addPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
@@ -127,6 +128,7 @@ export async function createResultTally(options: ResultOptions) {
           payments,
           unpaidRewardsNanoEur,
           netPaid,
+          hasColdStart: hasColdStart(genesis, options.models, steps),
         }),
         gridUse: gridUse.result(),
         ...(grid && { feeder: grid.feeder }),

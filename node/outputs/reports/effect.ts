@@ -1,7 +1,11 @@
 /** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
 import { FIGURES as NAMED } from '../../chain/accounting/figures.ts';
 import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
-import { type EffectVerdict, judgeEffect } from '../../home/analytics/kpi/placebo.ts';
+import {
+  type EffectVerdict,
+  judgeEffect,
+  MIN_DAYS_WITHOUT_WARM_UP,
+} from '../../home/analytics/kpi/placebo.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
 import { shareText } from '../../platform/util/text.ts';
@@ -28,6 +32,8 @@ export interface EffectSource {
   currency: string;
   /** Null: not measured. */
   effect: PolicyEffect | null;
+  /** Present if the run is short and had no warm-up, so that even a placebo can show a large effect. */
+  hasColdStart?: boolean;
   /** Present if a policy file failed: in how many of the run's steps. */
   failure?: { steps: number; ofSteps: number };
   /** The own flows of a run on nodes, for which market-only studies are only an estimate. */
@@ -178,7 +184,7 @@ export function findOwnChange(source: EffectSource): OwnChange | null {
   return {
     measure,
     change: measure === 'cost' ? `${change} ${currency}` : change,
-    verdict: Number.parseFloat(change) === 0 ? 'unclear' : verdict,
+    verdict: source.hasColdStart || Number.parseFloat(change) === 0 ? 'unclear' : verdict,
   };
 }
 
@@ -199,6 +205,9 @@ export function describeVerdict(source: EffectSource): string[] {
   const own = findOwnChange(source);
   if (own === null) return source.policy === 'none' ? [] : ['Its effect was not measured.'];
 
+  if (source.hasColdStart)
+    return [`No clear effect: without a warm-up, run for at least ${MIN_DAYS_WITHOUT_WARM_UP} days.`];
+
   const { measure, change, verdict } = own;
   if (verdict === 'unclear') {
     return [
@@ -213,6 +222,9 @@ export function describeVerdict(source: EffectSource): string[] {
 
 /** Whether the effect was measured, but this one run does not show that the policy works. */
 export function needsMoreSeeds(source: EffectSource): boolean {
+  // A cold start distorts every seed.
+  if (source.hasColdStart) return false;
+
   return source.effect !== null && !source.failure && findOwnChange(source)?.verdict !== 'intended';
 }
 

@@ -92,7 +92,7 @@ export interface Regulation {
 }
 
 export function regulatorReportOf(
-  run: Paid & Regulation & { genesis: Genesis; steps: number },
+  run: Paid & Regulation & Pick<EffectSource, 'hasColdStart'> & { genesis: Genesis; steps: number },
 ): RegulatorReport {
   const { genesis, customPolicy, changes = [], payments, effect, metered, steps } = run;
   const items = mergeSanctions(run.sanctions ?? [], customPolicy?.sanctions ?? [], steps);
@@ -128,6 +128,7 @@ export function regulatorReportOf(
     },
     rewardsDueNanoEur: String(payments.rewardsNanoEur + unpaidNanoEur),
     effect,
+    ...(run.hasColdStart && { hasColdStart: true }),
     ...(customPolicy?.failedSteps && {
       failure: { steps: customPolicy.failedSteps, ofSteps: customPolicy.steps },
     }),

@@ -8,7 +8,6 @@ export function withObjectivesOptions(y: Argv) {
   return withRunFlags(y, 'simulate objectives')
     .describe('preset', 'Preset for homes, weather and prices (default: turin-100 with 30 homes)')
     .describe('steps', 'Number of market steps (default: 24)')
-    .describe('warm-up-days', 'Days that the homes run before step 0, up to 7 (default: 0)')
     .option('seeds', { type: 'number', default: 30, describe: 'Number of communities' })
     .option('first-seed', {
       type: 'string',

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { studyCommunity } from '../../../lab/studies/market/community.ts';
-import { rowOf } from '../../../lab/studies/objectives/compare.ts';
+import { compareObjectives, rowOf } from '../../../lab/studies/objectives/compare.ts';
 import { type ObjectiveRun, runObjective } from '../../../lab/studies/objectives/run.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { objectivesDocument } from './objectives-actions.ts';
@@ -86,6 +86,16 @@ describe('the experiment', () => {
     const failed = await objectivesDocument({ ...args, ...change }, signal).catch((error) => error);
     expect(`${failed.message} ${failed.remedy}`).toContain(text);
     expect(failed.code).toBe('USAGE');
+  });
+
+  it('warms up by default, as a single run does', async () => {
+    const study = { preset: 'demo', config: null, seeds: ['1'], steps: 1, startHour: 22, onProgress() {} };
+    const warm = await compareObjectives(study, signal);
+    const cold = await compareObjectives({ ...study, warmUpDays: 0 }, signal);
+
+    // At night, only a battery that was charged before the run can replace the grid.
+    expect([warm.warmUpDays, cold.warmUpDays]).toEqual([1, 0]);
+    expect(warm.none.gridImportWh.mean).toBeLessThan(cold.none.gridImportWh.mean);
   });
 
   it('ends when it is interrupted', async () => {

@@ -1,6 +1,10 @@
 /** Tells a policy's effect from the changes that a placebo causes too (docs/market-figures.md#placebos). */
+import { stepsPerDay } from '../../../chain/market/windows.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import type { HomeModel } from '../../household/model.ts';
 import type { Measure } from './measures.ts';
 import type { CommunityFlows } from './regulation.ts';
+import { usesSeedLabels } from './seed-labels.ts';
 
 /** Two runs of the same homes, weather, prices and seed. */
 interface Comparison {
@@ -48,6 +52,18 @@ const THRESHOLDS: Readonly<Record<Measure, readonly [small: number, large: numbe
   'peak-import': [0.23, 0.03],
   cost: [0.004, 0.0003],
 };
+
+/** In a run of this length, the first day no longer decides the effect. */
+export const MIN_DAYS_WITHOUT_WARM_UP = 7;
+
+/** Whether untrained batteries dominate a run. A placebo can then quadruple trade, so the thresholds do not hold. */
+export function hasColdStart(genesis: Genesis, models: readonly HomeModel[], steps: number): boolean {
+  // The Prosumers project's batteries follow a fixed rule, and learn nothing.
+  if (usesSeedLabels(genesis.name)) return false;
+  if (steps >= MIN_DAYS_WITHOUT_WARM_UP * stepsPerDay(genesis)) return false;
+
+  return genesis.members.some(({ batteryWh }, member) => batteryWh > 0 && !models[member]?.start);
+}
 
 /** A measure's change on the scale of its threshold; null if either run lacks the measure. */
 export function computeChange(measure: Measure, { withPolicy, withoutPolicy }: Comparison): number | null {

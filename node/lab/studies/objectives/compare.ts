@@ -111,6 +111,7 @@ function communityOf({ preset, config }: ObjectivesStudy): Pick<StudyChoice, 'pr
 
 async function runAll(
   args: ObjectivesStudy,
+  start: RunStart,
   signal: AbortSignal,
 ): Promise<{ runs: Map<string, ObjectiveRun[]>; members: number; steps: number; date: string }> {
   const { seeds, steps = DEFAULT_STEPS, protectMembers } = args;
@@ -119,7 +120,6 @@ async function runAll(
   const protocol = args.protocol ?? (choice === MODEL ? findPreset(MODEL.preset)!.protocol : undefined);
 
   const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
-  const start = chooseStart({ ...args, warmUpDays: args.warmUpDays ?? 0 }, choice);
   let members = 0;
   let date = '';
 
@@ -154,14 +154,18 @@ export async function compareObjectives(
   signal: AbortSignal,
 ): Promise<ObjectivesDocument> {
   const { seeds } = args;
-  const { runs, members, steps, date } = await runAll(args, signal);
-  const none = runs.get('none')!;
   const community = communityOf(args);
+  // The model's own configuration only sets its size, so it warms up as its preset does.
+  const start = chooseStart(args, { ...community, config: args.config });
+
+  const { runs, members, steps, date } = await runAll(args, start, signal);
+  const none = runs.get('none')!;
+
   return {
     community: community === MODEL ? 'model' : community.preset,
     seeds,
     date,
-    warmUpDays: args.warmUpDays ?? 0,
+    warmUpDays: start.warmUpDays,
     steps,
     members,
     patience: args.patience,

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { noPayments } from '../../../chain/accounting/payments.ts';
-import { judgeEffect } from '../../../home/analytics/kpi/placebo.ts';
+import { hasColdStart, judgeEffect } from '../../../home/analytics/kpi/placebo.ts';
 import { addPayments, sumUnpaidRewards } from '../../../home/analytics/kpi/regulation.ts';
 import { StoredModel } from '../../../inputs/community/model-file.ts';
 import { sumBigints } from '../../../platform/util/sums.ts';
@@ -46,6 +46,18 @@ it('finds no effect of a placebo', async () => {
 
   expect(Math.abs(tradeChange)).toBeLessThan(0.05);
   expect(judgeEffect({ policy: 'placebo', measure: 'traded-energy' }, effect)).toBe('unclear');
+});
+
+it('judges no run of under a week whose batteries are untrained', async () => {
+  const { genesis, models } = await warmUpDemo('1010', '2025-08-15', {});
+  const untrained = models.map((model) => ({ ...model, start: undefined }));
+  const members = genesis.members.map((member) => ({ ...member, batteryWh: 0 }));
+
+  expect(hasColdStart(genesis, untrained, 167)).toBe(true);
+  expect(hasColdStart(genesis, untrained, 168)).toBe(false);
+  expect(hasColdStart(genesis, models, 24)).toBe(false);
+  expect(hasColdStart({ ...genesis, members }, untrained, 24)).toBe(false);
+  expect(hasColdStart({ ...genesis, name: 'polito-2025' }, untrained, 24)).toBe(false);
 });
 
 it("counts as unpaid what the chain owes for a placebo's promise", async () => {
