@@ -110,15 +110,15 @@ function recordChange({ link: { tally }, notes }: Steering, change: string, isLi
   notes.push(`controller ${tally.name} ${change}${isLimited ? ', cut to a limit' : ''}`);
 }
 
-const findChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number => imbalanceWh - loadWh + pvWh;
+const computeChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number => imbalanceWh - loadWh + pvWh;
 
 function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
   const { options, planner, view } = steering;
   if (view.battery === null || !planner.isChargeKnown()) return plan;
 
-  const proposed = { chargeWh: findChargeWh(plan) };
+  const proposed = { chargeWh: computeChargeWh(plan) };
   const answer = consult(steering, 'battery', proposed, readChargeWh);
-  // The planner's battery follows the home's real flow. An order to rest must not become that where the proposal is 0.
+  // A controller's own 0 means idle. The planner's 0, handed back, lets the battery follow the load.
   if (answer === undefined || (answer.hasReadProposal && answer.value === proposed.chargeWh)) return plan;
 
   const { genesis, exportLimitW = options.connectionW } = options;
@@ -131,8 +131,8 @@ function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
 
   recordChange(
     steering,
-    `set the battery to ${findChargeWh(fixed)} Wh`,
-    findChargeWh(fixed) !== answer.value,
+    `set the battery to ${computeChargeWh(fixed)} Wh`,
+    computeChargeWh(fixed) !== answer.value,
   );
   return fixed;
 }

@@ -21,6 +21,7 @@ import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createOutlook } from '../../../home/agent/outlook.ts';
 import type { WarmStart } from '../../../home/household/model.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { homesOf, publicViewOf } from '../member/market-events.ts';
 import { PRIORS } from '../member/priors.ts';
 import { createFundForecast, type FundForecast } from './objective-funding.ts';
@@ -28,7 +29,6 @@ import { createUseHistory } from './objective-limit.ts';
 import { createAnnouncementQueue } from './objective-queue.ts';
 import { createLevyWeight, objectiveRates } from './objective-rates.ts';
 import type { Regulator } from './regulator.ts';
-import { groupBy } from './settled-steps.ts';
 
 /** Each announcement covers two days, so agents always know the day that they plan, even if one comes late. */
 const ANNOUNCEMENTS_PER_DAY = 2;

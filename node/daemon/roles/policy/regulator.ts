@@ -10,12 +10,13 @@ import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts'
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import type { PolicyResult } from '../../../home/analytics/kpi/policy.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { createAnnouncer } from './announcements.ts';
 import { type Order, ordersOf } from './decision.ts';
 import { BLOCK_ORDER, type Cause, createDecreeBatch, totalOf } from './decrees.ts';
 import type { PolicyFile } from './file.ts';
 import type { PolicyMember } from './interface.ts';
-import { createStepReader, fingerprintStep, groupBy, type StepReceipts } from './settled-steps.ts';
+import { createStepReader, fingerprintStep, type StepReceipts } from './settled-steps.ts';
 import { policyStepOf, upcomingSteps } from './view.ts';
 
 export interface Regulator {

@@ -1,18 +1,12 @@
 /** Collects each step's trades from consecutive blocks, until a block settles the step. */
 import type { Receipts, SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 
 export interface StepReceipts {
   readonly step: number;
   readonly lines: SettlementLine[];
   /** Undefined if the step cleared before the first block that was read. */
   readonly trades: Trade[] | undefined;
-}
-
-export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) getOrInsert(groups, keyOf(item), () => []).push(item);
-  return groups;
 }
 
 /** The reader returns the steps that a block settles. A block replaces those read before at its height and above. */
