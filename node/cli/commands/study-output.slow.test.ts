@@ -46,7 +46,7 @@ it.each([
 });
 
 it('simulate run --market-only prints the summary that it saves, and a report in the chosen language', async () => {
-  const render = vi.spyOn(page, 'renderReport').mockReturnValue({ html: 'page', figures: [] });
+  const render = vi.spyOn(page, 'renderReport').mockReturnValue({ html: 'page', charts: [] });
 
   const { code, out, err } = await runTyped(
     'simulate run --market-only --preset demo --steps 2 --warm-up-days 0 --out out --language it --json --verbose',
@@ -67,7 +67,7 @@ it.each([
   vi.spyOn(reportInput, 'readReportInput').mockReturnValue({});
   vi.spyOn(page, 'renderReport').mockImplementation((_input, _viewer, language) => ({
     html: language,
-    figures: [{ name: 'a', svg: '' }],
+    charts: [{ name: 'a', svg: '' }],
   }));
 
   const { out } = await runTyped(`report run --language de ${flag}`);
