@@ -22,7 +22,7 @@ import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { configOf } from '../setup/folders.ts';
+import { buildNodeConfig } from '../setup/folders.ts';
 import { askOutbox, type Outbox } from './outboxes.ts';
 import { type CallAt, ignoreCodes, ignoreSilence, mapNodes, raceSignal } from './patient-call.ts';
 
@@ -78,7 +78,7 @@ function parseRecord(
   answer: Result<'lab_getRecord'>,
 ): Omit<NodeRecord, 'activity' | 'outbox'> {
   const { household, feedsSeed: seed, ...rest } = answer;
-  const created = configOf(manifest, node, []);
+  const created = buildNodeConfig(manifest, node, []);
   const config = NodeConfig.parse({ ...created, household, feeds: { ...created.feeds, seed } });
   return { ...rest, node, config, model: completeModel(manifest, node, answer) };
 }

@@ -9,7 +9,7 @@ import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
 import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';
 import { planTestnet } from '../setup/description.ts';
-import { configOf, keysOf } from '../setup/folders.ts';
+import { buildNodeConfig, deriveNodeKeys } from '../setup/folders.ts';
 import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
@@ -30,8 +30,8 @@ async function startNode(planned): Promise<void> {
 
   writeNodeFolder(root, {
     genesis: genesisFileText(buildGenesis(manifest), { development: true }),
-    config: { ...configOf(manifest, node, seeds), lab: null },
-    keys: keysOf(manifest, node),
+    config: { ...buildNodeConfig(manifest, node, seeds), lab: null },
+    keys: deriveNodeKeys(manifest, node),
   });
   daemons.push(await startDaemon(root));
 }

@@ -15,7 +15,7 @@ import { until } from '../../node/platform/util/testing/until.ts';
 import { startNodes } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
 import { runningNodes } from '../launcher/state.ts';
-import { configOf, keysOf, peerAddress } from '../setup/folders.ts';
+import { buildNodeConfig, deriveNodeKeys, peerAddress } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
@@ -40,9 +40,9 @@ async function startHomes(homes: number, minerSettings = {}) {
   const genesis = genesisFileText(buildGenesis(manifest), { development: true });
   const seed = await peerAddress(manifest, manifest.nodes[0]);
   for (const node of manifest.nodes) {
-    const config = configOf(manifest, node, node.member === 0 ? [] : [seed]);
+    const config = buildNodeConfig(manifest, node, node.member === 0 ? [] : [seed]);
     Object.assign(config.p2p, { targetPeers: 1 }, node.member === 0 ? minerSettings : {});
-    const keys = keysOf(manifest, node);
+    const keys = deriveNodeKeys(manifest, node);
     writeNodeFolder(nodeFolder(dir, node.name), { genesis, config: { ...config, household: null }, keys });
     writeHomeModel(nodeFolder(dir, node.name), nodeModel(node));
   }

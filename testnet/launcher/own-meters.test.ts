@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { configOf } from '../setup/folders.ts';
+import { buildNodeConfig } from '../setup/folders.ts';
 import { withOwnMeters } from './own-meters.ts';
 
 const demo = createManifest({ preset: 'demo', seed: '42', timeMs: 0, portBase: 20_000 });
@@ -8,7 +8,7 @@ const demo = createManifest({ preset: 'demo', seed: '42', timeMs: 0, portBase: 2
 describe('testnet up --meter', () => {
   it('configures the device on the named node only', () => {
     const manifest = withOwnMeters(demo, ['n03=tasmota:kitchen']);
-    const meters = manifest.nodes.flatMap((node) => configOf(manifest, node, []).metering!.meters);
+    const meters = manifest.nodes.flatMap((node) => buildNodeConfig(manifest, node, []).metering!.meters);
     expect(meters).toMatchObject([{ id: 'p-0002', payload: 'tasmota', device: 'kitchen' }]);
   });
 

@@ -21,7 +21,7 @@ import {
 import { startOutsiders } from './testing/outsiders.ts';
 import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './testing/rehearsal.ts';
 import {
-  calculate,
+  computeExpectedBills,
   checkActivity,
   checkInvoices,
   checkNovember,
@@ -99,7 +99,7 @@ async function bill({ dir, guide, nodes }: Run): Promise<void> {
   const { meter } = await nodes[11]!.call('member_status');
   const connectedStep = publishedMeter(dir, 'p-0011').stepShowing(meter!.opening);
   const november = await previewNovember(bookkeeper);
-  const { entries, invoices } = calculate(dir, await finalBlocks(nodes[0]!), connectedStep);
+  const { entries, invoices } = computeExpectedBills(dir, await finalBlocks(nodes[0]!), connectedStep);
   checkInvoices(bookkeeper, invoices);
   checkNovember(november, entries, invoices);
   checkActivity(entries);

@@ -34,8 +34,8 @@ export function measureMining({ nodes, data }: Evidence): StaleFigures {
 const STALE_PER_SPACING = 2;
 
 /**
- * The stale rate follows from the delay only among miners that hear each other. A disturbance exempts the run only if it
- * lasted long enough for the stale blocks that are too many.
+ * Checks the share of stale blocks against the propagation delay, which explains it only among miners that hear each
+ * other. A disturbance exempts the run only if it lasted long enough to explain the excess.
  */
 function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check {
   const { manifest, genesis, nodes, stopped, disturbances } = evidence;

@@ -15,7 +15,7 @@ interface ControlledRun extends Pick<Watch, 'testnet' | 'addresses' | 'measureCo
 
 const ANSWER_LIMIT_MS = 60_000;
 
-/** Undefined without a controller. A node counts its calls since it started. */
+/** Sums each home's tally since its node started; undefined without a controller. */
 export async function askControllerReport(run: ControlledRun): Promise<ControllerReport | undefined> {
   const { manifest } = run.testnet;
   const { controller } = manifest;

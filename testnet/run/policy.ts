@@ -16,7 +16,7 @@ interface Regulated {
   steps: number;
 }
 
-/** Null while the node does not answer. */
+/** Asks the regulator for the policy's results; null while it does not answer. */
 function askResults({ testnet, addresses, steps }: Regulated, callAt: (url: string) => RpcCall) {
   const regulator = testnet.manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
   const { url } = addresses.find(({ name }) => name === regulator.name)!;
@@ -31,7 +31,7 @@ export async function askPolicyComplete(run: Regulated): Promise<boolean> {
 }
 
 /** Whether exactly this version of the file decided all of the steps. */
-export async function ranOnly(
+export async function wasDecidedByFile(
   run: Regulated,
   path: string,
   callAt: (url: string) => RpcCall,
@@ -40,7 +40,10 @@ export async function ranOnly(
   return hashes.length === 1 && hashes[0] === hashPolicyFile(path);
 }
 
-/** Undefined without a policy file. Without an answer it has no steps, which fails the policy's check. */
+/**
+ * Reports what the policy file decided; undefined without one. If the regulator is silent, the report has no steps,
+ * which fails the policy's check.
+ */
 export async function askPolicyReport(
   run: Regulated,
   callAt: (url: string) => RpcCall,

@@ -7,7 +7,7 @@ import { hashPolicyFile } from '../../node/inputs/community/testnet-file.ts';
 import * as recovery from '../network/recovery.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
 import { askControllerReport } from './controller.ts';
-import { ranOnly } from './policy.ts';
+import { wasDecidedByFile } from './policy.ts';
 import { reportTestnet } from './remote.ts';
 import * as results from './results.ts';
 import { awaitLastStep } from './watch.ts';
@@ -24,11 +24,11 @@ async function report({ testnet, addresses, nodes }, options, served) {
     ...served,
   });
   vi.spyOn(recovery, 'awaitFinality').mockResolvedValue({});
-  const judge = vi.spyOn(results, 'judge').mockResolvedValue({});
+  const concludeRun = vi.spyOn(results, 'concludeRun').mockResolvedValue({});
 
   const { signal } = new AbortController();
   await reportTestnet({ url: urls[0], dir: 'out', waitMs: 0, signal, output: { line() {} }, ...options });
-  return judge.mock.lastCall;
+  return concludeRun.mock.lastCall;
 }
 
 // Steps 0 and 1 are final.
@@ -107,7 +107,7 @@ it.each([
 
   const fileHashes = versions.map((version) => (version === 'own' ? hashPolicyFile(path) : version));
   net.nodes.n03.answers.lab_getPolicyResults = () => ({ fileHashes });
-  expect(await ranOnly(net, path, (url) => callOf({ url }))).toBe(isCredited);
+  expect(await wasDecidedByFile(net, path, (url) => callOf({ url }))).toBe(isCredited);
 });
 
 it('adds up the tallies of the controlled homes, and names the earliest fault', async () => {

@@ -17,8 +17,8 @@ import { usageError } from '../../node/platform/util/usage-error.ts';
 import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
-import { ranOnly } from './policy.ts';
-import { awaitRecovery, type FinishedRun, judge } from './results.ts';
+import { wasDecidedByFile } from './policy.ts';
+import { awaitRecovery, type FinishedRun, concludeRun } from './results.ts';
 import { awaitLastStep } from './watch.ts';
 
 export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
@@ -48,7 +48,7 @@ const RESTART_LIMIT_MS = 180_000;
 
 const callAt = (url: string): RpcCall => callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
 
-/** Waits until the time is up at the latest, and prints each change of what it waits for. */
+/** Waits for the condition, at most until `untilMs`, and prints each change of what it waits for. */
 function waitAloud<F extends Finding>(
   condition: Condition<F>,
   untilMs: number,
@@ -65,7 +65,7 @@ function waitAloud<F extends Finding>(
   return waitUntil(condition, { signal, pollMs: POLL_MS, givesUp });
 }
 
-/** Throws USAGE if the copy describes another community. */
+/** Restores the names and tariffs that nodes withhold, from the local community file. Throws USAGE if it differs. */
 function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): Manifest {
   if (community === undefined) return served;
 
@@ -78,8 +78,11 @@ function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): M
   );
 }
 
-/** Throws USAGE, NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
-async function findTestnet(options: RemoteOptions): Promise<{
+/**
+ * Waits for the given node, and asks it for the testnet's manifest and addresses. Throws USAGE, NODE_UNREACHABLE, and
+ * LAB_DISABLED for a node outside a testnet.
+ */
+async function discoverTestnet(options: RemoteOptions): Promise<{
   manifest: Manifest;
   addresses: NodeAddress[];
   steps: number | null;
@@ -112,7 +115,7 @@ async function findTestnet(options: RemoteOptions): Promise<{
   return { manifest, addresses, steps: found.steps, unknownTariffs };
 }
 
-/** What a command has stopped, according to the first full node that answers. Those of earlier releases name nothing. */
+/** Asks the first full node that answers which processes were stopped on purpose. Earlier releases name none. */
 async function askStopped({ addresses, startOptions: { signal } }: FinishedRun): Promise<string[]> {
   for (const node of addresses.filter(({ isLight }) => !isLight)) {
     const answer = await raceSignal(callOf(node)('lab_getTestnet', {}).catch(ignoreSilence), signal);
@@ -136,11 +139,11 @@ function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOption
   });
 }
 
-/** A study of another file than the one that ran would credit the run with an effect that it never had. */
+/** Estimates the policy's effect; null if the local policy file is not the one that ran. */
 async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promise<PolicyEffect | null> {
   const { manifest } = run.testnet;
   const path = manifest.policyFile && options.policyFile;
-  if (path && !(await ranOnly(run, path, callAt))) {
+  if (path && !(await wasDecidedByFile(run, path, callAt))) {
     options.output.line(
       `note: the policy's effect is not estimated; ${path} is not the file that decided all of these steps`,
     );
@@ -154,7 +157,7 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses, steps: described, unknownTariffs } = await findTestnet(options);
+  const { manifest, addresses, steps: described, unknownTariffs } = await discoverTestnet(options);
   const stopped: string[] = [];
   const preset = presetOf(manifest);
   const steps = options.steps ?? described ?? preset.steps;
@@ -185,5 +188,5 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const finality = await awaitRecovery(run, { nowMs: Date.now, limitMs: untilMs - Date.now() });
 
   const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
-  return judge(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: false, restartLimitMs });
+  return concludeRun(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: false, restartLimitMs });
 }

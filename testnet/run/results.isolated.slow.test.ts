@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { gatherEvidence } from '../checks/evidence.ts';
-import { judge } from './results.ts';
+import { concludeRun } from './results.ts';
 
 vi.mock('../checks/evidence.ts', { spy: true });
 vi.mock('../../node/daemon/rpc/client-pool.ts', async (original) => ({
@@ -35,7 +35,7 @@ it('writes a failed summary when nodes die after their verification', async () =
     startOptions: { signal: new AbortController().signal },
   };
   const finished = { name: 'finished', status: 'passed', passed: true, detail: '' };
-  await judge(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: true, restartLimitMs: 0 });
+  await concludeRun(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: true, restartLimitMs: 0 });
 
   const { checks } = JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8'));
   expect(checks.find(({ name }) => name === 'every node answers').status).toBe('failed');

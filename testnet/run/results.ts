@@ -49,18 +49,18 @@ import { askControllerReport } from './controller.ts';
 import { askPolicyReport } from './policy.ts';
 import type { RunOutput, Watch } from './watch.ts';
 
-/** Of the testnet's folder, only the result files are written; nothing in it is read. */
+/** A run to check. Its folder receives the result files, and nothing in it is read. */
 export interface FinishedRun
   extends Pick<
     Watch,
     'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect' | 'measureController' | 'feeder'
   > {
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
-  /** See `RunOutcome`. */
+  /** The number of members whose own tariffs the nodes withhold. */
   unknownTariffs?: number;
   /** Set where the manifest comes from another node, whose paths are never opened. */
   localCopies?: { prices: string | undefined };
-  /** See `Subject`. */
+  /** The processes that were stopped on purpose. */
   listStopped(): string[];
   /** Without it, the nodes' outboxes are not read. */
   readToken?: (name: string) => string | null;
@@ -71,7 +71,7 @@ export interface FinishedRun
 const REPLAY_LIMIT_MS = 600_000;
 
 /** The evidence, and what only the result files need. */
-interface Books extends MarketEvidence {
+interface ResultData extends MarketEvidence {
   flowsOf: FlowsOf;
   powers: MinerPower[];
   audit: ProofAudit | null;
@@ -83,7 +83,7 @@ interface Books extends MarketEvidence {
 const findPriceFile = ({ localCopies, testnet }: FinishedRun): string | undefined =>
   localCopies ? localCopies.prices : testnet.manifest.prices?.file;
 
-async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): Promise<Books> {
+async function readResultData(run: FinishedRun, evidence: Evidence, callAt: CallAt): Promise<ResultData> {
   const { preset, addresses, output } = run;
   const { manifest, verification, data } = evidence;
   const full = addresses.filter(({ name }) =>
@@ -94,9 +94,9 @@ async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): 
     preset.params.hashUnit,
   );
 
-  const books = { ...prepareEvidence(evidence), flowsOf: combineFlows(evidence), powers, callAt };
+  const gathered = { ...prepareEvidence(evidence), flowsOf: combineFlows(evidence), powers, callAt };
   if (!data.complete)
-    return { ...books, audit: null, calendar: { startMs: 0, stepMs: 0 }, bidReferences: new Map() };
+    return { ...gathered, audit: null, calendar: { startMs: 0, stepMs: 0 }, bidReferences: new Map() };
 
   const call = callAt(data.url);
 
@@ -108,16 +108,16 @@ async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): 
   }
 
   return {
-    ...books,
+    ...gathered,
     flowsOf: await withBaseline(data, {
-      ...books,
+      ...gathered,
       plan: manifest.community,
       publishedPrices,
       signal: run.startOptions.signal,
     }),
     audit: await auditProofs(call, data, () => performance.now()),
     calendar: await askCalendar(call),
-    bidReferences: await askBidReferences(call, data, books.genesis),
+    bidReferences: await askBidReferences(call, data, gathered.genesis),
   };
 }
 
@@ -148,16 +148,17 @@ interface Ending {
   restartLimitMs?: number;
 }
 
-export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> {
-  const summary = await judgeOnce(run, ending).catch(ignoreSilence);
+/** Gathers the evidence, runs every check and writes the result files. */
+export async function concludeRun(run: FinishedRun, ending: Ending): Promise<Summary> {
+  const summary = await checkAndWrite(run, ending).catch(ignoreSilence);
   if (summary !== null) return summary;
 
   // The evidence still counts that node as verified. New evidence names it, and the results come from another node.
   run.output.line('A node stopped answering while the results were read.');
-  return judgeOnce(run, ending);
+  return checkAndWrite(run, ending);
 }
 
-async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
+async function checkAndWrite(run: FinishedRun, ending: Ending): Promise<Summary> {
   const { testnet, addresses, preset, steps, output } = run;
   const { manifest } = testnet;
   const { finished, finality, usage, clockRate, wasLaunched, restartLimitMs } = ending;
@@ -169,17 +170,17 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
 
   const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
-  const books = await readBooks(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
-  const chain = describeChain(run, books);
+  const gathered = await readResultData(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
+  const chain = describeChain(run, gathered);
 
   // The nodes compute their statements while this process computes the findings.
   const [amounts, { results, ...findings }] = await Promise.all([
-    checkAmounts(books, { addresses, callAt: books.callAt, priceFile: findPriceFile(run) }),
-    collectFindings(run, books, chain),
+    checkAmounts(gathered, { addresses, callAt: gathered.callAt, priceFile: findPriceFile(run) }),
+    collectFindings(run, gathered, chain),
   ]);
   const checks = [
     finished,
-    ...judgeRun({ ...evidence, finality, audit: books.audit, wasLaunched }),
+    ...judgeRun({ ...evidence, finality, audit: gathered.audit, wasLaunched }),
     ...amounts,
   ];
 
@@ -209,13 +210,13 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const controller = await askControllerReport(run);
   if (controller) summary.controller = controller;
 
-  writeBooks(run, summary, books, formatChainFiles(chain, results));
+  writeResults(run, summary, gathered, formatChainFiles(chain, results));
   return summary;
 }
 
-function describeChain({ testnet, preset, steps, feeder }: FinishedRun, books: Books): FinishedChain {
-  const { genesis, data, flowsOf, calendar, powers, bidReferences } = books;
-  const models = modelsOf(books);
+function describeChain({ testnet, preset, steps, feeder }: FinishedRun, gathered: ResultData): FinishedChain {
+  const { genesis, data, flowsOf, calendar, powers, bidReferences } = gathered;
+  const models = modelsOf(gathered);
   const plan = testnet.manifest.community;
   const community = plan ? { plan, models, warnings: [] } : null;
   return {
@@ -237,7 +238,7 @@ function describeChain({ testnet, preset, steps, feeder }: FinishedRun, books: B
 /** The run's results for its members. */
 async function collectFindings(
   run: FinishedRun,
-  { audit, callAt }: Books,
+  { audit, callAt }: ResultData,
   chain: FinishedChain,
 ): Promise<Pick<SummaryInput, 'customPolicy' | 'priceForecasts'> & { results: ChainResults | null }> {
   const { testnet, steps, measureEffect, unknownTariffs } = run;
@@ -273,20 +274,20 @@ async function collectFindings(
 /** A run with missing data lacks these, and must not leave those of an earlier report beside its own. */
 const OPTIONAL_FILES = ['kpis.csv', 'savings.csv', 'shared_energy.csv'];
 
-function writeBooks(
+function writeResults(
   { testnet: { dir }, output }: FinishedRun,
   summary: Summary,
-  books: Books,
+  gathered: ResultData,
   files: Record<string, string>,
 ): void {
   const paths = writeOutFiles(dir, { 'summary.json': `${JSON.stringify(summary, null, 2)}\n`, ...files });
   for (const name of OPTIONAL_FILES) if (!(name in files)) rmSync(join(dir, name), { force: true });
 
-  const absent = books.stopped.filter((name) => name !== METERS);
-  const { complete, settlements } = books.data;
+  const absent = gathered.stopped.filter((name) => name !== METERS);
+  const { complete, settlements } = gathered.data;
   const hasEstimates = settlements.some(({ substituted }) => substituted);
   const notes = [
-    ...(complete && (hasEstimates || output.isVerbose) ? [describeReadings(books)] : []),
+    ...(complete && (hasEstimates || output.isVerbose) ? [describeReadings(gathered)] : []),
     ...(absent.length > 0
       ? [`Stopped, so not verified, and with savings from metered energy alone: ${listNames(absent)}`]
       : []),

@@ -16,7 +16,7 @@ import { readCounters, usageSince } from '../launcher/usage.ts';
 import { ownNetwork, reloadTestnet } from '../network/network.ts';
 import { listAddresses, listRunning, readNodeToken } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
-import { awaitRecovery, judge } from './results.ts';
+import { awaitRecovery, concludeRun } from './results.ts';
 import { type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
 
 export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect' | 'measureController'> {
@@ -73,7 +73,7 @@ function describeRun(testnet: Testnet, preset: Preset, steps: number, options: R
 }
 
 /** A human-readable summary of `down`. */
-export function downLine({ stopped, killed, left, busyPorts }: DownResult): string {
+export function describeStop({ stopped, killed, left, busyPorts }: DownResult): string {
   const ended = stopped + killed === 0 ? 'Nothing was running' : 'Stopped the testnet';
   const hard = killed > 0 ? ` (${killed} needed SIGKILL)` : '';
   if (left.length > 0) return `${ended}${hard}; still running: pid ${left.map(({ pid }) => pid).join(', ')}`;
@@ -137,7 +137,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     // Measure before verification, which is not part of normal operation.
     const usage = await usageSince(counters, testnet, addresses);
     if (!options.keep) for (const line of await stopMining(reloadTestnet(testnet))) output.line(line);
-    const summary = await judge(run, {
+    const summary = await concludeRun(run, {
       finished,
       finality,
       usage,
@@ -149,7 +149,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     return { summary, dir: testnet.dir };
   } finally {
     output.frameEnd();
-    if (!keep) output.line(downLine((await network.close())!));
+    if (!keep) output.line(describeStop((await network.close())!));
     else
       output.line(
         'The testnet keeps trading, so its dashboard shows more steps. Stop it: npx wattmesh testnet down',

@@ -5,7 +5,7 @@ import { publicKeyOf } from '../../node/inputs/community/keys.ts';
 import { listOracles } from '../../node/inputs/community/manifest.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
 import { describeDevelopment, planTestnet } from './description.ts';
-import { keysOf } from './folders.ts';
+import { deriveNodeKeys } from './folders.ts';
 
 const plan = (miners: number, prosumers?: number) =>
   planTestnet({ preset: 'demo', seed: '7', miners, prosumers }, { timeMs: 1_750_000_000_000 });
@@ -40,7 +40,7 @@ it.each([
   const description = { preset: 'demo', seed: '7', miners, prosumers: 2 };
   const manifest = await planTestnet(description, { timeMs: 0, ...origin });
   const keys = manifest.nodes.flatMap((node) => {
-    const { oracle, extraOracles = [] } = keysOf(manifest, node);
+    const { oracle, extraOracles = [] } = deriveNodeKeys(manifest, node);
     return oracle === null ? [] : [oracle, ...extraOracles];
   });
 

@@ -55,7 +55,7 @@ function checkMiners(miners: number | undefined): number | undefined {
   throw usageError(`invalid --miners ${miners}`, `use a whole number from 1 to ${MAX_MINERS}`);
 }
 
-/** Notes for the user; none with enough miners for a real community. */
+/** Returns notes on the limits of a testnet that has too few miners for a real community. */
 export function describeDevelopment(manifest: Manifest): string[] {
   if (!isDevelopment(manifest)) return [];
 
@@ -77,7 +77,10 @@ interface ChainOrigin {
   oneOracleKey?: boolean | undefined;
 }
 
-/** Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price files. */
+/**
+ * Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price
+ * files.
+ */
 export async function planTestnet(
   description: TestnetDescription,
   { timeMs, protocol, keepsCalendar = false, oneOracleKey }: ChainOrigin,
@@ -168,7 +171,7 @@ export async function describeGivenChanges(
   return describeChanges(held, { ...held, ...Object.fromEntries(stated.map((name) => [name, asked[name]])) });
 }
 
-/** Their values are whole documents. */
+/** Settings whose values are whole documents, too long for a message. */
 const UNQUOTED = new Set(['config', 'community', 'prices']);
 
 /** Names each setting that differs, with the value that the testnet has: `--seed (42, not 7)`. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { configOf, seedsOf } from './folders.ts';
+import { buildNodeConfig, chooseSeeds } from './folders.ts';
 
 const MANIFEST = createManifest({
   preset: 'demo',
@@ -11,7 +11,7 @@ const MANIFEST = createManifest({
   light: { prosumers: 3, nodesPerProcess: 1 },
 });
 
-const configure = (manifest) => manifest.nodes.map((node) => configOf(manifest, node, []));
+const configure = (manifest) => manifest.nodes.map((node) => buildNodeConfig(manifest, node, []));
 
 it.each([
   [{ policyFile: 'p.mjs' }, 'n02', (config) => config.policyFile === 'p.mjs'],
@@ -40,6 +40,6 @@ it('gives each node its own hash power and home, under the weather of the seed',
 });
 
 it('lets the preceding light node fill in as a seed where miners are too few', () => {
-  const seeds = MANIFEST.nodes.map((node) => seedsOf(MANIFEST, node).map(({ name }) => name));
+  const seeds = MANIFEST.nodes.map((node) => chooseSeeds(MANIFEST, node).map(({ name }) => name));
   expect(seeds.map(String)).toEqual(['n02', 'n01', 'n01,n02', 'n02,n01,n03', 'n01,n02,n04']);
 });

@@ -42,7 +42,7 @@ const isMiner = ({ roles }: ManifestNode): boolean => roles.includes('miner');
 const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
 /** The nodes that a node dials first, never itself. */
-export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[] {
+export function chooseSeeds({ nodes }: Manifest, node: ManifestNode): ManifestNode[] {
   const others = nodes.filter(({ name }) => name !== node.name);
   const miners = others.filter(isMiner);
   if (!nodes.some(isLight)) return others.slice(0, SEED_NODES);
@@ -53,16 +53,15 @@ export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[]
   // Each miner is a seed of equally many light nodes. Where miners are too few, the preceding light nodes fill in.
   const index = nodes.findIndex(({ name }) => name === node.name);
   const preceding = nodes.slice(0, index).filter(isLight).reverse();
-  return [...turned(miners, index), ...preceding].slice(0, SEED_NODES);
+  return [...rotateLeft(miners, index), ...preceding].slice(0, SEED_NODES);
 }
 
 /** The seed addresses of a node in a local testnet. */
 export function seedAddresses(manifest: Manifest, node: ManifestNode): Promise<string[]> {
-  return Promise.all(seedsOf(manifest, node).map((seed) => peerAddress(manifest, seed)));
+  return Promise.all(chooseSeeds(manifest, node).map((seed) => peerAddress(manifest, seed)));
 }
 
-/** Rotates a list left. */
-const turned = <T>(list: readonly T[], by: number): T[] => [
+const rotateLeft = <T>(list: readonly T[], by: number): T[] => [
   ...list.slice(by % list.length),
   ...list.slice(0, by % list.length),
 ];
@@ -82,7 +81,7 @@ function configureMetering(
   };
 }
 
-export function configOf(
+export function buildNodeConfig(
   manifest: Manifest,
   node: ManifestNode,
   seeds: readonly string[],
@@ -133,7 +132,7 @@ export function configOf(
   });
 }
 
-export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
+export function deriveNodeKeys(manifest: Manifest, node: ManifestNode): NodeKeys {
   const hex = (seed: Uint8Array | null) => (seed === null ? null : toHex(seed));
   const { peer, account, meter, oracle, extraOracles, regulator, feeder } = keySeedsOf(manifest, node);
 
@@ -150,7 +149,7 @@ export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
 
 const modelPath = (dir: string, { name }: ManifestNode) => join(nodeFolder(dir, name), HOME_MODEL_FILE);
 
-/** Ignores the fields that follow from the others, which folders of earlier releases lack. */
+/** Whether the file holds this home model. Derived fields are ignored, because earlier releases did not store them. */
 export function isSameModel(path: string, model: object | undefined): boolean {
   const textOf = (value: object | undefined) =>
     JSON.stringify({ ...value, scheme: undefined, hasNoLoad: undefined, typical: undefined });
@@ -184,8 +183,8 @@ export async function writeDataFolders(
   for (const node of manifest.nodes) {
     writeNodeFolder(nodeFolder(dir, node.name), {
       genesis,
-      config: configOf(manifest, node, await seedAddresses(manifest, node), community),
-      keys: keysOf(manifest, node),
+      config: buildNodeConfig(manifest, node, await seedAddresses(manifest, node), community),
+      keys: deriveNodeKeys(manifest, node),
     });
     const model = startsWarm(manifest, node) ? warmed[node.member!] : nodeModel(node, community);
     writeHomeModel(nodeFolder(dir, node.name), model);

@@ -19,7 +19,7 @@ import { composeFiles } from '../../scripts/deploy/files.ts';
 import { openTestnet } from '../launcher/up.ts';
 import { writeDataFolders } from './folders.ts';
 import { type MachineFolderOptions, writeCommunityFolder, writeMachineFolder } from './machine-folder.ts';
-import { hostOf } from './placement.ts';
+import { expandHost } from './placement.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -366,9 +366,9 @@ describe('the data folder of a machine', () => {
     ['wattmesh-miner-{i}.wattmesh-miner', 'wattmesh-miner-2.wattmesh-miner'],
     ['10.0.0.{n}', '10.0.0.3'],
     ['fd00::{n}', 'fd00::3'],
-  ])('parses the host %s', (template, host) => expect(hostOf(template, 'n03', 2)).toBe(host));
+  ])('parses the host %s', (template, host) => expect(expandHost(template, 'n03', 2)).toBe(host));
 
   it.each(['', 'a b', '-x', 'a/b', '{x}'])('rejects the host %j', (template) => {
-    expect(() => hostOf(template, 'n03', 2)).toThrow('invalid hostname');
+    expect(() => expandHost(template, 'n03', 2)).toThrow('invalid hostname');
   });
 });

@@ -35,7 +35,7 @@ import {
   planTestnet,
   type TestnetDescription,
 } from './description.ts';
-import { configOf, isSameModel, keysOf } from './folders.ts';
+import { buildNodeConfig, isSameModel, deriveNodeKeys } from './folders.ts';
 import { listPlacedSettings, type Placement, type Places, placeNodes, rpcUrlAt } from './placement.ts';
 
 export interface MachineFolderOptions extends TestnetDescription, Placement {
@@ -79,7 +79,7 @@ interface PlannedFolder {
 
 const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
 
-function inUse(path: string, problem: string): WattmeshError {
+function folderInUseError(path: string, problem: string): WattmeshError {
   return new WattmeshError({
     code: 'DATA_FOLDER_IN_USE',
     message: `${path} ${problem}`,
@@ -95,7 +95,7 @@ function readStoredGenesis(root: string): Genesis | null {
   return existsSync(path) ? genesisFromJson(readFileSync(path, 'utf8')).genesis : null;
 }
 
-/** Earlier releases kept no manifest in a node's folder, and had none of the options that are left out here. */
+/** Reconstructs the manifest of a folder from a release that stored none, using only the options of that release. */
 function planEarlierFolder(
   { preset, config = null, seed }: TestnetDescription,
   genesis: Genesis,
@@ -139,7 +139,7 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const changes = describeChanges(list(existing), list(manifest));
   const chainName = genesis && new TextDecoder().decode(genesis.name);
   if (!stored && chainName !== chainNameOf(manifest)) changes.push(`--preset or --seed (chain ${chainName})`);
-  if (changes.length > 0) throw inUse(dataDir, `was created with another ${changes.join(', ')}`);
+  if (changes.length > 0) throw folderInUseError(dataDir, `was created with another ${changes.join(', ')}`);
   return { manifest, places };
 }
 
@@ -150,9 +150,9 @@ function requireSameNode(
 ): void {
   const folder = dataFolder(root);
   const differs = (path: string, text: string) => existsSync(path) && readFileSync(path, 'utf8') !== text;
-  if (differs(folder.genesis, genesis)) throw inUse(root, 'contains a different genesis');
-  if (differs(folder.keys, json(keysOf(manifest, node)))) {
-    throw inUse(
+  if (differs(folder.genesis, genesis)) throw folderInUseError(root, 'contains a different genesis');
+  if (differs(folder.keys, json(deriveNodeKeys(manifest, node)))) {
+    throw folderInUseError(
       root,
       `contains a node other than ${node.name}: --node, --process or --nodes-per-process differs`,
     );
@@ -160,7 +160,7 @@ function requireSameNode(
 
   const model = join(root, HOME_MODEL_FILE);
   if (community && existsSync(model) && !isSameModel(model, nodeModel(node, community))) {
-    throw inUse(root, 'was created with other data for --community');
+    throw folderInUseError(root, 'was created with other data for --community');
   }
 }
 
@@ -171,7 +171,7 @@ function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: 
 
   // Others can reach these machines, so they allow fault injection only if the genesis needs development mode.
   const dev = isDevelopment(plan.manifest);
-  const local = configOf(plan.manifest, node, [], options.community);
+  const local = buildNodeConfig(plan.manifest, node, [], options.community);
   const before = isNew
     ? { ...local, metering: null, dev, lab: null }
     : readNodeConfig({ path, env: {}, settings: [] }).config;
@@ -225,7 +225,7 @@ async function writeFolders(
     const folder = dataFolder(root);
     makePrivateFolder(root);
     if (!existsSync(folder.genesis)) writeFileAtomic(folder.genesis, genesis);
-    if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, json(keysOf(manifest, node)), { mode: 0o600 });
+    if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, json(deriveNodeKeys(manifest, node)), { mode: 0o600 });
     if (lacksModel({ node, root })) {
       writeHomeModel(root, startsWarm(manifest, node) ? warmed![node.member!] : nodeModel(node, community));
     }

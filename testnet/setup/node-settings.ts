@@ -18,7 +18,7 @@ function mergeSettings(present: unknown, given: unknown): unknown {
   return { ...present, ...Object.fromEntries(merged) };
 }
 
-/** The launcher and the checks take these from the testnet's manifest. */
+/** Lists the settings that must not change, because the launcher and the checks take them from the manifest. */
 function listFixed({
   name,
   roles,
@@ -41,7 +41,7 @@ function listFixed({
   };
 }
 
-/** The node reads the result at its next start. Throws USAGE. */
+/** Merges settings into a node's `node.json`, which it reads at its next start. Throws USAGE. */
 export function overrideSettings(dir: string, name: string, settings: object): void {
   const path = dataFolder(nodeFolder(dir, name)).config;
   const present = readJsonFile(path, NodeConfig);

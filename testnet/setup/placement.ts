@@ -4,7 +4,7 @@ import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { type Manifest, type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { seedsOf } from './folders.ts';
+import { chooseSeeds } from './folders.ts';
 
 export interface Placement {
   /**
@@ -38,7 +38,7 @@ export type Places = ReadonlyMap<string, Place>;
 const LAST_PORT = 65_535;
 
 /** Expands a host name template. Throws USAGE for an invalid host name. */
-export function hostOf(template: string, name: string, index: number, processIndex = index): string {
+export function expandHost(template: string, name: string, index: number, processIndex = index): string {
   const host = template
     .replaceAll('{name}', name)
     .replaceAll('{nn}', name.replace(/^n/, ''))
@@ -75,7 +75,7 @@ export function placeNodes(manifest: Manifest, placement: Placement): Places {
         );
       }
 
-      const host = hostOf(template, node.name, manifest.nodes.indexOf(node), processIndex);
+      const host = expandHost(template, node.name, manifest.nodes.indexOf(node), processIndex);
       places.set(node.name, { host, p2pPort: p2pPort + offset, rpcPort: rpcPort + offset });
     }
   }
@@ -91,7 +91,7 @@ function listSeeds(manifest: Manifest, self: ManifestNode, hosts: string, places
   // One host for all names the first node's machine: no other node can listen at that port too.
   const [first] = manifest.nodes;
   const seeds = hosts.includes('{')
-    ? seedsOf(manifest, self)
+    ? chooseSeeds(manifest, self)
     : [first!].filter(({ name }) => name !== self.name);
 
   return seeds.map((node) => {

@@ -48,7 +48,7 @@ export async function isPortFree(port: number): Promise<boolean> {
 }
 
 /** Reserves all ports, or none and returns the busy one. */
-async function hold(ports: readonly number[]): Promise<Map<number, Server> | number> {
+async function tryHoldPorts(ports: readonly number[]): Promise<Map<number, Server> | number> {
   const held = new Map<number, Server>();
   for (const port of ports) {
     const server = await listen(port);
@@ -62,7 +62,7 @@ async function hold(ports: readonly number[]): Promise<Map<number, Server> | num
   return held;
 }
 
-function rangeOf(base: number, held: Map<number, Server>): PortRange {
+function createRange(base: number, held: Map<number, Server>): PortRange {
   const release = async (ports: readonly number[]): Promise<void> => {
     const servers = ports.flatMap((port) => held.get(port) ?? []);
     for (const port of ports) held.delete(port);
@@ -71,7 +71,7 @@ function rangeOf(base: number, held: Map<number, Server>): PortRange {
   return { base, release, releaseAll: () => release([...held.keys()]) };
 }
 
-function busy(port: number, remedy: string): WattmeshError {
+function portBusyError(port: number, remedy: string): WattmeshError {
   return new WattmeshError({
     code: 'PORT_BUSY',
     message: `port ${port} on ${HOST} is in use by another program`,
@@ -82,11 +82,11 @@ function busy(port: number, remedy: string): WattmeshError {
 
 /** Reserves exactly these ports, with the first as the base. Throws PORT_BUSY naming the port in use. */
 export async function holdPorts(ports: readonly number[]): Promise<PortRange> {
-  const held = await hold(ports);
+  const held = await tryHoldPorts(ports);
   if (typeof held === 'number') {
-    throw busy(held, 'stop that program, or create a new testnet in another --dir');
+    throw portBusyError(held, 'stop that program, or create a new testnet in another --dir');
   }
-  return rangeOf(ports[0]!, held);
+  return createRange(ports[0]!, held);
 }
 
 function listPorts(first: number, count: number): number[] {
@@ -97,12 +97,12 @@ function listPorts(first: number, count: number): number[] {
 async function claimRange(count: number): Promise<PortRange | number> {
   const blocks = Math.ceil(count / BLOCK_PORTS);
   const block = randomInt(BLOCKS - blocks + 1);
-  const guards = await hold(listPorts(LAST_PORT + 1 + block, blocks));
+  const guards = await tryHoldPorts(listPorts(LAST_PORT + 1 + block, blocks));
   if (typeof guards === 'number') return guards;
 
   const first = FIRST_PORT + block * BLOCK_PORTS;
-  const claim = rangeOf(first, guards);
-  const held = await hold(listPorts(first, count));
+  const claim = createRange(first, guards);
+  const held = await tryHoldPorts(listPorts(first, count));
   if (typeof held === 'number') {
     await claim.releaseAll();
     return held;
@@ -110,7 +110,7 @@ async function claimRange(count: number): Promise<PortRange | number> {
 
   claims.push(claim);
   if (claims.length > KEPT_CLAIMS) await claims.shift()!.releaseAll();
-  return rangeOf(first, held);
+  return createRange(first, held);
 }
 
 /** Reserves `count` contiguous ports, from `base` where it is given; throws PORT_BUSY, PORT_RANGE. */
@@ -125,9 +125,9 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
       });
     }
 
-    const held = await hold(listPorts(base, count));
-    if (typeof held !== 'number') return rangeOf(base, held);
-    throw busy(held, 'choose another --port-base, or omit it to select a free range');
+    const held = await tryHoldPorts(listPorts(base, count));
+    if (typeof held !== 'number') return createRange(base, held);
+    throw portBusyError(held, 'choose another --port-base, or omit it to select a free range');
   }
 
   let taken = 0;
@@ -137,5 +137,5 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
     taken = range;
   }
 
-  throw busy(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
+  throw portBusyError(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { seedsOf } from './folders.ts';
+import { chooseSeeds } from './folders.ts';
 import { estimateWallMs, fitToMachine } from './resources.ts';
 
 const GIB = 2 ** 30 / 1e6;
@@ -104,10 +104,10 @@ it.each([
 it('gives every miner equally many homes, and all other miners as seeds', () => {
   const manifest = createManifest({ preset: 'turin-100', seed: '1', timeMs: 0, portBase: 1 });
   const [miners, homes] = [manifest.nodes.slice(0, 10), manifest.nodes.slice(10)];
-  const dialled = homes.flatMap((home) => seedsOf(manifest, home));
+  const dialled = homes.flatMap((home) => chooseSeeds(manifest, home));
 
   for (const miner of miners) {
     expect(dialled.filter((seed) => seed === miner)).toHaveLength(30);
-    expect(seedsOf(manifest, miner)).toEqual(miners.filter((other) => other !== miner));
+    expect(chooseSeeds(manifest, miner)).toEqual(miners.filter((other) => other !== miner));
   }
 });

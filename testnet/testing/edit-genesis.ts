@@ -12,8 +12,9 @@ export function editGenesis(dataDir: string, edit: (genesis: Genesis) => Genesis
 }
 
 /**
- * For a test that needs one particular order or reading in a block. Block times are exponential: the demo's 12 s window
- * has no block once in 400 times (e^-6), and a window of 24 s once in 160,000.
+ * Lengthens the order and reading windows by a step, for a test that needs one particular transaction in a block.
+ * Block times are exponential: the demo's 12 s window has no block once in 400 times (e^-6), and a window of 24 s
+ * once in 160,000.
  */
 export function withWideWindows(genesis: Genesis): Genesis {
   const { params } = genesis;

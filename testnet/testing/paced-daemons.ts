@@ -16,11 +16,14 @@ export interface PacedDaemons {
   startDaemon(dataDir: string): Promise<Daemon>;
   /** Runs the clock as fast as the daemons keep up, until the condition holds. */
   untilChain(...wait: Parameters<typeof untilChain>): Promise<void>;
-  /** For a command that waits for blocks itself. */
+  /** Runs the clock in real time, for a command that waits for blocks itself. */
   atRealSpeed<T>(work: () => Promise<T>): Promise<T>;
 }
 
-/** Call it at the top of a test file. The clock stands between waits, so no window closes while a command runs. */
+/**
+ * Starts a paced clock for daemons; call it at the top of a test file. The clock stands between waits, so no window
+ * closes while a command runs.
+ */
 export function paceDaemons(fullNodes: number): PacedDaemons {
   const startMs = Date.now() - HEAD_START_MS;
   const pacer = startPacer({

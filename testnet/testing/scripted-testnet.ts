@@ -84,7 +84,9 @@ function answerCalls({ addresses, nodes }: Pick<ScriptedTestnet, 'addresses' | '
 }
 
 /**
- * Lasts for the current test. n01 to n03 mine, n03 regulates, and n04 is a light node. Blocks are 2 s apart from time 0,
+ * Creates a scripted testnet that lasts for the current test.
+ *
+ * n01 to n03 mine, n03 regulates, and n04 is a light node. Blocks are 2 s apart from time 0,
  * so step `s` begins at height 12 + 6s, and is settled at 24 + 6s. All nodes are at height 40, with 30 final.
  */
 export function scriptTestnet(changes: Partial<Manifest> = {}): ScriptedTestnet {

@@ -14,7 +14,7 @@ export interface TestnetHome {
   remove(): Promise<void>;
 }
 
-/** Returns the testnet's folder. Commands of this process find no other testnet. */
+/** Keeps this process's commands within `home`, and returns the folder for its testnet. */
 function enterHome(home: string): string {
   process.env.XDG_STATE_HOME = join(home, 'state');
   process.env.XDG_DATA_HOME = join(home, 'data');

@@ -49,7 +49,10 @@ export function missingNames(
   });
 }
 
-/** An input that took a fixed set of words (`name=word`) may take any string; a result must keep its words. */
+/**
+ * Whether a current entry provides a released one. An input that took a fixed set of words (`name=word`) may take any
+ * string; a result must keep its words.
+ */
 export function coversEntry(now: string, before: string): boolean {
   return now === before || (!before.startsWith('result') && now === before.replace(/=.*/, ':string'));
 }

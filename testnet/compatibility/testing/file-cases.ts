@@ -60,7 +60,7 @@ function writeCommunity(dir: string, timeZone: string, members: object[]): strin
   return write(join(dir, 'community.json5'), JSON.stringify(file));
 }
 
-/** `pick` selects the amounts from the command's JSON. */
+/** Defines a case that runs one command; `pick` selects the amounts from its JSON. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON of several releases
 function defineCase(name: string, argv: string[], pick: (result: any) => unknown): FileCase {
   return {
@@ -216,7 +216,7 @@ function defineMeterFolder(
   );
 }
 
-function countDirs(parent: string): () => string {
+function createFolderNamer(parent: string): () => string {
   let count = 0;
   return () => join(parent, String(count++));
 }
@@ -225,7 +225,7 @@ function countDirs(parent: string): () => string {
 export function listOwnCases(dir: string): FileCase[] {
   for (const [name, bytes] of Object.entries(unzipSync(readFileSync(SAMPLES)))) write(join(dir, name), bytes);
 
-  const createDir = countDirs(dir);
+  const createDir = createFolderNamer(dir);
   const spring = join(dir, 'spring-lane');
   const defineBankCase = prepareBankCases(spring);
   const bankFiles = [
@@ -269,7 +269,7 @@ function keepDigest({ name, read }: FileCase): FileCase {
 
 /** The files in `WATTMESH_TEST_CASES`. Some belong to others, so only a digest of their amounts is kept. */
 export function listOutsideCases(cases: string, dir: string): FileCase[] {
-  const createDir = countDirs(dir);
+  const createDir = createFolderNamer(dir);
   const defineBankCase = prepareBankCases(createDir());
   const defineFolder = (folder: string, define: (name: string, path: string) => FileCase, pattern?: RegExp) =>
     listFiles(join(cases, folder), pattern).map((path) => define(`${folder}/${basename(path)}`, path));

@@ -9,7 +9,7 @@ import { BOOKKEEPER, CLOSED_MONTH, NEWCOMER } from './fixture.ts';
 import { type Answers, csvColumns, memberValues, presetOutputs } from './probes.ts';
 import type { Program } from './program.ts';
 
-/** Not the recorded broker, whose port may now belong to another program. */
+/** Replaces the recorded broker, whose port may now belong to another program. */
 export const OWN_BROKER = ['metering.broker=embedded'];
 const TARGET = `--data-dir ${BOOKKEEPER.dir}`;
 const CLOSED = `${BOOKKEEPER.dir}/billing/${CLOSED_MONTH}`;
@@ -93,7 +93,10 @@ async function founding(program: Program): Promise<Answers> {
   };
 }
 
-/** The newcomer's folder has no chain, and the terms that it saw before its admission. */
+/**
+ * Restores the backup, and starts the newcomer, whose folder has no chain but still holds the terms that it saw
+ * before its admission.
+ */
 async function backup(program: Program): Promise<Answers> {
   await program.run('data restore backup.json --data-dir restored');
   const { 'genesis.json': genesis } = digests(program, 'restored');

@@ -8,15 +8,18 @@ import type { Program } from './program.ts';
 
 export interface Network {
   start(...names: string[]): Promise<void>;
-  /** Also after restarts. Miners without a database must synchronise first, or they sign a second history. */
+  /**
+   * Makes the nodes mine, also after restarts. Miners without a database must synchronise first, or they sign a second
+   * history.
+   */
   mine(...names: string[]): Promise<void>;
   node(name: string): Daemon;
   kill(...names: string[]): Promise<void>;
 }
 
 /**
- * `names` are data folders. The nodes get new peer ids and admit only each other, so none dials a port from a recorded
- * address book.
+ * Prepares a network of the data folders in `names`. The nodes get new peer ids and admit only each other, so none
+ * dials a port from a recorded address book.
  */
 export function createNetwork(program: Program, names: readonly string[]): Network {
   const peerIds = names.map((name) => {

@@ -1,4 +1,7 @@
-/** Uses a fixture as its owner would. The recorder runs these probes with the release, the test with the current build. */
+/**
+ * Uses a fixture as its owner would. The recorder runs these probes with the release, the test with the current
+ * build.
+ */
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -99,7 +102,7 @@ export function follow<T>(
   });
 }
 
-/** The same, and starts the miner in `minerDir` as that peer. */
+/** Starts the miner in `minerDir`, and runs `use` once the follower has its tip. */
 export function withFollower<T>(
   program: Program,
   minerDir: string,
@@ -111,7 +114,7 @@ export function withFollower<T>(
   );
 }
 
-/** Alone first: with a peer, the node could replace lost headers unnoticed. */
+/** Reads the light node alone, and then connected: with a peer, it could replace lost headers unnoticed. */
 async function light(program: Program): Promise<Answers> {
   const alone = await program.withNode(LIGHT.dir, [], async ({ call, peerId }) => ({
     peerId,
@@ -125,7 +128,7 @@ async function light(program: Program): Promise<Answers> {
   return { values: { alone, connected } };
 }
 
-/** Without peers, so that nothing can be downloaded again. */
+/** Reads the node that joined from a checkpoint. It has no peers, so that nothing can be downloaded again. */
 async function joined(program: Program): Promise<Answers> {
   if (!existsSync(join(program.folder, JOINED.dir))) return {};
   return program.withNode(JOINED.dir, [], async (node) => {
@@ -141,7 +144,7 @@ async function joined(program: Program): Promise<Answers> {
   });
 }
 
-/** Leaves out what the node's agent has submitted since `untilMs`. */
+/** Lists the outbox entries accepted before `untilMs`. */
 async function listOutbox({ call }: Daemon, untilMs: number) {
   const entries = [];
   for (let after: number | null = 0; after !== null; ) {
@@ -152,7 +155,7 @@ async function listOutbox({ call }: Daemon, untilMs: number) {
   return entries.filter(({ acceptedMs }) => acceptedMs < untilMs);
 }
 
-/** Without peers or mining, so that every entry keeps its status. */
+/** Reads both outboxes without peers or mining, so that every entry keeps its status. */
 async function outbox(program: Program): Promise<Answers> {
   const list = (node: Daemon) => listOutbox(node, program.startMs);
   return {
@@ -280,7 +283,7 @@ async function studyNames(program: Program, folder: string, command: string): Pr
 
 let presetNames: Promise<Names> | undefined;
 
-/** These runs read nothing from a fixture, so a process makes them once for all releases. */
+/** Lists the fields and columns of two preset runs. They read no fixture, so all releases share them. */
 export async function presetOutputs(program: Program): Promise<Answers> {
   presetNames ??= (async () => ({
     ...(await studyNames(program, 'full', 'simulate run --seed 1')),

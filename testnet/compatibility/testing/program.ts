@@ -39,7 +39,7 @@ export function clockOption(nowMs: number): string {
   return `--import=data:text/javascript,${encodeURIComponent(source)}`;
 }
 
-/** `checkout` must be built. */
+/** Wraps the commands of a built checkout, with a wall clock that starts at `nowMs`. */
 export function createProgram(checkout: string, folder: string, nowMs: number): Program {
   const offsetMs = nowMs - Date.now();
   const env = {

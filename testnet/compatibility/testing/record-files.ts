@@ -81,7 +81,7 @@ async function loadProgram(checkout: string): Promise<Program> {
   };
 }
 
-/** Keeps what is recorded already, because a release never changes. */
+/** Records the release's results for the cases that have none yet. */
 async function recordRelease(checkout: string, dir: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
   const path = join(RECORDS, `${version}.json`);

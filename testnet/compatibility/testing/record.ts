@@ -91,7 +91,10 @@ async function writeOutboxes(program: Program): Promise<void> {
   await program.withNode(MINER.dir, [], (node) => order(node, 200));
 }
 
-/** This restart also moves the miner's data into LevelDB tables; the light node's stays in write-ahead logs. */
+/**
+ * Writes proofs and an audit file. The restart also moves the miner's data into LevelDB tables; the light node's
+ * stays in write-ahead logs.
+ */
 async function writeProofs(program: Program): Promise<void> {
   const target = `--data-dir ${MINER.dir}`;
   await program.withNode(MINER.dir, [], async ({ call }) => {
@@ -125,7 +128,7 @@ async function writeJoined(program: Program): Promise<void> {
   rmSync(path(source.dir), { recursive: true });
 }
 
-/** Covers both key derivation functions. */
+/** Writes encrypted keys and a backup, using both key derivation functions. */
 async function writeKeys(program: Program): Promise<void> {
   writeFileSync(join(program.folder, PASSWORD_FILE), 'public fixture password\n', { mode: 0o600 });
   cpSync(join(program.folder, 'net/nodes/n02'), join(program.folder, BACKED_UP.dir), {
@@ -210,7 +213,7 @@ function saveFiles(folder: string, runDir: string, run: Pick<Release, 'command' 
   writeFileSync(join(out, 'files.zip'), archive(folder, runDir, checkout));
 }
 
-/** One file serves for all releases only while each replacement implies the file before it. */
+/** Replaces `surface.json`, provided that this release keeps every name in it. */
 async function replaceSurface(): Promise<void> {
   const surface = await readSurface(checkout);
   const breaks = listBreaks(JSON.parse(readFileSync(SURFACE, 'utf8')), surface);

@@ -67,7 +67,10 @@ function book({ amounts }: Entry, item: string, amount: number): void {
   if (amount !== 0) amounts.set(item, (amounts.get(item) ?? 0) + amount);
 }
 
-/** A step without a reading repeats the largest import at that hour; the next reading refunds and replaces it. */
+/**
+ * Opens a member's entry with its metered energy. A step without a reading repeats the largest import at that hour;
+ * the next reading refunds and replaces it.
+ */
 function meter({ member, energy, reportedSteps }: Household, step: number, earlier: Entry[]): Entry {
   const entry: Entry = {
     member,
@@ -153,7 +156,7 @@ function charge(exact: Entry[]): void {
   for (const [n, entry] of exact.entries()) book(entry, 'charges: sharing', -charged[n]! * SHARING_CHARGE);
 }
 
-/** Against buying and selling the same energy at the supplier's prices. */
+/** A step's saving against buying and selling the same energy at the supplier's prices. */
 function saving(entry: Entry): number {
   const wh = netImport(entry);
   return entry.metering === 'exact'
@@ -196,7 +199,10 @@ function relieve(exact: Entry[], trades: AgreedTrade[], history: (member: string
   }
 }
 
-/** `households` are in the order of their member numbers, and `trades` in that of the chain. */
+/**
+ * Settles every step before `untilStep`. `households` are in the order of their member numbers, and `trades` in that
+ * of the chain.
+ */
 export function expectedEntries(households: Household[], trades: AgreedTrade[], untilStep: number): Entry[] {
   const all: Entry[] = [];
   const history = (member: string) => all.filter((entry) => entry.member === member);

@@ -23,7 +23,7 @@ table inet filter {
   chain prerouting { type nat hook prerouting priority -100; jump prerouting_miniupnpd; }
 }`;
 
-/** `settings` are lines of its configuration. Returns the function that stops it. */
+/** Starts miniupnpd with further lines of configuration. Returns the function that stops it. */
 export async function startUpnp(
   dir: string,
   router: Machine,

@@ -126,7 +126,7 @@ async function plugIn(provider: Machine, machine: Machine, addresses: readonly s
   await machine.shell('ip link set wan up');
 }
 
-/** The home's line has no IPv6. */
+/** Connects a home through a NAT router, without IPv6. */
 async function putBehind(router: Machine, home: Machine): Promise<void> {
   await home.shell('echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6');
   await router.shell(`
@@ -142,7 +142,7 @@ async function putBehind(router: Machine, home: Machine): Promise<void> {
     ip route add default via ${LAN.router}`);
 }
 
-/** Packets are dropped where they arrive, because a sender's own firewall would report the loss to its socket. */
+/** Drops the matching packets where they arrive, because a sender's own firewall would report the loss to its socket. */
 async function dropArriving(host: Machine, matches: readonly string[]): Promise<void> {
   const rules = matches.map((match) => `iifname "wan" ${match} drop;`).join(' ');
   await host.shell(`echo '
@@ -152,7 +152,10 @@ async function dropArriving(host: Machine, matches: readonly string[]): Promise<
     }' | nft -f -`);
 }
 
-/** `names` lists the addresses of each host name. Call `close` also after a failure. */
+/**
+ * Creates an isolated network with a name server. `names` lists the addresses of each host name. Call `close` also
+ * after a failure.
+ */
 export function createInternet(dir: string, names: Record<string, string[]>) {
   const lab: Lab = { dir, children: [] };
   const hosts: Machine[] = [];

@@ -69,7 +69,10 @@ export async function openLab(context: TestContext, names: Record<string, string
   return { dir, internet };
 }
 
-/** Founder `n` announces `addresses[n]`, if there is one. Every third has solar panels, under the midnight sun. */
+/**
+ * Founds a community of ten. Founder `n` announces `addresses[n]`, if there is one. Every third has solar panels,
+ * under the midnight sun.
+ */
 export async function foundCommunity(
   dir: string,
   addresses: string[],

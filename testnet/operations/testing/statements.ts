@@ -21,10 +21,12 @@ const [KILLED, LEAVER, NODELESS, JOINER] = ['p-0007', 'p-0009', 'p-0010', 'p-001
 const money = (cents: number) => (cents / 100).toFixed(2);
 
 /**
+ * Computes the expected ledger entries and invoices from what the meters published.
+ *
  * Takes from the chain only the agreed trades and the timing: when a membership began or ended, and which steps had a
  * reading. `connectedStep` is the step from which the joiner's node received its meter.
  */
-export function calculate(dir: string, blocks: Block[], connectedStep: number) {
+export function computeExpectedBills(dir: string, blocks: Block[], connectedStep: number) {
   const receipts = blocks.map((block) => block.receipts!);
   const actions = receipts.flatMap((receipt) => receipt.actions);
   const stepOf = (kind: string, member: string) =>

@@ -17,7 +17,7 @@ import {
 } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, livingSupervisor } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
-import { downLine } from '../../../../testnet/run/run.ts';
+import { describeStop } from '../../../../testnet/run/run.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -100,7 +100,7 @@ async function stopAndReport(dir: string, isLast: boolean): Promise<void> {
 
   const isComplete = result.left.length === 0 && result.busyPorts.length === 0;
   const outcome = state === 'stopped' ? 'Nothing was running' : 'Stopped the testnet';
-  printLine(isLast || !isComplete ? downLine(result) : `${outcome} in ${dir}`);
+  printLine(isLast || !isComplete ? describeStop(result) : `${outcome} in ${dir}`);
   if (isComplete) return;
 
   throw new WattmeshError({

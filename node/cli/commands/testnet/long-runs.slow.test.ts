@@ -181,5 +181,5 @@ it.each([
   [{ killed: 1 }, /^Stopped .*1 needed SIGKILL.*nothing left/],
   [{ stopped: 1, left: [{ pid: 7 }] }, /still running: pid 7$/],
 ])('the shutdown %j is reported', (result, line) => {
-  expect(local.downLine({ stopped: 0, killed: 0, left: [], busyPorts: [], ...result })).toMatch(line);
+  expect(local.describeStop({ stopped: 0, killed: 0, left: [], busyPorts: [], ...result })).toMatch(line);
 });

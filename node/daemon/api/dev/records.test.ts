@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { askPolicyReport, ranOnly } from '../../../../testnet/run/policy.ts';
-import { configOf, keysOf } from '../../../../testnet/setup/folders.ts';
+import { askPolicyReport, wasDecidedByFile } from '../../../../testnet/run/policy.ts';
+import { buildNodeConfig, deriveNodeKeys } from '../../../../testnet/setup/folders.ts';
 import { createManifest } from '../../../inputs/community/manifest.ts';
 import { writeTestnetFile } from '../../../inputs/community/testnet-file.ts';
 import { openJournal } from '../../testnet-support/journal.ts';
@@ -22,7 +22,7 @@ function createNode({ hasFile = true, membersOnly = false, lab = null as string 
   const urls = manifest.nodes.map(({ name }) => `http://${name}:8645`);
   if (hasFile) writeTestnetFile(dataDir, node, { manifest, urls, metersUrl: null });
 
-  const config = { ...configOf(manifest, node, []), feeds: { seed: '1' }, dev: false, lab };
+  const config = { ...buildNodeConfig(manifest, node, []), feeds: { seed: '1' }, dev: false, lab };
   const core = {
     chain: { rules: { genesis: { membersOnly } } },
     stats: () => ({ blocksMined: 1, blocksStale: 0 }),
@@ -54,7 +54,7 @@ it('a testnet node serves its records without a key, and injects no faults', asy
   const { handlers, askAll } = createNode();
   const served = JSON.stringify(await Promise.all(askAll()));
   expect(served).toContain('http://n12:8645');
-  for (const key of Object.values(keysOf(manifest, node))) if (key) expect(served).not.toContain(key);
+  for (const key of Object.values(deriveNodeKeys(manifest, node))) if (key) expect(served).not.toContain(key);
 
   const heal = handlers.lab_act({ verb: 'heal', oneWay: false, wait: false }, context);
   await expect(heal).rejects.toMatchObject({ code: 'LAB_DISABLED' });
@@ -95,7 +95,7 @@ it('tells whether one version of the policy file decided the reported steps', as
     writeFileSync(path, text);
     const addresses = manifest.nodes.map(({ name }) => ({ name, url: '' }));
     const call = async () => handlers.lab_getPolicyResults({ steps }, context);
-    return ranOnly({ testnet: { manifest }, addresses, steps }, path, () => call as never);
+    return wasDecidedByFile({ testnet: { manifest }, addresses, steps }, path, () => call as never);
   };
   expect(await check('abc', 2)).toBe(true);
   expect(await check('abc', 3)).toBe(false);

@@ -46,7 +46,7 @@ export async function startCluster(): Promise<TestCluster> {
       return String((error as { stderr?: Buffer }).stderr);
     }
   };
-  const options = await optionsIn(home);
+  const options = await prepareOptions(home);
   try {
     start('etcd', options.etcd);
     start('kube-apiserver', options.api);
@@ -60,13 +60,13 @@ export async function startCluster(): Promise<TestCluster> {
 }
 
 /** Writes the programs' input files to `home` and returns their options, with paths relative to it. */
-async function optionsIn(home: string): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
+async function prepareOptions(home: string): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
   const url = async () => `http://127.0.0.1:${await freePort()}`;
   const [store, peers, port] = [await url(), await url(), String(await freePort())];
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   writeFileSync(join(home, 'key.pem'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
   writeFileSync(join(home, 'tokens.csv'), 'test,admin,1,system:masters\n');
-  writeFileSync(join(home, 'config'), JSON.stringify(configOf(`https://127.0.0.1:${port}`)));
+  writeFileSync(join(home, 'config'), JSON.stringify(buildKubeconfig(`https://127.0.0.1:${port}`)));
   const served = { 'bind-address': '127.0.0.1', 'cert-dir': 'tls' };
   return {
     etcd: {
@@ -99,7 +99,7 @@ async function optionsIn(home: string): Promise<Record<'etcd' | 'api' | 'manager
   };
 }
 
-function configOf(server: string): object {
+function buildKubeconfig(server: string): object {
   return {
     apiVersion: 'v1',
     kind: 'Config',
