@@ -240,7 +240,12 @@ describe('down', () => {
 describe('run', () => {
   function skipTrading() {
     vi.spyOn(results, 'awaitRecovery').mockResolvedValue({});
-    vi.spyOn(results, 'concludeRun').mockResolvedValue({ preset: 'demo', nodes: [], outcome: null, checks: [] });
+    vi.spyOn(results, 'concludeRun').mockResolvedValue({
+      preset: 'demo',
+      nodes: [],
+      outcome: null,
+      checks: [],
+    });
     return vi.spyOn(watch, 'watchUntilFinal').mockResolvedValue({});
   }
 
@@ -259,7 +264,9 @@ describe('run', () => {
       { role: 'light', count: 1, processes: 1 },
       { role: 'homes', count: 2, processes: 1 },
     ];
-    expect(results.concludeRun.mock.calls).toMatchObject([[{ steps: 3 }, { wasLaunched: true, usage: { roles } }]]);
+    expect(results.concludeRun.mock.calls).toMatchObject([
+      [{ steps: 3 }, { wasLaunched: true, usage: { roles } }],
+    ]);
 
     expect([fakes.readCalls('mining_stop'), listAlive()]).toEqual([{ n01: {} }, []]);
     expect(readClock(dir)).toBeGreaterThanOrEqual(timeMs);

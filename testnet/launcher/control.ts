@@ -43,7 +43,7 @@ const SLOT_LIMIT_MS = 120_000;
 /** This many nodes stop within one grace period. */
 const NODES_PER_GRACE = 50;
 
-export function notRunning(name: string): WattmeshError {
+export function notRunningError(name: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_NOT_RUNNING',
     message: `node ${name} is not running`,
@@ -65,7 +65,7 @@ export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
 export function adminCall(testnet: Testnet, name: string): RpcCall {
   const root = nodeFolder(testnet.dir, name);
   const running = readRunningFile(root);
-  if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunning(name);
+  if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunningError(name);
   return callOf({ url: running.url, token: readToken(root) });
 }
 
@@ -74,7 +74,7 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
   const root = nodeFolder(testnet.dir, name);
   const record = readNodeProcess(testnet.dir, name);
   const running = readRunningFile(root);
-  if (record === null || running === null) throw notRunning(name);
+  if (record === null || running === null) throw notRunningError(name);
 
   await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
   const endMs = performance.now() + END_LIMIT_MS;
@@ -96,7 +96,7 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
   if (sharersOf(testnet, name).length > 0) return stopSharedNode(testnet, name);
 
   const record = readNodeProcess(testnet.dir, name);
-  if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunning(name);
+  if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunningError(name);
   await waitForExit([record], record.slot === undefined ? KILL_LIMIT_MS : SLOT_LIMIT_MS);
   return record;
 }
@@ -133,8 +133,12 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
 }
 
 /** Restarts a stopped node with the same identity. Throws NODE_UNKNOWN, NODE_RUNNING, PORT_BUSY, NODE_CRASHED. */
-export async function startDownNode(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
-  if (name === METERS) return startDownMeters(testnet, options);
+export async function startStoppedNode(
+  testnet: Testnet,
+  name: string,
+  options: StartOptions,
+): Promise<string> {
+  if (name === METERS) return startStoppedMeters(testnet, options);
   const node = requireNode(testnet, name);
   if (runningNodes(testnet.dir, testnet.manifest).has(name)) {
     throw new WattmeshError({
@@ -156,7 +160,7 @@ export async function startDownNode(testnet: Testnet, name: string, options: Sta
 }
 
 /** Restarts the meter simulator; returns its output folder. */
-async function startDownMeters(testnet: Testnet, options: StartOptions): Promise<string> {
+async function startStoppedMeters(testnet: Testnet, options: StartOptions): Promise<string> {
   const { dir, manifest } = testnet;
   if (!options.bound && livingSupervisor(dir) !== null) {
     requestStart(dir, METERS);

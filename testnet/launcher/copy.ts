@@ -61,7 +61,7 @@ async function moveToFreePorts(manifest: Manifest): Promise<Manifest> {
   return { ...manifest, nodes };
 }
 
-function damaged({ name }: ManifestNode): WattmeshError {
+function damagedStoreError({ name }: ManifestNode): WattmeshError {
   return new WattmeshError({
     code: 'STORE_RECORD_DAMAGED',
     message: `the database of node ${name} is damaged`,
@@ -86,7 +86,7 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
     const store = await openLevelStore(path, { log: { info: () => {}, warn: () => {} } });
     try {
       // Opening a store drops its damaged records, which the node could then no longer notice.
-      if (store.losses.length > 0) throw damaged(node);
+      if (store.losses.length > 0) throw damagedStoreError(node);
       await store.write([{ type: 'del', key: addressesKey() }], { sync: false });
     } finally {
       await store.close();
@@ -95,7 +95,9 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
 }
 
 /**
- * Leaves `from` unchanged. With `only`, the other nodes keep just their JSON files, and cannot run. Throws TESTNET_MISSING,
+ * Copies a stopped testnet, and moves the copy to free ports.
+ *
+ * With `only`, the other nodes keep just their JSON files, and cannot run. Throws TESTNET_MISSING,
  * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY.
  */
 export async function copyTestnet(from: string, to: string, only?: string): Promise<Testnet> {

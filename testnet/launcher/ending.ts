@@ -34,7 +34,7 @@ interface StoppedNode {
   readonly finalityDepth: number;
 }
 
-/** The chain is worth seeing even if its summary is damaged, so that only gives a note. */
+/** Reads the run's summary; null if there is none. A damaged one only gives a note, so that the chain is still shown. */
 function readSummary(dir: string, onNote: (text: string) => void): Summary | null {
   const path = join(dir, 'summary.json');
   if (!existsSync(path)) return null;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { backdate, scheduled } from './first-start.ts';
+import { backdate, scheduleGenesis } from './first-start.ts';
 
 const NOW_MS = 10_000_000;
 const MANIFEST = createManifest({ preset: 'demo', seed: '7', timeMs: 0, portBase: 1, miners: 1, members: 2 });
@@ -14,7 +14,7 @@ it.each([
   [12_000, 0],
   [12_001, 1],
 ])('a start of %i ms puts the genesis %i ms ahead', (startMs, aheadMs) => {
-  expect(scheduled(MANIFEST, startMs).timeMs).toBe(NOW_MS + aheadMs);
+  expect(scheduleGenesis(MANIFEST, startMs).timeMs).toBe(NOW_MS + aheadMs);
 });
 
 // A run takes 66 s, and 12 s for each step.

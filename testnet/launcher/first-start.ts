@@ -48,7 +48,7 @@ function expectedStartMs(manifest: Manifest): number {
 }
 
 /** The manifest with the earliest genesis time, not in the past, that allows `startMs` from now to get ready. */
-export function scheduled(manifest: Manifest, startMs = expectedStartMs(manifest)): Manifest {
+export function scheduleGenesis(manifest: Manifest, startMs = expectedStartMs(manifest)): Manifest {
   return { ...manifest, timeMs: Date.now() + Math.max(0, Math.ceil(startMs) - graceMs(manifest)) };
 }
 
@@ -105,7 +105,7 @@ export async function releaseMiners(
   );
 }
 
-/** Nothing of an abandoned start is kept, so its processes need no time to shut down. */
+/** Kills the processes of an abandoned start. Nothing of it is kept, so they need no time to shut down. */
 async function killAll({ dir, manifest }: Testnet): Promise<void> {
   const meters = runningMeters(dir);
   await stopProcesses([...(meters === null ? [] : [meters]), ...runningNodes(dir, manifest).values()], 0);
@@ -147,7 +147,7 @@ export async function startFirstTime(
     restoreFolders();
 
     beganMs = performance.now();
-    testnet.manifest = scheduled(testnet.manifest, RETRY_MARGIN * tookMs);
+    testnet.manifest = scheduleGenesis(testnet.manifest, RETRY_MARGIN * tookMs);
     writeGenesis(testnet.dir, testnet.manifest);
     ports = await holdPorts(testnet.manifest.nodes.flatMap(portsOf));
   }

@@ -20,7 +20,7 @@ function isNodeRunning(dir: string, name: string): boolean {
   return (record !== null && isRunning(record)) || findHandStarted(dir, name) !== null;
 }
 
-/** Reads no manifest, so that a damaged one hides no process. */
+/** Finds out what runs in a testnet's folder. It reads no manifest, so that a damaged one hides no process. */
 export function inspectTestnet(dir: string): ListedTestnet {
   const names = listFolder(join(dir, 'nodes'));
   const nodesRunning = names.filter((name) => isNodeRunning(dir, name)).length;
@@ -34,7 +34,7 @@ export function listTestnets(): ListedTestnet[] {
   return listTestnetFolders().map(inspectTestnet);
 }
 
-/** Follows no links. A running node may delete files meanwhile. */
+/** Sums the sizes of all files below a path, without following links. A running node may delete files meanwhile. */
 export function measureBytes(path: string): number {
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory()) return stats?.size ?? 0;

@@ -11,7 +11,7 @@ import { IS_WINDOWS } from '../../node/platform/util/testing/platform.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { isPortFree, reservePorts } from '../setup/ports.ts';
 import { REPORT_CONNECTED, writeFakeNode } from '../testing/fake-node.ts';
-import { killNode, startDownNode, stopTestnet } from './control.ts';
+import { killNode, startStoppedNode, stopTestnet } from './control.ts';
 import type { StartOptions } from './launcher.ts';
 import { birthOf, isRunning, signalProcess } from './processes.ts';
 import { readNodeProcess, runningNodes, type Testnet, writeNodeProcess } from './state.ts';
@@ -91,9 +91,9 @@ describe('the launcher', () => {
     await killNode(opened.testnet, 'n03');
     expect((await testnetStatus(opened.testnet)).nodes[2]).toMatchObject({ state: 'down', pid: null });
     await expect(killNode(opened.testnet, 'n03')).rejects.toMatchObject({ code: 'NODE_NOT_RUNNING' });
-    const url = await startDownNode(opened.testnet, 'n03', options);
+    const url = await startStoppedNode(opened.testnet, 'n03', options);
     expect(url).toBe(nodes[2]!.rpc);
-    await expect(startDownNode(opened.testnet, 'n03', options)).rejects.toMatchObject({
+    await expect(startStoppedNode(opened.testnet, 'n03', options)).rejects.toMatchObject({
       code: 'NODE_RUNNING',
     });
     await expect(killNode(opened.testnet, 'n99')).rejects.toMatchObject({ code: 'NODE_UNKNOWN' });

@@ -62,7 +62,7 @@ export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
   writePointer(pointerPath(env), dir);
 }
 
-/** Call it before the testnet's folder is deleted. */
+/** Removes a testnet from the register. Call it before its folder is deleted. */
 export function forgetTestnet(dir: string): void {
   const recent = currentTestnet();
   if (recent !== null && resolveLinks(recent) === resolveLinks(dir)) rmSync(pointerPath(), { force: true });

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createLineReader, formatLogLine, matchesFilter, parseLogLine, tailOf } from './log-lines.ts';
+import { createLineReader, formatLogLine, matchesFilter, parseLogLine, readLogTail } from './log-lines.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -84,7 +84,7 @@ describe('a growing file', () => {
     const [log, output] = [join(dir, 'node.log'), join(dir, 'output.log')];
     writeFileSync(log, Array.from({ length: 5 }, (_, i) => `{"level":30,"time":1,"msg":"m${i}"}\n`).join(''));
     writeFileSync(output, 'boom\n');
-    const tail = tailOf('n01', [log, output, join(dir, 'none')], 3);
+    const tail = readLogTail('n01', [log, output, join(dir, 'none')], 3);
     expect(tail).toHaveLength(3);
     expect(tail[0]).toContain('m3');
     expect(tail[2]).toContain('boom');

@@ -14,16 +14,16 @@ export interface LogLine {
 }
 
 /** Keys omitted from the fields of merged logs. */
-const DULL = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'name', 'node', 'v']);
+const OMITTED_KEYS = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'name', 'node', 'v']);
 const CHUNK_BYTES = 65_536;
 
-/** pino counts levels in tens: 10 trace to 60 fatal. */
-function levelOf(value: unknown): LogLevel {
+/** Reads a level by name or number. pino counts levels in tens: 10 trace to 60 fatal. */
+function parseLevel(value: unknown): LogLevel {
   if (typeof value === 'number') return LOG_LEVELS[Math.min(Math.max(Math.floor(value / 10) - 1, 0), 5)]!;
   return LOG_LEVELS.find((level) => level === value) ?? 'info';
 }
 
-function timeOf(value: unknown): number {
+function parseTimeMs(value: unknown): number {
   const ms = typeof value === 'string' ? Date.parse(value) : value;
   return typeof ms === 'number' && Number.isFinite(ms) ? ms : 0;
 }
@@ -32,7 +32,7 @@ function timeOf(value: unknown): number {
 const PLAIN_INFO = /^(?:(?:[a-z]\d+: )?waiting |\d+ meters? from |\d+ readings, )/;
 const PLAIN_WARNING = /^(?:warning|connection closed|feeder|p-\d+): /;
 
-/** Unknown text, such as crash output, is an error. */
+/** Gives a plain line its level. Unknown text, such as crash output, is an error. */
 function classifyText(text: string): LogLevel {
   if (PLAIN_INFO.test(text)) return 'info';
   return PLAIN_WARNING.test(text) ? 'warn' : 'error';
@@ -44,9 +44,9 @@ export function parseLogLine(node: string, text: string): LogLine {
     const record = JSON.parse(text) as Record<string, unknown>;
     if (typeof record !== 'object' || record === null || Array.isArray(record)) throw new TypeError(text);
 
-    const fields = Object.fromEntries(Object.entries(record).filter(([key]) => !DULL.has(key)));
+    const fields = Object.fromEntries(Object.entries(record).filter(([key]) => !OMITTED_KEYS.has(key)));
     const message = typeof record.msg === 'string' ? record.msg : '';
-    return { node, timeMs: timeOf(record.time), level: levelOf(record.level), message, fields };
+    return { node, timeMs: parseTimeMs(record.time), level: parseLevel(record.level), message, fields };
   } catch {
     return { node, timeMs: 0, level: classifyText(text), message: text, fields: {} };
   }
@@ -140,7 +140,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
 }
 
 /** The last lines of a node's log and process output, formatted, oldest first. */
-export function tailOf(node: string, paths: readonly string[], count: number): string[] {
+export function readLogTail(node: string, paths: readonly string[], count: number): string[] {
   const lines = paths.flatMap((path) => createLineReader(path, 262_144).read().slice(-count));
   return lines.slice(-count).map((text) => formatLogLine(parseLogLine(node, text)));
 }

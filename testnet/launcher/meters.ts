@@ -7,14 +7,14 @@ import { clearStopMark } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
-import { tailOf } from './log-lines.ts';
+import { readLogTail } from './log-lines.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
 
 const POLL_MS = 50;
 const CRASH_LINES = 5;
 
-/** The process, if it runs. */
+/** The meters' process; null if it does not run. */
 export function runningMeters(dir: string): ProcessRecord | null {
   const record = readNodeProcess(dir, METERS);
   return record !== null && isRunning(record) ? record : null;
@@ -24,7 +24,7 @@ export function hasMeters({ nodes }: Testnet['manifest']): boolean {
   return nodes.some(({ mqttPort, meter }) => mqttPort !== null && meter === undefined);
 }
 
-/** Starts it, unless it runs or no node of the testnet reads a simulated meter. */
+/** Starts the meters' process, unless it runs or no node of the testnet reads a simulated meter. */
 export async function startMeters(
   { dir, manifest }: Testnet,
   options: Pick<StartOptions, 'nodeScript' | 'bound' | 'pacer' | 'singleProcess'>,
@@ -74,7 +74,10 @@ export async function waitForMeters(
         code: 'TESTNET_NOT_READY',
         message: `the simulated meters ${problem}`,
         remedy: `read their log: ${join(folder, 'output.log')}`,
-        details: { laggards: [METERS], logLines: tailOf(METERS, [join(folder, 'output.log')], CRASH_LINES) },
+        details: {
+          laggards: [METERS],
+          logLines: readLogTail(METERS, [join(folder, 'output.log')], CRASH_LINES),
+        },
       });
     }
 

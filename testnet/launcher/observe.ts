@@ -58,7 +58,7 @@ export function nodeCall(address: { url: string }): RpcCall {
   return callOf({ url: address.url, timeoutMs: ANSWER_LIMIT_MS });
 }
 
-function resultOf<T>(outcome: CallOutcome<T>): T {
+function unwrapOutcome<T>(outcome: CallOutcome<T>): T {
   if (outcome.ok) return outcome.result;
   throw outcome.error;
 }
@@ -71,7 +71,11 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       { method: 'net_peers' },
       { method: 'mining_getInfo' },
     ]);
-    const [info, peers, mining] = [resultOf(answers[0]), resultOf(answers[1]), resultOf(answers[2])];
+    const [info, peers, mining] = [
+      unwrapOutcome(answers[0]),
+      unwrapOutcome(answers[1]),
+      unwrapOutcome(answers[2]),
+    ];
 
     const up = {
       height: info.height,
@@ -90,8 +94,8 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
   }
 }
 
-/** The most recently cleared step is the one in delivery. */
-async function lastPrices(call: RpcCall, step: number): Promise<CommunityView['prices']> {
+/** Asks for the prices of the step in delivery, which was cleared last; null if it has none. */
+async function askZonePrices(call: RpcCall, step: number): Promise<CommunityView['prices']> {
   if (step < 0) return null;
   const state = await call('market_getStep', { step });
   if (!state.cleared || state.zonePrices.length === 0) return null;
@@ -100,7 +104,7 @@ async function lastPrices(call: RpcCall, step: number): Promise<CommunityView['p
 
 async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Promise<CommunityView | null> {
   try {
-    const [kpis, prices] = await Promise.all([call('community_getKpis', {}), lastPrices(call, info.step)]);
+    const [kpis, prices] = await Promise.all([call('community_getKpis', {}), askZonePrices(call, info.step)]);
     const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = kpis.energy;
 
     return {

@@ -39,7 +39,7 @@ function chooseNode(testnet: Testnet, name: string | undefined): ManifestNode {
   );
 }
 
-/** The copy neither mines nor dials, and needs none of the files outside the testnet's folder. */
+/** Configures the copy so that it neither mines nor dials, and needs none of the files outside the testnet's folder. */
 function configureReview(root: string): void {
   const path = dataFolder(root).config;
   const { policyFile, homePage, ...config } = readJsonFile(path, NodeConfig);

@@ -9,7 +9,7 @@ import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { Testnet } from './state.ts';
 
-function invalid(option: string, cause: string): WattmeshError {
+function invalidMeterError(option: string, cause: string): WattmeshError {
   return usageError(
     `--meter ${option}: ${cause}`,
     'use --meter NODE=PAYLOAD[:DEVICE] once per node, for example --meter n03=tasmota:kitchen',
@@ -22,17 +22,19 @@ export function withOwnMeters(manifest: Manifest, options: readonly string[]): M
   const seen = new Set<string>();
   for (const option of options) {
     const [, name, payload, device = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(option) ?? [];
-    if (name === undefined || payload === undefined) throw invalid(option, 'expected NODE=PAYLOAD');
+    if (name === undefined || payload === undefined) throw invalidMeterError(option, 'expected NODE=PAYLOAD');
 
     const node = nodes.find((candidate) => candidate.name === name);
-    if (node === undefined || node.member === null) throw invalid(option, `unknown member node ${name}`);
-    if (!node.roles.includes('prosumer')) throw invalid(option, `${name} only mines and has no household`);
-    if (seen.has(name)) throw invalid(option, `${name} already has a meter`);
+    if (node === undefined || node.member === null)
+      throw invalidMeterError(option, `unknown member node ${name}`);
+    if (!node.roles.includes('prosumer'))
+      throw invalidMeterError(option, `${name} only mines and has no household`);
+    if (seen.has(name)) throw invalidMeterError(option, `${name} already has a meter`);
     seen.add(name);
 
     node.meter = { id: accountName(node.member), payload, device };
     const issue = MeterConfig.safeParse(node.meter).error?.issues[0];
-    if (issue !== undefined) throw invalid(option, `${issue.path.join('.')}: ${issue.message}`);
+    if (issue !== undefined) throw invalidMeterError(option, `${issue.path.join('.')}: ${issue.message}`);
   }
 
   return { ...manifest, nodes };

@@ -39,7 +39,7 @@ export interface PacerOptions {
 export interface Pacer {
   /** Paces a process that was started with an IPC channel, until it exits. */
   attach(child: ChildProcess): void;
-  /** 0 stops the clock. */
+  /** Limits chain time per real time; 0 stops the clock. */
   setMaxRate(rate: number): void;
   /** Miners build no block above this height; undefined: no limit. It reaches them with the next pace. */
   setLastHeight(height: number | undefined): void;
@@ -81,7 +81,7 @@ function takeReport(follower: Follower, report: PaceReport | null): void {
   follower.onReport = null;
 }
 
-/** Resolves with null if the process exits or stays silent. */
+/** Sends a pace and awaits the process's report; null if it exits or stays silent. */
 function sendPace(
   follower: Follower,
   message: PaceMessage,

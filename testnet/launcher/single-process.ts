@@ -17,7 +17,7 @@ export interface SingleProcess {
   stop(graceMs: number): Promise<void>;
 }
 
-/** Throws USAGE. */
+/** Throws USAGE if this version of Node.js cannot run the jumping clock. */
 export function requireJumpingClock(): void {
   if (countIoEvents() !== undefined) return;
   throw usageError(

@@ -30,7 +30,7 @@ export type TestnetState = z.infer<typeof TestnetState>;
 const NodeProcess = z.object({ ...Process.shape, slot: z.string().optional(), startedMs: z.int() });
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
-/** Null if the record is missing or invalid, or was copied from another testnet's folder. */
+/** Reads a state file; null if it is missing or invalid, or was copied from another testnet's folder. */
 function readRecord<T>(dir: string, path: string, schema: z.ZodType<T>): T | null {
   try {
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
@@ -87,7 +87,7 @@ export function livingSupervisor(dir: string): ProcessRecord | null {
   return supervisor !== null && isRunning(supervisor) ? supervisor : null;
 }
 
-/** A supervisor may live on after its testnet, and a later `down` must not end it. */
+/** Clears the supervisor's record. It may outlive its testnet, and a later `down` must not end it. */
 export function forgetSupervisor(dir: string): void {
   const state = readState(dir);
   if (state?.supervisor) writeState(dir, { ...state, supervisor: null });

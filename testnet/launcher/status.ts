@@ -46,7 +46,7 @@ function inspectMeters(dir: string): TestnetStatus['meters'] {
   return { state: readProcessState(pid) === 'paused' ? 'paused' : 'up', pid };
 }
 
-/** A supervisor completes its own start, and its meters end with the last step. */
+/** Reports an incomplete start or stopped meters, unless a supervisor looks after them. */
 function describeUnattended(dir: string, meters: TestnetStatus['meters']): string[] {
   if (livingSupervisor(dir) !== null) return [];
 

@@ -6,7 +6,7 @@ import { readRunningFile, readToken } from '../../node/inputs/config/running-fil
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type ProcessRecord, type StopResult, stopProcesses, waitForExit } from './processes.ts';
 
-/** False if the node of this data folder is not running. */
+/** Asks the node of a data folder to shut down, over RPC; false if it is not running. */
 export async function requestShutdown(root: string, { pid }: ProcessRecord): Promise<boolean> {
   const running = readRunningFile(root);
   if (running?.pid !== pid) return false;

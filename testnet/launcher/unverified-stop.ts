@@ -21,7 +21,7 @@ function legacyRecord(dir: string, name: string): ProcessRecord | null {
   return START_TIME.test(record.birth) && pidExists(record) ? record : null;
 }
 
-/** A node that was started by hand has a running file, but no process record with its pid. */
+/** Finds a node that was started by hand: it has a running file, but no process record with its pid. */
 export function findHandStarted(dir: string, name: string): ProcessRecord | null {
   const pid = readRunningFile(nodeFolder(dir, name))?.pid;
   if (pid === undefined || pid === readNodeProcess(dir, name)?.pid) return null;
@@ -30,7 +30,10 @@ export function findHandStarted(dir: string, name: string): ProcessRecord | null
   return pidExists(record) ? record : null;
 }
 
-/** The meter simulator has no RPC server; if it outlives the nodes, it is reported in `left`. */
+/**
+ * Shuts these nodes down over RPC. The meter simulator has no RPC server; if it outlives the nodes, it is reported in
+ * `left`.
+ */
 export async function stopUnverifiedNodes({ dir, manifest }: Testnet, graceMs: number): Promise<StopResult> {
   const stopping: ProcessRecord[] = [];
   for (const { name } of manifest.nodes) {

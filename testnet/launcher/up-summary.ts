@@ -10,7 +10,7 @@ import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 /** A longer table would scroll out of sight; the full nodes come first. */
 const MAX_ROWS = 20;
 
-/** Output that is not a terminal may end up in a log, so it names the token's file and never the token. */
+/** Lists the nodes and how to reach them. Only a terminal gets the token, since other output may end up in a log. */
 export function describeUp(manifest: Manifest, nodes: readonly UpNode[], isTerminal: boolean): string[] {
   const rows = nodes.slice(0, MAX_ROWS).map(({ name, roles, rpc, p2p }) => {
     const member = manifest.nodes.find((node) => node.name === name)?.member ?? null;

@@ -14,7 +14,7 @@ import { describeGivenChanges, planTestnet, type TestnetDescription } from '../s
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { fitToMachine, type SizeOptions } from '../setup/resources.ts';
-import { backdate, releaseMiners, scheduled, startFirstTime } from './first-start.ts';
+import { backdate, releaseMiners, scheduleGenesis, startFirstTime } from './first-start.ts';
 import { type StartOptions, startNodes, waitForPeers, waitUntilReady } from './launcher.ts';
 import { defaultTestnetsFolder, rememberTestnet } from './locate.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
@@ -49,12 +49,12 @@ export interface UpOptions extends TestnetDescription, LaunchOptions, SizeOption
   fresh: boolean;
 }
 
-function freshDir(preset: string): string {
+function nameNewFolder(preset: string): string {
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
   return join(defaultTestnetsFolder(), `${preset}-${stamp}-${process.pid}`);
 }
 
-function exists(dir: string, why: string): WattmeshError {
+function testnetExistsError(dir: string, why: string): WattmeshError {
   return new WattmeshError({
     code: 'TESTNET_EXISTS',
     message: `${dir} ${why}`,
@@ -89,8 +89,8 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const steps = options.speed === undefined ? undefined : options.steps;
   const planned = fitToMachine(await planTestnet(options, { timeMs: Date.now() }), { ...options, steps });
 
-  const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
-  if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
+  const dir = resolve(options.dir ?? nameNewFolder(planned.community ? 'community' : planned.preset));
+  if (existsSync(dir) && readdirSync(dir).length > 0) throw testnetExistsError(dir, 'is not empty');
 
   const ports = await reservePorts(PORTS_PER_NODE * planned.nodes.length, options.portBase);
   try {
@@ -99,7 +99,9 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
 
     const warmed = await options.prepareHomes?.(metered);
     const manifest =
-      options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps, options.backdateMs);
+      options.speed === undefined
+        ? scheduleGenesis(metered)
+        : backdate(metered, options.steps, options.backdateMs);
     await writeDataFolders(dir, manifest, options.community, warmed);
     return { testnet: { dir, manifest }, ports, isNew: true };
   } catch (error) {
@@ -110,17 +112,17 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
 
 /** Opens the testnet in `dir` and reserves the ports of its stopped nodes. */
 async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
-  if (options.fresh) throw exists(dir, 'already contains a testnet');
+  if (options.fresh) throw testnetExistsError(dir, 'already contains a testnet');
 
   const changes = await describeGivenChanges(options, manifest);
   if (changes.length > 0) {
-    throw exists(dir, `contains a testnet that was created with another ${changes.join(', ')}`);
+    throw testnetExistsError(dir, `contains a testnet that was created with another ${changes.join(', ')}`);
   }
   if (options.community && !holdsCommunity(dir, manifest, options.community)) {
-    throw exists(dir, 'contains a testnet of a different community file or different data');
+    throw testnetExistsError(dir, 'contains a testnet of a different community file or different data');
   }
   if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
-    throw exists(dir, 'contains a testnet that was created without this --meter');
+    throw testnetExistsError(dir, 'contains a testnet that was created without this --meter');
   }
   if (options.portBase !== undefined && options.portBase !== manifest.nodes[0]!.rpcPort)
     options.warn?.('--port-base has no effect on an existing testnet, which keeps its ports');
@@ -160,7 +162,7 @@ export function dashboardLine(nodes: readonly UpNode[]): string {
   return `Dashboard: ${chooseFrontNode(nodes).rpc}/live`;
 }
 
-function upNodes({ dir, manifest }: Testnet): UpNode[] {
+function listUpNodes({ dir, manifest }: Testnet): UpNode[] {
   return manifest.nodes.map((node) => {
     const dataDir = nodeFolder(dir, node.name);
     const running = readRunningFile(dataDir);
@@ -171,7 +173,7 @@ function upNodes({ dir, manifest }: Testnet): UpNode[] {
   });
 }
 
-/** A node that an interrupted launcher left starting has not yet recorded its address. */
+/** Lists each node's URL. One that is still starting has recorded none, so it gets that of its planned port. */
 function listAddresses({ dir, manifest }: Testnet): { name: string; url: string }[] {
   return manifest.nodes.map(({ name, rpcPort }) => ({
     name,
@@ -217,7 +219,7 @@ export async function bringUp(opened: Opened, options: StartOptions): Promise<Up
     writeState(dir, state);
 
     await waitUntilReady(listAddresses(testnet), options);
-    return upNodes(testnet);
+    return listUpNodes(testnet);
   } catch (error) {
     const after = runningNodes(dir, manifest);
     const ours = [...after].filter(([name]) => !before.has(name)).map(([, record]) => record);

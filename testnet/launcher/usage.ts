@@ -11,7 +11,7 @@ import { nodeCall } from './observe.ts';
 import { birthOf } from './processes.ts';
 import { runningNodes, type Testnet } from './state.ts';
 
-interface ProcessFigures {
+interface ProcessUsage {
   cpuSeconds: number;
   memoryMb: number;
 }
@@ -20,7 +20,7 @@ interface ProcessFigures {
 export interface Counters {
   atMs: number;
   /** By pid. */
-  processes: ReadonlyMap<number, ProcessFigures>;
+  processes: ReadonlyMap<number, ProcessUsage>;
   /** By name of the node. */
   traffic: ReadonlyMap<string, Traffic>;
 }
@@ -36,8 +36,8 @@ export interface RoleGroup {
 const TICKS_PER_SECOND = 100;
 const NONE: Traffic = { receivedBytes: 0, sentBytes: 0, connections: 0 };
 
-/** Null: the process has ended. */
-function readFigures(pid: number): ProcessFigures | null {
+/** Reads a process's CPU time and memory; null if it has ended. */
+function readProcessUsage(pid: number): ProcessUsage | null {
   if (birthOf(pid) === null) return null;
 
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
@@ -78,7 +78,7 @@ function groupByRole({ dir, manifest }: Testnet): RoleGroup[] {
   ];
 }
 
-/** Null on systems other than Linux. Omits the traffic of nodes that do not respond. */
+/** Samples CPU time, memory and the traffic of the nodes that respond; null on systems other than Linux. */
 export async function readCounters(
   testnet: Testnet,
   addresses: readonly NodeAddress[],
@@ -88,7 +88,7 @@ export async function readCounters(
   const atMs = performance.now();
   const pids = groupByRole(testnet).flatMap((group) => group.pids);
   const processes = pids.flatMap((pid) => {
-    const figures = readFigures(pid);
+    const figures = readProcessUsage(pid);
     return figures === null ? [] : [[pid, figures] as const];
   });
 
@@ -104,7 +104,7 @@ export async function readCounters(
 }
 
 /** The increase of a counter; a lower value means that it was reset. */
-const grown = (before: number, after: number): number => (after >= before ? after - before : after);
+const computeIncrease = (before: number, after: number): number => (after >= before ? after - before : after);
 
 /** Usage per role between two samples; omits roles without processes. */
 export function usageBetween(groups: readonly RoleGroup[], before: Counters, after: Counters): Usage {
@@ -115,11 +115,14 @@ export function usageBetween(groups: readonly RoleGroup[], before: Counters, aft
         ? null
         : sum(
             names.map((name) =>
-              grown((before.traffic.get(name) ?? NONE)[key], (after.traffic.get(name) ?? NONE)[key]),
+              computeIncrease(
+                (before.traffic.get(name) ?? NONE)[key],
+                (after.traffic.get(name) ?? NONE)[key],
+              ),
             ),
           );
     const cpuSeconds = pids.map((pid) =>
-      grown(before.processes.get(pid)?.cpuSeconds ?? 0, after.processes.get(pid)?.cpuSeconds ?? 0),
+      computeIncrease(before.processes.get(pid)?.cpuSeconds ?? 0, after.processes.get(pid)?.cpuSeconds ?? 0),
     );
 
     return [

@@ -48,7 +48,7 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
   return `${name}${cells.join('')}  ${duties.join(' ')}`.trimEnd();
 }
 
-/** Empty if the step's auction matched nothing, which is usual when contracts already cover the orders. */
+/** The auction's price range; empty if it matched nothing, which is usual when contracts cover the orders. */
 function pricesText(community: CommunityView): string {
   if (community.prices === null) return '';
 

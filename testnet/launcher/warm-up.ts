@@ -16,7 +16,7 @@ export interface WarmUpOptions {
 }
 
 /** The node's height once it exceeds `height`, or when the turn's time is up. */
-async function heightAfter(
+async function waitForHeightAbove(
   node: RpcCall,
   height: number,
   { turnMs, signal }: WarmUpOptions,
@@ -29,16 +29,16 @@ async function heightAfter(
   }
 }
 
-/** `miners`: admin connections to nodes that are connected and not mining. */
+/** Lets the miners take turns, and then starts all. `miners` are admin calls to connected nodes that do not mine yet. */
 export async function startMining(miners: readonly RpcCall[], options: WarmUpOptions): Promise<void> {
   let height = 0;
   for (const [turn, miner] of miners.slice(0, -1).entries()) {
     await miner('mining_start', {});
-    const mined = await heightAfter(miner, height, options);
+    const mined = await waitForHeightAbove(miner, height, options);
     await miner('mining_stop', {});
 
     // The next miner must have the block, or it would mine a rival.
-    height = await heightAfter(miners[turn + 1]!, mined - 1, options);
+    height = await waitForHeightAbove(miners[turn + 1]!, mined - 1, options);
     if (height >= WARM_UP_BLOCKS) break;
   }
 

@@ -17,7 +17,7 @@ import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { ANY_PEER, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { adminCall, notRunning, sharersOf } from '../launcher/control.ts';
+import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
 import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
@@ -306,7 +306,7 @@ function changeLine(
 
 /** Delays all of the node's outgoing traffic. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
 export async function slowNode(testnet: Testnet, name: string, slowness: Slowness): Promise<void> {
-  if (!isRunning(testnet, name)) throw notRunning(name);
+  if (!isRunning(testnet, name)) throw notRunningError(name);
   await changeLine(testnet, name, { name: 'slow', ...slowness });
 }
 
@@ -322,7 +322,7 @@ export function blackHoleNode(testnet: Testnet, name: string): Promise<void> {
 
 /** Sets the node's clock `skewMs` ahead of the machine's. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */
 export async function skewNode(testnet: Testnet, name: string, skewMs: number): Promise<void> {
-  if (!isRunning(testnet, name)) throw notRunning(name);
+  if (!isRunning(testnet, name)) throw notRunningError(name);
   await changeNode(testnet, name, (faults) => setSkew(faults, name, skewMs));
 }
 
@@ -364,6 +364,6 @@ export async function resumeNode(testnet: Testnet, name: string): Promise<void> 
 function signal(testnet: Testnet, name: string, what: 'SIGSTOP' | 'SIGCONT'): ProcessRecord {
   requireNode(testnet, name);
   const record = readNodeProcess(testnet.dir, name);
-  if (record === null || !signalProcess(record, what)) throw notRunning(name);
+  if (record === null || !signalProcess(record, what)) throw notRunningError(name);
   return record;
 }

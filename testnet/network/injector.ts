@@ -12,7 +12,7 @@ import {
 } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
-import { adminCall, killNode, notRunning, shutDownNode, startDownNode } from '../launcher/control.ts';
+import { adminCall, killNode, notRunningError, shutDownNode, startStoppedNode } from '../launcher/control.ts';
 import { runningMeters } from '../launcher/meters.ts';
 import type { ProcessRecord } from '../launcher/processes.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
@@ -115,7 +115,7 @@ async function updateCutOff(
 
 /** The mark comes first, so that nobody takes the exit for a crash. */
 async function prepareStop({ testnet, down, paused, idle }: State, name: string): Promise<void> {
-  if (!hasProcess(testnet, name)) throw notRunning(name);
+  if (!hasProcess(testnet, name)) throw notRunningError(name);
 
   const cutOff = faults.listCutOff(testnet);
   markStopped(processFolder(testnet.dir, name));
@@ -137,7 +137,7 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
   const folder = processFolder(testnet.dir, name);
   const cutOff = faults.listCutOff(testnet);
   const launch = (): Promise<string> =>
-    retry(state, 'PORT_BUSY', () => startDownNode(testnet, name, state.start));
+    retry(state, 'PORT_BUSY', () => startStoppedNode(testnet, name, state.start));
   const url = await launch().catch(async (error: unknown) => {
     const isDamaged =
       error instanceof WattmeshError && String(error.details.logLines).includes('STORE_DAMAGED');

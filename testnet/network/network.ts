@@ -1,7 +1,7 @@
 /** The one owner of a testnet's processes, clock, faults, observer and checks. The commands and the test kit share it. */
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { type DownResult, startDownNode, stopTestnet } from '../launcher/control.ts';
+import { type DownResult, startStoppedNode, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { createSingleProcess } from '../launcher/single-process.ts';
 import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
@@ -53,7 +53,7 @@ export function adoptAddedNodes(testnet: Testnet): void {
 function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeout {
   return setInterval(() => {
     for (const name of takeStartRequests(testnet.dir)) {
-      perform(() => startDownNode(reloadTestnet(testnet), name, start)).catch((error: Error) => {
+      perform(() => startStoppedNode(reloadTestnet(testnet), name, start)).catch((error: Error) => {
         if (!start.signal.aborted) start.onNote?.(`${name} failed to restart: ${error.message}`);
       });
     }

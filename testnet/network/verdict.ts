@@ -17,7 +17,7 @@ import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { createPatientCalls, raceSignal } from '../checks/patient-call.ts';
 import { askDisturbances } from '../checks/records.ts';
 import { outputPath } from '../launcher/launcher.ts';
-import { tailOf } from '../launcher/log-lines.ts';
+import { readLogTail } from '../launcher/log-lines.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { advance, CATCH_UP_RATE, findLeader } from './advance.ts';
 import { oneTip } from './conditions.ts';
@@ -86,7 +86,7 @@ interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'fi
 
 export function readLastLines({ dir }: Testnet, name: string): string[] {
   const root = processFolder(dir, name);
-  return tailOf(name, [dataFolder(root).log, outputPath(root)], LOG_LINES);
+  return readLogTail(name, [dataFolder(root).log, outputPath(root)], LOG_LINES);
 }
 
 function describeExit(testnet: Testnet, name: string): Violation {

@@ -21,10 +21,10 @@ import {
 import { startOutsiders } from './testing/outsiders.ts';
 import { connectHome, finalBlocks, memberId, publishedMeter, succeed } from './testing/rehearsal.ts';
 import {
-  computeExpectedBills,
   checkActivity,
   checkInvoices,
   checkNovember,
+  computeExpectedBills,
   previewNovember,
 } from './testing/statements.ts';
 

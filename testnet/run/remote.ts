@@ -18,7 +18,7 @@ import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
 import { wasDecidedByFile } from './policy.ts';
-import { awaitRecovery, type FinishedRun, concludeRun } from './results.ts';
+import { awaitRecovery, concludeRun, type FinishedRun } from './results.ts';
 import { awaitLastStep } from './watch.ts';
 
 export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
@@ -188,5 +188,12 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const finality = await awaitRecovery(run, { nowMs: Date.now, limitMs: untilMs - Date.now() });
 
   const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
-  return concludeRun(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: false, restartLimitMs });
+  return concludeRun(run, {
+    finished,
+    finality,
+    usage: null,
+    clockRate: 1,
+    wasLaunched: false,
+    restartLimitMs,
+  });
 }

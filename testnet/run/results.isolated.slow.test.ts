@@ -35,7 +35,14 @@ it('writes a failed summary when nodes die after their verification', async () =
     startOptions: { signal: new AbortController().signal },
   };
   const finished = { name: 'finished', status: 'passed', passed: true, detail: '' };
-  await concludeRun(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: true, restartLimitMs: 0 });
+  await concludeRun(run, {
+    finished,
+    finality,
+    usage: null,
+    clockRate: 1,
+    wasLaunched: true,
+    restartLimitMs: 0,
+  });
 
   const { checks } = JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8'));
   expect(checks.find(({ name }) => name === 'every node answers').status).toBe('failed');

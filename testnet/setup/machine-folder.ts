@@ -35,7 +35,7 @@ import {
   planTestnet,
   type TestnetDescription,
 } from './description.ts';
-import { buildNodeConfig, isSameModel, deriveNodeKeys } from './folders.ts';
+import { buildNodeConfig, deriveNodeKeys, isSameModel } from './folders.ts';
 import { listPlacedSettings, type Placement, type Places, placeNodes, rpcUrlAt } from './placement.ts';
 
 export interface MachineFolderOptions extends TestnetDescription, Placement {
@@ -225,7 +225,8 @@ async function writeFolders(
     const folder = dataFolder(root);
     makePrivateFolder(root);
     if (!existsSync(folder.genesis)) writeFileAtomic(folder.genesis, genesis);
-    if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, json(deriveNodeKeys(manifest, node)), { mode: 0o600 });
+    if (!existsSync(folder.keys))
+      writeFileAtomic(folder.keys, json(deriveNodeKeys(manifest, node)), { mode: 0o600 });
     if (lacksModel({ node, root })) {
       writeHomeModel(root, startsWarm(manifest, node) ? warmed![node.member!] : nodeModel(node, community));
     }

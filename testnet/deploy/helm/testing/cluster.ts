@@ -60,7 +60,9 @@ export async function startCluster(): Promise<TestCluster> {
 }
 
 /** Writes the programs' input files to `home` and returns their options, with paths relative to it. */
-async function prepareOptions(home: string): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
+async function prepareOptions(
+  home: string,
+): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
   const url = async () => `http://127.0.0.1:${await freePort()}`;
   const [store, peers, port] = [await url(), await url(), String(await freePort())];
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
