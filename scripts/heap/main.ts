@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import type { WattmeshError } from '../../node/platform/util/errors.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
-import { startTestnet, type Testnet } from '../../testnet/kit/index.ts';
+import { startTestnet, type Testnet, type TestnetNode } from '../../testnet/kit/index.ts';
 import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
 import { median } from '../bench/interface.ts';
 
@@ -15,8 +16,8 @@ const STEPS_PER_SAMPLE = 50;
 /** The medians of two periods of this many samples are compared, because the window of headers moves in segments. */
 const SAMPLES_PER_PERIOD = 5;
 const MAX_GROWTH = 0.01;
-/** Added to the agents' trades, so that the statuses fill soon after each node's outbox. */
-const PAYMENTS_PER_STEP = 14;
+/** The quota, less the agent's own order. The agents alone would need 6 000 steps to fill the caches. */
+const ORDERS_PER_STEP = 3;
 
 const work = mkdtempSync(join(tmpdir(), 'wattmesh-heap-'));
 const answerPath = join(work, 'live-bytes');
@@ -39,13 +40,15 @@ async function measureLiveMb({ dir }: Testnet): Promise<number> {
   return Number(readFileSync(answerPath, 'utf8')) / 1e6;
 }
 
-async function postPayments(net: Testnet, step: number): Promise<void> {
-  const regulator = findTestnet(net.dir).manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
-  const { call, member } = net.node(regulator.name);
-
-  for (let i = 0; i < PAYMENTS_PER_STEP; i++) {
-    const entry = { kind: 'payment' as const, account: member!, amountNanoEur: '1000', reference: `${step}-${i}` };
-    await call('regulator_propose', { action: { kind: 'post', entries: [entry] } });
+/** Places orders and cancels them. Stops if the home is on the other side, or has used its quota. */
+async function addOrders({ call }: TestnetNode, side: 'buy' | 'sell'): Promise<void> {
+  try {
+    for (let i = 0; i < ORDERS_PER_STEP; i++) {
+      const { id } = await call('market_submitOrder', { side, energyWh: 1, limitMicroEurPerKwh: 150_000 });
+      await call('market_cancelOrder', { id });
+    }
+  } catch (error) {
+    if (!['ORDER_WINDOW_CLOSED', 'ORDER_BOTH_SIDES', 'TX_OVER_QUOTA'].includes((error as WattmeshError).code)) throw error;
   }
 }
 
@@ -55,7 +58,10 @@ async function tradeUntil(net: Testnet, goal: number): Promise<number> {
     const { settledStep } = await net.advance({ steps: 1 });
     if (settledStep >= goal) return settledStep;
 
-    await postPayments(net, settledStep);
+    for (const { name } of net.nodes) {
+      await addOrders(net.node(name), 'buy');
+      await addOrders(net.node(name), 'sell');
+    }
   }
 }
 
