@@ -12,16 +12,19 @@ import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
-import { BLOCKS_PER_DAY } from './ageing-community.ts';
+import { BLOCKS_PER_DAY, createSigners, MINERS } from './ageing-community.ts';
+import { createFolder } from './ageing-node.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { type LongChain, longChain } from './long-chain.ts';
 import { type Peers, startPeers } from './peers.ts';
 import { cpuMsOf } from './process.ts';
 
-const POLL_MS = 50;
+/** Each poll costs the node CPU time, so the pause between polls is this share of the time so far. */
+const POLL_SHARE = 0.01;
 /** Startup is short, and polling for its file puts no load on the node. */
 const START_POLL_MS = 5;
 const LIMIT_MS = 1_800_000;
+const FIRST_HEADER_LIMIT_MS = 120_000;
 /** The first day pays for the start and for compiling, so the second shows what each further day costs. */
 const FOUNDED = { members: 100, blocks: 2 * BLOCKS_PER_DAY };
 
@@ -71,9 +74,11 @@ async function runTo(
         const info = await clientOf({ url: running!.url, timeoutMs: 60_000 }).call('chain_getInfo');
         const cpuMs = cpuMsOf(child.pid!);
         if (info.height >= height) return { wallMs: performance.now() - fromMs, cpuMs };
+        if (info.bestHeaderHeight === 0 && performance.now() > fromMs + FIRST_HEADER_LIMIT_MS)
+          throw new Error('no peer has sent the node a header');
         onProgress?.(info.height, cpuMs);
       }
-      await delay(isUp ? POLL_MS : START_POLL_MS);
+      await delay(isUp ? POLL_SHARE * (performance.now() - fromMs) : START_POLL_MS);
     }
   } finally {
     child.kill('SIGTERM');
@@ -119,7 +124,8 @@ export async function benchCatchUp(
 
   if (wanted('cold-sync-100')) {
     const folder = dataFolder((await loadFoundedChain(dist, FOUNDED)).root);
-    benchmarks.push(await withPeers(node, { genesis: folder.genesis, store: folder.chain }, measureFounded));
+    const long = { genesis: folder.genesis, store: folder.chain, signers: createSigners('account', MINERS) };
+    benchmarks.push(await withPeers(node, long, measureFounded));
   }
 
   return benchmarks;
@@ -147,7 +153,7 @@ interface Setup {
 /** Times the sync of a founded community's chain, and states what a block costs once the node is warm. */
 async function measureFounded({ node, dir, genesis, peers }: Setup): Promise<Benchmark> {
   const root = join(dir, 'whole');
-  prepare(root, { genesis, seeds: peers.addresses, start: 'genesis' });
+  createFolder(root, readFileSync(genesis, 'utf8'), { member: MINERS, seeds: peers.honestAddresses });
 
   let firstDay = { height: 0, cpuMs: 0 };
   const spent = await runTo(node, root, peers.height, (height, cpuMs) => {

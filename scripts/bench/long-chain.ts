@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { genesisToJson } from '../../node/chain/protocol/genesis-file.ts';
+import type { Signer } from '../../node/chain/protocol/signing.ts';
 import { HeaderBody, PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
 import { createSimCommunity, type SimCommunity } from '../../node/lab/simulation/engine/community.ts';
 import { memoisedVerifier } from '../../node/lab/simulation/engine/keys.ts';
@@ -27,6 +28,8 @@ export interface LongChain {
   genesis: string;
   /** LevelDB folder. Copy it; never open it in place. */
   store: string;
+  /** A member's key for each peer that serves it, if only members may connect. */
+  signers?: readonly Signer[];
 }
 
 /** Returns the cached chain of this length, generating it if needed (a minute per 10 000 blocks). */

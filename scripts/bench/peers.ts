@@ -6,6 +6,8 @@ import { pino } from 'pino';
 import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
 import { decode, encode } from '../../node/chain/protocol/codec.ts';
 import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import type { Signer } from '../../node/chain/protocol/signing.ts';
+import { Genesis } from '../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -14,11 +16,12 @@ import {
   TOPICS,
 } from '../../node/chain/protocol/wire.ts';
 import { createRuntime, MAX_RESPONSE_BYTES, type Runtime } from '../../node/daemon/host/runtime.ts';
+import { createRoster, type RosterChain } from '../../node/daemon/setup/admission/roster.ts';
 import { readChain } from '../../node/daemon/store/chain/open-chain.ts';
 import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
 import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
-import type { Network } from '../../node/platform/p2p/interface.ts';
+import type { Membership, Network } from '../../node/platform/p2p/interface.ts';
 import { createNetwork } from '../../node/platform/p2p/network.ts';
 import { openLevelStore } from '../../node/platform/storage/level-store.ts';
 import type { LongChain } from './long-chain.ts';
@@ -83,7 +86,8 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
     network: {} as Network,
   });
   for (let i = 0; i < PEERS; i++) {
-    const network = await createPeer(core.chain.genesis.idHex, (asked) =>
+    const membership = long.signers ? buildMembership(core.chain, long.signers[i]!) : null;
+    const network = await createPeer(core.chain.genesis.idHex, membership, (asked) =>
       (BAD[i] ?? honestly)(runtime, asked),
     );
     await network.start();
@@ -119,14 +123,29 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
   };
 }
 
+function buildMembership(chain: RosterChain, signer: Signer): Membership {
+  return {
+    genesisRoot: chain.rules.genesisRoot,
+    genesisBytes: Genesis.serialize(chain.rules.genesis),
+    signers: [signer],
+    verifier: chain.rules.verifier,
+    statusOf: createRoster(chain),
+    work: () => chain.tip().work,
+    downloadProtocols: PROTOCOLS,
+    answerApplicant: async () => null,
+  };
+}
+
 async function createPeer(
   genesisHex: string,
+  membership: Membership | null,
   answer: (asked: { protocol: Protocol; bytes: Uint8Array }) => Promise<Uint8Array | null>,
 ): Promise<Network> {
   const { privateKey } = identityFromSeed(new Uint8Array(randomBytes(32)));
   return createNetwork(
     {
       privateKey,
+      membership,
       listen: '/ip4/127.0.0.1/tcp/0',
       seeds: [],
       chain: genesisHex.slice(0, 16),
