@@ -13,6 +13,8 @@ const LEAD = 2;
 /** Attempts to still be ahead when an honest block arrives. */
 const RACES = 6;
 const HONEST_BLOCK_MS = 30_000;
+/** An attacker that is not ahead by then hashes too slowly ever to be. */
+const OVERTAKE_LIMIT_MS = 180_000;
 
 /** Returns a failure message if the final block was reverted. */
 async function finalityFailure({ view }: Arena, finalHash: string): Promise<string | null> {
@@ -66,8 +68,11 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
   };
 
   // The honest chain keeps growing meanwhile, by many blocks on a busy machine.
+  const endMs = performance.now() + OVERTAKE_LIMIT_MS;
   for (let last = fork; last.node.work <= ahead(4n); await arena.refresh()) {
     for (const wanted = ahead(2n); last.node.work <= wanted; last = chain.at(-1)!) {
+      if (performance.now() > endMs) throw new Error('it needs a free core to outmine the honest nodes');
+
       // Half the spacing: the time since the fork holds twice as many blocks, and the target hardly falls.
       const timestampMs = last.node.timestampMs + spacingMs / 2;
       chain.push(await forge.next(last, timestampMs));

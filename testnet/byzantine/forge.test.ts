@@ -6,23 +6,38 @@ import { linkHeader, marketClockMs } from '../../node/chain/consensus/header-cha
 import { createTestGenesis, testVerifier } from '../../node/chain/market/testing/helpers.ts';
 import { deriveKeySeed, publicKeyOf } from '../../node/inputs/community/keys.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
+import { createSearcher } from '../../node/platform/miner/search.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
-import { createForge, type Forge } from './forge.ts';
+import { createForge, type Forge, type ForgeOptions } from './forge.ts';
 
 const MINER = 3;
 const seed = deriveKeySeed('1', 'forge test');
 const genesis = createTestGenesis();
 let forge: Forge;
+let options: ForgeOptions;
 
-beforeAll(() => {
+beforeAll(async () => {
   const key = publicKeyOf(seed);
   genesis.members[MINER] = { ...genesis.members[MINER]!, key };
   genesis.miners[MINER] = { member: MINER, key };
   const block = createGenesisBlock(genesis, createGenesisState(genesis));
   const document = { genesis, nonce: block.signedHeader.header.nonce };
   const now = () => genesis.timeMs + 60_000;
-  forge = createForge({ document, minerSeed: seed, rng: createRng(1n), now });
+  const searcher = createSearcher((await loadBatchHasher()).hashInto);
+  const { signal } = new AbortController();
+  options = { document, minerSeed: seed, rng: createRng(1n), now, searcher, signal };
+  forge = createForge(options);
+});
+
+it('stops mining when it is interrupted', async () => {
+  const controller = new AbortController();
+  const { seal } = createForge({ ...options, signal: controller.signal });
+  const endless = seal(forge.rightBody(forge.tip()), { within: 0n });
+
+  controller.abort(new Error('interrupted'));
+  await expect(endless).rejects.toThrow('interrupted');
 });
 
 const check = (signed: Parameters<typeof checkHeader>[2], parent = forge.tip().node) =>

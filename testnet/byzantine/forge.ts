@@ -1,6 +1,5 @@
 /** The attacker's copy of the chain, and builders of blocks and transactions with a single defect. */
 import { setImmediate } from 'node:timers/promises';
-import { digest64 } from '@chainsafe/as-sha256';
 import {
   buildBody,
   type Execution,
@@ -32,12 +31,13 @@ import {
   MAX_LOCATOR,
 } from '../../node/chain/protocol/wire.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
-import { bytesFromBigint, compareBytes, concatBytes, equalBytes } from '../../node/platform/util/bytes.ts';
+import { addToNonce, type Searcher } from '../../node/platform/miner/search.ts';
+import { bytesFromBigint, equalBytes } from '../../node/platform/util/bytes.ts';
 import { assert } from '../../node/platform/util/errors.ts';
 import type { Rng } from '../../node/platform/util/rng.ts';
 
 /** A few milliseconds of work. */
-const HASHES_AT_ONCE = 4096;
+const HASHES_AT_ONCE = 16_384;
 /** Maximum header requests to reach the tip. */
 const MAX_ROUNDS = 64;
 
@@ -80,20 +80,24 @@ export interface ForgeOptions {
   document: GenesisDocument;
   minerSeed: Uint8Array | null;
   rng: Rng;
+  searcher: Searcher;
+  signal: AbortSignal;
   now(): number;
 }
 
 /** Finds a nonce with SHA-256(root(body) || nonce) within the target. Yields to the event loop periodically. */
-export async function findNonce(body: HeaderBody, rng: Rng, within = body.target): Promise<Uint8Array> {
-  const message = concatBytes(HeaderBody.hashTreeRoot(body), new Uint8Array(32));
-  const view = new DataView(message.buffer);
-  const limit = bytesFromBigint(within, 32);
-  view.setUint32(48, rng.below(2 ** 32));
+async function findNonce(body: HeaderBody, options: ForgeOptions, within = body.target): Promise<Uint8Array> {
+  const { searcher, rng, signal } = options;
+  const [bodyRoot, target] = [HeaderBody.hashTreeRoot(body), bytesFromBigint(within, 32)];
+  const nonceStart = bytesFromBigint(BigInt(rng.below(2 ** 32)) << 96n, 32);
 
-  for (let i = 0; ; i++) {
-    if (i % HASHES_AT_ONCE === HASHES_AT_ONCE - 1) await setImmediate();
-    view.setUint32(60, i);
-    if (compareBytes(digest64(message), limit) <= 0) return message.slice(32);
+  for (;;) {
+    signal.throwIfAborted();
+    const { nonce, hashes } = searcher.search({ bodyRoot, target, nonceStart, maxHashes: HASHES_AT_ONCE });
+    if (nonce !== null) return nonce;
+
+    addToNonce(nonceStart, hashes);
+    await setImmediate();
   }
 }
 
@@ -148,7 +152,7 @@ export function createForge(options: ForgeOptions): Forge {
   const seal: Forge['seal'] = async (body, by = {}) => {
     const signer = by.signer ?? miner?.signer;
     assert(signer !== undefined, 'a miner signs the header');
-    const header = { body, nonce: await findNonce(body, options.rng, by.within) };
+    const header = { body, nonce: await findNonce(body, options, by.within) };
     return { header, signature: signer.sign(headerMessage(rules.genesisRoot, header)) };
   };
 

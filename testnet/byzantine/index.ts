@@ -6,6 +6,8 @@ import { setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { blockId } from '../../node/chain/protocol/codec.ts';
 import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts';
+import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
+import { createSearcher } from '../../node/platform/miner/search.ts';
 import { createNames } from '../../node/platform/p2p/names.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -135,7 +137,8 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
   const { genesis: document, signal, target } = options;
   const rng = createRng(deriveSeed(options.seed, 'byzantine peer'));
   const minerSeed = options.keys.memberSeed ?? null;
-  const forge = createForge({ document, minerSeed, rng, now: Date.now });
+  const searcher = createSearcher((await loadBatchHasher()).hashInto);
+  const forge = createForge({ document, minerSeed, rng, searcher, signal, now: Date.now });
   const names = createNames(toHex(blockId(forge.genesisTip.block.signedHeader.header)).slice(0, 16));
   const view = createView(options);
 
