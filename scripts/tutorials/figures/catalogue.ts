@@ -1,5 +1,6 @@
 /** Every set of figures, under the name that `npm run tutorials` takes. */
 import { engines, inverter, predictions, winterBattery } from './guides.ts';
+import { peaks } from './peaks.ts';
 import { contracts, effects } from './policies.ts';
 import { clearingRules, misreporting, negotiation, perfectForecasts } from './rules.ts';
 import { fullDay, months, oneDay } from './savings.ts';
@@ -22,6 +23,7 @@ export const ALL_FIGURES: Record<string, FigureSet> = {
   misreporting,
   ...months,
   'full-day': fullDay,
+  peaks,
   contracts,
   ...effects,
 };

@@ -81,22 +81,24 @@ function listPresetRows(preset: string): Passages<Record<'placebo' | 'p2p', Tria
   };
 }
 
-const demoEffects = defineFigures({
+const demoEffects = defineFigures<Record<'placebo' | 'p2p', Trial[]>>({
   page,
   command: 'npm run tutorials -- demo-effects',
   measure: () => runTrials(DEMO, { placebo: POLICIES.placebo, p2p: POLICIES.p2p }),
-  passages: listPresetRows('demo'),
+  passages: {
+    ...listPresetRows('demo'),
+    "raises the demo's trade by # % on average": ({ placebo }) => [mean(listTradeChanges(placebo))],
+  },
 });
 
 const fifthDay = defineFigures({
   page,
   command: 'npm run tutorials -- fifth-day',
   async measure() {
-    const design = { ...DEMO, seeds: DEMO.seeds.slice(0, 5) };
     const dates = DATES.map((date) => date.replace(/15$/, '11'));
     const { p2p } = POLICIES;
 
-    return [await runTrials(design, { p2p }), await runTrials({ ...design, dates, days: 5 }, { p2p })];
+    return [await runTrials(DEMO, { p2p }), await runTrials({ ...DEMO, dates, days: 5 }, { p2p })];
   },
   passages: {
     "# % when these dates are a run's first day, and # %": (runs) =>
