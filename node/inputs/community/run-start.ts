@@ -32,7 +32,7 @@ function checkDate(date: string): void {
 export function chooseStart(
   { warmUpDays, date, startHour, prices }: RunStart & { readonly prices?: string | undefined },
   run: { preset: string; config: string | null; community?: object | null | undefined },
-): RunStart {
+): RunStart & { readonly warmUpDays: number } {
   checkRange('warmUpDays', warmUpDays);
   checkRange('startHour', startHour);
   if (date !== undefined) checkDate(date);
