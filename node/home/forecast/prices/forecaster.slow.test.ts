@@ -39,10 +39,17 @@ describe('createPriceForecaster', () => {
     );
   });
 
-  it('shifts a typical profile to the observed level', () => {
+  it('does not take the hours before its first price as free', () => {
+    const prices = observed(24).map((price) => ({ ...price, priceMicroEurPerKwh: 100_000 }));
+    const forecast = fed(prices.slice(9)).forecast();
+
+    expect(forecast.map((hour) => hour.priceMicroEurPerKwh)).toEqual(Array(24).fill(100_000));
+  });
+
+  it.each([0, 9])('shifts a typical profile to the level observed from hour %i on', (firstHour) => {
     const typicalEurPerMwh = (utcMs: number) => 50 + ((utcMs / HOUR_MS) % 24);
     const forecaster = createPriceForecaster({ typicalEurPerMwh });
-    for (let i = 0; i < 72; i++) {
+    for (let i = firstHour; i < 72; i++) {
       const startUtcMs = Date.UTC(2024, 0, 9, 23) + i * HOUR_MS;
       const priceMicroEurPerKwh = Math.round(1000 * (typicalEurPerMwh(startUtcMs) + 30));
       forecaster.observe({ startUtcMs, lengthMs: HOUR_MS, priceMicroEurPerKwh });

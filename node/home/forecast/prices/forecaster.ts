@@ -105,9 +105,12 @@ function simpleHours(
     return hours.map((hour) => (past(yesterday, hour) + past(lastWeek, hour)) / 2);
   }
 
+  // The hours before the first observation are filled in, and say nothing about the level.
+  const firstHour = knownHours(table.periods[0]!).findIndex((price) => price !== null);
+
   let [difference, count] = [0, 0];
   for (let day = Math.max(0, finished - LEVEL_DAYS); day < finished; day++) {
-    for (const hour of hours) {
+    for (const hour of day === 0 ? hours.slice(firstHour) : hours) {
       difference += past(day, hour) - typical(day, hour);
       count += 1;
     }

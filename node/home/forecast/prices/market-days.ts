@@ -98,8 +98,8 @@ export function slotMeans(periods: readonly LocalPeriod[]): Float64Array {
 }
 
 /**
- * Fills gaps of up to two hours with the previous price, and longer ones from a week or a day earlier. Never uses later
- * data.
+ * Fills gaps of up to two hours with the previous price, and longer ones from a week or a day earlier. Never uses a later
+ * day.
  */
 export function fillRow(slots: Float64Array, row: number): { longest: number } {
   const at = row * SLOTS;
@@ -111,7 +111,8 @@ export function fillRow(slots: Float64Array, row: number): { longest: number } {
     while (end < SLOTS && Number.isNaN(slots[at + end]!)) end++;
     longest = Math.max(longest, end - i);
 
-    const before = at + i > 0 ? slots[at + i - 1]! : 0;
+    // A series that starts within a day has no earlier price, so its first one stands in.
+    const before = at + i > 0 ? slots[at + i - 1]! : slots[end] || 0;
     const back = (row >= 7 ? 7 : row >= 1 ? 1 : 0) * SLOTS;
     const isShort = end - i <= SHORT_HOLE_SLOTS || back === 0;
     for (let k = i; k < end; k++) slots[at + k] = isShort ? before : slots[at + k - back]!;
