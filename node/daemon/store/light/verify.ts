@@ -54,8 +54,9 @@ export async function verifyHeaders(
     if (height % BLOCKS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
 
+  // A reorganisation may have replaced the block that completed the proof. Every side branch holds the final block.
   const tip = chain.tip();
-  if (chain.finalHeight(tip) < chain.final().height) {
+  if ([tip, ...chain.sideBlocks()].every((node) => chain.finalHeight(node) < chain.final().height)) {
     return result(violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'), tip);
   }
   return result(null);
