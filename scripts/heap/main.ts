@@ -10,11 +10,12 @@ import { startTestnet, type Testnet, type TestnetNode } from '../../testnet/kit/
 import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
 import { median } from '../bench/interface.ts';
 
-/** The last cache to fill holds the statuses of 50 000 transactions. */
+/** The last large cache to fill holds the statuses of 50 000 transactions. */
 const FILLING_TRANSACTIONS = 52_000;
 const STEPS_PER_SAMPLE = 50;
 /** The medians of two periods of this many samples are compared, because the window of headers moves in segments. */
 const SAMPLES_PER_PERIOD = 5;
+/** Leaves room for two small caches that fill later: the members' outcomes, and a light node's statuses. */
 const MAX_GROWTH = 0.01;
 /** The quota, less the agent's own order. The agents alone would need 6 000 steps to fill the caches. */
 const ORDERS_PER_STEP = 3;

@@ -62,6 +62,8 @@ export interface LightCore extends Core {
 
 /** Blocks below the tip that are kept in memory; the store has the facts of older ones. */
 const RECENT_BLOCKS = 128;
+/** A light node verifies only its own transactions, so it remembers as many as its outbox does. */
+const KNOWN_TRANSACTIONS = 4096;
 
 const never = (): never => {
   throw notStoredError('block bodies');
@@ -142,7 +144,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
 
   const machine: LightMachine = {
     chain,
-    mempool: createMempool(rules, DEFAULT_LIMITS),
+    mempool: createMempool(rules, { ...DEFAULT_LIMITS, knownTransactions: KNOWN_TRANSACTIONS }),
     deepForks: createDeepForks(chain, (source) => rewindToDeepFork(machine, source)),
     abandoned: options.abandoned ?? [],
     avoidedUntilMs: new Map(),
