@@ -101,7 +101,8 @@ function omitResolved(losses: readonly Loss[], entries: readonly OutboxEntry[]):
   for (const entry of entries) {
     const { body } = entry.transaction;
     const isAlive = explainDrop(entry) === null;
-    if (isAlive && kinds.has(kindOf(body))) latestByContent.set(identifyContent(entry), entry.number);
+    if (isAlive && !isTrading(body) && kinds.has(kindOf(body)))
+      latestByContent.set(identifyContent(entry), entry.number);
     if (kinds.has('cancel') && ['order', 'sealedOrder'].includes(kindOf(body)))
       needsCancel.set(slotKey(buildCancel(body)), isAlive);
   }
