@@ -5,6 +5,7 @@ import type { SyncProgress } from '../rpc/schema/node.ts';
 /** Blocks grow with the community and lines vary, so only the recent speed counts. */
 const WINDOW_MS = MINUTE_MS;
 const MIN_WINDOW_MS = 4000;
+const MIN_WINDOW_OF_LONG_SYNC_MS = 30_000;
 const LONG_SYNC_MS = 10 * MINUTE_MS;
 
 interface Sample {
@@ -20,7 +21,10 @@ function estimateRemainingMs(from: Sample, to: Sample, spacingMs: number): numbe
   const gainedBlocks = to.height - from.height - elapsedMs / spacingMs;
   if (elapsedMs < MIN_WINDOW_MS || gainedBlocks < 1) return null;
 
-  return Math.ceil(((to.targetHeight - to.height) * elapsedMs) / gainedBlocks);
+  const remainingMs = Math.ceil(((to.targetHeight - to.height) * elapsedMs) / gainedBlocks);
+
+  // The first seconds are several times slower, and would send a short sync to a checkpoint.
+  return remainingMs > LONG_SYNC_MS && elapsedMs < MIN_WINDOW_OF_LONG_SYNC_MS ? null : remainingMs;
 }
 
 export interface ProgressMeter {

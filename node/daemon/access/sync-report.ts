@@ -30,7 +30,8 @@ function describeLag(access: SyncAccess, { targetHeight }: SyncStatus): string {
 /** A node that has blocks ignores a checkpoint while its peers can serve it, so its database has to go. */
 function suggestCheckpoint({ store }: SyncAccess): string {
   return (
-    'wait, or skip the older blocks and their statements: on a node that you trust, run wattmesh chain checkpoint; ' +
+    'wait, or, unless this node does the billing, skip the older blocks and their statements: ' +
+    'on a node that you trust, run wattmesh chain checkpoint; ' +
     `stop this node, move ${store.isLight ? 'headers/' : 'chain/'} out of its data folder, and start it with ` +
     '--from-checkpoint HEIGHT:HASH; you then trust whoever gave you the checkpoint for the whole chain up to it'
   );

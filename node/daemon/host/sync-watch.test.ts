@@ -53,7 +53,15 @@ it.each([
   [59_400, false],
   [59_401, true],
 ])('with %i blocks left, at 59,400 in ten minutes, names the checkpoint: %s', (left, isNamed) => {
-  expect(startSync({ targetHeight: 1000 + left }).run(10, 100).remedy !== null).toBe(isNamed);
+  expect(startSync({ targetHeight: 4000 + left }).run(40, 100).remedy !== null).toBe(isNamed);
+});
+
+it('does not take a slow start for a long sync', () => {
+  const { run, printed } = startSync({ targetHeight: 10_000 });
+
+  expect(run(10, 4)).toMatchObject({ progress: { remainingMs: null }, remedy: null });
+  expect(run(30, 100).detail).toContain('about 1 min left');
+  expect(printed.join()).not.toContain('checkpoint');
 });
 
 it('counts the share from where a returning node began', () => {
@@ -71,7 +79,7 @@ it('follows the recent speed, and leaves out an outage', () => {
   expect(run(20, 0).progress).toBeUndefined();
 
   Object.assign(status, { state: 'catching-up', cause: null });
-  expect(run(10, 10).progress.remainingMs).toBe(1_000_000);
+  expect(run(40, 10).progress.remainingMs).toBe(966_667);
 });
 
 it('promises no time to a node that does not gain on the chain', () => {
@@ -80,7 +88,7 @@ it('promises no time to a node that does not gain on the chain', () => {
 
 it.each([
   [5, []],
-  [40, ['at block 750 of', 'checkpoint', 'at block 3750 of', 'home: in sync']],
+  [70, ['at block 3250 of', 'checkpoint', 'at block 6250 of', 'home: in sync']],
 ])('prints for a sync of %i s: %j', (seconds, parts) => {
   const { run, status, printed } = startSync({ targetHeight: 100_000 });
   run(seconds, 100);
