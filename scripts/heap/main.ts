@@ -49,7 +49,8 @@ async function addOrders({ call }: TestnetNode, side: 'buy' | 'sell'): Promise<v
       await call('market_cancelOrder', { id });
     }
   } catch (error) {
-    if (!['ORDER_WINDOW_CLOSED', 'ORDER_BOTH_SIDES', 'TX_OVER_QUOTA'].includes((error as WattmeshError).code)) throw error;
+    if (!['ORDER_WINDOW_CLOSED', 'ORDER_BOTH_SIDES', 'TX_OVER_QUOTA'].includes((error as WattmeshError).code))
+      throw error;
   }
 }
 

@@ -6,6 +6,7 @@ import { createLightCore, type LightCore } from '../../../chain/core/light/node.
 import { isSignedBy } from '../../../chain/core/light/scope.ts';
 import { decode, encode, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { FollowAnswer } from '../../../chain/protocol/follow-wire.ts';
+import { proveState, verifyBranch } from '../../../chain/protocol/proof.ts';
 import { State } from '../../../chain/protocol/state.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
@@ -18,7 +19,6 @@ import { createLightServer } from './light-server.ts';
 import { followPacked, PACKED_FOLLOW } from './packed-follow.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 import { verifyHeaders } from './verify.ts';
-import { proveState, verifyBranch } from '../../../chain/protocol/proof.ts';
 
 const MEMBER = 2;
 /** Index of the member's account among the parts of a state. */
