@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { nodeModel } from '../../node/inputs/community/home-models.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
 import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';
 import { planTestnet } from '../setup/description.ts';
@@ -33,6 +35,7 @@ async function startNode(planned): Promise<void> {
     config: { ...buildNodeConfig(manifest, node, seeds), lab: null },
     keys: deriveNodeKeys(manifest, node),
   });
+  writeHomeModel(root, nodeModel(node));
   daemons.push(await startDaemon(root));
 }
 

@@ -90,12 +90,11 @@ export const EDITS: [path: string, from: string, to: string][] = [
   ],
 ];
 
-const SHORT_CUT = `await net.advance({ steps: 1 });
+/** A cut-off home takes an order for the step whose window has just opened. */
+const CUT_OFF_ORDER = `const step = (await net.advance({ steps: 1 })).settledStep + 4;
   await net.partition([['n04']]);
-  await net.node('n04').call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
-  await net.kill('n04');
-  await net.start('n04');
-  await net.heal();`;
+  await net.node('n04').call('market_submitOrder', { step, side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });`;
+const RESTART = "await net.kill('n04'); await net.start('n04');";
 
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
 
@@ -122,7 +121,7 @@ export const LIVE_FAULTS: LiveFault[] = [
   ...['no-repeats', 'no-outbox'].map((plant) => ({
     plant,
     size: ['--miners', '3', '--prosumers', '1', '--warm-up-days', '0'],
-    scenario: SHORT_CUT,
+    scenario: `${CUT_OFF_ORDER} ${plant === 'no-outbox' ? RESTART : ''} await net.heal();`,
     fails: ['every acknowledged transaction', 'no transaction was lost'],
   })),
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
