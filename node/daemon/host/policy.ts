@@ -62,7 +62,7 @@ export function startPolicy(
   access: NodeAccess,
   journal: Journal | null = null,
 ): (() => void) | null {
-  const { config, folder, log, stack } = assembly;
+  const { config, folder, log, stack, options } = assembly;
   const { policyFile } = config;
   if (policyFile === undefined && access.regulator === undefined) return null;
 
@@ -73,7 +73,8 @@ export function startPolicy(
   let isStopped = false;
   const stop = () => {
     isStopped = true;
-    return running.then(file?.close);
+    // The runtime of a killed node has already stopped, and would never answer a submission.
+    return options.killed?.aborted ? file?.close() : running.then(file?.close);
   };
   stack.push({ name: 'policy', stop });
 
