@@ -3,6 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { nodeModel } from '../../node/inputs/community/home-models.ts';
@@ -23,6 +24,7 @@ const LIMIT_MS = 900_000;
 
 let home: string;
 let manifest: Manifest;
+let genesisText: string;
 const daemons: Daemon[] = [];
 
 async function startNode(planned): Promise<void> {
@@ -31,7 +33,7 @@ async function startNode(planned): Promise<void> {
   const seeds = daemons.map(({ address }) => address);
 
   writeNodeFolder(root, {
-    genesis: genesisFileText(buildGenesis(manifest), { development: true }),
+    genesis: genesisText,
     config: { ...buildNodeConfig(manifest, node, seeds), lab: null },
     keys: deriveNodeKeys(manifest, node),
   });
@@ -46,6 +48,7 @@ beforeAll(async () => {
     { seed: '7', miners: MINERS, prosumers: 0, warmUpDays: 0 },
     { timeMs: Date.now() },
   );
+  genesisText = genesisFileText(buildGenesis(manifest), { development: true });
   for (const node of manifest.nodes.slice(0, NODES)) await startNode(node);
   await untilChain(daemons[0]!, 'everybody linked, and blocks that are final', async () => {
     const views = await Promise.all(
@@ -76,7 +79,7 @@ describe('a hostile peer', () => {
       const reports: AttackReport[] = await runByzantinePeer({
         target: { p2p: target.address, rpc: target.url },
         honest: others.map(({ url }, i) => ({ name: manifest.nodes[i + 1].name, url })),
-        genesis: buildGenesis(manifest),
+        genesis: genesisFromJson(genesisText),
         keys: { memberSeed: keySeedsOf(manifest, manifest.nodes[NODES]).account },
         seed: 1n,
         signal: AbortSignal.timeout(LIMIT_MS),
