@@ -21,17 +21,9 @@ export function fieldList(fields: readonly (readonly [string, string])[]): strin
   return `<dl>${fields.map(([name, text]) => `<dt>${escapeMarkup(name)}</dt><dd>${escapeMarkup(text)}</dd>`).join('')}</dl>`;
 }
 
-/** The rules that statements, bills and invoices share. */
-export const BASE_STYLE = `
-body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; padding: 0 1rem; color: #1a1a1a; background: #fff; }
-table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; } tr { break-inside: avoid; }
-th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid #ddd; vertical-align: top; }
-.n { text-align: right; white-space: nowrap; } small { color: #555; }
-dl { display: grid; grid-template-columns: max-content 1fr; gap: .2rem 1.5rem; } dd { margin: 0; }`;
-
-/** Everything up to and including `<body>`. `title` and `meta` are HTML. */
-export function pageStart(title: string, style: string, language = 'en', meta = ''): string {
+/** Everything up to and including `<body>`. `title` is HTML. */
+export function pageStart(title: string, style: string, language = 'en'): string {
   return `<!doctype html>
-<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">${meta}<title>${title}</title>
+<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
 <style>${style}</style></head><body>`;
 }
