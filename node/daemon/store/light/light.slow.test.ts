@@ -216,6 +216,25 @@ describe('a light node', () => {
     expect(decode(FollowAnswer, onAnswer.mock.calls[0]![0])).toMatchObject({ headers: [], state: [] });
   });
 
+  it('shares one read of a block with those that ask at the same time, unless it finds nothing', async () => {
+    const { effects } = await follow(openLight(), { a: null });
+    const { bytes } = effects.find((effect) => effect.type === 'askFull')!;
+    const { core, access } = fixture;
+    const receipts = vi.fn(access.store.receipts);
+    const askTogether = () => {
+      const store = { ...access.store, receipts };
+      const server = createLightServer({ core, store, log: SILENT, submit: access.submit });
+      return Promise.all(['a', 'b'].map((from) => server.answer({ protocol: 'follow', from, bytes })));
+    };
+
+    const [first, second] = await askTogether();
+    expect(second).toEqual(first);
+    expect(receipts).toHaveBeenCalledTimes(decode(FollowAnswer, first).headers.length);
+
+    receipts.mockResolvedValueOnce(null);
+    expect(await askTogether()).toEqual([null, first]);
+  });
+
   it('gets the same answers packed, and only the changes to a state that it has verified', async () => {
     const { core, access } = fixture;
     const server = createLightServer({ core, store: access.store, log: SILENT, submit: access.submit });
