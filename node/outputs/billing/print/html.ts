@@ -1,6 +1,6 @@
 /** An invoice as one self-contained HTML page. */
 import { escapeMarkup } from '../../../platform/util/text.ts';
-import { number, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { number, pageStart, row, table, writeTableCss } from '../../reports/statement/markup.ts';
 import type { Field } from './context.ts';
 import { COLORS, type Drawing, LABEL_SIZE } from './drawings.ts';
 import type { InvoiceView } from './view.ts';
@@ -11,8 +11,7 @@ h1 { font-size: 1.5rem; } h2 { font-size: 1.1rem; margin: 0 0 .3rem; } small, dt
 address { font-style: normal; margin-bottom: 1.5rem; } dd, .note { white-space: pre-line; } .note { font-size: .85em; overflow-wrap: anywhere; }
 .columns { display: flex; flex-wrap: wrap; gap: 1rem 2rem; margin: 1rem 0; } .columns > * { flex: 1 1 18rem; min-width: 0; }
 .due { border: 2px solid ${COLORS.shared}; padding: .8rem 1rem; } .due figure { flex: 0 0 10rem; margin: 0; text-align: center; font-size: .8em; }
-.scroll { overflow-x: auto; } table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
-th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid ${COLORS.rule}; vertical-align: top; }
+.scroll { overflow-x: auto; } ${writeTableCss(COLORS.rule)}
 .n, section dd { text-align: right; white-space: nowrap; } .sum { font-weight: bold; color: inherit; } tr { break-inside: avoid; }
 dl { display: grid; grid-template-columns: auto 1fr; gap: .1rem 1rem; margin: 0; align-content: start; } dd { margin: 0; overflow-wrap: anywhere; }
 svg { width: 100%; max-width: 24rem; } @page { margin: 18mm; } @media print { body { margin: 0; max-width: none; font-size: 11px; } }

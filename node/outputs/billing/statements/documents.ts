@@ -3,7 +3,7 @@
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText } from '../../reports/format.ts';
-import { fieldList, number, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { fieldList, number, pageStart, row, table, writeTableCss } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
 import { finalSteps, spanText } from '../period.ts';
 import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';
@@ -16,8 +16,7 @@ body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 44re
 h1 { font-size: 1.5rem; margin: 0 0 1rem; } small, dt { color: #555; } td small { display: block; }
 address { font-style: normal; font-size: 1.1em; }
 .due { border: 2px solid; padding: .6rem .9rem; } .due strong { display: block; font-size: 1.3em; }
-table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
-th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid #ddd; vertical-align: top; }
+${writeTableCss()}
 .n { text-align: right; white-space: nowrap; } tr { break-inside: avoid; }
 tbody tr:last-child td { font-weight: bold; border-top: 2px solid; border-bottom: 0; }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: .2rem 1.5rem; } dd { margin: 0; }

@@ -3,7 +3,7 @@
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText, moneyText } from '../format.ts';
-import { type Cell, fieldList, number, pageStart, row, table } from './markup.ts';
+import { type Cell, fieldList, number, pageStart, row, table, writeTableCss } from './markup.ts';
 import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
@@ -22,8 +22,7 @@ import {
 const STYLE = `
 body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 75rem; padding: 0 1rem; color: #1a1a1a; background: #fff; }
 h1 { font-size: 1.4rem; } h2 { font-size: 1.1rem; margin-top: 2rem; }
-table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
-th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid #ddd; vertical-align: top; }
+${writeTableCss()}
 th.n, td.n { text-align: right; white-space: nowrap; }
 tr.parts td { border-bottom: 1px solid #ddd; color: #555; font-size: 12px; padding-top: 0; }
 tr.has-parts td { border-bottom: 0; }

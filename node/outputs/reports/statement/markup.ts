@@ -21,9 +21,15 @@ export function fieldList(fields: readonly (readonly [string, string])[]): strin
   return `<dl>${fields.map(([name, text]) => `<dt>${escapeMarkup(name)}</dt><dd>${escapeMarkup(text)}</dd>`).join('')}</dl>`;
 }
 
-/** Everything up to and including `<body>`. `title` is HTML. */
-export function pageStart(title: string, style: string, language = 'en'): string {
+/** The table rules of statements, bills and invoices. Closing a month again must give the same bytes, so they are fixed. */
+export function writeTableCss(ruleColor = '#ddd'): string {
+  return `table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
+th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid ${ruleColor}; vertical-align: top; }`;
+}
+
+/** Everything up to and including `<body>`. `title` and `meta` are HTML. */
+export function pageStart(title: string, style: string, language = 'en', meta = ''): string {
   return `<!doctype html>
-<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
+<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">${meta}<title>${title}</title>
 <style>${style}</style></head><body>`;
 }

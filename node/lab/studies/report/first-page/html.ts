@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Language } from '../../../../inputs/community/file/billing-schema.ts';
 import { writePaletteCss } from '../../../../outputs/charts/palette.ts';
-import { row, table } from '../../../../outputs/reports/statement/markup.ts';
+import { pageStart, row, table } from '../../../../outputs/reports/statement/markup.ts';
 import { escapeMarkup } from '../../../../platform/util/text.ts';
 import type { FirstPage } from '../../savings/first-page-types.ts';
 import { firstPageView } from './view.ts';
@@ -91,16 +91,10 @@ export function reportDocument(document: ReportDocument): string {
   const { viewer = '' } = document;
   const { language, title, html } = bodyOf(document);
   const hash = createHash('sha256').update(viewer).digest('base64');
-  return `<!doctype html>
-<html lang="${language}">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
-<title>${escapeMarkup(title)}</title>
-<style>${STYLE}</style>
-</head>
-<body>
+  const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'`;
+  const meta = `<meta http-equiv="Content-Security-Policy" content="${policy}">`;
+
+  return `${pageStart(escapeMarkup(title), STYLE, language, meta)}
 ${html}
 <!-- Includes Apache ECharts (Apache-2.0, The Apache Software Foundation), ZRender (BSD-3-Clause, Baidu Inc.) and @date-fns/tz (MIT). -->
 <script>${viewer}</script>
