@@ -11,7 +11,7 @@ interface DateColumn {
   readonly column: number;
   readonly name: string;
   readonly dates: readonly DateReadings[];
-  /** Tells the user of a doubtful order. Without it, such a column is refused. */
+  /** Tells the user of a doubtful order. Default: a process warning. */
   readonly warn?: ((message: string) => void) | undefined;
 }
 
@@ -120,8 +120,8 @@ function areConsecutive(dates: readonly DateReadings[], order: DateOrder): boole
   return days.at(-1)! - days[0]! === (days.length - 1) * DAY_MS;
 }
 
-/** Questions dotted dates that are read month first only because the column's other dates are. Throws TableError. */
-function checkDottedDates({ rows, column, name, dates, warn }: DateColumn): void {
+/** Questions dotted dates that are read month first only because the column's other dates are. */
+function checkDottedDates({ rows, column, name, dates, warn = process.emitWarning }: DateColumn): void {
   const dotted = [...dates.keys()].filter((i) => isDotted(textAt(rows[i]!, column)));
   if (/mm\Wdd/i.test(name) || dotted.some((i) => Number.isNaN(dates[i]!.dmy))) return;
 
@@ -130,7 +130,6 @@ function checkDottedDates({ rows, column, name, dates, warn }: DateColumn): void
 
   const problem = `"${textAt(row, column)}" seems to put the day first, but other dates put the month first`;
   const remedy = 'write all dates in the same format';
-  if (warn === undefined) throw new TableError(row.line, problem, `${remedy}, or choose mdy`, 'dateOrder');
   warn(`line ${row.line}: ${problem}. All are read month first; if that is wrong, ${remedy}`);
 }
 

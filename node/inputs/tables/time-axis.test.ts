@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { csvGrid } from './csv.ts';
 import { findTable } from './layout.ts';
 import { readTimeAxis } from './time-axis.ts';
@@ -177,9 +177,14 @@ describe('period lengths', () => {
   );
 });
 
-it('reads dotted dates month first among others only if the days then follow each other', () => {
+it('reads dotted dates month first among others, and warns unless the days then follow each other', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const read = (first) => periods('time', [`${first} 23:00`, '04/13/2026 00:00'], 'UTC');
 
   expect(read('04.12.2026')).toEqual(run('2026-04-12T23:00Z', 2, 60));
-  expect(() => read('12.04.2026')).toThrow('"12.04.2026 23:00" seems to put the day first');
+  expect(warn).not.toHaveBeenCalled();
+
+  expect(iso(read('04.11.2026')[0])).toBe('2026-04-11T23:00:00.000Z');
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('"04.11.2026 23:00" seems to put the day first'));
 });
