@@ -63,6 +63,16 @@ function listAlive() {
   return alive.map(({ name }) => name).sort();
 }
 
+it('does not call a node killed while it still runs', async () => {
+  await type(`testnet up ${SMALL} --dir DIR`);
+  vi.spyOn(processControl, 'waitForExit').mockImplementationOnce(async (records) => records);
+
+  expect(await attempt('testnet kill n02')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('n02 still runs'),
+  });
+});
+
 describe('up', () => {
   it('starts each process in the background, on the ports from --port-base', async () => {
     const { base, releaseAll } = await reservePorts(15);

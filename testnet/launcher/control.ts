@@ -38,8 +38,8 @@ import { stopUnverifiedNodes } from './unverified-stop.ts';
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
 const END_LIMIT_MS = 15_000;
-/** A slot ends in its turn, in a process that may be busy with all other nodes. */
-const SLOT_LIMIT_MS = 120_000;
+/** A killed process first finishes its disk write. A slot ends in its turn, in a process that may be busy. */
+const EXIT_LIMIT_MS = 120_000;
 /** This many nodes stop within one grace period. */
 const NODES_PER_GRACE = 50;
 
@@ -89,7 +89,7 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
 
 /**
  * Sends SIGKILL and waits for the exit; a light node that shares its process shuts down gracefully instead, and a
- * single-process testnet imitates the kill. Throws NODE_UNKNOWN, NODE_NOT_RUNNING.
+ * single-process testnet imitates the kill. Throws NODE_UNKNOWN, NODE_NOT_RUNNING, DOWN_INCOMPLETE.
  */
 export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
   if (name !== METERS) requireNode(testnet, name);
@@ -97,8 +97,16 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
 
   const record = readNodeProcess(testnet.dir, name);
   if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunningError(name);
-  await waitForExit([record], record.slot === undefined ? KILL_LIMIT_MS : SLOT_LIMIT_MS);
-  return record;
+
+  const left = await waitForExit([record], EXIT_LIMIT_MS);
+  if (left.length === 0) return record;
+
+  throw new WattmeshError({
+    code: 'DOWN_INCOMPLETE',
+    message: `node ${name} still runs ${EXIT_LIMIT_MS / 1000} s after it was killed`,
+    remedy: 'check the load and the disk of this machine, or stop everything: wattmesh testnet down',
+    details: { node: name, pid: record.pid },
+  });
 }
 
 /** Shuts down one node cleanly, if it runs. A signal would also end the other nodes of a shared process. */
