@@ -2,6 +2,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { COLD_START_WARNING } from '../../../home/analytics/kpi/placebo.ts';
 import { drawComparison } from '../../../lab/studies/compare/charts.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
 import {
@@ -140,5 +141,6 @@ export async function compare(args: CompareArguments): Promise<void> {
     print(line);
   }
   for (const warning of schemeWarnings(customPolicies)) printNote(`warning: ${warning}`);
+  if (comparison.hasColdStart) printNote(`warning: ${COLD_START_WARNING}`);
   if (args.json) printJson(document);
 }

@@ -1,5 +1,6 @@
 /** Implements `simulate objectives`; loaded on demand. */
 
+import { COLD_START_WARNING } from '../../../home/analytics/kpi/placebo.ts';
 import { readConfig } from '../../../inputs/community/configured.ts';
 import { compareObjectives, type ObjectivesDocument } from '../../../lab/studies/objectives/compare.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
@@ -96,4 +97,6 @@ export async function objectives(args: ObjectivesArguments): Promise<void> {
     );
     for (const line of [...tableOf(document), '', ...sideEffectsOf(document)]) printLine(line);
   }
+
+  if (document.hasColdStart) printNote(`warning: ${COLD_START_WARNING}`);
 }

@@ -56,6 +56,8 @@ const THRESHOLDS: Readonly<Record<Measure, readonly [small: number, large: numbe
 /** In a run of this length, the first day no longer decides the effect. */
 export const MIN_DAYS_WITHOUT_WARM_UP = 7;
 
+export const COLD_START_WARNING = `the batteries had no warm-up, which distorts a policy's effect: run for at least ${MIN_DAYS_WITHOUT_WARM_UP} days, or give a preset --warm-up-days 1`;
+
 /** Whether untrained batteries dominate a run. A placebo can then quadruple trade, so the thresholds do not hold. */
 export function hasColdStart(genesis: Genesis, models: readonly HomeModel[], steps: number): boolean {
   // The Prosumers project's batteries follow a fixed rule, and learn nothing.

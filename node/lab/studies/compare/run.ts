@@ -5,6 +5,7 @@ import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { SizingName } from '../../../home/agent/sizing.ts';
 import { BASELINES, type BaselineName } from '../../../home/analytics/baselines/baselines.ts';
+import { hasColdStart } from '../../../home/analytics/kpi/placebo.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import {
   type SchemeResult,
@@ -96,6 +97,8 @@ export interface Comparison {
   readonly battery: DispatcherName;
   /** The preset's study label if its assumptions differ from real nodes; otherwise null. */
   readonly study: string | null;
+  /** A policy is compared, and untrained batteries distort its effect. */
+  readonly hasColdStart: boolean;
 }
 
 interface SeedRun {
@@ -280,5 +283,8 @@ export async function runComparison(
     sizing,
     battery: battery.dispatcher,
     study: label,
+    hasColdStart:
+      policies.some((policy) => policy !== 'none') &&
+      hasColdStart(genesis, community.models, community.exogenous.steps),
   };
 }

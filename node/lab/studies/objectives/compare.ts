@@ -1,6 +1,7 @@
 /** Compares each of the regulator's objectives with no policy, over the same seeds. */
 
 import { findPreset } from '../../../chain/protocol/presets/presets.ts';
+import { hasColdStart } from '../../../home/analytics/kpi/placebo.ts';
 import { type Summary, summarise } from '../../../home/analytics/kpi/statistics.ts';
 import { CONFIGURED_PRESET } from '../../../inputs/community/configured.ts';
 import { chooseStart, formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
@@ -41,6 +42,8 @@ export interface ObjectivesDocument {
   /** Local date of step 0. */
   date: string;
   warmUpDays: number;
+  /** Present if untrained batteries distort the differences. */
+  hasColdStart?: true;
   steps: number;
   members: number;
   /** Echoes the option; it has no effect. */
@@ -113,7 +116,13 @@ async function runAll(
   args: ObjectivesStudy,
   start: RunStart,
   signal: AbortSignal,
-): Promise<{ runs: Map<string, ObjectiveRun[]>; members: number; steps: number; date: string }> {
+): Promise<{
+  runs: Map<string, ObjectiveRun[]>;
+  members: number;
+  steps: number;
+  date: string;
+  isCold: boolean;
+}> {
   const { seeds, steps = DEFAULT_STEPS, protectMembers } = args;
   const choice = communityOf(args);
   // A configuration file alone would select the rules of the Prosumers project.
@@ -122,6 +131,7 @@ async function runAll(
   const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
   let members = 0;
   let date = '';
+  let isCold = false;
 
   for (const [done, seed] of seeds.entries()) {
     const drawn = {
@@ -143,10 +153,12 @@ async function runAll(
       community = await warmUp(community, { objective }, signal);
       runs.get(objective)!.push(await runObjective(community, objective, signal, standAlone));
     }
+
+    isCold ||= hasColdStart(community.genesis, community.models, steps);
     args.onProgress(`seed ${seed}: ${done + 1} of ${seeds.length} communities`);
   }
 
-  return { runs, members, steps, date };
+  return { runs, members, steps, date, isCold };
 }
 
 export async function compareObjectives(
@@ -158,7 +170,7 @@ export async function compareObjectives(
   // The model's own configuration only sets its size, so it warms up as its preset does.
   const start = chooseStart(args, { ...community, config: args.config });
 
-  const { runs, members, steps, date } = await runAll(args, start, signal);
+  const { runs, members, steps, date, isCold } = await runAll(args, start, signal);
   const none = runs.get('none')!;
 
   return {
@@ -166,6 +178,7 @@ export async function compareObjectives(
     seeds,
     date,
     warmUpDays: start.warmUpDays,
+    ...(isCold && { hasColdStart: true }),
     steps,
     members,
     patience: args.patience,
