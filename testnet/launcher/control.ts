@@ -37,8 +37,7 @@ import { stopUnverifiedNodes } from './unverified-stop.ts';
 
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
-const END_LIMIT_MS = 15_000;
-/** A killed process first finishes its disk write. A slot ends in its turn, in a process that may be busy. */
+/** A killed process first finishes its disk write. A node in a busy, shared process ends in its turn. */
 const EXIT_LIMIT_MS = 120_000;
 /** This many nodes stop within one grace period. */
 const NODES_PER_GRACE = 50;
@@ -49,6 +48,15 @@ export function notRunningError(name: string): WattmeshError {
     message: `node ${name} is not running`,
     remedy: `start it: wattmesh testnet start ${name}`,
     details: { node: name },
+  });
+}
+
+function stillRunningError(name: string, { pid }: ProcessRecord): WattmeshError {
+  return new WattmeshError({
+    code: 'DOWN_INCOMPLETE',
+    message: `node ${name} still runs after ${EXIT_LIMIT_MS / 1000} s`,
+    remedy: 'check the load and the disk of this machine, or stop everything: wattmesh testnet down',
+    details: { node: name, pid },
   });
 }
 
@@ -77,11 +85,14 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
   if (record === null || running === null) throw notRunningError(name);
 
   await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
-  const endMs = performance.now() + END_LIMIT_MS;
+  const endMs = performance.now() + EXIT_LIMIT_MS;
 
   const ports = portsOf(requireNode(testnet, name));
   const isGone = async () => (await mapPool(ports, ports.length, isPortFree)).every((free) => free);
-  while (!(await isGone()) && performance.now() < endMs) await delay(POLL_MS);
+  while (!(await isGone())) {
+    if (performance.now() >= endMs) throw stillRunningError(name, record);
+    await delay(POLL_MS);
+  }
 
   forgetNodeProcess(testnet.dir, name);
   return record;
@@ -99,14 +110,8 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
   if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunningError(name);
 
   const left = await waitForExit([record], EXIT_LIMIT_MS);
-  if (left.length === 0) return record;
-
-  throw new WattmeshError({
-    code: 'DOWN_INCOMPLETE',
-    message: `node ${name} still runs ${EXIT_LIMIT_MS / 1000} s after it was killed`,
-    remedy: 'check the load and the disk of this machine, or stop everything: wattmesh testnet down',
-    details: { node: name, pid: record.pid },
-  });
+  if (left.length > 0) throw stillRunningError(name, record);
+  return record;
 }
 
 /** Shuts down one node cleanly, if it runs. A signal would also end the other nodes of a shared process. */
