@@ -1,6 +1,7 @@
 /** Chooses the runtime settings of a testnet's processes. */
 import {
   HEAP_GROWTH,
+  LARGE_NETWORK_NODES,
   LEAN_MALLOC,
   LESS_INLINING,
   listPacedFlags,
@@ -9,8 +10,6 @@ import {
   SERIAL_SCAVENGE,
 } from '../../node/platform/util/runtime-settings.ts';
 
-/** From this many nodes, processes save memory at the cost of CPU time. Smaller networks fit a laptop without that. */
-export const LARGE_NETWORK_NODES = 30;
 const MAX_LEAN_SHARED_NODES = 50;
 /** A little above what the process holds once it has started. */
 const FIRST_COLLECTION_MB = { node: 96, singleProcess: 256 };

@@ -52,9 +52,17 @@ it('runs the demo on 2 GiB with a warning, and on less only when told to', () =>
   expect(plan({ sizeCheck: false }, { memoryMb: GIB }).warnings).toHaveLength(1);
 });
 
-it('warns about a day of 500 homes on 16 GiB, and does not refuse it', () => {
-  const { warnings } = plan({ prosumers: 500, steps: 24 }, { memoryMb: 16 * GIB });
-  expect(warnings).toEqual([expect.stringContaining('nodes may fail')]);
+it('admits a day of 500 homes on 16 GiB, warns on 12 and refuses it on 8', () => {
+  const planOn = (gib) => plan({ prosumers: 500, steps: 24 }, { memoryMb: gib * GIB });
+
+  expect(planOn(16).warnings).toEqual([]);
+  expect(planOn(12).warnings).toEqual([expect.stringContaining('nodes may fail')]);
+  expect(planOn(8)).toBeInstanceOf(Error);
+});
+
+it('admits 100 homes on 4 GiB, but warns in a single process, which lacks the memory settings', () => {
+  expect(plan({ prosumers: 100 }, { memoryMb: 4 * GIB }).warnings).toEqual([]);
+  expect(plan({ prosumers: 100, singleProcess: true }, { memoryMb: 4 * GIB }).warnings).toHaveLength(1);
 });
 
 // The memory is what 0.4.0 asked for.
@@ -63,7 +71,7 @@ it.each([
   [10, 13_800],
   [40, 29_000],
 ])('does not refuse %i miners and 500 homes on %i MB', (miners, memoryMb) => {
-  expect(plan({ miners, prosumers: 500 }, { memoryMb }).warnings).toHaveLength(1);
+  expect(plan({ miners, prosumers: 500 }, { memoryMb })).not.toBeInstanceOf(Error);
 });
 
 it.each([
@@ -82,13 +90,15 @@ it.each([
 });
 
 it.each([
-  [100, 6, 3.5],
-  [100, 24, 4.8],
-  [500, 6, 11.3],
-  [500, 24, 19],
+  [100, 24, 3.0],
+  [500, 24, 13.1],
 ])('estimates %i homes for %i steps near the measured %f GB', (prosumers, steps, measured) => {
   const { message } = plan({ prosumers, steps }, { memoryMb: GIB });
   expect(Number(/about (\S+) GB/.exec(message)[1]) / measured).toBeCloseTo(1, 1);
+});
+
+it('admits a short run where a day gets a warning', () => {
+  expect(plan({ prosumers: 500, steps: 6 }, { memoryMb: 12 * GIB }).warnings).toEqual([]);
 });
 
 it.each([

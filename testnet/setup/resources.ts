@@ -4,6 +4,7 @@ import { availableParallelism, totalmem } from 'node:os';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { isDevelopment, type Manifest } from '../../node/inputs/community/manifest.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { LARGE_NETWORK_NODES } from '../../node/platform/util/runtime-settings.ts';
 
 const MEMORY_MB = {
   launcher: 250,
@@ -18,6 +19,8 @@ const MB_PER_LIGHT_NODE = {
   full: { start: 0.4, perStep: 0.015 },
   serving: { start: 0.1, perStep: 0.022 },
 };
+/** A large network's settings leave this share of that memory. It rises, because a home holds everyone's receipts. */
+const LEAN_SHARE = { base: 0.31, perLightNode: 0.00071 };
 /** Full nodes share the serving of light nodes, so that part is not extrapolated beyond the measured number. */
 const SERVING_NODES = 10;
 const GROWING_STEPS = 24;
@@ -109,8 +112,11 @@ function estimateNeeds({
   }
 
   const processes = Math.ceil(light / nodesPerProcess);
+  const isLean = full + light >= LARGE_NETWORK_NODES;
+  const share = isLean ? Math.min(1, LEAN_SHARE.base + LEAN_SHARE.perLightNode * light) : 1;
+
   return {
-    memoryMb: launcher + fullNode * full + lightProcess * processes + lightNode * light,
+    memoryMb: launcher + fullNode * full + lightProcess * processes + share * lightNode * light,
     openFiles: base + Math.max(perNode * (full + light), perNodeInProcess * Math.min(light, nodesPerProcess)),
   };
 }

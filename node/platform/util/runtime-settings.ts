@@ -15,6 +15,9 @@ export const SERIAL_SCAVENGE = '--no-parallel-scavenge';
 /** With a dozen processes on one machine, more of V8's worker threads only compete for the CPU. */
 export const ONE_WORKER_THREAD = '--v8-pool-size=1';
 
+/** From this many nodes, a testnet saves memory at the cost of CPU time. Smaller ones fit a laptop without that. */
+export const LARGE_NETWORK_NODES = 30;
+
 /** By default a heap grows to four times its live size before it is collected. A limit saves memory for CPU time. */
 export const HEAP_GROWTH = {
   tight: '--heap-growing-percent=30',
