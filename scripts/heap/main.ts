@@ -19,6 +19,8 @@ const SAMPLES_PER_PERIOD = 5;
 const MAX_GROWTH = 0.01;
 /** The quota, less the agent's own order. The agents alone would need 6 000 steps to fill the caches. */
 const ORDERS_PER_STEP = 3;
+/** Nobody pays a bill, so a home reaches its credit limit after about 2 300 steps. */
+const EXPECTED_REFUSALS = ['ORDER_WINDOW_CLOSED', 'ORDER_BOTH_SIDES', 'TX_OVER_QUOTA', 'ORDER_CREDIT'];
 
 const work = mkdtempSync(join(tmpdir(), 'wattmesh-heap-'));
 const answerPath = join(work, 'live-bytes');
@@ -41,7 +43,7 @@ async function measureLiveMb({ dir }: Testnet): Promise<number> {
   return Number(readFileSync(answerPath, 'utf8')) / 1e6;
 }
 
-/** Places orders and cancels them. Stops if the home is on the other side, or has used its quota. */
+/** Places orders and cancels them. Stops if the home is on the other side, or has used its quota or its credit. */
 async function addOrders({ call }: TestnetNode, side: 'buy' | 'sell'): Promise<void> {
   try {
     for (let i = 0; i < ORDERS_PER_STEP; i++) {
@@ -49,8 +51,7 @@ async function addOrders({ call }: TestnetNode, side: 'buy' | 'sell'): Promise<v
       await call('market_cancelOrder', { id });
     }
   } catch (error) {
-    if (!['ORDER_WINDOW_CLOSED', 'ORDER_BOTH_SIDES', 'TX_OVER_QUOTA'].includes((error as WattmeshError).code))
-      throw error;
+    if (!EXPECTED_REFUSALS.includes((error as WattmeshError).code)) throw error;
   }
 }
 
