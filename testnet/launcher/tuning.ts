@@ -10,7 +10,6 @@ import {
   SERIAL_SCAVENGE,
 } from '../../node/platform/util/runtime-settings.ts';
 
-const MAX_LEAN_SHARED_NODES = 50;
 /** A little above what the process holds once it has started. */
 const FIRST_COLLECTION_MB = { node: 96, singleProcess: 256 };
 
@@ -37,15 +36,15 @@ export const SINGLE_PROCESS_TUNING: Tuning = {
   flags: [...listBaseFlags(SEMI_SPACE_MB.shared), ...listPacedFlags(FIRST_COLLECTION_MB.singleProcess)],
 };
 
-function chooseSemiSpaceMb({ nodesInProcess, isPaced }: Load, isLarge: boolean): number {
+function chooseSemiSpaceMb({ nodesInProcess, isPaced }: Load): number {
   if (nodesInProcess === 1) return isPaced ? SEMI_SPACE_MB.pacedNode : SEMI_SPACE_MB.node;
-  return isLarge && nodesInProcess <= MAX_LEAN_SHARED_NODES ? SEMI_SPACE_MB.leanShared : SEMI_SPACE_MB.shared;
+  return SEMI_SPACE_MB.shared;
 }
 
 export function tuneNodeProcess(load: Load): Tuning {
   const isLarge = load.nodesInNetwork >= LARGE_NETWORK_NODES;
   const flags = [
-    ...listBaseFlags(chooseSemiSpaceMb(load, isLarge)),
+    ...listBaseFlags(chooseSemiSpaceMb(load)),
     LESS_INLINING,
     SERIAL_SCAVENGE,
     ...(load.isPaced ? listPacedFlags(FIRST_COLLECTION_MB.node) : []),

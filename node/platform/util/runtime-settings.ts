@@ -46,8 +46,6 @@ export const SEMI_SPACE_MB = {
   /** A node in real time allocates little, so a quarter of the default is enough. */
   node: 4,
   pacedNode: 8,
-  /** Enough for 50 light nodes. */
-  leanShared: 16,
   /** Many nodes handle each block at once. */
   shared: 32,
   /** Holds the objects of a whole step. */
