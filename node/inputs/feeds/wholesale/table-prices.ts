@@ -117,7 +117,15 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
   const isPart = table.rows.length < whole.rows.length;
   const dateOrder =
     options.priceDateOrder ?? (isPart ? createOrderProver(whole.rows, columns.date)(table.rows) : undefined);
-  const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format);
+
+  // Only `inspect prices` shows the notes, so a doubt is also a warning.
+  const doubts: string[] = [];
+  const warn = (message: string): void => {
+    doubts.push(message);
+    process.emitWarning(`price file, ${message}`);
+  };
+  const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format, warn);
+
   const padding = new Set(entries.filter(({ index, value }) => value === 0 && !axis.exists(index)));
   const prices = entries
     .filter((entry) => !padding.has(entry))
@@ -140,6 +148,7 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
     notes: [
       ...notesOn(table, unitless.length > 0),
       ...axis.notices,
+      ...doubts,
       ...(padding.size > 0 ? [`zeros skipped as padding, at times that do not exist: ${padding.size}`] : []),
     ],
     prices: ordered(prices),

@@ -30,7 +30,7 @@ const REMEDY =
 
 /** The timestamp of each row, oldest first. Gaps are allowed, but all rows must have the same minute. */
 function readStamps(table: Table, columns: TimeColumns) {
-  const axis = readTimeAxis(table, columns);
+  const axis = readTimeAxis(table, columns, {}, {}, (message) => process.emitWarning(`PV file, ${message}`));
   const stamps = table.rows
     .map(({ line }, index) => ({ line, index, utcMs: axis.periodAt(index).startMs }))
     .sort((a, b) => a.utcMs - b.utcMs);
