@@ -70,10 +70,20 @@ export const matchHost = ({ address }: HostedNode): string[] => [
   `ip daddr ${address}`,
 ];
 
+/** Null while a light node has no state, as after a restart or during a sync. */
+async function readTip(node: MachineNode): Promise<{ height: number; hash: string } | null> {
+  try {
+    return await node.call('chain_getInfo');
+  } catch (error) {
+    if ((error as { code?: string }).code === 'LIGHT_DISABLED') return null;
+    throw error;
+  }
+}
+
 export async function waitForHeight(node: MachineNode, height: number): Promise<void> {
   await waitUntil(
     `${node.machine.name} has block ${height}`,
-    async () => (await node.call('chain_getInfo')).height >= height,
+    async () => ((await readTip(node))?.height ?? -1) >= height,
     1_000,
   );
 }
@@ -82,8 +92,8 @@ export async function waitForOneTip(nodes: readonly MachineNode[]): Promise<void
   await waitUntil(
     `one tip on ${nodes.map(({ machine }) => machine.name).join(', ')}`,
     async () => {
-      const tips = await Promise.all(nodes.map((node) => node.call('chain_getInfo')));
-      return new Set(tips.map(({ hash }) => hash)).size === 1;
+      const tips = await Promise.all(nodes.map(readTip));
+      return tips.every((tip) => tip !== null && tip.hash === tips[0]?.hash);
     },
     500,
   );

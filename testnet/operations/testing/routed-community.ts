@@ -146,8 +146,10 @@ export function createMachineNode(dataDir: string, machine: Machine): MachineNod
       const { result, error } = JSON.parse(
         await machine.run('curl', ...options, '--data', request, readRunningFile(dataDir)!.url),
       );
-      if (error !== undefined) throw new Error(`${method} at ${machine.name}: ${error.message}`);
-      return result;
+      if (error === undefined) return result;
+
+      const message = `${method} at ${machine.name}: ${error.message}`;
+      throw Object.assign(new Error(message), { code: error.data?.reason });
     },
   };
 }
