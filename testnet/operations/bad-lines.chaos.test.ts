@@ -80,7 +80,7 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     const { nodes, internet } = await openHostedTestnet(context, { miners: 3, lightNodes: 1 });
     const [reference, , ...slow] = nodes;
     await startMesh(nodes);
-    const before = await Promise.all(slow.map(listConnections));
+    const before = new Set((await Promise.all(slow.map(listConnections))).flat());
 
     // Other traffic of the household keeps the line's queue full.
     for (const { machine, address } of slow) {
@@ -92,8 +92,10 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     await delay(90_000);
     for (const node of slow) await waitForHeight(node, (await readChain(reference)).height);
 
-    const after = await Promise.all(slow.map(listConnections));
-    expect(after.flat().filter((end) => !before.flat().includes(end)).length).toBeLessThanOrEqual(2);
+    // Both slow nodes list a connection between them.
+    const after = new Set((await Promise.all(slow.map(listConnections))).flat());
+    const added = [...after].filter((end) => !before.has(end));
+    expect(added.length, `new connections from ${added}`).toBeLessThanOrEqual(2);
     expect(nodes.map(countLostPeers)).toEqual([0, 0, 0, 0]);
   });
 
