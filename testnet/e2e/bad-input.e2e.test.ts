@@ -107,7 +107,10 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await Promise.all(networks.map((network) => network.stop()));
-  expect(await victim?.stop()).toMatchObject({ code: 0, err: '' });
+
+  // The node learns of blocks before the tests give them to it, so on a slow machine it reports the sync's progress.
+  const onlyProgress = /^(?:node-1: (?:catching up|in sync).*\n)*$/;
+  expect(await victim?.stop()).toMatchObject({ code: 0, err: expect.stringMatching(onlyProgress) });
   removeNetworkFolder(home);
 });
 
