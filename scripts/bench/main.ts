@@ -66,7 +66,7 @@ function readOptions() {
 function table(benchmarks: readonly Benchmark[]): string {
   const rows = benchmarks.map(
     ({ name, value, unit, yardstick, ratio }) =>
-      `${name.padEnd(22)} ${String(value).padStart(12)} ${unit}\n${''.padEnd(22)} ${String(yardstick.value).padStart(12)} ${yardstick.unit} (${yardstick.name}); ratio ${ratio}`,
+      `${name.padEnd(22)} ${String(round(value)).padStart(12)} ${unit}\n${''.padEnd(22)} ${String(round(yardstick.value)).padStart(12)} ${yardstick.unit} (${yardstick.name}); ratio ${round(ratio)}`,
   );
   return `${rows.join('\n')}\n`;
 }
@@ -84,7 +84,7 @@ export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist
   if (options.only === 'savings') return benchSavings({ json: options.json, ...options.communities });
   const wanted = (...names: string[]) => names.some((name) => name.includes(options.only));
   const benchmarks: Benchmark[] = [];
-  /** Reports results as they arrive: a full run takes 15 minutes. */
+  /** Reports results as they arrive, because a full run is long. */
   const report = (...measured: Benchmark[]) => {
     benchmarks.push(...measured);
     if (!options.json && measured.length > 0) process.stdout.write(table(measured));
