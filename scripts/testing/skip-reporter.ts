@@ -13,7 +13,11 @@ function listSkipped(parent: TestModule | TestSuite): string[] {
 }
 
 function listRemedies(modules: TestModule[]): string[] {
-  const sources = modules.map(({ moduleId }) => readFileSync(moduleId, 'utf8'));
+  // A long mode waits for the variable in its title, not for a file.
+  const sources = modules
+    .filter((module) => listSkipped(module).some((title) => !title.includes('skipped without WATTMESH_')))
+    .map(({ moduleId }) => readFileSync(moduleId, 'utf8'));
+
   return Object.entries(DATA_FOLDERS)
     .filter(([, mention]) => sources.some((source) => source.includes(mention)))
     .map(
