@@ -47,6 +47,24 @@ function atHub({ rows, fees }: Market): BookRow[] {
   }));
 }
 
+/** The best orders of a side, up to but without the one that holds the last efficient Wh. */
+function findWinners(rows: BookRow[], side: number, efficientWh: number) {
+  const sign = side === BID ? -1 : 1;
+  const bestFirst = rows
+    .filter((row) => row.side === side && row.energyWh > 0)
+    .sort((a, b) => sign * (a.limitMicroEurPerKwh - b.limitMicroEurPerKwh) || a.rank - b.rank);
+
+  const winners: BookRow[] = [];
+  let offeredWh = 0;
+  for (const row of bestFirst) {
+    if (offeredWh + row.energyWh >= efficientWh) break;
+    winners.push(row);
+    offeredWh += row.energyWh;
+  }
+
+  return { winners, offeredWh };
+}
+
 describe('truthfulness', () => {
   it('never rewards a misreported limit, in any market of 2 bids, 2 asks and limits 0..3', () => {
     const energies = [
@@ -77,7 +95,7 @@ describe('truthfulness', () => {
         if (run(market).tradedWh > 0) trades++;
         expect(bestMisreport(market, -7, 8)).toBe(0);
       }),
-      { numRuns: 600 },
+      { numRuns: 1_000 },
     );
     expect(trades).toBeGreaterThan(50);
   });
@@ -114,7 +132,7 @@ describe('the cost of the reduction', () => {
     expect(reduced).toBeGreaterThan(100);
   });
 
-  it('loses no more volume than the greater dropped order, and welfare in proportion', () => {
+  it('loses no more volume than the greater dropped order, and keeps a spread of at least 0', () => {
     fc.assert(
       fc.property(markets(20), (market) => {
         const hub = createBook(atHub(market));
@@ -124,12 +142,6 @@ describe('the cost of the reduction', () => {
         expect(auction.tradedWh).toBeLessThanOrEqual(best.tradedWh);
         expect(auction.tradedWh).toBeGreaterThanOrEqual(best.tradedWh - greatest);
         if (auction.tradedWh === 0) return;
-        let [optimum, reached] = [0, 0];
-        for (let i = 0; i < hub.count; i++) {
-          const value = (hub.side[i] === BID ? 1 : -1) * hub.limitMicroEurPerKwh[i]!;
-          optimum += value * best.filledWh[i]!;
-          reached += value * auction.filledWh[i]!;
-        }
         const [fill] = auction.fills;
         const legs = atHub(market);
         const legOf = (row: number) =>
@@ -140,12 +152,46 @@ describe('the cost of the reduction', () => {
           fill!.sellerPriceMicroEurPerKwh -
           legOf(fill!.sellerIndex);
         expect(marginalGain).toBeGreaterThanOrEqual(0);
-        // At prices between the two margins every winner gains; each side keeps at least this share of it.
-        const kept = optimum - marginalGain * greatest;
-        expect(reached * best.tradedWh).toBeGreaterThanOrEqual(kept * auction.tradedWh);
       }),
       { numRuns: 1_500 },
     );
+  });
+
+  // Exact shares of the best orders keep the optimum's welfare per Wh. Whole Wh can fall below it, as the next test shows.
+  it('gives each order ahead of the margin its share to within 1 Wh, and the others nothing', () => {
+    fc.assert(
+      fc.property(markets(20), (market) => {
+        const rows = atHub(market);
+        const efficientWh = clearKda(createBook(rows), { feeMicroEurPerKwh: [0] }).tradedWh;
+        const bids = findWinners(rows, BID, efficientWh);
+        const asks = findWinners(rows, ASK, efficientWh);
+
+        const { tradedWh, filledWh } = run(market);
+        expect(tradedWh).toBe(Math.min(bids.offeredWh, asks.offeredWh));
+
+        for (const [i, row] of rows.entries()) {
+          const { winners, offeredWh } = row.side === BID ? bids : asks;
+          const shareWh = winners.includes(row) ? (row.energyWh * tradedWh) / offeredWh : 0;
+          expect([Math.floor(shareWh), Math.ceil(shareWh)]).toContain(filledWh[i]);
+        }
+      }),
+      { numRuns: 1_500 },
+    );
+  });
+
+  it('rounds equal remainders by rank, even against a better limit', () => {
+    const rows = [
+      { side: BID, energyWh: 1, limitMicroEurPerKwh: 0 },
+      { side: BID, energyWh: 1, limitMicroEurPerKwh: 0 },
+      { side: BID, energyWh: 2, limitMicroEurPerKwh: 1 },
+      { side: BID, energyWh: 3, limitMicroEurPerKwh: 1 },
+      { side: ASK, energyWh: 3, limitMicroEurPerKwh: 0 },
+      { side: ASK, energyWh: 4, limitMicroEurPerKwh: 0 },
+    ].map((row, rank) => ({ ...row, zone: 0, rank }));
+
+    // Ranks 1 and 5 are dropped. The other bids share 3 Wh as 0.5, 1 and 1.5.
+    const { filledWh } = run({ rows, fees: [0], gridBuy: 0, gridSell: 0 });
+    expect([...filledWh]).toEqual([1, 0, 1, 1, 3, 0]);
   });
 
   it('never costs the community money', () => {
