@@ -161,7 +161,7 @@ test('an upload that has arrived does not delay the detection of a later fault',
 });
 
 test.each([
-  ['stays silent', 'replaced by a new connection'],
+  ['stays silent', 'replaced by another connection'],
   ['answers late', 'open'],
 ])('an earlier connection that %s ends up as "%s"', async (_how, status) => {
   const { connect } = startNode();
@@ -174,6 +174,27 @@ test.each([
   if (status === 'open') earlier.answerPing();
   await pass(1);
   expect(earlier.status).toBe(status);
+});
+
+test.each([
+  ['only the spare one answers', ['spare'], 'replaced by another connection'],
+  ['both answer late', ['spare', 'used'], 'open'],
+  ['neither answers', [], 'open'],
+])('a silent connection races a spare one to the same peer: %s', async (_how, answering, status) => {
+  const { connect, timeOut } = startNode();
+  const links = { used: await connect('a'), spare: await connect('a', 'inbound') };
+  await connect('another peer');
+  for (const link of Object.values(links)) link.isAnswering = false;
+
+  await timeOut(links.used);
+  await pass(4);
+  for (const name of answering) {
+    links[name].answerPing();
+    await pass(1);
+  }
+
+  await pass(1);
+  expect([links.used.status, links.spare.status]).toEqual([status, 'open']);
 });
 
 test('a peer that answers pings but no request for a minute is disconnected', async () => {

@@ -3,7 +3,7 @@
  * which needs no stream. Time is counted in timer ticks, so that a process that was paused does not blame its peers.
  *
  * A silent connection is not closed at once, because its line or its peer may only be slow. The dialler opens a second
- * one, and the first is closed only if the second overtakes it.
+ * one, unless the peer already has one, and the first is closed only if the second overtakes it.
  */
 import type { Connection } from '@libp2p/interface';
 import { countMuxerBytes, pingMuxer, watchPackets } from '../internals/connection.ts';
@@ -33,7 +33,7 @@ const CONFIRM_BACKLOG_BYTES = 16_000;
 /** A peer that answers pings but no request is reconnected after this many timeouts and this long. */
 const USELESS_AFTER = { timeouts: 3, seconds: 60 } as const;
 
-/** Once a peer's new connection has answered, its older ones get this long, plus a few round trips. */
+/** Once one of a peer's connections has answered, a doubtful one gets this long, plus a few round trips. */
 const REPLACE_AFTER_MS = 1_000;
 
 export interface Liveness {
@@ -134,6 +134,14 @@ function runRound({ watched }: Line): void {
 const countUnansweredSeconds = ({ ping, quietSeconds }: Watch): number =>
   ping === null ? 0 : Math.min(ping.dueSeconds, quietSeconds);
 
+/** The other connections to the same peer. */
+function listSiblings({ watched }: Line, watch: Watch): Watch[] {
+  const { remotePeer } = watch.connection;
+  return [...watched.values()].filter(
+    (other) => other !== watch && other.connection.remotePeer.equals(remotePeer),
+  );
+}
+
 function countSecond(line: Line, watch: Watch): void {
   watch.quietSeconds++;
   if (watch.ping !== null) watch.ping.dueSeconds++;
@@ -150,6 +158,10 @@ function countSecond(line: Line, watch: Watch): void {
 
   watch.isSilent = true;
   line.onChange(watch.connection);
+
+  // A peer with a working connection is not dialled again, and gossip moves only when its own connection closes.
+  for (const other of listSiblings(line, watch))
+    replaceIfDead(watch, other.connection, ping(other, 'routine'));
 }
 
 const isProbed = ({ ping }: Watch): boolean => ping?.kind === 'probe';
@@ -192,20 +204,20 @@ function runSecond(line: Line): void {
 }
 
 /**
- * Closes a peer's earlier connection if it stays quiet while the new one answers. It may still be alive, as when both
+ * Closes a connection if it stays quiet while another to its peer answers. It may still be alive, as when both
  * sides dialled at once.
  */
-function replaceIfDead(earlier: Watch, later: Connection, answered: Promise<void>): void {
-  const { lastPacket } = earlier;
+function replaceIfDead(doubted: Watch, other: Connection, answered: Promise<void>): void {
+  const { lastPacket } = doubted;
   const judge = (): void => {
-    if (later.status === 'open' && earlier.lastPacket === lastPacket)
-      earlier.connection.abort(new Error('replaced by a new connection'));
+    if (other.status === 'open' && doubted.lastPacket === lastPacket)
+      doubted.connection.abort(new Error('replaced by another connection'));
   };
 
-  void ping(earlier, 'routine');
+  void ping(doubted, 'routine');
   // Timers run before sockets are read, so the verdict waits for the packets that have already arrived.
   void answered.then(() =>
-    setTimeout(() => setImmediate(judge), REPLACE_AFTER_MS + 3 * (later.rtt ?? 0)).unref(),
+    setTimeout(() => setImmediate(judge), REPLACE_AFTER_MS + 3 * (other.rtt ?? 0)).unref(),
   );
 }
 
@@ -239,10 +251,7 @@ function startWatching(line: Line, connection: Connection): void {
   // Yamux sizes its windows by the round-trip time.
   const answered = ping(watch, 'routine');
 
-  for (const earlier of line.watched.values()) {
-    if (earlier.connection.remotePeer.equals(connection.remotePeer))
-      replaceIfDead(earlier, connection, answered);
-  }
+  for (const earlier of listSiblings(line, watch)) replaceIfDead(earlier, connection, answered);
   line.watched.set(connection, watch);
 }
 
