@@ -18,7 +18,7 @@ export const regulatorSigners = [0, 1, 2].map((i) => testSigner(`regulator ${i}`
 function randomParams(rng: Rng): Partial<Params> {
   const orderWindowMs = pick(rng, [24_000, 36_000]);
   const sealedOrders = chance(rng, 35);
-  return {
+  const params = {
     stepMs: pick(rng, [2000, 6000, 12_000, 12_000, 30_000]),
     stepNominalMs: pick(rng, [900_000, 900_000, 3_600_000, 7_200_000, 21_600_000, 86_400_000]),
     calendarStartMs: 1_755_208_800_000 + pick(rng, [0, 1_800_000, 5_000_000]),
@@ -43,6 +43,11 @@ function randomParams(rng: Rng): Partial<Params> {
     referencePrice: pick(rng, [0, 0, 1]),
     prediction: randomPrediction(rng),
   };
+
+  // Sealed orders must be revealed before their step can be settled.
+  if (sealedOrders)
+    params.revealWindowMs = Math.min(params.revealWindowMs, params.readingWindowMs + params.stepMs);
+  return params;
 }
 
 function randomFactors(rng: Rng): FactorTables {

@@ -1,7 +1,8 @@
 /** Random sharing terms and upgrade transactions for chains that start at, or move to, version 6. */
 
+import { retailMicroEurPerKwh } from '../../../../chain/market/tariff.ts';
 import { compareTransactions, createBody, kindOf, payloadOf } from '../../../../chain/protocol/codec.ts';
-import type { Genesis, TransactionBody } from '../../../../chain/protocol/types.ts';
+import type { Genesis, Tariff, TransactionBody } from '../../../../chain/protocol/types.ts';
 import type { Rng } from '../../../../platform/util/rng.ts';
 import { randomMembershipBody } from '../../engine/membership-traffic.ts';
 import { withRandomSharing } from '../../engine/sharing-terms.ts';
@@ -12,13 +13,18 @@ import { chance, pick, randomGenesis } from './genesis.ts';
 import { withLocalTerms } from './local-terms.ts';
 import { type Before, randomTraffic, type Traffic, unsigned } from './traffic.ts';
 
+/** Lowers the feed-in price to the cheapest fixed band, which local terms may have added. */
+function capFeedIn(tariff: Tariff): Tariff {
+  if (tariff.local?.buyIndexBps !== 0) return tariff;
+
+  const prices = tariff.bands.map((band) => retailMicroEurPerKwh(tariff, band.energyMicroEurPerKwh));
+  return { ...tariff, feedInMicroEurPerKwh: Math.min(tariff.feedInMicroEurPerKwh, ...prices) };
+}
+
 export function randomGenesisV6(rng: Rng): Genesis {
   const genesis = randomGenesis(rng);
-  return {
-    ...genesis,
-    version: 6,
-    policy: withLocalTerms(genesis, withRandomSharing(rng, genesis.policy, genesis.members.length)),
-  };
+  const policy = withLocalTerms(genesis, withRandomSharing(rng, genesis.policy, genesis.members.length));
+  return { ...genesis, version: 6, policy: { ...policy, tariff: capFeedIn(policy.tariff) } };
 }
 
 const INVALID_TERMS = [
