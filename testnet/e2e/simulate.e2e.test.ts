@@ -25,6 +25,7 @@ const FILES = [
   'savings.csv',
   'shared_energy.csv',
   'summary.json',
+  'trades.csv',
 ];
 
 let home: string;

@@ -169,7 +169,7 @@ it.each([
     /step 1\nwarning: .*missing/,
   ],
 ])('export csv %s lists its files, and says what they lack', async (flags, options, result, notes) => {
-  const work = vi.spyOn(csv, 'exportCsv').mockResolvedValue({ files: ['x', 'y'], ...result });
+  const work = vi.spyOn(csv, 'exportCsv').mockResolvedValue({ files: ['x', 'y'], toStep: 5, ...result });
 
   expect(await ask(`export csv ${flags}`)).toMatchObject({
     lines: ['x', 'y'],

@@ -10,6 +10,7 @@ import type { ChainData } from '../../outputs/reports/chain/collect.ts';
 import { prosumerCsv, type StepCalendar } from '../../outputs/reports/chain/csv.ts';
 import { kpisCsv } from '../../outputs/reports/chain/kpis.ts';
 import type { FlowsOf } from '../../outputs/reports/chain/steps.ts';
+import { formatChainTrades, TRADES_HEADER } from '../../outputs/reports/chain/trades-csv.ts';
 import { yieldToSignal } from '../../platform/time/yield.ts';
 import { createResultTally, type Findings, type ResultOptions } from './results.ts';
 import { savingsFiles } from './savings/text.ts';
@@ -63,5 +64,6 @@ export function formatChainFiles(chain: FinishedChain, results: ChainResults | n
     ...results?.feederFiles,
     ...(results && { 'kpis.csv': kpisCsv(results, results.summary.figures) }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
+    'trades.csv': TRADES_HEADER + formatChainTrades(data.trades, { calendar, chainName: preset.name, names }),
   };
 }

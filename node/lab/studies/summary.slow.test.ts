@@ -32,6 +32,16 @@ it.each([5, 6])('streams rows that balance and add up to the outcome under proto
     const soldWh = row.sold_to_members_wh! + row.netted_sold_wh! + row.sold_to_aggregator_wh!;
     expect(boughtWh - soldWh).toBe(row.import_wh! - row.export_wh!);
   }
+
+  const tradePieces = files.get('trades.csv')!;
+  const trades = parse<Record<string, string>>(tradePieces.join(''), { columns: true });
+  const sumTraded = (kind: string) =>
+    trades.reduce((sum, row) => sum + (row.kind === kind ? Number(row.energy_wh) : 0), 0);
+  expect(tradePieces).toHaveLength(1 + 24);
+  expect(['AUCTION', 'GRID_BUY', 'GRID_SELL'].map(sumTraded)).toEqual(
+    ['bought_from_members_wh', 'bought_from_aggregator_wh', 'sold_to_aggregator_wh'].map(total),
+  );
+
   expect(total('netted_bought_wh') > 0).toBe(protocol === 6);
   expect(summary.outcome).toMatchObject({
     basis: 'own-home',

@@ -13,7 +13,7 @@ const MIN_TIMEOUT_MS = 60_000;
 function csvCommand(y: Argv): Argv {
   return y.command(
     'csv',
-    'Export prosumer_stats.csv and blockchain_stats.csv for finalised steps',
+    'Export prosumer_stats.csv, blockchain_stats.csv and trades.csv for finalised steps',
     (options) =>
       withNodeOptions(options)
         .option('out', { type: 'string', default: '.', describe: 'Output directory' })

@@ -17,6 +17,7 @@ import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { identityFromSeed } from '../../../platform/p2p/identity.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { sum } from '../../../platform/util/sums.ts';
 
 const SEED = '42';
 const STEPS = 2;
@@ -116,6 +117,17 @@ describe('the books of a simulation', () => {
     const hashes = [...files['blockchain_stats.csv']!.matchAll(/\b[0-9a-f]{64}\b/g)].map(([hash]) => hash);
     expect(hashes).toHaveLength(STEPS);
     for (const hash of hashes) expect(hash).toMatch(/^000/);
+  });
+
+  it('list each trade of the summary once', async () => {
+    const { summary, files } = await books();
+    const rows = parse<Record<string, string>>(files['trades.csv']!, { columns: true });
+    expect(rows).not.toEqual([]);
+
+    for (const [kind, tier] of Object.entries(summary.tiers)) {
+      const energies = rows.filter((row) => row.kind === kind).map((row) => Number(row.energy_wh));
+      expect([energies.length, sum(energies)], kind).toEqual([tier.trades, tier.energyWh]);
+    }
   });
 });
 

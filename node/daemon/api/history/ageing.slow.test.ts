@@ -125,10 +125,10 @@ async function exported(node: ReturnType<typeof nodeOf>) {
     steps: null,
     timeoutMs: 60_000,
   });
-  const [members, blocks] = files.map((file) =>
-    parse<{ step: string }>(readFileSync(file), { columns: true }),
+  const [members, blocks, trades] = files.map((file) =>
+    parse<Record<string, string>>(readFileSync(file), { columns: true }),
   );
-  return { fromStep, members: members!, blocks: blocks! };
+  return { fromStep, members: members!, blocks: blocks!, trades: trades! };
 }
 
 describe('a statement', () => {
@@ -167,6 +167,31 @@ describe('the CSV export', () => {
   const source = () => ({ url: '', call: archive().call as RpcCall });
   const range = { from: 1, to: chain.tip().height, fromStep: 0, untilStep: Number.POSITIVE_INFINITY };
   const limits = { pageBlocks: 7, heldSteps: 4 };
+
+  it('has each trade of the settled steps once, as the node lists it', async () => {
+    const node = archive();
+    const { blocks, trades } = await exported(node);
+
+    const listed = [];
+    for (const { step } of blocks) {
+      const { items } = await node.call('market_listTrades', { step: Number(step), limit: 500 });
+      listed.push(...items.reverse());
+    }
+
+    expect(listed.length).toBeGreaterThan(50);
+    expect(trades).toMatchObject(
+      listed.map(({ id, step, kind, seller, buyer, energyWh, priceMicroEurPerKwh }) => ({
+        id,
+        step: String(step),
+        step_start_utc: blocks.find((row) => row.step === String(step))!.step_start_utc,
+        kind,
+        seller,
+        buyer,
+        energy_wh: String(energyWh),
+        price_micro_eur_per_kwh: String(priceMicroEurPerKwh),
+      })),
+    );
+  });
 
   it('holds few steps at a time and writes the same rows', async () => {
     const whole = await collectFrom(source(), { height: range.to, steps: range.untilStep });

@@ -1,10 +1,15 @@
 /** The Prosumers project calls its matching of members "P2P"; on the chain, those trades are auction fills. */
+import type { TradeKind } from '../../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { KpiTable } from './kpi-table.ts';
 
 /** `name` is that of a preset, or of a chain made from it. */
 export function usesSeedLabels(name: string | Uint8Array): boolean {
   return (typeof name === 'string' ? name : String.fromCharCode(...name)).startsWith('polito-2025');
+}
+
+export function labelTradeKind(name: string, kind: TradeKind): TradeKind {
+  return kind === 'AUCTION' && usesSeedLabels(name) ? 'P2P' : kind;
 }
 
 /** Counts auction fills as P2P under that project's rules, which have no netting. */

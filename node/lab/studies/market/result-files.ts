@@ -11,6 +11,7 @@ import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import { memberNames } from '../../../inputs/community/file/plan.ts';
 import { createProsumerRows, PROSUMER_HEADER } from '../../../outputs/reports/chain/csv.ts';
+import { formatStepTrades, TRADES_HEADER } from '../../../outputs/reports/chain/trades-csv.ts';
 import type { ChartMember, ChartStep } from '../../../outputs/reports/html/data.ts';
 import { listForecasts } from '../../../outputs/reports/html/data.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
@@ -132,6 +133,7 @@ export function createResultFiles(
     stepMs: genesis.params.stepNominalMs,
     ...localeOf(genesis.policy),
   };
+  const tradeLabels = { calendar, chainName: preset.name, names };
   const bidReferences = new Map<number, number>();
   const rowsOf = createProsumerRows((member) => genesis.members[member], calendar, preset.community.pool, {
     names,
@@ -141,6 +143,7 @@ export function createResultFiles(
 
   write('prosumer_stats.csv', PROSUMER_HEADER);
   write('steps.csv', csvText(STEP_COLUMNS, []));
+  write('trades.csv', TRADES_HEADER);
   write('figures.json', '{"steps":[');
 
   return {
@@ -156,6 +159,7 @@ export function createResultFiles(
       write('prosumer_stats.csv', rowsOf(settled, sanctions));
       bidReferences.delete(settled.step);
       write('steps.csv', csvText(STEP_COLUMNS, [stepRow(chartStep)], { header: false }));
+      write('trades.csv', formatStepTrades(settled.step, settled.trades, tradeLabels));
       write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(chartStep)}`);
     },
     finish(bills: readonly MemberBill[], pairs: readonly PricePair[]): void {

@@ -16,6 +16,7 @@ import { BLOCKCHAIN_HEADER, blockchainParts, type MinerPower } from './blockchai
 import { listProsumers } from './collect.ts';
 import { PROSUMER_HEADER, prosumerParts, type StepCalendar } from './csv.ts';
 import { firstWholeStep, streamChain } from './stream.ts';
+import { formatChainTrades, TRADES_HEADER } from './trades-csv.ts';
 
 /** Queries a node for the calendar of the steps. */
 export async function askCalendar(call: RpcCall): Promise<StepCalendar> {
@@ -50,6 +51,8 @@ export interface ExportResult {
   height: number;
   /** Above 0 where the node does not store the older blocks. */
   fromStep: number;
+  /** The last step in the files; null if they have none. */
+  toStep: number | null;
   /** False if the node lacks the receipts of some blocks. */
   complete: boolean;
 }
@@ -67,7 +70,7 @@ async function askMiners(call: RpcCall, first: number, last: number): Promise<Mi
   return [...authors].sort().map((member) => ({ member, hashPower: null }));
 }
 
-/** Writes both files from the stored blocks up to the final one; hash powers are unknown here and left out. */
+/** Writes the files from the stored blocks up to the final one; hash powers are unknown here and left out. */
 export async function exportCsv(
   url: string,
   options: { folder: string; steps: number | null; timeoutMs: number },
@@ -85,25 +88,37 @@ export async function exportCsv(
     firstKnownStep: fromStep === 0 ? 0 : fromStep + MAX_SUSPENSION_STEPS,
   });
   const blockchainRows = blockchainParts(calendar, await askMiners(call, from, height));
+
   const folder = resolve(options.folder);
   mkdirSync(folder, { recursive: true });
-  const files = ['prosumer_stats.csv', 'blockchain_stats.csv'].map((name) => join(folder, name));
+  const files = ['prosumer_stats.csv', 'blockchain_stats.csv', 'trades.csv'].map((name) =>
+    join(folder, name),
+  );
   const range = { from, to: height, fromStep, untilStep: options.steps ?? Number.POSITIVE_INFINITY };
   const outputs: AtomicFile[] = [];
   let complete = true;
+  let toStep: number | null = null;
   try {
     for (const path of files) outputs.push(openAtomicFile(path));
-    const [prosumers, blockchain] = outputs as [AtomicFile, AtomicFile];
+    const [prosumers, blockchain, trades] = outputs as [AtomicFile, AtomicFile, AtomicFile];
     prosumers.write(PROSUMER_HEADER);
     blockchain.write(BLOCKCHAIN_HEADER);
+    trades.write(TRADES_HEADER);
+
     for await (const part of streamChain({ url, call }, range)) {
       prosumers.write(prosumerRows(part));
       blockchain.write(blockchainRows(part));
       complete = part.complete;
+
+      // A step that is cleared but not settled has only some of its trades.
+      toStep = part.settlements.at(-1)?.step ?? toStep;
+      const settled = part.trades.filter(({ step }) => step <= (toStep ?? -1));
+      trades.write(formatChainTrades(settled, { calendar, chainName, names }));
     }
+
     for (const output of outputs) output.commit();
   } finally {
     for (const output of outputs) output.close();
   }
-  return { files, height, fromStep, complete };
+  return { files, height, fromStep, toStep, complete };
 }

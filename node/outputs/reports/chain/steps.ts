@@ -47,7 +47,7 @@ export function groupByStep<T extends { step: number }>(entries: readonly T[]): 
   return groups;
 }
 
-function tradeOf(trade: TradeReceipt): Trade {
+export function decodeTrade(trade: TradeReceipt): Trade {
   return {
     ...trade,
     kind: TRADE_KINDS.indexOf(trade.kind),
@@ -129,7 +129,7 @@ export function chainSteps(data: ChainData, flowsOf: FlowsOf, genesis?: Genesis)
         account: accountFromName(order.account)!,
         side: order.side === 'buy' ? BID : ASK,
       })),
-      trades: (trades.get(step) ?? []).map(tradeOf),
+      trades: (trades.get(step) ?? []).map(decodeTrade),
       lines,
       flows: homesOf(rows, flowsOf),
     };

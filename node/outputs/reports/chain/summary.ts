@@ -8,7 +8,7 @@ import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
-import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
+import { labelTradeKind } from '../../../home/analytics/kpi/seed-labels.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
@@ -116,9 +116,8 @@ function poolPurchases(lines: ChainData['settlements']): Purchase[] {
 }
 
 function tiersOf(trades: ChainData['trades'], preset: string): Record<TradeKind, TierSummary> {
-  const label = (kind: TradeKind) => (kind === 'AUCTION' && usesSeedLabels(preset) ? 'P2P' : kind);
   const tier = (kind: TradeKind): TierSummary => {
-    const mine = trades.filter((trade) => label(trade.kind) === kind);
+    const mine = trades.filter((trade) => labelTradeKind(preset, trade.kind) === kind);
     return {
       trades: mine.length,
       ...totalOf(mine),
