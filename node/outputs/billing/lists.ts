@@ -2,7 +2,6 @@
 import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { hasMinorUnit } from '../../chain/protocol/locale.ts';
 import { createOrderProver, detectDateOrder } from '../../inputs/tables/date-order.ts';
-import { isSummaryRow } from '../../inputs/tables/layout.ts';
 import { fillMerged, isCovered, nameRange } from '../../inputs/tables/merged-cells.ts';
 import { parseNumber } from '../../inputs/tables/numbers.ts';
 import { readGrid } from '../../inputs/tables/read.ts';
@@ -12,11 +11,20 @@ import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { NANO_PER_CENT } from './cents.ts';
+import { dropTotals } from './list-totals.ts';
 
 /** By member id. */
 export type Register = ReadonlyMap<string, { name: string; address: string; meters: string[] }>;
 
 type CellReader = (row: Row) => string;
+
+interface PaymentReading {
+  readonly currency: string;
+  readAccount(row: Row, text: string): string;
+  /** Whether a text names a member. An id always does. */
+  readonly isMember?: ((text: string) => boolean) | undefined;
+  warn(message: string): void;
+}
 
 const DATE_FLAGS: Readonly<Record<string, string>> = {
   dateOrder: '--date-order',
@@ -60,10 +68,7 @@ function columnsOf(grid: Grid) {
   );
   const [header, ...below] = grid.rows.slice(start);
   const headings = headingsOf(header);
-  const rows = fillMerged(
-    below,
-    (_, row) => !/^(?:total|sum)$/.test(wordsOf(String(row.cells.find(Boolean)))),
-  );
+  const rows = fillMerged(below, () => true);
 
   const wide = rows.find(({ cells }) => cells.length > (header?.fields ?? Number.POSITIVE_INFINITY));
   if (wide)
@@ -157,30 +162,6 @@ export function centsIn(row: Row, text: string, currency: string): number {
   );
 }
 
-/** Drops a last row that holds the total. It is checked, because a wrong total may hide a payment without a member. */
-function withoutTotal(
-  rows: readonly Row[],
-  member: CellReader,
-  amount: CellReader,
-  currency: string,
-): readonly Row[] {
-  const [last, payments] = [rows.at(-1), rows.slice(0, -1)];
-  if (last === undefined || payments.length === 0 || accountFromName(member(last).toLowerCase()) !== null)
-    return rows;
-
-  const filled = last.cells.filter((cell, column) => cell !== '' && !isCovered(last, column));
-  const isBare = filled.length === 1 && member(last) === '' && amount(last) !== '';
-  if (!isBare && !isSummaryRow(last)) return rows;
-  const sum = payments.reduce((cents, row) => cents + centsIn(row, amount(row), currency), 0);
-  // A spreadsheet that was never recalculated saves its formula without a value.
-  if (amount(last) === '' || centsIn(last, amount(last), currency) === sum) return payments;
-  throw new TableError(
-    last.line,
-    `the row has no member, and ${amount(last)} is not the total of the rows above, ${(sum / 100).toFixed(2)}`,
-    'correct or remove the total, or name the member',
-  );
-}
-
 /** A merged amount is one payment, which its first row describes. */
 function dropMergedAmounts(rows: readonly Row[], column: number, member: CellReader): Row[] {
   return rows.filter((row, i) => {
@@ -196,21 +177,28 @@ function dropMergedAmounts(rows: readonly Row[], column: number, member: CellRea
   });
 }
 
-function readPaymentRows(grid: Grid, currency: string, readAccount: (row: Row, text: string) => string) {
+function readPaymentRows(grid: Grid, { currency, readAccount, isMember, warn }: PaymentReading) {
   const { rows: all, headings, optional, required } = columnsOf(grid);
   const [member, amount, reference] = [
     required('member'),
     required('amount', 'amountdue'),
     required('reference', 'number'),
   ];
-  const rows = dropMergedAmounts(
-    all,
-    headings.indexOf(headings.includes('amount') ? 'amount' : 'amountdue'),
-    member,
-  );
+  const columns = {
+    member: headings.indexOf('member'),
+    amount: headings.indexOf(headings.includes('amount') ? 'amount' : 'amountdue'),
+    reference: headings.indexOf(headings.includes('reference') ? 'reference' : 'number'),
+  };
+
+  const rows = dropTotals(dropMergedAmounts(all, columns.amount, member), {
+    columns,
+    readCents: (row) => centsIn(row, amount(row), currency),
+    isMember: (text) => accountFromName(text.toLowerCase()) !== null || isMember?.(text) === true,
+    warn,
+  });
 
   const unique = uniqueCheck('reference');
-  const entries = withoutTotal(rows, member, amount, currency).flatMap((row) => {
+  const entries = rows.flatMap((row) => {
     const account = readAccount(row, member(row));
     const cents = centsIn(row, amount(row), currency);
     if (cents === 0) return [];
@@ -234,8 +222,9 @@ function readPaymentRows(grid: Grid, currency: string, readAccount: (row: Row, t
 }
 
 /** Postings for a chain. Also reads a month's `statements.csv`, as if every amount due was paid. Throws TableError. */
-export function parsePayments(grid: Grid, currency: string) {
-  const rows = readPaymentRows(grid, currency, (row, text) => accountIn(row, text, { isMember: false }));
+export function parsePayments(grid: Grid, currency: string, warn: PaymentReading['warn']) {
+  const readAccount = (row: Row, text: string) => accountIn(row, text, { isMember: false });
+  const rows = readPaymentRows(grid, { currency, readAccount, warn });
 
   return rows.map(({ kind, account, cents, reference }) => ({
     kind,
@@ -266,13 +255,20 @@ function readDates(
 }
 
 /** The same list for the books, which also know names and days. Throws TableError. */
-export function parseHandPayments(grid: Grid, currency: string, dateOrder?: DateOrder) {
-  const rows = readPaymentRows(grid, currency, (_, text) => text);
+export function parseHandPayments(
+  grid: Grid,
+  currency: string,
+  dateOrder?: DateOrder,
+  isMember?: PaymentReading['isMember'],
+) {
+  const warnings: string[] = [];
+  const warn = (message: string) => void warnings.push(message);
+  const rows = readPaymentRows(grid, { currency, readAccount: (_, text) => text, isMember, warn });
+
   const column = columnsOf(grid).headings.indexOf('date');
   const paid = rows.map(({ row }) => row);
   const order = dateOrder ?? createOrderProver(grid.rows, column)(paid);
-  const warnings: string[] = [];
-  const dates = readDates(paid, column, (message) => warnings.push(message), order);
+  const dates = readDates(paid, column, warn, order);
 
   const list = rows.map(({ row, account, ...payment }) => ({
     ...payment,

@@ -26,7 +26,9 @@ function run(input: Uint8Array): string {
   try {
     const grid = csvGrid(new TextDecoder().decode(input), 'UTF-8');
     for (const id of parseRegister(grid).keys()) invariant(/^p-\d+$/.test(id), 'a name has no member');
-    for (const { amountNanoEur } of parsePayments(grid, 'EUR')) {
+
+    const checkWarning = (text: string) => invariant(/^line \d+ /.test(text), 'a warning names no line');
+    for (const { amountNanoEur } of parsePayments(grid, 'EUR', checkWarning)) {
       invariant(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
     }
     return 'read';

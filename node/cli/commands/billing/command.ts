@@ -1,9 +1,11 @@
 /** `wattmesh billing`. */
+
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { nodeLocale } from '../../connect.ts';
 import { NODE_FLAGS, withGroups } from '../../option-groups.ts';
 import { withNodeOptions } from '../../options.ts';
+import { printNote } from '../../output.ts';
 import { refuseRepeats } from '../../profile-options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
@@ -164,7 +166,8 @@ function payCommand(y: Argv): Argv {
       if (args.file !== undefined) {
         const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
         const { currency } = await nodeLocale((await findBillingNode(args)).client);
-        const entries = readList(args.file, (grid) => parsePayments(grid, currency));
+        const warn = (message: string) => printNote(`warning: ${message}`);
+        const entries = readList(args.file, (grid) => parsePayments(grid, currency, warn));
         return propose(args, { kind: 'post', entries });
       }
       const { kind = args.member === 'fund' ? 'deposit' : 'payment', amount, reference } = args;

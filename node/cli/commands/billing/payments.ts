@@ -4,6 +4,7 @@ import { type BankOptions, bankChoiceSchema } from '../../../inputs/community/fi
 import { readPaymentFile } from '../../../outputs/billing/bank/read.ts';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { buildLedger, type EntryState } from '../../../outputs/billing/books/ledger.ts';
+import { namesMember } from '../../../outputs/billing/books/references.ts';
 import { centsOf } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings } from '../../../outputs/billing/export/exported-years.ts';
 import { updateBankFiles } from '../../../outputs/billing/invoices/bank-files.ts';
@@ -69,7 +70,9 @@ async function bookFile(draft: Draft, path: string, args: PaymentOptions): Promi
   const given = Object.entries(args).filter(
     ([key, value]) => value !== undefined && (key in bankChoiceSchema.shape || key === 'sheet'),
   );
-  const content = readPaymentFile(path, currency, Object.fromEntries(given), bankChoices);
+  const isMember = (text: string) => namesMember(draft, text);
+
+  const content = readPaymentFile(path, currency, { ...Object.fromEntries(given), isMember }, bankChoices);
   if ('statement' in content) {
     // Only a draft so far, so that a statement of another account is refused before anybody is asked.
     const entries = bookStatement(draft, content.statement, path);

@@ -1,7 +1,8 @@
 /** Finds collective entries whose parts follow in the same column under a merged date, so that they count once. */
-import { textAt } from '../../../inputs/tables/table.ts';
+import { textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { mentionsTotal, readBalance } from './csv-balance-rows.ts';
 import type { ReadRow } from './csv-balances.ts';
+import { hasSign } from './csv-directions.ts';
 import type { BankTable } from './csv-table.ts';
 
 interface Collective {
@@ -9,25 +10,73 @@ interface Collective {
   readonly parts: readonly ReadRow[];
 }
 
-/** The entries directly below the one at `position` that share its merged date and add up to it. */
-function listParts({ columns }: BankTable, entries: readonly ReadRow[], position: number): ReadRow[] {
+const COLLECTIVE = /\b(?:collective|batch|bulk|sammel\w+|cumulativ[ao]|verzamel\w+)\b/;
+
+const sharesMergedDate = ({ columns }: BankTable, total: ReadRow, next: ReadRow): boolean =>
+  next.row.line <= (total.row.merged?.[columns.date]?.lastLine ?? 0);
+
+/** Whether an entry is money in only for want of a sign, below one that is money out. */
+function lacksSign({ columns }: BankTable, total: ReadRow, next: ReadRow): boolean {
+  const amount = textAt(next.row, columns.amount);
+  const isMarked = hasSign(amount) || amount.includes('+') || textAt(next.row, columns.direction) !== '';
+  return total.cents < 0 && next.cents > 0 && amount !== '' && !isMarked;
+}
+
+/** The entries directly below the one at `position` that pass `mayBePart`, if their magnitudes add up to it. */
+function listAddends(
+  entries: readonly ReadRow[],
+  position: number,
+  mayBePart: (entry: ReadRow) => boolean,
+): ReadRow[] {
   const total = entries[position]!;
-  const lastLine = total.row.merged?.[columns.date]?.lastLine ?? 0;
   const parts: ReadRow[] = [];
   let sum = 0;
 
   while (Math.abs(sum) < Math.abs(total.cents)) {
     const next = entries[position + 1 + parts.length];
-    if (next === undefined || next.row.line > lastLine) return [];
-    if (next.currency !== total.currency || next.cents * total.cents < 0) return [];
+    if (next === undefined || next.currency !== total.currency) return [];
+    if (next.cents * sum < 0 || !mayBePart(next)) return [];
 
     parts.push(next);
     sum += next.cents;
   }
+  return Math.abs(sum) === Math.abs(total.cents) ? parts : [];
+}
+
+/** The entries directly below the one at `position` that share its merged date and add up to it. */
+function listParts(table: BankTable, entries: readonly ReadRow[], position: number): ReadRow[] {
+  const total = entries[position]!;
+  const fitsSign = (next: ReadRow) => next.cents * total.cents >= 0 || lacksSign(table, total, next);
+  const parts = listAddends(
+    entries,
+    position,
+    (next) => sharesMergedDate(table, total, next) && fitsSign(next),
+  );
 
   // Two equal payments on one day are ordinary.
   const isItemised = parts.filter(({ cents }) => cents !== 0).length > 1 || mentionsTotal(total.row);
-  return sum === total.cents && isItemised ? parts : [];
+  return isItemised ? parts : [];
+}
+
+/** Warns of entries that are booked as money in, but may be the unsigned parts of the negative one above them. */
+export function warnOfUnsignedParts(table: BankTable, entries: readonly ReadRow[]): string[] {
+  return entries.flatMap((total, i) => {
+    const mayBePart = (entry: ReadRow) => entry.date === total.date && lacksSign(table, total, entry);
+    const next = entries[i + 1];
+    if (next === undefined || !mayBePart(next)) return [];
+
+    // Money in after money out is ordinary, so it takes two signs.
+    const addends = listAddends(entries, i, mayBePart);
+    const signs = [
+      sharesMergedDate(table, total, next),
+      mentionsTotal(total.row) || COLLECTIVE.test(wordsOf(total.row.cells.join(' '))),
+      addends.length > 0,
+      addends.length > 1,
+    ];
+    if (signs.filter(Boolean).length < 2) return [];
+
+    return `the amounts without a sign from line ${next.row.line} are read as money in. If they are the details of line ${total.row.line}, remove them and undo their bookings`;
+  });
 }
 
 function haveOwnBalances({ columns }: BankTable, entries: readonly ReadRow[]): boolean {

@@ -6,7 +6,7 @@ import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../input
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { sumCents } from '../cents.ts';
 import { centsIn } from '../lists.ts';
-import { dropCollectiveParts } from './collective-rows.ts';
+import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
 import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';
 import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
@@ -231,7 +231,8 @@ function checkReading(
   const lacksAmount = (row: Row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)));
   warnOf(rows.filter(lacksAmount), 'without an amount');
 
-  if (!isProven) warnings.push(...warnOfUndated(table, entries, others));
+  if (!isProven)
+    warnings.push(...warnOfUndated(table, entries, others), ...warnOfUnsignedParts(table, entries));
 
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isAssumed =

@@ -90,6 +90,13 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
   it.each([
     [`${DAY},All,20|^,Flat,10|^,Shop,10`, [20], 'lines 3 to 4'],
     [`${DAY},Fee,1|^,All,-20|^,Flat,-5|^,Shop,-15|^,Loft,7`, [1, -20, 7], 'lines 4 to 5'],
+    [`${DAY},Refunds,-50|^,Flat,20|^,Shop,30|${DAY},Fee,-1`, [-50, -1], 'lines 3 to 4'],
+    [`${DAY},Refund,-50|^,Flat,50`, [-50, 50], 'without a sign from line 3'],
+    [`${DAY},Batch and fee,-51|^,Flat,20|^,Shop,30`, [-51, 20, 30], 'without a sign from line 3'],
+    [`${DAY},Refunds,-50|${DAY},Flat,20|${DAY},Shop,30`, [-50, 20, 30], 'without a sign from line 3'],
+    [`${DAY},Fee,-1|^,Flat,20|^,Shop,30`, [-1, 20, 30]],
+    [`${DAY},Loft,50|^,Flat,-20|^,Shop,-30`, [50, -20, -30]],
+    [`${DAY},Rent,-50,50|^,Flat,20,70|^,Shop,30,100`, [-50, 20, 30]],
     [`${DAY},Total,20|^,Flat,20`, [20], 'line 3'],
     [`${DAY},Loft,20|^,Flat,10|${DAY},Shop,10`, [20, 10, 10]],
     [`${DAY},Loft,20|${DAY},Flat,10|${DAY},Shop,10`, [20, 10, 10]],
@@ -109,6 +116,31 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
   it("leaves out a list's total beside a merged date", () => {
     const { list } = read(`Member,Amount,Reference,Date|Flat,36,a,${DAY}|Shop,5,b,^|,41,,^`);
     expect(list).toMatchObject([{ cents: 3600 }, { cents: 500 }]);
+  });
+
+  it.each([
+    ['Flat,20,a|^,16,b|^,36,Total', [20, 16]],
+    ['Shop,5,c|Flat,20,a|^,16,b|^,36,Zwischensumme|Loft,1,d|Total,42', [5, 20, 16, 1]],
+    ['Shop,5,c|Flat,20,a|^,20,Subtotal|^,16,b|^,16,Subtotal|^,41,Grand total', [5, 20, 16]],
+    ['Flat,20,a|^,16,b|^,36,Total of April', [20, 16], 'line 4 is taken for a total'],
+    ['Flat,20,a|^,16,b|^,35,Total', [20, 16, 35], 'line 4 is taken for a payment'],
+    ['Flat,20,a|^,16,Total of April', [20, 16]],
+    ['Flat,20,a|^,20,Base fee', [20, 20]],
+    ['Max,20,a|^,20,b', [20, 20]],
+    ['Sum,20,a|^,20,b', [20, 20]],
+  ])(
+    'needs the word and the sum for a total under a merged member in %s',
+    (rows, amounts, warning = undefined) => {
+      const { list, warnings } = read(`Member,Amount,Reference|${rows}`);
+
+      expect(list.map(({ cents }) => cents / 100)).toEqual(amounts);
+      expect(warnings).toEqual(warning && [expect.stringContaining(warning)]);
+    },
+  );
+
+  it('gives a merged date to a member named Sum', () => {
+    const { list } = read(`Member,Amount,Reference,Date|Flat,36,a,${DAY}|Sum,5,b,^|Shop,1,c,^`);
+    expect(list[1]).toMatchObject({ member: 'Sum', date: DAY });
   });
 
   it('identifies a row as it was booked without its merged cells, but never without its day', () => {

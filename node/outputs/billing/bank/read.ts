@@ -54,6 +54,9 @@ function readContent(path: string, options: Parameters<typeof readDataFile>[1]) 
 
 type PaymentFile = { statement: BankStatement; guess?: GuessedLayout } | ReturnType<typeof parseHandPayments>;
 
+/** `isMember` says whether a text in a list names a member. */
+type TableOptions = BankOptions & { isMember?: (text: string) => boolean };
+
 /** Options replace the saved ones. A new amount column also replaces saved credit and debit columns, and the reverse. */
 function mergeOptions({ layout: _, ...saved }: BankChoice, given: BankOptions): BankOptions {
   const { amountColumn, creditColumn, debitColumn, ...rest } = saved;
@@ -67,7 +70,7 @@ function readTable(
   path: string,
   raw: Grid,
   currency: string,
-  given: BankOptions,
+  { isMember, ...given }: TableOptions,
   saved: readonly BankChoice[],
 ): PaymentFile {
   const layout = nameLayout(raw);
@@ -78,7 +81,7 @@ function readTable(
   const isList = grid.rows
     .slice(0, 5)
     .some(({ cells }) => cells.some((cell) => wordsOf(String(cell)) === 'member'));
-  if (isList) return parseHandPayments(grid, currency, options.dateOrder);
+  if (isList) return parseHandPayments(grid, currency, options.dateOrder, isMember);
 
   const { reading, ...statement } = parseCsvStatement(grid, currency, options);
   // One filtered download must not switch the check off for all later ones.
@@ -97,7 +100,7 @@ function readTable(
 export function readPaymentFile(
   path: string,
   currency: string,
-  { sheet, ...given }: BankOptions & { sheet?: string } = {},
+  { sheet, ...given }: TableOptions & { sheet?: string } = {},
   saved: readonly BankChoice[] = [],
 ): PaymentFile {
   return withListErrors(path, (options) => {

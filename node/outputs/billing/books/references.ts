@@ -72,6 +72,9 @@ function listFits(community: Required<Community>, text: string): Fit[] {
   ];
 }
 
+export const namesMember = (community: Community, text: string): boolean =>
+  listFits(addLedger(community), clean(text)).length > 0;
+
 /** A text that names this member and no other, for a command that a message suggests. `usual` is tried first. */
 export function chooseReference(given: Community, key: string, usual?: string): string {
   const community = addLedger(given);
