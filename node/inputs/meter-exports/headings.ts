@@ -41,6 +41,8 @@ const MONEY = anyOf(
   'euros?|cents?|pence|dollars?|sek|nok|dkk|pln|czk|huf|aud|nzd|cad',
 );
 const CURRENCY_UNIT = /\p{Sc}|[[(](?:ct|kr|kč|zł|ft|rp|fr|lei|ron)\.?[\])]/iu;
+/** Without a unit, such a column says whether a home has something, such as PV. */
+const INDICATOR = anyOf('indi[ck]at(?:ore?|eur)|indicador|kennzeichen|has(?= (?:pv|solar))');
 const CALENDAR = /^(?:year|month|week|weekday|day of \w+|minutes?|step|row|nr|no|interval length)$/;
 const DIRECTIONS: RoleRules = [
   [
@@ -118,7 +120,9 @@ export function otherQuantityIn(heading: string): string | undefined {
   const hasOtherUnit =
     /[%°³$£]/.test(heading) || (/[[(][AV][\])]/.test(heading) && !/\b[km]?wh?\b/.test(words));
   if (named === undefined && namesRate(heading)) return 'a price or another rate';
-  return named ?? (hasOtherUnit || CALENDAR.test(words) ? 'no measured energy' : undefined);
+
+  const isIndicator = INDICATOR.test(words) && unitNamedIn(heading) === undefined;
+  return named ?? (hasOtherUnit || isIndicator || CALENDAR.test(words) ? 'no measured energy' : undefined);
 }
 
 /** Whether only a word, and no currency, suggests that a column holds money. */

@@ -180,3 +180,7 @@ it('names both of two sheets, and does not take day totals for the readings', ()
   for (const heading of ['Price (EUR/kWh)', 'Temperature (°C)', 'Export (kWh)'])
     expect(read(workbook([timed, ['Other', [['Start', heading], ...hours(1)]]])).wh).toBe(72_000);
 });
+
+it.each(['PV_Installatie_Indicator', 'has_solar'])('reads no energy from the flag %s', (flag) => {
+  expect(read(csv(`Volume_Afname_KWh,${flag}`, '0.1,1'))).toMatchObject({ wh: 2400, channels: ['import'] });
+});

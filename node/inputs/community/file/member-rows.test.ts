@@ -166,3 +166,11 @@ it.each([
   expect(() => read(sheet)).toThrow(expect.objectContaining({ remedy: expect.stringContaining(remedy) }));
   expect(read(sheet.replace(wrong, right))).toMatchObject({ members: [member], warnings: [] });
 });
+
+it.each([
+  ['Sum,sum@example.org,', ['Flat', 'Sum']],
+  [`Total,,${IBAN}`, ['Flat', 'Total']],
+  ['Total,1,1', ['Flat']],
+])('tells a member from the totals in the row %s', (row, names) => {
+  expect(read(`Name,E-mail,IBAN\nFlat,,\n${row}`).members.map(({ name }) => name)).toEqual(names);
+});

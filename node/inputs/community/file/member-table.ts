@@ -53,6 +53,8 @@ const MAX_TITLE_ROWS = 50;
 const MAX_ROWS = 3 * MAX_LISTED_MEMBERS;
 const REMARKS = /^#|^(?:not[ei]|comment|remar[kq]|[abe]+n?merkung|(?:t[eé]l[eé])?phone|t[eé]l|mobil|natel)/i;
 const TOTAL = /^(?:(?:grand )?totale?|sum|summe|gesamt)$/;
+/** What only a member's row holds, by column. A row of totals may have a count there. */
+const PERSONAL: Readonly<Record<string, RegExp>> = { meter: /./, email: /@/, iban: /^[a-z]{2}\d\d/i };
 /** EEGFaktura's template marks its help rows like this. */
 const HELP_MARK = /^\[#+ .* #+\]$/;
 
@@ -167,8 +169,9 @@ function isMemberRow(row: Row, { header, columns }: Heading): boolean {
   const first = String(row.cells.find(Boolean));
   const filled = listFilled(row, columns);
 
-  // "Total" with a meter is a member.
-  const isTotal = TOTAL.test(wordsOf(first)) && !filled.some(({ key }) => key === 'meter');
+  // "Total" and "Sum" are also names.
+  const isPersonal = filled.some(({ key, index }) => PERSONAL[key]?.test(textAt(row, index)));
+  const isTotal = TOTAL.test(wordsOf(first)) && !isPersonal;
 
   // The header may be repeated, also in another language.
   const isHeader =

@@ -1,7 +1,7 @@
 /** Joins blocks of rows that stand below each other, and carries what heads a block into its rows. */
 
 import { timeZoneNamedIn } from '../../../platform/time/time-zone.ts';
-import { findDateColumn, isSummaryRow } from '../../tables/layout.ts';
+import { findDateColumn, findSummaryLabel } from '../../tables/layout.ts';
 import { isNumeric } from '../../tables/numbers.ts';
 import { type Cell, type Grid, type Row, textAt } from '../../tables/table.ts';
 import { isDated, parseTimeCell } from '../../tables/timestamps.ts';
@@ -15,6 +15,9 @@ interface Block {
 
 const SAMPLE_ROWS = 40;
 const DATE_IN_TEXT = /\d{4}[-/.]\d\d?[-/.]\d|\d[-/.]\d\d?[-/.]\d{4}/;
+/** Labels of a summary that begin nobody's name. */
+const CLEAR_SUMMARY = /^(?:grand |sub)?(?:total[es]?|totaal|summe|gesamt|average|avg|m(?:in|ax)imum)\b|^sum$/;
+const FIGURE_IN_TEXT = /[:=]\s*-?\d{1,5}\b|\d[.,]\d|\d ?[km]?wh?\b/i;
 
 const isClock = (cell: Cell | undefined): boolean => parseTimeCell(cell) !== null && !isDated(cell);
 const isDayHeading = ({ cells }: Row): boolean => cells.length === 1 && isDated(cells[0]);
@@ -35,6 +38,16 @@ export function carryDays(grid: Grid): Grid {
   return { ...grid, rows };
 }
 
+/** Whether a row summarises the block above. Without a figure, "Max" or "Basement flat" is the next block's title. */
+function endsBlock(row: Row, dateColumn: number): boolean {
+  const label = findSummaryLabel(row, dateColumn);
+  if (label === undefined) return false;
+
+  // Eight digits are a meter's number.
+  const isFigure = (text: string) => (isNumeric(text) && !/^\d{8,}$/.test(text)) || FIGURE_IN_TEXT.test(text);
+  return CLEAR_SUMMARY.test(label) || row.cells.map(String).some(isFigure);
+}
+
 function splitBlocks({ rows }: Grid, dateColumn: number): Block[] {
   const blocks: Block[] = [{ head: [], rows: [] }];
   for (const row of rows) {
@@ -44,7 +57,7 @@ function splitBlocks({ rows }: Grid, dateColumn: number): Block[] {
     const isData = hasBegun
       ? /^\d/.test(textAt(row, dateColumn)) ||
         isDated(row.cells[dateColumn]) ||
-        isSummaryRow(row, dateColumn) ||
+        endsBlock(row, dateColumn) ||
         (textAt(row, 0) === '' && row.cells.some(isNumeric))
       : isDated(row.cells[dateColumn]) && (blocks.length > 1 || row.cells.some(isNumeric));
 
