@@ -143,9 +143,14 @@ function printReview({ json }: InvoiceOptions, { comparedWith, lines }: Review, 
 }
 
 /** Prepares and checks an issue, and prints its warnings. `withdrawal` must enter the journal before it. */
-async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: MonthData, isClosing: boolean) {
+async function prepare(
+  args: InvoiceOptions,
+  given: IssueRequest,
+  { totals, meterTotals }: MonthData,
+  isClosing: boolean,
+) {
   const first = prepareIssue(given, totals);
-  const verdict = checkIssue(given, first.issue);
+  const verdict = checkIssue(given, first.issue, meterTotals);
   if (isClosing) requireNoStops(verdict);
   printWarnings(verdict.warnings);
 

@@ -57,6 +57,68 @@ Tenant,shop,5 Mill Lane,,,,${second}`;
   });
 });
 
+describe('a prosumer on two rows, with its bank account given once', () => {
+  const LIST = `Name,Meters,Address,IBAN,Company
+Huber,flat,5 Mill Lane,${IBAN}
+Shop,shop,6 Mill Lane
+Huber,roof,5 Mill Lane`;
+
+  /** The roof imports this much in each of its twenty idle hours a day. */
+  function startWithImport(kwh) {
+    const lane = startSheetLane(LIST);
+    const roof = readFileSync(lane.at('downloads/roof.csv'), 'utf8').replace('kwh', 'kwh,import_kwh');
+    lane.write('downloads/roof.csv', roof.replaceAll(',0\n', `,0,${kwh}\n`).replaceAll(',10\n', ',10,0\n'));
+    return lane;
+  }
+
+  it.each([null, 0, 0.01, 0.07])('is billed with a warning at a standby of %s kW', async (kwh) => {
+    const closed = await close(kwh === null ? startSheetLane(LIST) : startWithImport(kwh), '2026-11');
+
+    expect(closed.err).toContain('rows 2 and 4 are billed as one member');
+    expect(amounts(closed)).toEqual({ Huber: 30 - 72, Shop: 60 });
+  });
+
+  it.each([
+    ['a second home with PV', () => startWithImport(0.08)],
+    ['a second consumer', () => startSheetLane(`${LIST}\nHuber,loft,5 Mill Lane`)],
+    ['two companies', () => startSheetLane(`${LIST.replace(IBAN, `${IBAN},A Ltd`)},,B Ltd`)],
+  ])('is refused with %s', async (_, start) => {
+    expect((await close(start(), '2026-11')).err).toContain('only the name shows');
+  });
+});
+
+describe('the last row of a list of payments', () => {
+  async function start(name, row) {
+    const lane = startSheetLane(`Name,Meters\nRoof,roof\nFlat,flat\n${name},shop`);
+    await lane.issue('2026-11');
+    lane.write('list.csv', `member,amount,reference\nFlat,30,a\n${row}`);
+    return lane;
+  }
+
+  it.each([
+    ['Basement flat', 30],
+    ['Max', 45],
+    ['Total', 30],
+  ])('is a payment of the member %s, and is booked once', async (name, amount) => {
+    const lane = await start(name, `${name},${amount},b`);
+    await lane.pay('--member Flat --amount 30 --reference a');
+
+    for (const _ of [1, 2]) expect((await lane.pay('list.csv')).code).toBe(0);
+    expect(await listDebts(lane)).toMatchObject([{ name, cents: 6000 - 100 * amount }]);
+  });
+
+  it.each([
+    ['Max', 'Gesamtbetrag,30,', false],
+    ['Max', 'Maximilian,30,b', true],
+    ['Total', 'Total,30,', true],
+  ])('beside the member %s is a total in %s', async (name, row, isWarned) => {
+    const lane = await start(name, row);
+
+    expect((await lane.pay('list.csv')).err.includes('taken for the total')).toBe(isWarned);
+    expect(await listDebts(lane)).toMatchObject([{ name, cents: 6000 }]);
+  });
+});
+
 describe('members that are named by their doors', () => {
   const HEAD = 'Member no.,Name,Meters,IBAN\n1,Roof,roof\n';
 

@@ -12,6 +12,7 @@ export interface Household {
 /** A member whose rows may be those of several households. */
 export interface JoinDoubt {
   readonly households: readonly Household[];
+  readonly hasSeveralCompanies: boolean;
   readonly warning: string;
   /** For a close, where the join would take or pay another's money. */
   readonly refusal: WattmeshError | undefined;
@@ -75,14 +76,16 @@ function groupHouseholds(rows: readonly ReadRow[], shared: ReadonlySet<string>):
   return households;
 }
 
+const nameSeveralCompanies = (rows: readonly ReadRow[]): boolean =>
+  new Set(rows.flatMap(({ values }) => values.company ?? [])).size > 1;
+
 function describeRisk(households: readonly ReadRow[][]): string | undefined {
   const rows = households.flat();
   const hasBank = (row: ReadRow) => (readIban(row) ?? row.values['mandate.id']) !== undefined;
   if (rows.some(hasBank) && !households.every((own) => own.some(readIban)))
     return 'one bank account would be used for both';
 
-  const companies = new Set(rows.flatMap(({ values }) => values.company ?? []));
-  return companies.size > 1 ? 'two companies would get one invoice' : undefined;
+  return nameSeveralCompanies(rows) ? 'two companies would get one invoice' : undefined;
 }
 
 /** Undefined if the rows are certainly one member. */
@@ -109,6 +112,7 @@ export function findJoinDoubt(
       meters: own.flatMap(({ values }) => values.meter ?? []),
       iban: own.map(readIban).find(Boolean),
     })),
+    hasSeveralCompanies: nameSeveralCompanies(rows),
     warning: `${table.path}: ${listed} are billed as one member, "${name}"${risk ? `, and ${risk}` : ''}; give them ${numbers}`,
     refusal:
       isMerged || risk === undefined

@@ -5,6 +5,7 @@ import { changedYearWarnings } from '../export/exported-years.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import { listTermsWarnings } from '../model/terms.ts';
+import type { MeterTotal } from '../model/totals.ts';
 import { listVatWarnings } from '../model/vat.ts';
 import { checkFirstNumber, checkLostMonths, checkSecondBooks } from './books.ts';
 import { editWarnings, warnOfKeptRecipients } from './edits.ts';
@@ -32,7 +33,11 @@ interface IssueFindings {
  * `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books.
  * Throws CONFIG_INVALID.
  */
-export function checkIssue(request: IssueRequest, issue: Issue): IssueFindings {
+export function checkIssue(
+  request: IssueRequest,
+  issue: Issue,
+  meterTotals: readonly MeterTotal[] = [],
+): IssueFindings {
   const { file } = request.source;
   const findings = [
     checkSecondBooks,
@@ -53,7 +58,7 @@ export function checkIssue(request: IssueRequest, issue: Issue): IssueFindings {
     stops: findings.filter(({ level }) => level === 'stop'),
     hasDoubts: findings.some(({ level }) => level === 'doubt'),
     warnings: [
-      ...checkJoinedRows(request, issue),
+      ...checkJoinedRows(request, issue, meterTotals),
       ...findings.filter(({ level }) => level !== 'stop').map(findingText),
       ...listTermsWarnings(file, issue.month),
       ...editWarnings(request, issue),

@@ -20,7 +20,7 @@ import { type Calculation, PRESENT_CALCULATION, selectCalculation } from './calc
 import { allocationWarnings, checkData, disputeLines, missingLines } from './checks.ts';
 import { selectMembers } from './members.ts';
 import { folderFlows, namedFlows } from './meters.ts';
-import { type Estimate, groupByPoint, memberReadings } from './readings.ts';
+import { type Estimate, groupByPoint, memberReadings, sumFlow } from './readings.ts';
 import { settleMonth } from './totals.ts';
 
 export interface FileOptions {
@@ -134,6 +134,7 @@ function calculateMonth(
     options.estimate === undefined ? [] : missing.map((line) => `estimated (${options.estimate}): ${line}`);
   return {
     totals: { month, root, calculation: calculation.version, members: totals },
+    meterTotals: flows.byMember.flat().map(sumFlow),
     isOver: nowMs >= period.endMs,
     missing: options.estimate === undefined ? missing : [],
     errors: [...flows.errors, ...disputes, ...checked.errors, ...allocations.errors],

@@ -13,7 +13,7 @@ import {
 } from '../../../inputs/meter-exports/series.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
-import type { MemberTotals } from '../model/totals.ts';
+import type { MemberTotals, MeterTotal } from '../model/totals.ts';
 import type { Flow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
@@ -170,4 +170,9 @@ export function substitutedMs(flows: readonly Flow[], span: Period): number {
   return sumBy(periods, ({ startMs, endMs }) =>
     Math.max(0, Math.min(endMs, span.endMs) - Math.max(startMs, span.startMs)),
   );
+}
+
+export function sumFlow({ meter, channel, series, span }: Flow): MeterTotal {
+  const measured = series ? measure(series, span.startMs, span.endMs) : { wh: 0, coveredMs: 0 };
+  return { meter, isImport: channel === 'import' || channel === 'load', ...measured };
 }

@@ -97,9 +97,20 @@ export interface PeriodTotals {
   readonly members: readonly MemberTotals[];
 }
 
+/** What one meter measured in one direction. */
+export interface MeterTotal {
+  readonly meter: string;
+  readonly isImport: boolean;
+  readonly wh: number;
+  /** The time that has readings. */
+  readonly coveredMs: number;
+}
+
 /** A month's totals, and the problems that prevent closing it. */
 export interface MonthData {
   readonly totals: PeriodTotals;
+  /** Absent on a chain, which has readings only per member. */
+  readonly meterTotals?: readonly MeterTotal[];
   /** False while the month is running, or is not final on its chain. */
   readonly isOver: boolean;
   /** One line per member whose data are incomplete, unless an estimate was accepted. */
