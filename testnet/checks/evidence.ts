@@ -8,6 +8,7 @@ import {
   createEmptyData,
   type NodeAddress,
 } from '../../node/outputs/reports/chain/collect.ts';
+import type { NodeFailures } from './bugs.ts';
 import { type Inclusions, searchBlocks } from './outboxes.ts';
 import { createPatientCalls, ignoreSilence, type Patience } from './patient-call.ts';
 import { askRecords, type RunRecords } from './records.ts';
@@ -37,11 +38,14 @@ export interface Evidence extends Subject, RunRecords {
   /** Not `complete` if no node returned the full chain. */
   data: ChainData;
   inclusions: Inclusions;
+  /** Absent if the nodes' folders are on other machines. */
+  failures?: NodeFailures[] | undefined;
 }
 
 interface Access extends Patience {
   /** Outboxes are read only with their node's token. */
   readToken?: ((name: string) => string | null) | undefined;
+  readFailures?: (() => NodeFailures[]) | undefined;
 }
 
 /** Skips inconclusive checks that need the whole chain, if all full nodes have pruned it. */
@@ -64,7 +68,8 @@ export async function gatherEvidence(
 
   // Read first: the verification slows a running chain, which would show in its stale blocks and delays.
   const records = await askRecords(subject, running, createPatientCalls(patience), patience.readToken);
-  const known = { ...subject, ...records, verification: await verifyNodes(running, patience) };
+  const verification = await verifyNodes(running, patience);
+  const known = { ...subject, ...records, verification, failures: patience.readFailures?.() };
 
   const { params } = buildGenesis(subject.manifest);
   const range = { height: Math.max(subject.height ?? 0, known.verification.height), steps: subject.steps };

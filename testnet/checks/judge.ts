@@ -4,6 +4,7 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
+import { checkBugs } from './bugs.ts';
 import { listDisturbances, type MarketEvidence } from './causes.ts';
 import { timeBlocks } from './chance.ts';
 import { auditBalances, auditFeeder, auditTotals } from './energy.ts';
@@ -50,7 +51,8 @@ export function judgeEvidence(evidence: MarketEvidence): Check[] {
   };
 
   return [
-    judgeVerification(verification, stopped),
+    checkBugs(evidence),
+    judgeVerification(verification, stopped, evidence.failures),
     checkRecords(evidence, data),
     judge('what the agents decided to order reached a block', auditOrders),
     judge('every undisturbed home reported every step', auditReadings),

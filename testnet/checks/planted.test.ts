@@ -27,6 +27,8 @@ const withDetail = (status, text) => ({ status, detail: expect.stringContaining(
 
 function judge(...plants) {
   const seen = JSON.parse(RECORDING);
+  // The recording's release served no list of bugs.
+  for (const { activity } of seen.nodes) activity.bugs = [];
   for (const plant of plants) plant(seen);
 
   const checks = [...judgeObservation(seen.observation, seen.manifest.nodes).checks, ...judgeRun(seen)];
@@ -134,6 +136,8 @@ const PLANTS = {
   // Finality has risen, but only to a block from before the fault.
   'finality returns': ({ finality }) =>
     Object.assign(finality.nodes[1].state, { finalHeight: finality.afterHeight }),
+  'no node met a bug': ({ nodes }) =>
+    nodes[1].activity.bugs.push({ context: 'handler failed', error: 'planted', location: null }),
   'every node answers': set(secondNode, { finalHeight: null }),
   'some block is final': set(secondNode, { finalHeight: 0 }),
   'every block executed again on every full node, proofs checked on every light one': set(secondNode, {

@@ -4,6 +4,7 @@ import { type Check, concludeCheck } from '../../node/outputs/reports/chain/chec
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { checkAgreement, type NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
+import type { NodeFailures } from './bugs.ts';
 import { createPatientCalls, mapNodes, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
@@ -140,16 +141,22 @@ function checkLedger({ ledger, height }: Verification): Check {
 }
 
 /** `stopped` names the processes that were stopped on purpose, and were not asked. */
-export function judgeVerification(verification: Verification, stopped: readonly string[]): Check[] {
+export function judgeVerification(
+  verification: Verification,
+  stopped: readonly string[],
+  failures: readonly NodeFailures[] = [],
+): Check[] {
   const { nodes, height } = verification;
   const silent = listNodes(nodes.filter(({ finalHeight }) => finalHeight === null));
   const unfinalised = listNodes(nodes.filter(({ finalHeight }) => finalHeight === 0));
+  const exited = failures.find(({ name, exit }) => exit !== undefined && silent.includes(name));
+  const cause = exited === undefined ? '' : `; ${exited.name} ${exited.exit}`;
 
   return [
     concludeCheck('every node answers', {
       observed: nodes.length,
       evidence: `${nodes.length} nodes${stopped.length > 0 ? `; stopped on purpose: ${listNames(stopped)}` : ''}`,
-      failure: silent.length > 0 && `no response from ${listNames(silent)}`,
+      failure: silent.length > 0 && `no response from ${listNames(silent)}${cause}`,
       nodes: silent,
       heights: [height],
     }),

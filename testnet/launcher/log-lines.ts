@@ -1,5 +1,6 @@
 /** The nodes' logs: JSON lines in files, readable lines for people. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { findLocation } from '../../node/platform/log/bug-record.ts';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -69,6 +70,10 @@ export function formatLogLine(line: LogLine): string {
   const clock = `${pad(date.getHours(), 2)}:${pad(date.getMinutes(), 2)}:${pad(date.getSeconds(), 2)}.${pad(date.getMilliseconds(), 3)}`;
 
   const fields = Object.entries(line.fields).map(([key, value]) => ` ${key}=${fieldText(value)}`);
+  const { stack } = (line.fields.err ?? {}) as { stack?: unknown };
+  const location = line.fields.bug === true ? findLocation(String(stack)) : null;
+  if (location !== null) fields.push(` at=${fieldText(location)}`);
+
   const time = line.timeMs === 0 ? '-'.repeat(12) : clock;
   return `${time} ${line.node} ${line.level.toUpperCase().padEnd(5)} ${line.message}${fields.join('')}`;
 }

@@ -3,10 +3,13 @@
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { describeFaults, findGroups } from '../../node/daemon/testnet-support/topology.ts';
-import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { terminalWidth } from '../../node/outputs/reports/terminal/paragraph.ts';
 import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
+import { type Exit, explainExit } from './exits.ts';
 import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, readState, runningNodes, type Testnet } from './state.ts';
@@ -19,6 +22,8 @@ export interface NodeStatus {
   state: 'up' | 'silent' | 'down';
   /** Silent because its process is paused. */
   paused: boolean;
+  /** Why a node is down; null if it is not, or has never started. */
+  exit: Exit | null;
   pid: number | null;
   rpc: string | null;
   view: NodeView['up'];
@@ -32,7 +37,7 @@ export interface TestnetStatus {
   supervised: boolean;
   nodes: NodeStatus[];
   /** The process of the simulated meters; null if the testnet has none. */
-  meters: { state: 'up' | 'paused' | 'down'; pid: number | null } | null;
+  meters: { state: 'up' | 'paused' | 'down'; pid: number | null; exit?: Exit | null } | null;
   /** Nodes that reach each other; several during a split. */
   groups: string[][];
   /** Active faults in words. */
@@ -42,7 +47,7 @@ export interface TestnetStatus {
 
 function inspectMeters(dir: string): TestnetStatus['meters'] {
   const pid = runningMeters(dir)?.pid ?? null;
-  if (pid === null) return { state: 'down', pid };
+  if (pid === null) return { state: 'down', pid, exit: explainExit(dir, METERS) };
   return { state: readProcessState(pid) === 'paused' ? 'paused' : 'up', pid };
 }
 
@@ -80,6 +85,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
       roles: [...roles],
       state: process === undefined ? 'down' : up === null ? 'silent' : 'up',
       paused: findAddress(name)?.paused ?? false,
+      exit: process === undefined ? explainExit(dir, name) : null,
       pid: process?.pid ?? null,
       rpc: findAddress(name)?.url ?? null,
       view: up,
@@ -144,6 +150,19 @@ function nodeLines(nodes: readonly NodeStatus[], colors: Colors): string[] {
   return isNarrow && front ? [...table, `dashboard and JSON-RPC of ${front.name}: ${front.rpc}`] : table;
 }
 
+/** Says why nodes are down, in one line for each reason. A stopped testnet's orderly stops need none. */
+function exitLines({ nodes, meters }: TestnetStatus): string[] {
+  const isStopped = nodes.every(({ state }) => state === 'down');
+  const failedMeters = meters?.exit?.cause === 'error' ? [{ name: METERS, exit: meters.exit }] : [];
+
+  const namesByText = new Map<string, string[]>();
+  for (const { name, exit } of [...nodes, ...failedMeters]) {
+    if (!exit || (isStopped && (exit.cause === 'shutdown' || exit.cause === 'command'))) continue;
+    getOrInsert(namesByText, exit.text, () => []).push(name);
+  }
+  return [...namesByText].map(([text, names]) => `${listNames(names)} ${text}`);
+}
+
 export function statusLines(status: TestnetStatus, colors: Colors): string[] {
   const { nodes, meters, community } = status;
   const up = nodes.filter((node) => node.state === 'up').length;
@@ -161,6 +180,7 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     ...(meters === null
       ? []
       : [`meters ${meters.state === 'up' ? `up, pid ${meters.pid}` : meters.state.toUpperCase()}`]),
+    ...exitLines(status).map((line) => colors.red(line)),
     colors.dim(`folder ${status.dir}${status.supervised ? '; managed by a running "testnet run"' : ''}`),
   ];
 }

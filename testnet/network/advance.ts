@@ -8,6 +8,7 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
+import { explainExit } from '../launcher/exits.ts';
 import { hasSettled, listLacking } from './conditions.ts';
 import { listExited } from './injector.ts';
 import { askTips, type Tip, waitUntil } from './observer.ts';
@@ -40,9 +41,12 @@ const REAL_TIME_POLL_MS = 500;
 
 function stalled({ testnet }: NetworkParts, cause: string): WattmeshError {
   const exited = listExited(testnet);
+  const exit = exited.length > 0 && explainExit(testnet.dir, exited[0]!);
+  const why = exit && exit.cause !== 'shutdown' ? `; ${exited[0]} ${exit.text}` : '';
+
   return new WattmeshError({
     code: 'TESTNET_STALLED',
-    message: `the testnet cannot advance: ${cause}${exited.length > 0 ? `; exited by itself: ${listNames(exited)}` : ''}`,
+    message: `the testnet cannot advance: ${cause}${exited.length > 0 ? `; exited by itself: ${listNames(exited)}${why}` : ''}`,
     remedy: `undo the fault with start, resume, heal or mining_start, or read the logs in ${testnet.dir}`,
   });
 }

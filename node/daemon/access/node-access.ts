@@ -8,6 +8,7 @@ import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis, Transaction } from '../../chain/protocol/types.ts';
 import type { Agent } from '../../home/agent/interface.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import type { BugRecord } from '../../platform/log/bug-record.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
@@ -56,6 +57,8 @@ export interface NodeAccess {
   readonly sealed?: SealedOrders | undefined;
   /** Number of agent failures since the start. */
   agentFailures(): number;
+  /** Absent in a simulation, which catches no bugs. */
+  readonly bugs?: BugRecord;
   /** The member's newest reading transaction since the start. */
   readonly lastReading?: () => SubmittedReading | null;
   /** Current problems of the oracle's price file. */

@@ -1,6 +1,7 @@
 /** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
 
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { TOTALS_INTERVAL } from './history/running-totals.ts';
 import { openView } from './history/view.ts';
@@ -38,7 +39,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
 
     // Pruning follows summing, because the totals continue from their record at the base.
     await pruneLightNode(queriesOf(access), view).catch((error: unknown) => {
-      if (!isStopped) log.warn({ err: error }, 'cannot prune old blocks');
+      if (!isStopped) log.warn(markBug(error), 'cannot prune old blocks');
     });
   }
 
@@ -51,7 +52,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
         attempted = dueHeight();
         await run().catch((error: unknown) => {
           // Errors are expected during shutdown, when the store closes.
-          if (!isStopped) log.warn({ err: error }, 'cannot update the running totals');
+          if (!isStopped) log.warn(markBug(error), 'cannot update the running totals');
         });
       }
       isRunning = false;

@@ -47,9 +47,9 @@ function createDevControls({ clock, journal, assembly }: LiveNode, network: Netw
     setLinks,
     clockSkewMs: () => clock.skewMs,
     setClockSkew(ms) {
+      if (ms !== clock.skewMs) log.warn({ skewMs: ms }, ms === 0 ? 'clock skew removed' : 'clock skewed');
       clock.skewMs = ms;
       journal?.setSkew(ms);
-      log.warn({ skewMs: ms }, 'clock skewed');
     },
   };
 }
@@ -77,6 +77,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     dataDir: folder.root,
     version: VERSION,
     startedMs,
+    bugs: node.assembly.bugs,
     nowMs: chainClock.wallMs,
     clockOffset: node.peerClock.offset,
     core,

@@ -3,6 +3,7 @@
 import type { Notice } from '../../chain/core/events.ts';
 import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
+import type { BugRecord } from '../../platform/log/bug-record.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import type { PeerClock } from '../roles/clock/peer-clock.ts';
@@ -50,6 +51,7 @@ export interface Assembly {
   config: NodeConfig;
   keys: NodeKeys;
   log: Logger;
+  bugs: BugRecord;
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
   onOpening: () => void;

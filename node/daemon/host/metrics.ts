@@ -66,6 +66,7 @@ function collectValues(access: NodeAccess, report: WarningReport | undefined): M
         .authors.map(({ author, omittedTransactions }) => [accountName(author), omittedTransactions]),
     ),
     wattmesh_agent_failures_total: access.agentFailures(),
+    wattmesh_bugs_total: access.bugs?.count() ?? 0,
     wattmesh_warning: activeByCode(WARNING_CODES, report?.warnings),
     wattmesh_notice: activeByCode(NOTICE_CODES, report?.notices),
     wattmesh_clock_offset_seconds: (access.clockOffset?.()?.offsetMs ?? Number.NaN) / 1000,

@@ -9,15 +9,16 @@ import { readOwnHome } from '../../inputs/community/own-home.ts';
 import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
 import { awaitsAdmission, dataFolder } from '../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../inputs/config/layers.ts';
-import { identityCachedVerifier } from '../../platform/crypto/cached-verifier.ts';
-import { loadVerifier, signerFromSeed } from '../../platform/crypto/ed25519.ts';
+import { signerFromSeed } from '../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../platform/crypto/hasher.ts';
+import { recordBugs } from '../../platform/log/bug-record.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { createMiner, type Miner } from '../../platform/miner/miner.ts';
 import { onStandby } from '../../platform/miner/standby.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import { fromHex } from '../../platform/util/bytes.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import { describeGenesisWait } from '../access/genesis-wait.ts';
@@ -67,6 +68,7 @@ import { startRejoin } from './rejoin.ts';
 import { createRestarts } from './restarts.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
+import { chooseVerifier } from './verifier.ts';
 import { startVersionGuard } from './version-guard.ts';
 
 export interface RunningNode extends NodeControl {
@@ -88,6 +90,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
 
   const keys = await readNodeKeys(folder, config);
   const log = createLogger({ path: folder.log, ...config.log, node: config.name });
+  const bugs = recordBugs(log, folder.root);
 
   const stack: { name: string; stop: () => unknown }[] = [];
   const unwind = async (): Promise<void> => {
@@ -95,21 +98,25 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       try {
         await stop();
       } catch (error) {
-        log.error({ part: name, err: error }, 'a component did not stop cleanly');
+        log.error({ part: name, ...markBug(error) }, 'a component did not stop cleanly');
       }
     }
+    bugs.flush();
   };
 
   const restarts = createRestarts(() => assembly, assemble);
   const { restart, stop } = restarts;
-  const control: NodeControl = { stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
+  // Libraries throw from their own timers while they are being stopped.
+  const logFatal = (err: unknown) =>
+    log.fatal(stack.length > 0 ? markBug(err) : { err }, 'fatal process error');
+  const control: NodeControl = { stop, logFatal };
 
   let hasOpened = false;
   const onOpening = (): void => {
     if (!hasOpened) options.onOpening?.(control);
     hasOpened = true;
   };
-  const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart, onOpening };
+  const assembly: Assembly = { options, folder, config, keys, log, bugs, stack, unwind, restart, onOpening };
 
   try {
     if (awaitsAdmission(folder)) {
@@ -122,7 +129,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
 
     return { ...control, url: await restarts.start() };
   } catch (error) {
-    log.fatal({ err: error }, 'the node cannot start');
+    log.fatal(markBug(error), 'the node cannot start');
     await unwind();
     throw error;
   }
@@ -130,21 +137,10 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
 
 const signerFromHex = (hex: string | null) => (hex === null ? null : signerFromSeed(fromHex(hex)!));
 
-let sharedVerifier: ReturnType<typeof loadVerifier> | undefined;
-
-/** The light nodes of a process share decoded headers and intents, so each signature is checked once for all. */
-function shareVerifier(): ReturnType<typeof loadVerifier> {
-  if (sharedVerifier === undefined) {
-    const { name, verifier } = loadVerifier();
-    sharedVerifier = { name, verifier: identityCachedVerifier(verifier) };
-  }
-  return sharedVerifier;
-}
-
 async function openChainAndAccount(assembly: Assembly) {
   const { folder, config, keys, log, stack } = assembly;
   const hasher = await installHasher();
-  const { name: verifierName, verifier } = isLight(config) ? shareVerifier() : loadVerifier();
+  const { name: verifierName, verifier } = chooseVerifier(config);
   const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
 
   const open = isLight(config) ? openLightChain : openChain;
@@ -382,7 +378,7 @@ function createWorkerMiner(node: LiveNode, workerUrl: URL): Miner {
     randomBytes: (length) => randomBytes(length),
     now: () => wallMs(node),
     onFound: (found) => node.runtime().dispatch({ type: 'mined', ...found }),
-    onError: (error) => log.error({ err: error }, 'miner'),
+    onError: (error) => log.error(markBug(error), 'miner'),
   });
   return config.roles.includes('miner') ? miner : onStandby(miner, (error) => fail(node, error));
 }
@@ -427,6 +423,6 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
 }
 
 function fail(node: LiveNode, error: unknown): void {
-  node.assembly.log.fatal({ err: error }, 'fatal node error');
+  node.assembly.log.fatal(markBug(error), 'fatal node error');
   void node.assembly.unwind().then(() => node.assembly.options.onFatal(error));
 }

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Network } from '../../platform/p2p/interface.ts';
 import type { Store } from '../../platform/storage/interface.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import { joinFromCheckpoint } from '../store/chain/checkpoint/join.ts';
 import { contradicts, prepareReplacement } from '../store/chain/checkpoint/replace.ts';
 import { connectedPeers, type PeerRequest } from '../store/chain/peer-requests.ts';
@@ -38,7 +39,7 @@ export function startRejoin(node: LiveNode, network: Network): () => string | nu
 
   const done = watch(rejoin).catch((err: unknown) => {
     if (stopping.signal.aborted) return;
-    log.error({ err }, 'the checkpoint cannot be stored');
+    log.error(markBug(err), 'the checkpoint cannot be stored');
     rejoin.note = `its checkpoint cannot be stored (${String(err).slice(0, 300)}): correct that, and restart it`;
   });
   stack.push({

@@ -1,4 +1,6 @@
 /** Serialises a node's start, restarts and stop. */
+
+import { markBug } from '../../platform/util/bugs.ts';
 import type { Assembly } from './assembly.ts';
 
 export interface Restarts {
@@ -24,7 +26,7 @@ export function createRestarts(
     try {
       if (!isStopped) await assemble(assembly());
     } catch (error) {
-      log.fatal({ err: error }, 'the node cannot start');
+      log.fatal(markBug(error), 'the node cannot start');
       await unwind();
       options.onFatal(error);
     }

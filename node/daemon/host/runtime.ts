@@ -14,6 +14,7 @@ import type { Miner } from '../../platform/miner/miner.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { isHeightHeld } from '../../platform/time/launcher-link.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import { stateAfter } from '../store/chain/rebuild-state.ts';
@@ -280,7 +281,7 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
 function serveOutbox(runtime: RuntimeState, effect: OutboxEffect): void {
   const { outbox, store, log } = runtime.parts;
   const onError = (err: unknown): void =>
-    log.error({ err, effect: effect.type }, 'the outbox cannot use the disk');
+    log.error({ ...markBug(err), effect: effect.type }, 'the outbox cannot use the disk');
 
   const done = performOutboxEffect({ outbox: outbox!, store }, effect, onError)
     .then((event) => dispatch(runtime, event))
@@ -361,7 +362,7 @@ async function respondFromStore(
       : store.snapshotPart(effect.height, effect.id, effect.offset);
     respond(runtime, effect.requestId, await read);
   } catch (err) {
-    log.warn({ err }, `cannot read ${wantsBlocks ? 'blocks' : 'the snapshot'} requested by a peer`);
+    log.warn(markBug(err), `cannot read ${wantsBlocks ? 'blocks' : 'the snapshot'} requested by a peer`);
     respond(runtime, effect.requestId, null);
   }
 }
@@ -373,7 +374,7 @@ async function loadState(
   const { core, store, log } = runtime.parts;
   const bytes = await stateAfter(core.chain, store.raw, height).catch((err: unknown) => {
     if (!runtime.isStopped)
-      log.error({ height, err }, 'cannot rebuild the state below a deep fork: will retry');
+      log.error({ height, ...markBug(err) }, 'cannot rebuild the state below a deep fork: will retry');
     return null;
   });
 

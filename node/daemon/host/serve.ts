@@ -7,6 +7,7 @@ import { identifyFolder } from '../../inputs/config/folder-identity.ts';
 import type { RunningFile } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -72,7 +73,7 @@ function recordSolar({ access, folder, log }: ServeOptions): (() => void) | unde
     try {
       record(figures);
     } catch (err) {
-      log.warn({ err }, 'cannot record the solar output');
+      log.warn(markBug(err), 'cannot record the solar output');
     }
   });
 }
@@ -147,7 +148,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   });
 
   const events = createEvents(access, server, (error) =>
-    log.warn({ err: error }, 'subscribers missed events'),
+    log.warn(markBug(error), 'subscribers missed events'),
   );
   const stopReadings = access.metering?.onReading((reading) =>
     server.emit('meter', describeMeterReading(reading)),

@@ -1,4 +1,6 @@
 /** Samples the progress of a sync, and tells the operator of one that takes long. */
+
+import { markBug } from '../../platform/util/bugs.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import { createProgressMeter, type ProgressMeter } from '../access/sync-progress.ts';
 import { readSyncedHeight, reportSync } from '../access/sync-report.ts';
@@ -63,7 +65,7 @@ export function watchSync({ log, options, stack }: Assembly, access: NodeAccess)
     try {
       sample();
     } catch (err) {
-      log.error({ err }, 'cannot measure the sync');
+      log.error(markBug(err), 'cannot measure the sync');
     }
   }, SAMPLE_MS).unref();
 

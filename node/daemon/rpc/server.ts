@@ -2,6 +2,7 @@
 import type { AddressInfo } from 'node:net';
 import webSocketPlugin from '@fastify/websocket';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../platform/util/hosts.ts';
 import { createDispatcher, type Dispatcher, errorText } from './dispatch.ts';
@@ -324,9 +325,7 @@ function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: u
       }),
     );
   }
-  options.log('error', 'the RPC server failed', {
-    error: error instanceof Error ? error.stack : String(error),
-  });
+  options.log('error', 'the RPC server failed', markBug(error));
   return refuse(reply, 500, error);
 }
 

@@ -1,6 +1,7 @@
 /** WebSocket sessions, with ordered message handling and bounded event buffers. */
 
 import { randomBytes } from 'node:crypto';
+import { markBug } from '../../platform/util/bugs.ts';
 import type { NamedHeight } from './block-names.ts';
 import type { Dispatcher, SubscriptionPort } from './dispatch.ts';
 import { limitExceeded } from './errors.ts';
@@ -130,7 +131,7 @@ export function createSessions(options: SessionsOptions): Sessions {
         session.queue.push(data.toString('utf8'));
         if (session.queue.length >= limits.maxQueuedMessages) socket.pause();
         void drainQueue(session, options, drop).catch((error: unknown) => {
-          log('error', 'a WebSocket client failed', { error: String(error) });
+          log('error', 'a WebSocket client failed', markBug(error));
           socket.terminate();
         });
       });
@@ -190,7 +191,7 @@ async function drainQueue(session: Session, options: SessionsOptions, drop: Drop
 
       for (const subscription of started) {
         void goLive(session, subscription, options, drop).catch((error: unknown) => {
-          options.log('warn', 'subscription replay failed', { error: String(error) });
+          options.log('warn', 'subscription replay failed', markBug(error));
           socket.terminate();
         });
       }

@@ -6,6 +6,7 @@ import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { pruningNotices } from '../access/billing-hold.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -190,7 +191,7 @@ export async function startWarningMonitor(
     try {
       report();
     } catch (err) {
-      log.error({ err }, 'cannot check for warnings');
+      log.error(markBug(err), 'cannot check for warnings');
     }
   };
 

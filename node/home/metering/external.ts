@@ -241,13 +241,13 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     up?.subscribe([...gateway.filters, ...homes.keys()], { qos: 1 }, (error, granted) => {
       const refused = granted?.filter(({ qos }) => (qos as number) >= 128) ?? [];
       if (error || refused.length > 0) {
-        log.warn({ url, refused, err: error?.message }, 'the broker refuses a subscription');
+        log.warn({ url, refused, err: error ?? undefined }, 'the broker refuses a subscription');
       }
     });
 
     // Access rules may forbid reading these topics, which only hides a clash.
     up?.subscribe(outputs.filters, { qos: 0, nl: protocolVersion === 5 }, (error) => {
-      if (error) log.info({ url, err: error.message }, "cannot watch the node's own topics for other nodes");
+      if (error) log.info({ url, err: error }, "cannot watch the node's own topics for other nodes");
     });
   }
 

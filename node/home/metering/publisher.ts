@@ -164,7 +164,7 @@ function onStored(sendQueue: SendQueue, options: PublisherOptions, payload: Buff
     const { sequences } = JSON.parse(payload.toString('utf8')) as { sequences: unknown };
     if (Array.isArray(sequences)) for (const sequence of sequences) confirm(sendQueue, sequence);
   } catch (error) {
-    options.log.warn({ err: (error as Error).message }, 'malformed gateway acknowledgement');
+    options.log.warn({ err: error }, 'malformed gateway acknowledgement');
   }
   pump(sendQueue, options);
 }

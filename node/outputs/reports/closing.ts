@@ -1,7 +1,7 @@
 /** The closing summary of a simulation or testnet. A topic gets a line only if it went wrong or the user asked for it. */
 
 import { countText } from '../../platform/util/text.ts';
-import { type Check, countChecks, formatCheck } from './chain/check.ts';
+import { type Check, countChecks, formatCheck, mergeInconclusive } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
 import { describeController } from './controller.ts';
 import { summariseFeeder } from './feeder.ts';
@@ -53,7 +53,9 @@ function describeAgreement({ nodes, blocks, blocksPerMiner }: Summary): string {
 }
 
 function describeChecks(checks: readonly Check[]): string[] {
-  const failures = checks.filter(({ ok }) => !ok).map((check) => formatCheck(check).trim());
+  const failures = mergeInconclusive(checks)
+    .filter(({ ok }) => !ok)
+    .map((check) => formatCheck(check).trim());
   return [`${countChecks(checks).replace('all', 'All')}.`, ...failures];
 }
 

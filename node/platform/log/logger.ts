@@ -2,7 +2,7 @@
 
 import { type Logger, pino } from 'pino';
 import { openRotatingFile } from './rotating-file.ts';
-import { createLocationMapper } from './source-maps.ts';
+import { mapLocations } from './source-maps.ts';
 
 export type { Logger };
 
@@ -12,9 +12,6 @@ const SECRETS = ['keys', 'privateKey', 'token', 'seed', 'password', 'secret'].fl
   `*.${name}`,
   `*.*.${name}`,
 ]);
-
-/** Gives the stack traces in a line their source locations. All nodes of a process share its maps. */
-const mapLocations = createLocationMapper(new URL(import.meta.url));
 
 /** Writes to a file synchronously, so that the last lines before a crash are not lost. */
 export function createLogger(options: {

@@ -99,3 +99,6 @@ export function createLocationMapper(bundle: URL): (text: string) => string {
 
   return (text) => (text.includes(folder) ? text.replaceAll(LOCATION, mapLocation) : text);
 }
+
+/** Gives the stack traces in a text their source locations. All nodes of a process share its maps. */
+export const mapLocations = createLocationMapper(new URL(import.meta.url));

@@ -47,6 +47,7 @@ export const METRICS = {
     kind: 'counter',
     help: 'Household agent failures since startup',
   },
+  wattmesh_bugs_total: { kind: 'counter', help: 'Bugs of this program that the node caught since startup' },
   wattmesh_warning: {
     kind: 'gauge',
     help: '1 while the warning with this code is active',

@@ -156,7 +156,12 @@ export interface AddressBookPort {
 
 type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-export type Log = (level: LogLevel, message: string, fields: Record<string, unknown>) => void;
+/** An error goes into the field `err`: under any other name, it loses its message and stack. */
+export type Log = (
+  level: LogLevel,
+  message: string,
+  fields: Record<string, unknown> & { error?: never },
+) => void;
 
 export type KeyStatus = 'current' | 'departed' | 'unknown';
 

@@ -1,5 +1,6 @@
 import '../util/polyfill.ts';
 import { setMaxListeners } from 'node:events';
+import { markBug } from '../util/bugs.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { AddressBook } from './addresses/address-book.ts';
 import { createAddressBook } from './addresses/address-book.ts';
@@ -255,7 +256,7 @@ function guardHandlers(handlers: NetworkHandlers, settings: Settings, wake: () =
       try {
         callback(value);
       } catch (error) {
-        settings.log('error', 'handler failed', { handler: what, error });
+        settings.log('error', 'handler failed', { handler: what, ...markBug(error) });
       }
     };
   return {

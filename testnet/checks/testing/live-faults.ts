@@ -14,6 +14,19 @@ export interface LiveFault {
 
 export const EDITS: [path: string, from: string, to: string][] = [
   [
+    'node/chain/core/machine.ts',
+    'persist(machine, { connected, stored });',
+    `if (process.env.PLANT === 'core-bug' && process.argv.join().includes('n02') && chain.tip().height >= 12)
+      throw new Error('planted');
+    persist(machine, { connected, stored });`,
+  ],
+  [
+    'node/daemon/host/network.ts',
+    'side.handlers.onPeerIntroduced?.(peerId, protocols);',
+    `side.handlers.onPeerIntroduced?.(peerId, protocols);
+    if (process.env.PLANT === 'caught-bug') throw new TypeError('planted');`,
+  ],
+  [
     'node/chain/core/producer.ts',
     'given.candidates(),',
     "given.candidates().filter(({ body }) => process.env.PLANT !== 'omit' || body.account !== 2),",
@@ -141,6 +154,8 @@ export const LIVE_FAULTS: LiveFault[] = [
     size: ['--miners', '1', '--prosumers', '9', '--seed', '7', '--start-hour', '11'],
     fails: ['the oracles reported', 'members negotiated'],
   },
+  { plant: 'core-bug', fails: ['no node met a bug'] },
+  { plant: 'caught-bug', fails: ['no node met a bug'] },
   { plant: 'omit', fails: ['no transaction was lost'] },
   {
     plant: 'wrong-results',

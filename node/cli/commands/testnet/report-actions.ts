@@ -10,6 +10,7 @@ import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { makeOutFolder } from '../../../lab/studies/market/files.ts';
 import { startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
 import { checkPolicy, loadCommunityOption } from '../../../library/run-files.ts';
+import { mergeInconclusive } from '../../../outputs/reports/chain/check.ts';
 import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
@@ -130,7 +131,7 @@ export function concludeRun(summary: Summary, conclusion: Conclusion): void {
   printPolicyWarnings(summary.customPolicy);
   if (json) printJson(summary);
 
-  const failed = summary.checks.filter((check) => !check.ok);
+  const failed = mergeInconclusive(summary.checks).filter((check) => !check.ok);
   if (failed.length === 0) return;
   throw new WattmeshError({
     code: 'CHECK_FAILED',

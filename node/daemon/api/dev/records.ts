@@ -11,6 +11,7 @@ import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { nameStrategy } from '../../../inputs/config/strategy-name.ts';
+import { readBugs } from '../../../platform/log/bug-record.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
@@ -200,6 +201,7 @@ function readActivity(
     ...(range.node !== undefined &&
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     ...(range.steps > 0 && { hasOwnPrices: hasOwnPrices(access, range.node) }),
+    bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
     isFull,
   };
 }

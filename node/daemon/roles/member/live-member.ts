@@ -15,6 +15,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
 import { chainClock } from '../../../platform/time/clock.ts';
 import { pacedSteps, reportNegotiation } from '../../../platform/time/launcher-link.ts';
+import { markBug } from '../../../platform/util/bugs.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
@@ -95,7 +96,7 @@ function reportRefusal(log: Logger, violation: Violation, step: number): void {
 }
 
 function reportAgentFailure({ log, core, recorder }: LiveMemberOptions, error: WattmeshError): void {
-  log.error({ code: error.code, remedy: error.remedy, err: error }, 'the agent failed');
+  log.error({ code: error.code, remedy: error.remedy, ...markBug(error) }, 'the agent failed');
 
   const step = Math.max(0, stepAt(core.chain.rules.genesis, core.clockMs()));
   recorder?.onRefused({ kind: 'order', step, code: error.code });
@@ -111,7 +112,7 @@ function submitAll({ submit, log, recorder }: LiveMemberOptions, transactions: r
         reportRefusal(log, violation, body.step);
         recorder?.onRefused({ kind: kindOf(body), step: body.step, code: violation.code });
       },
-      (error: unknown) => log.error({ err: error }, 'own transaction failed'),
+      (error: unknown) => log.error(markBug(error), 'own transaction failed'),
     );
   }
 }
@@ -222,7 +223,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     ...threads,
     metering: options.metering ?? undefined,
     observations: options.observations ?? undefined,
-    onError: (error) => log.error({ err: error }, 'a step could not be read from the meter'),
+    onError: (error) => log.error(markBug(error), 'a step could not be read from the meter'),
     onRefused: (violation, step) => reportRefusal(log, violation, step),
     onAgentFailure(error) {
       agentFailures++;
@@ -234,7 +235,8 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     }),
   });
 
-  const onError = (err: unknown) => log.warn({ err }, 'no expected fill: the battery waits for the auction');
+  const onError = (err: unknown) =>
+    log.warn(markBug(err), 'no expected fill: the battery waits for the auction');
   const fills = options.metering ? followExpectedFill({ ...options, services, onError }) : null;
 
   /** Resets the tick timer. Call it after anything that may change the next tick. */

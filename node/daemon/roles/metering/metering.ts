@@ -21,6 +21,7 @@ import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import type { MeterConfig, MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import type { NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
+import { markBug } from '../../../platform/util/bugs.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
@@ -295,7 +296,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
 
   const timer = setInterval(() => {
     pruneReadings(gateway, nowMs() - metering.keepDays * DAY_MS).catch((err: unknown) =>
-      log.warn({ err }, 'cannot prune old readings'),
+      log.warn(markBug(err), 'cannot prune old readings'),
     );
   }, PRUNE_EVERY_MS);
   timer.unref();

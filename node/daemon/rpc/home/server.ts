@@ -2,6 +2,7 @@
 import { type AddressInfo, BlockList, isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { markBug } from '../../../platform/util/bugs.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../../platform/util/hosts.ts';
 import { checkSource } from '../guard.ts';
@@ -85,7 +86,7 @@ function addGuards(app: FastifyInstance, { host, allowedHosts, log }: HomeServer
       return refuse(reply, error.statusCode, 'Malformed request.');
     }
 
-    log('error', 'the page "My home" failed', { error: error.stack });
+    log('error', 'the page "My home" failed', markBug(error));
     return refuse(reply, 500, 'The node failed; node.log has the cause.');
   });
 }

@@ -126,6 +126,10 @@ export const labActivityMethods = {
           .boolean()
           .optional()
           .describe("its settings switch its oracle off, or replace the prices of the testnet's description"),
+        bugs: z
+          .array(z.strictObject({ context: text(300), error: text(300), location: text(300).nullable() }))
+          .optional()
+          .describe('the bugs of this program that the node has met, in any of its starts'),
         isFull: z.boolean().describe('the journal has reached 32 MiB, and records nothing more'),
       }),
     example: () => ({

@@ -5,6 +5,7 @@ import { ifReadable } from '../../../chain/core/header-archive.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
+import { markBug } from '../../../platform/util/bugs.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
 import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
@@ -80,7 +81,7 @@ export function createRepair(
         .then(() => scrub?.run(stopping.signal, { atOnce: !isShort }))
         .catch((error: unknown) => {
           // Reads fail when the store closes at shutdown; the next start checks these records.
-          if (!repair.isStopped) repair.log.error({ err: error }, 'records cannot be read');
+          if (!repair.isStopped) repair.log.error(markBug(error), 'records cannot be read');
         });
     },
     hasReadAll: () => (isShort ? repair.unread === null : scrub?.passes() !== 0),
@@ -171,7 +172,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
   };
 
   repair.timer = setTimeout(() => {
-    run().catch((error: unknown) => repair.log.error({ err: error }, 'cannot repair records'));
+    run().catch((error: unknown) => repair.log.error(markBug(error), 'cannot repair records'));
   }, delayMs);
   repair.timer.unref();
 }

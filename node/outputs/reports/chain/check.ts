@@ -79,8 +79,17 @@ export function formatCheck({ status, name, detail }: Check): string {
   return `  ${LABELS[status]} ${name}: ${detail}`;
 }
 
-/** One line, and one more for each check that did not pass. */
+/** Merges the checks that are inconclusive for one reason, such as a node that has exited. */
+export function mergeInconclusive(checks: readonly Check[]): Check[] {
+  return checks.flatMap((check) => {
+    const alike = checks.filter(({ status, detail }) => status === 'inconclusive' && detail === check.detail);
+    if (check.status !== 'inconclusive' || alike.length === 1) return check;
+    return check === alike[0] ? { ...check, name: `${alike.length} checks` } : [];
+  });
+}
+
+/** One line, and more for the checks that did not pass. */
 export function summariseChecks(checks: readonly Check[]): string[] {
   const others = checks.filter(({ status }) => status !== 'passed');
-  return [`Checks: ${countChecks(checks)}`, ...others.map(formatCheck)];
+  return [`Checks: ${countChecks(checks)}`, ...mergeInconclusive(others).map(formatCheck)];
 }

@@ -272,7 +272,7 @@ function createFlush(entries: Entries, port: AddressBookPort, log: Log): () => v
       port.save(list);
       saved = list.join();
     } catch (error) {
-      log('error', 'address book not saved', { error });
+      log('error', 'address book not saved', { err: error });
     }
   };
 }
@@ -282,7 +282,7 @@ function loadSaved(port: AddressBookPort, log: Log, add: (address: DialAddress) 
   try {
     texts = port.load();
   } catch (error) {
-    log('error', 'cannot load the address book; using the seeds', { error });
+    log('error', 'cannot load the address book; using the seeds', { err: error });
     return;
   }
   for (const text of texts.slice(0, MAX_SAVED)) {

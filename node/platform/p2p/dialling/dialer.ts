@@ -1,4 +1,5 @@
 import type { Connection } from '@libp2p/interface';
+import { markBug } from '../../util/bugs.ts';
 import type { BookEntry } from '../addresses/address-book.ts';
 import { decodeAddresses } from '../addresses/address-frame.ts';
 import { classifyDialError } from '../addresses/dial-results.ts';
@@ -63,7 +64,9 @@ export function createDialer(given: DialerParts): Dialer {
 
   const run = (task: Promise<unknown>): void => {
     const tracked = task
-      .catch((error: unknown) => settings.log('error', 'redial loop', { error }))
+      .catch((error: unknown) =>
+        settings.log('error', 'redial loop failed', stopping.aborted ? { err: error } : markBug(error)),
+      )
       .finally(() => running.delete(tracked));
     running.add(tracked);
   };
@@ -179,7 +182,7 @@ function paceTrials(parts: DialerState) {
     if (connection === null) return;
     await withDeadline(DIAL_TIMEOUT_MS, parts.stopping, () => links.whenIntroduced(connection)).catch(
       (error: unknown) =>
-        settings.log('debug', 'peer did not identify', { address: entry.address.text, error }),
+        settings.log('debug', 'peer did not identify', { address: entry.address.text, err: error }),
     );
 
     const peerId = connection.remotePeer.toString();
@@ -221,7 +224,7 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
     // Another member may have taken over the address. It must prove its membership like any peer.
     if (result === 'wrong-peer-id' && settings.membership !== null && (entry.seed || entry.address.isName))
       book.addWithoutPeerId(entry);
-    settings.log('debug', 'dial failed', { address, error });
+    settings.log('debug', 'dial failed', { address, err: error });
     return null;
   } finally {
     pending.delete(entry);
@@ -235,7 +238,7 @@ async function requestAddresses(parts: DialerParts, peerId: string): Promise<num
   try {
     answer = await parts.ask(peerId, DISCOVERY_TIMEOUT_MS);
   } catch (error) {
-    settings.log('debug', 'no addresses from peer', { peerId, error });
+    settings.log('debug', 'no addresses from peer', { peerId, err: error });
     return 0;
   }
   const addresses = decodeAddresses(answer);

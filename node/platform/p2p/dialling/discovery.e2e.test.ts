@@ -113,7 +113,7 @@ describe('announced names', () => {
     const home = await cluster.node({ addressBook: { load: () => [address], save() {} } });
     const failure = () => home.logs.find(({ message }) => message === 'dial failed');
     await until('the dial ends', () => failure() !== undefined || home.ups.length > 0);
-    expect(String(failure()?.fields.error)).toContain('has no address that may be dialled');
+    expect(String(failure()?.fields.err)).toContain('has no address that may be dialled');
 
     const seeded = await cluster.node({ seeds: [address] });
     await until('a seed is dialled', () => seeded.ups.length > 0);

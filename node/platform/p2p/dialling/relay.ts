@@ -88,7 +88,7 @@ function keepSlot({ settings }: ClientParts, store: ClientStore, relay: PeerId, 
   const peerId = relay.toString();
   store.addRelay(relay, 'configured').then(
     () => settings.log(reservation === undefined ? 'info' : 'debug', 'reachable through a relay', { peerId }),
-    (error: unknown) => settings.log('debug', 'relay reservation failed', { peerId, error }),
+    (error: unknown) => settings.log('debug', 'relay reservation failed', { peerId, err: error }),
   );
 }
 
@@ -102,7 +102,7 @@ function createClient(parts: ClientParts, store: ClientStore): RelayClient {
 
   const noteFailure = (peerId: string, cause: unknown): never => {
     const error = asError(cause).message;
-    settings.log('debug', 'relayed dial failed', { peerId, error });
+    settings.log('debug', 'relayed dial failed', { peerId, err: error });
     if (!error.includes('NO_RESERVATION')) failure = { count: (failure?.count ?? 0) + 1, error };
     throw cause;
   };

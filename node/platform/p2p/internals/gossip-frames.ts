@@ -53,7 +53,8 @@ export function watchGossipFrames(
   const logFailure = (peerId: PeerId, error: unknown): void =>
     log(error instanceof TypeError ? 'error' : 'debug', 'gossip not read', {
       peerId: peerId.toString(),
-      error,
+      err: error,
+      ...(error instanceof TypeError && { bug: true }),
     });
 
   const readFrame = (peerId: PeerId, frame: Frame): void => {

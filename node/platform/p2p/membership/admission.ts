@@ -88,7 +88,7 @@ function accept(state: AdmissionState, connection: Connection, hello: Hello | nu
   else return false;
   // Identification starts gossip and marks the link as up.
   node.services.identify.identify(connection).catch((error: unknown) => {
-    settings.log('debug', 'peer did not identify', { peerId: pair.from, error });
+    settings.log('debug', 'peer did not identify', { peerId: pair.from, err: error });
     connection.abort(asError(error));
   });
   return true;
@@ -115,7 +115,7 @@ async function sendHello(state: AdmissionState, connection: Connection): Promise
     state.isRefused = isRefused;
     if (isRefused || !accept(state, connection, reply)) connection.abort(new Error('not a member'));
   } catch (error) {
-    settings.log('debug', 'membership handshake failed', { peerId, error });
+    settings.log('debug', 'membership handshake failed', { peerId, err: error });
     connection.abort(asError(error));
   }
 }

@@ -338,7 +338,7 @@ function followEvents(parts: LinkParts, state: LinkState): void {
       // libp2p keeps a record of everyone who opens a stream, so strangers could fill the memory.
       node.peerStore
         .delete(detail)
-        .catch((error: unknown) => settings.log('debug', 'peer record not deleted', { peerId, error }));
+        .catch((error: unknown) => settings.log('debug', 'peer record not deleted', { peerId, err: error }));
       return;
     }
 

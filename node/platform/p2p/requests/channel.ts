@@ -243,7 +243,11 @@ async function serve(
     state.queue.add({ bytes, onWritten: () => state.serving.delete(entry) });
   };
   const fail = (error: unknown): void => {
-    state.log(state.closedBy === null ? 'error' : 'debug', 'request not answered', { protocol, from, error });
+    state.log(state.closedBy === null ? 'error' : 'debug', 'request not answered', {
+      protocol,
+      from,
+      err: error,
+    });
     respond(null);
   };
 

@@ -1,5 +1,6 @@
 /** Sends and serves requests: over a channel if the peer offers one, otherwise over one stream each. */
 import type { Connection, Stream } from '@libp2p/interface';
+import { isBug } from '../../util/bugs.ts';
 import type { RequestOptions } from '../interface.ts';
 import type { Names } from '../names.ts';
 import type { Node } from '../node.ts';
@@ -79,8 +80,9 @@ export async function createRequests(parts: RequestParts): Promise<Requests> {
     );
 
   return {
-    serveStreams,
-    serve(service) {
+    serveStreams: (protocolId, service, admit) => serveStreams(protocolId, guardService(service, log), admit),
+    serve(given) {
+      const service = guardService(given, log);
       state.services.set(service.limits.name, service);
       return serveStreams(names.id(service.limits.name), service, links.admit);
     },
@@ -98,6 +100,23 @@ export async function createRequests(parts: RequestParts): Promise<Requests> {
       const outcome = await askOverChannel(state, connection, { protocol, bytes }, options);
       if (typeof outcome === 'string') throw requestError(outcome, connection, names.id(protocol));
       return outcome;
+    },
+  };
+}
+
+/** Refuses a request whose handler has a bug. Further out, that could not be told from an error of the stream. */
+function guardService(service: Service, log: Settings['log']): Service {
+  return {
+    ...service,
+    async answer(from, ...request) {
+      try {
+        return await service.answer(from, ...request);
+      } catch (err) {
+        if (!isBug(err)) throw err;
+
+        log('error', 'request not answered', { protocol: service.limits.name, from, err, bug: true });
+        return null;
+      }
     },
   };
 }

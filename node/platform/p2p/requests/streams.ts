@@ -56,7 +56,7 @@ export function createResponder(
       stream.abort(asError(error));
       const ours =
         connection.status === 'open' && stream.status !== 'reset' && classifyFault(error) !== 'stopped';
-      log(ours ? 'error' : 'debug', 'request not answered', { protocol: limits.name, from, error });
+      log(ours ? 'error' : 'debug', 'request not answered', { protocol: limits.name, from, err: error });
     }
   };
 }

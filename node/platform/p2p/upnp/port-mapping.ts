@@ -125,7 +125,7 @@ async function removeMapping(mapping: Mapping, { log }: Settings): Promise<void>
     if (holder?.address !== `${mapping.host}:${mapping.port}` || holder.description !== DESCRIPTION) return;
     await callAction(mapping.gateway, 'DeletePortMapping', toKey(mapping), signal);
   } catch (error) {
-    log('warn', 'port mapping not removed', { port: mapping.outsidePort, cause: describe(error) });
+    log('warn', 'port mapping not removed', { port: mapping.outsidePort, err: error });
   }
 }
 

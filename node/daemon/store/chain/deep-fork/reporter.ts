@@ -1,5 +1,6 @@
 /** Reports abandoned branches once the node has caught up on the new one. */
 import type { Logger } from '../../../../platform/log/logger.ts';
+import { markBug } from '../../../../platform/util/bugs.ts';
 import { readAbandoned } from './records.ts';
 import { type ReportParts, reportAbandoned } from './report.ts';
 
@@ -40,7 +41,7 @@ export async function openReporter(
           .then(() => report(record))
           .catch((err: unknown) => {
             if (!isStopped)
-              log.error({ err }, 'cannot report an abandoned branch: the next start tries again');
+              log.error(markBug(err), 'cannot report an abandoned branch: the next start tries again');
           });
       }
       return running;
