@@ -1,5 +1,6 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
 import '../platform/util/polyfill.ts';
+import { isLackOfSpace } from '../platform/files/no-space.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
 import { completeShortWrites } from '../platform/files/redirected-output.ts';
 import { reportError } from './error-hints.ts';
@@ -12,6 +13,11 @@ import { runCommandLine } from './parser.ts';
 /** Once its reader is gone, a long command is interrupted. Any other finishes unheard, so that its exit code is true. */
 function onOutputClosed(): void {
   interrupt('closed output');
+}
+
+/** Notes are dispensable, so a full disk does not interrupt the command that prints them. */
+function onNoteError(error: Error): void {
+  if (!isLackOfSpace(error)) onOutputClosed();
 }
 
 function onOutputError(error: NodeJS.ErrnoException): void {
@@ -28,7 +34,7 @@ function onOutputError(error: NodeJS.ErrnoException): void {
 /** Runs `wattmesh` with the arguments after the program's name; sets the process's exit code and never throws. */
 export async function main(argv: readonly string[]): Promise<void> {
   process.stdout.off('error', onOutputError).on('error', onOutputError);
-  process.stderr.off('error', onOutputClosed).on('error', onOutputClosed);
+  process.stderr.off('error', onNoteError).on('error', onNoteError);
   try {
     endWithNpm();
     completeShortWrites(process.stdout);

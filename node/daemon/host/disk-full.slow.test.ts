@@ -120,7 +120,7 @@ describe('a full disk', () => {
     expect(again.core.chain.tip().idHex).toBe(life.tip.idHex);
   });
 
-  it('allows a clean shutdown while waiting, and loses nothing that was announced', async () => {
+  it('answers reads and allows a clean shutdown while waiting, and loses nothing that was announced', async () => {
     const disk = createSimDisk({ sync: (done) => queueMicrotask(done) });
     const store = createRetryingStore(disk.open(), {
       reopen: async () => disk.open(),
@@ -135,7 +135,12 @@ describe('a full disk', () => {
     await until('the blocks are on disk', () => disk.image().size > 15);
     disk.setFull(true);
     hear(path[5]!);
+    const earlyRead = node.store.receipts(path[5].node.id);
     await until('the node notices', () => store.waiting() !== null);
+    const { height, id } = path[5].node;
+    expect(blockId((await node.store.block(height, id)).signedHeader.header)).toEqual(id);
+    expect(await earlyRead).not.toBeNull();
+
     await node.stop();
     expect(node.fatal).toEqual([]);
     await store.close();

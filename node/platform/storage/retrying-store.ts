@@ -1,6 +1,7 @@
 /** A store that survives a full disk: synced writes are queued and retried in order once there is space. */
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isLackOfSpace } from '../files/no-space.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createCompactionRetry } from './compaction-retry.ts';
 import type { CompactionSkip, Store, StoreOp } from './interface.ts';
@@ -186,14 +187,9 @@ function remove(state: RetryState, held: QueuedWrite): void {
   state.queue = state.queue.filter((other) => other !== held);
 }
 
-/** Whether a write failed for lack of space, or was rejected after an earlier write did. */
-export function isLackOfSpace(error: unknown): error is WattmeshError {
-  if (!(error instanceof WattmeshError)) return false;
-  return error.code === 'STORE_NO_SPACE' || error.details.failure === 'STORE_NO_SPACE';
-}
-
 function failed(state: RetryState, held: QueuedWrite, error: unknown): void {
-  const mayWait = isLackOfSpace(error) && !state.hasGivenUp && state.closing === null;
+  const isFull = error instanceof WattmeshError && isLackOfSpace(error);
+  const mayWait = isFull && !state.hasGivenUp && state.closing === null;
   if (!mayWait || !held.sync) {
     remove(state, held);
     held.reject(error);

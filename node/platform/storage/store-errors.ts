@@ -1,3 +1,4 @@
+import { NO_SPACE_REMEDY } from '../files/no-space.ts';
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { describeKey } from './layout.ts';
@@ -12,8 +13,7 @@ const DAMAGED: Kind = {
 const NO_SPACE: Kind = {
   code: 'STORE_NO_SPACE',
   words: 'has no space left',
-  remedy:
-    'Free disk space or raise the quota. A running node resumes automatically; restart one that failed to start. No confirmed data is lost.',
+  remedy: NO_SPACE_REMEDY,
 };
 const NO_PERMISSION: Kind = {
   code: 'STORE_NO_PERMISSION',

@@ -31,6 +31,8 @@ export interface HomeDelivery {
 export interface HouseholdFile {
   load(): SavedHousehold | null;
   save(saved: SavedHousehold): void;
+  /** Optional: reports a save that met a full disk. */
+  noteUnsaved?(error: unknown): void;
   /** Optional: records a step's load, PV and stored energy behind the meter. */
   noteDelivery?(delivered: HomeDelivery): void;
 }

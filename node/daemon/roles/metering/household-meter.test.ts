@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { createTestChain } from '../../../chain/consensus/testing/helpers.ts';
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, readingWindow } from '../../../chain/market/windows.ts';
+import { payloadOf } from '../../../chain/protocol/codec.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import { priceBand } from '../../../home/agent/pricing.ts';
 import { createMeter } from './household-meter.ts';
@@ -36,6 +37,36 @@ it("charges a simulated home's car as its agent decides, and reports the result"
     { pvWh: 900, flexible: [{ chargedWh: 0, owedWh: 2000 }] },
     { loadWh: 1600, flexible: [{ chargedWh: 1500, owedWh: 500 }] },
   ]);
+});
+
+it('holds a reading back while the disk is full, and sends it once it is saved', () => {
+  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
+  const [saved, noted] = [[], []];
+  let isFull = true;
+  const save = ({ step }) => {
+    if (isFull) throw Object.assign(new Error('full'), { code: 'ENOSPC' });
+    saved.push(step);
+  };
+  const meter = createMeter({
+    config: { feeds: { seed: '1' }, household: { seed: '1' } },
+    genesis,
+    account: 0,
+    firstStep: 0,
+    member: { ...genesis.members[0], batteryWh: 0 },
+    model: { series },
+    agent: { guide: () => null, flexibleWh: () => [], step() {} },
+    file: { load: () => null, save, noteUnsaved: ({ code }) => noted.push(code) },
+  });
+  const readAfter = (step) =>
+    meter
+      .onTip({ clockMs: () => readingWindow(genesis, step).fromMs })
+      .map((body) => [body.step, payloadOf(body, 'reading').importRegisterWh]);
+
+  expect([readAfter(0), readAfter(1), noted[0]]).toEqual([[], [], 'ENOSPC']);
+
+  isFull = false;
+  expect([readAfter(1), readAfter(1), readAfter(2)]).toEqual([[[1, 200]], [], [[2, 300]]]);
+  expect(saved).toEqual([1, 2]);
 });
 
 it('lets the agent price a step by the tariff that is scheduled for it', () => {

@@ -16,7 +16,8 @@ import { type HomeModel, hasWaterHeater } from '../../../home/household/model.ts
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { createClearness } from '../../../inputs/feeds/clearness.ts';
 import { createClimate } from '../../../inputs/feeds/climate.ts';
-import type { HouseholdFile } from './household-file.ts';
+import { isLackOfSpace } from '../../../platform/files/no-space.ts';
+import type { HouseholdFile, SavedHousehold } from './household-file.ts';
 
 /** Builds a member's home from its registration and its model. */
 export function homeOf(member: Member, model: HomeModel = {}): Home {
@@ -106,6 +107,42 @@ function previewStep(genesis: Genesis, household: Household, agent: Agent, step:
   return { following: agent.following, storedWh: before.storedWh, planned };
 }
 
+/** Returns false on a full disk. */
+function trySave(file: HouseholdFile, state: SavedHousehold): boolean {
+  try {
+    file.save(state);
+    return true;
+  } catch (error) {
+    if (!isLackOfSpace(error)) throw error;
+    file.noteUnsaved?.(error);
+    return false;
+  }
+}
+
+function reportDelivery(
+  { agent, file }: { agent: Agent; file: HouseholdFile },
+  step: number,
+  delivery: ReturnType<Household['deliver']>,
+): void {
+  const { loadWh, pvWh, curtailedWh, storedWh, flexible, importRegisterWh, exportRegisterWh } = delivery;
+  agent.step({
+    type: 'delivered',
+    delivered: { step, loadWh, pvWh: pvWh + curtailedWh, storedWh, flexible },
+  });
+
+  file.noteDelivery?.({
+    step,
+    loadWh,
+    pvWh,
+    storedWh,
+    flexibleWh: flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0),
+    curtailedWh,
+    ...(delivery.shortfallWh > 0 && { shortfallWh: delivery.shortfallWh }),
+    importRegisterWh,
+    exportRegisterWh,
+  });
+}
+
 export function createMeter(given: {
   config: NodeConfig;
   genesis: Genesis;
@@ -133,6 +170,7 @@ export function createMeter(given: {
 
   let readUntil = saved === null ? firstStep : saved.step + 1;
   let unsent = saved;
+  let unsaved: SavedHousehold | null = null;
   given.mainMeter?.connect(account, (step) => previewStep(genesis, household, agent, step));
 
   const reading = (step: number, registers: { importRegisterWh: number; exportRegisterWh: number }) => {
@@ -145,6 +183,11 @@ export function createMeter(given: {
       const clockMs = core.clockMs();
       const delivered = stepAt(genesis, clockMs);
       const bodies: TransactionBody[] = [];
+
+      if (unsaved !== null && trySave(file, unsaved)) {
+        unsent = unsaved;
+        unsaved = null;
+      }
 
       // A killed node may have read its meter without submitting the reading.
       if (unsent !== null && clockMs < readingWindow(genesis, unsent.step).untilMs) {
@@ -163,28 +206,12 @@ export function createMeter(given: {
         const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs }, guide);
 
         readUntil = step + 1;
-        file.save({ step, snapshot: household.snapshot() });
+        const state = { step, snapshot: household.snapshot() };
+        unsaved = trySave(file, state) ? null : state;
+        reportDelivery(given, step, delivery);
 
-        const { loadWh, pvWh, curtailedWh, storedWh, flexible, importRegisterWh, exportRegisterWh } =
-          delivery;
-        agent.step({
-          type: 'delivered',
-          delivered: { step, loadWh, pvWh: pvWh + curtailedWh, storedWh, flexible },
-        });
-
-        const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
-        file.noteDelivery?.({
-          step,
-          loadWh,
-          pvWh,
-          storedWh,
-          flexibleWh,
-          curtailedWh,
-          ...(delivery.shortfallWh > 0 && { shortfallWh: delivery.shortfallWh }),
-          importRegisterWh,
-          exportRegisterWh,
-        });
-        if (readUntil === delivered) bodies.push(reading(step, delivery));
+        // A reading waits until it is saved, or the registers could fall after a restart.
+        if (readUntil === delivered && unsaved === null) bodies.push(reading(step, delivery));
       }
       return bodies;
     },

@@ -25,6 +25,7 @@ import { getOrInsert } from '../../../platform/util/maps.ts';
 import { deepForkOperations } from './deep-fork/records.ts';
 import { type BlockIndex, createBlockIndex, indexEntries } from './index/block-index.ts';
 import { MILESTONE_INTERVAL } from './milestones.ts';
+import { createPendingBlocks } from './pending-blocks.ts';
 import { createPruning, deletionsOf, type Pruning } from './pruning.ts';
 
 export interface ChainStore {
@@ -66,9 +67,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
 
   /** Cache of the last requested state, because peers fetch it in parts. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
-  const inFlight = new Map<string, Promise<void>>();
-  /** The writer reports a failed write; the reader just sees what is on disk. */
-  const awaitWrite = async (id: Uint8Array): Promise<void> => inFlight.get(toHex(id))?.catch(() => undefined);
+  const pending = createPendingBlocks(store);
 
   return {
     raw: store,
@@ -79,17 +78,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
     async persist(batch) {
-      const written = index.commit(batch, buildOperations(batch, next++));
-      for (const { node } of batch.blocks) inFlight.set(node.idHex, written);
-
-      try {
-        await written;
-      } finally {
-        for (const { node } of batch.blocks) {
-          if (inFlight.get(node.idHex) === written) inFlight.delete(node.idHex);
-        }
-      }
-
+      await pending.track(batch.blocks, index.commit(batch, buildOperations(batch, next++)));
       prune(batch.commit.baseHeight ?? 0);
     },
     snapshot: (height, id) => store.get(snapshotKey(height, id)),
@@ -115,7 +104,9 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
     },
     rewrite: (given) => rewrite(store, index, given),
     async block(height, id) {
-      await awaitWrite(id);
+      const unwritten = await pending.awaitWrite(id);
+      if (unwritten !== undefined) return unwritten.block;
+
       const bytes = await store.get(blockKey(height, id));
       if (bytes === null) return null;
 
@@ -128,7 +119,9 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
       });
     },
     async receipts(id) {
-      await awaitWrite(id);
+      const unwritten = await pending.awaitWrite(id);
+      if (unwritten !== undefined) return unwritten.receipts;
+
       const bytes = await store.get(receiptsKey(id));
       return bytes === null ? null : decode(Receipts, bytes);
     },

@@ -15,14 +15,8 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/file
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import type { StoreLog } from '../../../platform/storage/level-open.ts';
-import { type LevelStore, openLevelStore } from '../../../platform/storage/level-store.ts';
-import {
-  createRetryingStore,
-  folderHasSpace,
-  type RetryControl,
-  type RetryingStore,
-} from '../../../platform/storage/retrying-store.ts';
-import { folderDamagedError } from '../../../platform/storage/store-errors.ts';
+import type { LevelStore } from '../../../platform/storage/level-store.ts';
+import type { RetryControl } from '../../../platform/storage/retrying-store.ts';
 import { chainClock } from '../../../platform/time/clock.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng } from '../../../platform/util/rng.ts';
@@ -35,6 +29,7 @@ import { finishReplacement } from './checkpoint/replace.ts';
 import { deepForkOperations } from './deep-fork/records.ts';
 import { migrateIndex } from './index/migrate.ts';
 import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
+import { openStore } from './open-store.ts';
 import { rebuildState } from './rebuild-state.ts';
 import { type GenesisAnchor, genesisAnchorOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
@@ -152,24 +147,6 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
   }
 
   return { store: createChainStore(raw, sequence), core, damage, unreadTo };
-}
-
-/** Opens a folder's store, which retries writes while the disk is full. */
-async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pick<LevelStore, 'losses'>> {
-  const first = await openLevelStore(dir, { log });
-  const store = createRetryingStore(first, {
-    hasSpace: (bytes) => folderHasSpace(dir, bytes),
-    async reopen() {
-      const store = await openLevelStore(dir, { log });
-      if (store.losses.length === 0) return store;
-
-      await store.close();
-      // The core still assumes that the lost records exist; only start-up detects missing ones.
-      throw folderDamagedError(dir, 'records were lost at runtime');
-    },
-  });
-
-  return { ...store, losses: first.losses };
 }
 
 export interface OpenChainOptions {

@@ -2,6 +2,7 @@
 import { decode, encode } from '../../../chain/protocol/codec.ts';
 import { Receipts } from '../../../chain/protocol/receipts.ts';
 import { Block, SignedHeader } from '../../../chain/protocol/types.ts';
+import { isLackOfSpace } from '../../../platform/files/no-space.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
 import {
   FAMILIES,
@@ -60,7 +61,8 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
       if (isCompactionDue) await compact(store);
       done = baseHeight;
     } catch (cause) {
-      failure = { cause };
+      // The store reports a full disk itself, and the next commit prunes again.
+      if (!isLackOfSpace(cause)) failure = { cause };
     }
     isRunning = false;
   };

@@ -7,7 +7,6 @@ import { type GenesisDocument, genesisFromJson } from '../../../chain/protocol/g
 import { State } from '../../../chain/protocol/state.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { tipKey } from '../../../platform/storage/layout.ts';
-import { openLevelStore } from '../../../platform/storage/level-store.ts';
 import { recordDamagedError } from '../../../platform/storage/store-errors.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { loadWithArchive } from '../chain/archive/open.ts';
@@ -18,6 +17,7 @@ import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesisText } from '../chain/open-chain.ts';
+import { openStore } from '../chain/open-store.ts';
 import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
 import { pruneFacts, readPruningProgress } from './pruning.ts';
 import { refetchFacts } from './refetch.ts';
@@ -110,7 +110,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
   const { genesis } = document;
 
   await finishReplacement(folder.headers, log);
-  const raw = await openLevelStore(folder.headers, { log });
+  const raw = await openStore(folder.headers, log);
   try {
     const chain = await readLightChain(raw, {
       rules: { genesis, genesisRoot: root, verifier },

@@ -17,6 +17,7 @@ import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { deepForkOperations } from '../chain/deep-fork/records.ts';
 import { createBlockIndex } from '../chain/index/block-index.ts';
+import { createPendingBlocks } from '../chain/pending-blocks.ts';
 import { pruneFacts } from './pruning.ts';
 
 /** Reads a block's stored facts. Null if absent or corrupt; they are then refetched from a full node. */
@@ -34,6 +35,7 @@ export function createLightStore(
   let prunedHeight = 0;
   const loadFacts = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
   const index = createBlockIndex(store);
+  const pending = createPendingBlocks(store);
 
   return {
     raw: store,
@@ -47,8 +49,10 @@ export function createLightStore(
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
-    persist: (batch) =>
-      index.commit(batch, buildOperations(batch, { sequence: next++, recent: given.recent })),
+    persist(batch) {
+      const operations = buildOperations(batch, { sequence: next++, recent: given.recent });
+      return pending.track(batch.blocks, index.commit(batch, operations));
+    },
     // Start-up resumes below a gap in the window; the scrub repairs older records.
     rewrite: async () => {},
     discard: async () => {},
@@ -56,6 +60,9 @@ export function createLightStore(
     snapshot: async () => null,
     snapshotPart: async () => encode(SnapshotAnswer, SnapshotAnswer.defaultValue()),
     async block(height, id) {
+      const unwritten = await pending.awaitWrite(id);
+      if (unwritten !== undefined) return unwritten.block;
+
       const facts = await loadFacts(id);
       const header = await readHeader(store, { height, id });
       if (facts === null || header === null) return null;

@@ -6,11 +6,8 @@ import { shareDecoded } from '../../../chain/protocol/codec.ts';
 import { causesWrites } from '../../../daemon/host/runtime.ts';
 import { stateAfter } from '../../../daemon/store/chain/rebuild-state.ts';
 import { checkRecords, unreadOf } from '../../../daemon/store/chain/stored-records.ts';
-import {
-  createRetryingStore,
-  isLackOfSpace,
-  type RetryingStore,
-} from '../../../platform/storage/retrying-store.ts';
+import { isLackOfSpace } from '../../../platform/files/no-space.ts';
+import { createRetryingStore, type RetryingStore } from '../../../platform/storage/retrying-store.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
 import { createSimClock } from './clock.ts';
 import { createSimDisk } from './disk.ts';

@@ -3,7 +3,7 @@
 import type { Core } from '../../../chain/core/node.ts';
 import { attachOutbox, type OutboxEffect, performOutboxEffect } from '../../../daemon/store/outbox/attach.ts';
 import { openOutboxStore } from '../../../daemon/store/outbox/outbox-store.ts';
-import { isLackOfSpace } from '../../../platform/storage/retrying-store.ts';
+import { isLackOfSpace } from '../../../platform/files/no-space.ts';
 import { isLight, type Machine } from './world.ts';
 
 /** Returns the core with its outbox, or as it is on a node that has none. */

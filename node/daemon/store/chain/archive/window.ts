@@ -1,8 +1,8 @@
 /** Moves the window of headers in memory forward as blocks are committed. */
 import type { Chain } from '../../../../chain/core/chain.ts';
 import type { PersistBatch } from '../../../../chain/core/events.ts';
+import { isLackOfSpace } from '../../../../platform/files/no-space.ts';
 import type { CommitRecord } from '../../../../platform/storage/commit.ts';
-import { isLackOfSpace } from '../../../../platform/storage/retrying-store.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { Archive } from './archive.ts';
 import { roundDown, SEGMENT_LENGTH } from './records.ts';

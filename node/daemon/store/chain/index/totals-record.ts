@@ -1,9 +1,9 @@
 /** Running totals on disk: deflated JSON, with bigints as strings. */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
+import { isLackOfSpace } from '../../../../platform/files/no-space.ts';
 import type { Store } from '../../../../platform/storage/interface.ts';
 import { totalsKey } from '../../../../platform/storage/layout.ts';
-import { isLackOfSpace } from '../../../../platform/storage/retrying-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 
 /** Increase it when `RunningTotals` or the way it is summed changes. */

@@ -1,0 +1,29 @@
+/** Recognises a full disk, whichever layer reports it. */
+import { WattmeshError } from '../util/errors.ts';
+
+const CODES: readonly unknown[] = ['STORE_NO_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'];
+
+/** A database needs about 10 MB to reopen, and a node has up to three. */
+export const NO_SPACE_REMEDY =
+  "free at least 30 MB on the data folder's disk, or raise its quota; a running node then resumes by itself";
+
+/** Whether an error or one of its causes is a full disk, a used-up quota or a file size limit. */
+export function isLackOfSpace(error: unknown): boolean {
+  for (let link = error; link instanceof Error; link = link.cause) {
+    if (CODES.includes((link as NodeJS.ErrnoException).code)) return true;
+  }
+  return false;
+}
+
+/** Converts a lack of space to STORE_NO_SPACE; returns any other error unchanged. */
+export function asNoSpaceError(error: unknown, remedy: string): unknown {
+  if (!isLackOfSpace(error)) return error;
+
+  const { path, message } = error as NodeJS.ErrnoException;
+  return new WattmeshError({
+    code: 'STORE_NO_SPACE',
+    message: path === undefined ? message : `${path} cannot be written (${message})`,
+    remedy,
+    cause: error,
+  });
+}
