@@ -39,8 +39,11 @@ export function runtimePackages(root = ROOT) {
 /** Whether a file of a package is needed on this platform. */
 export function isNeeded(path, { platform, arch } = process) {
   const prebuilt = /(?:^|\/)prebuilds\/([^/]+)/.exec(path)?.[1];
-  if (prebuilt !== undefined) return prebuilt === `${platform}-${arch}`;
-  return !LEFT_OUT.test(path);
+  if (prebuilt === undefined) return !LEFT_OUT.test(path);
+
+  // One binary may serve several processors, as in darwin-x64+arm64.
+  const prefix = `${platform}-`;
+  return prebuilt.startsWith(prefix) && prebuilt.slice(prefix.length).split('+').includes(arch);
 }
 
 /** Copies a package without what no node needs; the binaries were built from sources whose licences stay with them. */

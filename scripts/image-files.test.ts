@@ -27,6 +27,16 @@ describe('the container image files', () => {
       expect(needed(path)).toBe(false);
   });
 
+  it.each([
+    ['darwin-x64+arm64', 'darwin', 'arm64', true],
+    ['darwin-x64+arm64', 'darwin', 'x64', true],
+    ['darwin-x64+arm64', 'linux', 'arm64', false],
+    ['linux-arm64', 'linux', 'arm', false],
+    ['linux-arm64-musl', 'linux', 'arm64', false],
+  ])('include the binary %s on %s %s: %s', (folder, platform, arch, expected) => {
+    expect(isNeeded(`prebuilds/${folder}/node.napi.node`, { platform, arch })).toBe(expected);
+  });
+
   it('include the licences of all contents', async () => {
     await ensureBuilt();
     const out = mkdtempSync(join(tmpdir(), 'wattmesh-image-'));
