@@ -41,8 +41,10 @@ export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { syn
 
   // `level` spreads the options into each operation. On Node 20 that is three times as fast without a prototype.
   await db.batch(ops as StoreOp[], Object.assign(Object.create(null), { sync }));
-  if (!sync || process.platform !== 'darwin') return;
+
   // On macOS, LevelDB's fsync stops at the drive's cache. Node's uses F_FULLFSYNC, which flushes that whole cache.
+  // A paced testnet does without, because its nodes would flush one drive thousands of times a minute.
+  if (!sync || process.platform !== 'darwin' || chainClock.pace() !== null) return;
   const file = await open(join(db.location, 'CURRENT'), 'r+');
   try {
     await file.sync();
