@@ -77,12 +77,17 @@ function measureSize({ nodes, nodesPerProcess }: Manifest): Size {
   return { full: nodes.length - light, light, nodesPerProcess };
 }
 
-/** The memory is that of the container, if it has less. The file limit is known on Linux only. */
+/** The machine's memory, or the container's if it has less. Free memory would mislead: macOS counts its cache as used. */
+export function measureMemoryBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+}
+
+/** The file limit is known on Linux only. */
 function inspectMachine(): Machine {
   const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'latin1') : '';
   return {
     cores: availableParallelism(),
-    memoryMb: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 1e6,
+    memoryMb: measureMemoryBytes() / 1e6,
     openFiles: Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY),
   };
 }

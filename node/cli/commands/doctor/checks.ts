@@ -12,10 +12,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:net';
-import { freemem } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
+import { measureMemoryBytes } from '../../../../testnet/setup/resources.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
@@ -48,7 +48,7 @@ const SLOW_SYNC_MS = 200;
 const LAG_WATCH_MS = 1000;
 const SLOW_LAG_MS = 100;
 /** A node needs about 130 MB. */
-const LEAST_FREE_BYTES = 256 * 1024 * 1024;
+const LEAST_MEMORY_BYTES = 256 * 1024 * 1024;
 
 const finding = (name: string, state: State, detail: string, remedy: string | null = null): Finding => ({
   name,
@@ -199,13 +199,13 @@ async function watchTimer(): Promise<number> {
   return Math.max(0, delay.percentile(99) / 1e6 - 10);
 }
 
-export function checkMemory(freeBytes = freemem()): Finding {
-  const mb = Math.floor(freeBytes / 1_000_000);
+export function checkMemory(bytes = measureMemoryBytes()): Finding {
+  const mb = Math.floor(bytes / 1_000_000);
   return finding(
     'memory',
-    freeBytes >= LEAST_FREE_BYTES ? 'ok' : 'note',
-    `${mb} MB free`,
-    'a node needs about 130 MB: close other programs',
+    bytes >= LEAST_MEMORY_BYTES ? 'ok' : 'note',
+    `${mb} MB in total`,
+    'a node needs about 130 MB: give this machine or container at least 256 MiB',
   );
 }
 

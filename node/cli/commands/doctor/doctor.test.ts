@@ -1,8 +1,8 @@
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { estimateClockOffset } from '../../../daemon/roles/clock/offset.ts';
 import { initNode } from '../../../daemon/setup/init.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
@@ -65,6 +65,18 @@ describe('doctor', () => {
     const clock = (ms: number) => checkClock(ms, null).state;
     expect([clock(Date.UTC(2025, 0, 1)), clock(Date.UTC(2025, 0, 1) - 1)]).toEqual(['note', 'bad']);
     expect([checkSignatures('sodium').state, checkSignatures('node').state]).toEqual(['ok', 'note']);
+  });
+
+  it("judges the machine's or container's whole memory, however little is free", () => {
+    const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(0);
+    onTestFinished(() => limit.mockRestore());
+    expect(checkMemory()).toMatchObject({
+      state: 'ok',
+      detail: `${Math.floor(totalmem() / 1e6)} MB in total`,
+    });
+
+    limit.mockReturnValue(200_000_000);
+    expect(checkMemory()).toMatchObject({ state: 'note', detail: '200 MB in total' });
   });
 
   it('reports the clock as ok only after a measurement', () => {
