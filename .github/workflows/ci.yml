@@ -18,6 +18,24 @@ jobs:
     with:
       timeout-minutes: 30
 
+  # The README's two commands, on the systems that the stages do not cover.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-latest, ubuntu-24.04-arm]
+        command: [npm run testnet, npm test]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci && ${{ matrix.command }}
+
   image:
     runs-on: ubuntu-latest
     timeout-minutes: 15
