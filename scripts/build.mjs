@@ -384,14 +384,14 @@ export async function ensureBuilt(options = {}) {
   return { built };
 }
 
-/** npm runs `prepare` when it packs or links the package, and also after it installs a checkout's own dependencies. */
+/** npm runs `prepare` when it packs or links the package, and also for `npm ci`, `npm install` and `npx` in a checkout. */
 function isPreparingPackage() {
   const { npm_lifecycle_event, npm_command, npm_config_global, npm_config_local_prefix } = process.env;
-  const installsCheckout =
-    ['ci', 'install'].includes(npm_command) &&
+  const usesCheckout =
+    ['ci', 'install', 'exec'].includes(npm_command) &&
     npm_config_global !== 'true' &&
     npm_config_local_prefix === ROOT;
-  return npm_lifecycle_event === 'prepare' && !installsCheckout;
+  return npm_lifecycle_event === 'prepare' && !usesCheckout;
 }
 
 async function main() {
