@@ -1,6 +1,6 @@
 /** Notices a plug-in's price in the wrong unit. The nearest such mistake, per MWh, is off by a factor of 1000. */
 
-const SUSPECT_FACTOR = 100;
+export const SUSPECT_FACTOR = 100;
 
 /**
  * A warning if `price` is far from every price that the plug-in was shown, of which it cites the first. Zero is the same

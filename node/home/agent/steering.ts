@@ -94,7 +94,11 @@ function consult<T>(
   tally.calls++;
   try {
     const { result, hasReadProposal } = link.ask(method, view, proposed);
-    return { value: read(result), hasReadProposal };
+    const value = read(result);
+
+    const unitWarning = link.units.describe();
+    if (unitWarning !== tally.unitWarning) tally.unitWarning = unitWarning;
+    return { value, hasReadProposal };
   } catch (error) {
     const message = `${method}: ${(error as Error).message.slice(0, 200)}`;
     tally.fallbacks++;
@@ -113,11 +117,17 @@ function recordChange({ link: { tally }, notes }: Steering, change: string, isLi
 const computeChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number => imbalanceWh - loadWh + pvWh;
 
 function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
-  const { options, planner, view } = steering;
+  const { options, planner, view, link } = steering;
   if (view.battery === null || !planner.isChargeKnown()) return plan;
 
   const proposed = { chargeWh: computeChargeWh(plan) };
-  const answer = consult(steering, 'battery', proposed, readChargeWh);
+  const shown = { proposedWh: proposed.chargeWh, usualWh: view.battery.maxChargeWh };
+  const answer = consult(steering, 'battery', proposed, (result) => {
+    const chargeWh = readChargeWh(result);
+    link.units.noteEnergy('chargeWh', (result as typeof proposed).chargeWh, shown);
+    return chargeWh;
+  });
+
   // A controller's own 0 means idle. The planner's 0, handed back, lets the battery follow the load.
   if (answer === undefined || (answer.hasReadProposal && answer.value === proposed.chargeWh)) return plan;
 
@@ -155,26 +165,29 @@ function findAffordableWh(
   return Math.floor(Math.max(Number(market.findCreditNanoEur()) / RESERVING_STEPS, proposedNanoEur) / risk);
 }
 
-/** Takes the limit before it is rounded, which turns a price in euros into 0. */
-function checkLimit(
-  { link: { tally }, view }: Steering,
-  limit: number,
+/** Takes the order before it is rounded, which turns a price in euros into 0. */
+function checkUnits(
+  { link: { units }, view }: Steering,
+  order: ControllerOrder,
   proposed: ControllerOrder | null,
 ): void {
-  const warning = checkPriceUnit('limitMicroEurPerKwh', limit, [
+  const shown = { proposedWh: proposed?.energyWh ?? 0, usualWh: Math.max(view.loadWh, view.pvWh) };
+  units.noteEnergy('energyWh', order.energyWh, shown);
+
+  const warning = checkPriceUnit('limitMicroEurPerKwh', order.limitMicroEurPerKwh, [
     view.buyMicroEurPerKwh,
     view.sellMicroEurPerKwh,
     view.importMicroEurPerKwh,
     view.exportMicroEurPerKwh,
     proposed?.limitMicroEurPerKwh ?? 0,
   ]);
-  if (warning !== undefined) tally.unitWarning ??= `for ${view.member} in step ${view.step}, ${warning}`;
+  if (warning !== undefined) units.notePriceWarning(`for ${view.member} in step ${view.step}, ${warning}`);
 }
 
 function steerOrder(steering: Steering, proposed: ControllerOrder | null): ControllerOrder | null {
   const read = (result: unknown) => {
     const order = readOrder(result);
-    if (order !== null) checkLimit(steering, (result as ControllerOrder).limitMicroEurPerKwh, proposed);
+    if (order !== null) checkUnits(steering, result as ControllerOrder, proposed);
     return order;
   };
 

@@ -121,6 +121,18 @@ describe('a controller', () => {
     expect(warnings).toMatchObject([{ code: 'CONTROLLER_UNIT' }]);
   });
 
+  it.each([
+    ['chargeWh', 'battery: () => ({ chargeWh: 2.5 })'],
+    ['energyWh', 'order: (_, proposed) => proposed && { ...proposed, energyWh: proposed.energyWh / 1000 }'],
+  ])('is warned of %s in kWh', async (field, source) => {
+    const { tally, warnings } = await study(source);
+
+    expect(describeController({ ...tally, effect: null }).at(-1)).toMatch(
+      new RegExp(`^Warning: ${field} .* in Wh`),
+    );
+    expect(warnings).toMatchObject([{ code: 'CONTROLLER_UNIT' }]);
+  });
+
   it('withdraws an order with null', async () => {
     expect(plain.orders).not.toEqual([]);
     expect((await study('order: () => null')).orders).toEqual([]);

@@ -1,5 +1,7 @@
 /** A user's controller, run in a plug-in thread. */
+
 import type { ControllerLink, ControllerTally } from '../../../home/agent/controller/interface.ts';
+import { createUnitWatch } from '../../../home/agent/controller/units.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
@@ -39,7 +41,7 @@ function warnOfFallbacks({ name, calls, fallbacks }: ControllerTally): Warning {
 function warnOfUnit({ name, unitWarning }: ControllerTally): Warning[] {
   if (unitWarning === undefined) return [];
 
-  const remedy = 'correct the limit in the file, and restart the node';
+  const remedy = 'correct the unit in the file, and restart the node';
   return [{ code: 'CONTROLLER_UNIT', message: `controller ${name}: ${unitWarning}`, remedy }];
 }
 
@@ -80,6 +82,7 @@ export function loadController(options: ControllerOptions): FileController {
   return {
     methods: plugin.optionalMethods,
     tally,
+    units: createUnitWatch(),
     ask(method, view, proposed) {
       followFaults();
       if (plugin.isOff()) throw new Error(`it is disabled, because ${offReason}`);

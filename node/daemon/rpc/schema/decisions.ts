@@ -84,7 +84,7 @@ export const decisionMethods = {
             unitWarning: z
               .string()
               .optional()
-              .describe('about the first limit that seemed to have the wrong unit'),
+              .describe('about limits or energies that seemed to have the wrong unit'),
           })
           .optional()
           .describe("the controller plug-in's calls since the node started"),

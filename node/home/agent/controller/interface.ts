@@ -1,5 +1,7 @@
 /** What a controller plug-in sees and returns: docs/guides/controllers.md. */
+
 import type { Rng } from '../../../platform/util/rng.ts';
+import type { UnitWatch } from './units.ts';
 
 /** The home's forecast and expected prices for one step. */
 export interface ControllerStep {
@@ -77,7 +79,7 @@ export interface ControllerTally {
   /** Calls that failed or gave a wrong result, so that the proposal applied. */
   fallbacks: number;
   firstFault: { member: string; step: number; message: string } | null;
-  /** About the first limit that seemed to have the wrong unit. It applied all the same. */
+  /** About limits or energies that seemed to have the wrong unit. They applied all the same. */
   unitWarning?: string | undefined;
 }
 
@@ -85,6 +87,7 @@ export interface ControllerTally {
 export interface ControllerLink {
   readonly methods: readonly string[];
   readonly tally: ControllerTally;
+  readonly units: UnitWatch;
   /** Throws if the call fails. */
   ask(
     method: ControllerMethod,

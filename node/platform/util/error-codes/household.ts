@@ -18,7 +18,7 @@ export const HOUSEHOLD_ERRORS = {
   COMPACTION_SKIPPED: ['failure', 'The disk space of pruned blocks could not be freed.'],
   CONTROLLER_FAILED: ['failure', 'The controller failed or gave a wrong result, so the planner decided.'],
   CONTROLLER_FILE: ['usage', 'The file does not export a controller.'],
-  CONTROLLER_UNIT: ['failure', "The controller's limit is far from the tariff; its unit is microEUR/kWh."],
+  CONTROLLER_UNIT: ['failure', "The controller's values seem not to be in microEUR/kWh and Wh."],
   CREDIT_EXHAUSTED: ['failure', "A member's debt has reached its credit limit."],
   CREDIT_LOW: ['failure', "A member's debt is close to its credit limit."],
   SYNC_PRUNED: ['failure', 'The node is behind, and its peers have pruned the blocks that it needs.'],
