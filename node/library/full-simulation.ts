@@ -58,7 +58,7 @@ function simulateOnce(input: FullInput, caller: Caller, baseline?: SimulationOpt
 /** The flows of the same run without a policy. Throws USAGE, CHECK_FAILED. */
 async function measureBaseline(input: FullInput, caller: Caller): Promise<SimulationOptions['baseline']> {
   const { policy } = presetOf({ ...input, community: input.community?.plan });
-  if (input.policyFile === undefined && OBJECTIVES[policy.objective] === 'none')
+  if (input.policyFile === undefined && (input.objective ?? OBJECTIVES[policy.objective]) === 'none')
     throw usageError('--baseline full needs a policy to compare', 'add --policy, or omit --baseline');
 
   caller.note('Running the baseline without the policy, then the run itself');

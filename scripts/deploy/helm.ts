@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { OBJECTIVES } from '../../node/chain/market/regulator.ts';
 import { PRESETS } from '../../node/chain/protocol/presets/presets.ts';
+import { BUILT_IN_POLICIES } from '../../node/inputs/community/policy-choice.ts';
 import {
   listOptions,
   type NamedOption,
@@ -24,7 +24,7 @@ const FILE_KEYS: Partial<Record<OptionName, string>> = { community: 'file', poli
 /** Helm can refuse these at the install, whereas a command checks them only when it uses them. */
 const NARROWER: Partial<Record<OptionName, object>> = {
   preset: { enum: ['', ...PRESETS.map(({ name }) => name)] },
-  policy: { enum: ['', ...OBJECTIVES] },
+  policy: { enum: ['', ...BUILT_IN_POLICIES] },
   date: { type: 'string', pattern: '^([0-9]{4}-[0-9]{2}-[0-9]{2})?$' },
   prosumers: { type: ['integer', 'null'], minimum: 0, maximum: 2720 },
 };

@@ -36,3 +36,26 @@ it('changes at its step, not before', async () => {
   expect(items).toMatchObject([{ fromStep }]);
   expect(await home.call('regulator_getPolicy')).toMatchObject({ objective: 'none', pending: [] });
 });
+
+it('announces rush-hours again after a restart, and every node names it', async () => {
+  await build();
+  const small = { miners: 2, prosumers: 0, agents: false, warmUpDays: 0, singleProcess: true };
+  const net = await startTestnet({ ...small, policy: 'rush-hours', startHour: 11 });
+  onTestFinished(net.close);
+  const findLastLevy = async () =>
+    (await net.node('n01').call('regulator_listIncentives')).items.at(-1)?.step;
+
+  // Step 45 is 08:00 on the third day, and step 52 is 15:00.
+  await net.advance({ steps: 2 });
+  expect(await findLastLevy()).toBe(45);
+
+  await net.kill('n02');
+  await net.start('n02');
+  await net.advance({ steps: 1 });
+  expect(await findLastLevy()).toBe(52);
+
+  for (const name of ['n01', 'n02']) {
+    const policy = await net.node(name).call('regulator_getPolicy');
+    expect(policy).toMatchObject({ objective: 'none', nodePolicy: 'rush-hours' });
+  }
+});

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
+import { findNodePolicy } from '../../node/inputs/config/node-policy.ts';
 import {
   type ChainResults,
   type FinishedChain,
@@ -259,6 +260,7 @@ async function collectFindings(
     references,
     customPolicy,
     changes,
+    nodePolicy: findNodePolicy(testnet.manifest.objective),
     protectMembers,
     effect,
   });

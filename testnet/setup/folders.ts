@@ -20,6 +20,7 @@ import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
+import { findNodePolicy } from '../../node/inputs/config/node-policy.ts';
 import { pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { makePrivateFolder } from '../../node/platform/files/private-folder.ts';
@@ -124,6 +125,7 @@ export function buildNodeConfig(
         },
     metering: configureMetering(manifest, node),
     log: {},
+    ...(node.roles.includes('regulator') && { nodePolicy: findNodePolicy(manifest.objective) }),
     ...(manifest.policyFile && node.roles.includes('regulator') && { policyFile: manifest.policyFile }),
     ...(manifest.protectMembers === false && node.roles.includes('regulator') && { protectMembers: false }),
     // Testnet keys are not secret, and fault injection needs the development methods.

@@ -1,4 +1,4 @@
-/** Runs the regulator of a node: the file of the `policyFile` setting, or else the chain's built-in objective. */
+/** Runs the regulator of a node: the file of the `policyFile` setting, or else a built-in policy. */
 import { resolve } from 'node:path';
 import { readHomeModel } from '../../inputs/community/model-file.ts';
 import { hashPolicyFile } from '../../inputs/community/testnet-file.ts';
@@ -37,9 +37,9 @@ function followFile(
 }
 
 function createBuiltInRegulator(access: NodeAccess): Regulator {
-  const { protectMembers, feeds } = access.config;
+  const { nodePolicy, protectMembers, feeds } = access.config;
   const history = readHomeModel(access.dataDir, feeds)?.start?.history;
-  return createObjectiveRegulator(genesisOf(access), { protectMembers, history });
+  return createObjectiveRegulator(genesisOf(access), { nodePolicy, protectMembers, history });
 }
 
 /** The objective, the protocol and the regulator's keys may change while the node runs. */
@@ -50,7 +50,7 @@ function followObjective(access: NodeAccess): Follow {
     // A sole miner is ready without a full peer, but announces no incentives by itself.
     if (access.network.meshPeers('block').length === 0) return;
 
-    if (hasAnnouncingObjective(tipState(access)))
+    if (hasAnnouncingObjective(tipState(access), access.config.nodePolicy))
       follow ??= followChain(access, createBuiltInRegulator(access));
     await follow?.();
   };

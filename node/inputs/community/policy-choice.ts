@@ -1,8 +1,10 @@
 /** Interprets `--policy NAME|FILE`. */
+
 import { OBJECTIVES } from '../../chain/market/regulator.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
-import { BASE_VERSION } from '../../chain/protocol/versions.ts';
+import { BASE_VERSION, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { findNodePolicy, NODE_POLICIES } from '../config/node-policy.ts';
 
 export interface PolicyChoice {
   /** Name of the built-in policy that replaces the community's. */
@@ -11,6 +13,8 @@ export interface PolicyChoice {
   /** Whether `maximise-p2p` limits what each member pays. Absent: see `chooseProtection`. */
   readonly protectMembers?: boolean | undefined;
 }
+
+export const BUILT_IN_POLICIES: readonly string[] = [...OBJECTIVES, ...NODE_POLICIES];
 
 /** The presets that run the course assignment's regulator. */
 const ASSIGNMENT_PRESETS = ['demo', 'turin-100'];
@@ -26,14 +30,14 @@ export function chooseProtection(
   return run.protectMembers ?? (isAssignment ? false : undefined);
 }
 
-/** The number of a built-in policy; throws USAGE. */
+/** The number of the chain's objective under a built-in policy; throws USAGE. */
 export function objectiveOf(name: string): number {
-  const objective = OBJECTIVES.indexOf(name);
+  const objective = OBJECTIVES.indexOf(findNodePolicy(name) ? 'none' : name);
   if (objective >= 0) return objective;
   throw new WattmeshError({
     code: 'USAGE',
     message: `unknown policy "${name}"`,
-    remedy: `choose from: ${OBJECTIVES.join(', ')}; for a custom policy, give its path: ./file.mjs`,
+    remedy: `choose from: ${BUILT_IN_POLICIES.join(', ')}; for a custom policy, give its path: ./file.mjs`,
     details: { policy: name },
   });
 }
@@ -46,7 +50,16 @@ export function policyChoiceOf(text: string): PolicyChoice & { objective: string
 }
 
 /** Throws POLICY_UNSUPPORTED. */
-export function requirePolicySupport({ policyFile }: PolicyChoice, { protocol }: Preset): void {
+export function requirePolicySupport({ objective, policyFile }: PolicyChoice, { protocol }: Preset): void {
+  if (findNodePolicy(objective) && !rulesOfVersion(protocol).announcesIncentives) {
+    throw new WattmeshError({
+      code: 'POLICY_UNSUPPORTED',
+      message: `${objective} needs protocol 7, but this run uses protocol ${protocol}`,
+      remedy:
+        'use --preset demo or turin-100 on protocol 7; to simulate a --config file, add --preset turin-100 --protocol 7',
+    });
+  }
+
   if (policyFile === undefined || protocol > BASE_VERSION) return;
   throw new WattmeshError({
     code: 'POLICY_UNSUPPORTED',

@@ -170,7 +170,7 @@ export const RUN_OPTIONS = {
     ...RULES,
     type: 'string',
     describe:
-      'Regulator policy: a built-in name such as none or maximise-p2p, or your own ./file.mjs (see docs/guides/policies.md)',
+      'Regulator policy: a built-in name such as none, rush-hours or maximise-p2p, or your own ./file.mjs (see docs/guides/policies.md)',
     file: 'policy.mjs',
     stored: 'derived',
   },

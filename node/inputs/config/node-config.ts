@@ -1,10 +1,12 @@
 /** Configuration of one node: the file `node.json` in its data folder. One schema gives validation, types and docs. */
+
 import * as z from 'zod';
 import { HEATING_TYPES } from '../../chain/protocol/households.ts';
 import { MAX_ZONES } from '../../chain/protocol/types.ts';
 import { FeedsConfig } from './feeds-config.ts';
 import { listenHost, port, uint32, withoutUser } from './fields.ts';
 import { MeteringConfig } from './metering-config.ts';
+import { NODE_POLICIES } from './node-policy.ts';
 
 export const ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
 
@@ -321,6 +323,10 @@ export const NodeConfig = z.strictObject({
       stderr: z.boolean().optional().meta({ description: 'Also write warnings and errors to stderr.' }),
     })
     .meta({ description: 'Logging, as JSON lines.' }),
+  nodePolicy: z.enum(NODE_POLICIES).optional().meta({
+    description:
+      "Regulator: built-in policy to announce while the chain's objective is none; policyFile replaces it.",
+  }),
   policyFile: z.string().min(1).optional().meta({
     description: 'Custom regulator policy file, relative to the data folder; needs the regulator key.',
   }),

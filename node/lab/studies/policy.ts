@@ -8,6 +8,7 @@ import { createObjectiveRegulator } from '../../daemon/roles/policy/objective-re
 import { createRegulator, type Regulator } from '../../daemon/roles/policy/regulator.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import type { HomeModel } from '../../home/household/model.ts';
+import type { NodePolicy } from '../../inputs/config/node-policy.ts';
 import { type PolicyReport, policyReportOf } from '../../outputs/reports/policy.ts';
 
 export interface PolicyRun {
@@ -26,6 +27,7 @@ interface PolicyPeriod {
   readonly genesis: Genesis;
   readonly seed: string;
   readonly steps: number;
+  readonly nodePolicy: NodePolicy | undefined;
   readonly protectMembers?: boolean | undefined;
   /** The members' models, for the history of their warm-up. */
   readonly models?: readonly (HomeModel | undefined)[];
@@ -33,15 +35,15 @@ interface PolicyPeriod {
   readonly phase?: 'warm-up' | 'run' | 'estimate' | undefined;
 }
 
-/** Calls `run` with the loaded policy or, without a file, with the built-in objective. Throws POLICY_FILE. */
+/** Calls `run` with the loaded policy or, without a file, with the built-in policy. Throws POLICY_FILE. */
 export async function withPolicyFile<T>(
   path: string | undefined,
-  { genesis, seed, steps, protectMembers, models = [], phase = 'run' }: PolicyPeriod,
+  { genesis, seed, steps, nodePolicy, protectMembers, models = [], phase = 'run' }: PolicyPeriod,
   run: (policy: PolicyRun) => Promise<T>,
 ): Promise<{ result: T; customPolicy?: PolicyReport }> {
   if (path === undefined) {
     const history = models.find((model) => model?.start)?.start?.history;
-    const regulator = createObjectiveRegulator(genesis, { protectMembers, history });
+    const regulator = createObjectiveRegulator(genesis, { nodePolicy, protectMembers, history });
     return { result: await run({ regulator, isComplete: () => true }) };
   }
 

@@ -22,7 +22,6 @@ import { withController } from './controller.ts';
 import {
   type DispatcherName,
   knowledgeOf,
-  POLICY_NAMES,
   pricingOf,
   RULE_NAMES,
   type StudiedCommunity,
@@ -119,13 +118,13 @@ async function measureStudy(
   options: StudyRun & Pick<StudyOptions, 'regulator' | 'findController'>,
   signal: AbortSignal,
 ) {
-  const { genesis, preset, models, source, exogenous } = community;
+  const { genesis, preset, models, source, exogenous, nodePolicy } = community;
   const knowledge = knowledgeOf(community, options);
   const sanctions: Sanction[] = [];
   const { steps, heldSteps } = exogenous;
 
   const hasEffect =
-    options.effect && heldSteps === steps && hasMeasurableEffect(genesis, { ...options, steps });
+    options.effect && heldSteps === steps && hasMeasurableEffect(genesis, { ...options, steps, nodePolicy });
   const tally = hasEffect ? createFlowTally(genesis, models) : null;
   const standAlone = hasEffect ? [] : undefined;
   const predicted = createPredictionTracker(stepsPerDay(genesis));
@@ -192,12 +191,12 @@ export async function summariseStudy(
   await options.reached?.(1);
   const community = await warmUp(drawn, options, signal);
 
-  const { genesis, preset, seed, exogenous, protectMembers, models } = community;
+  const { genesis, preset, seed, exogenous, nodePolicy, protectMembers, models } = community;
   const { steps } = exogenous;
   const { forecast, sizing, battery, label } = knowledgeOf(community, options);
   const { result: controlled, customPolicy } = await withPolicyFile(
     options.policyFile,
-    { genesis, seed, steps, protectMembers, models },
+    { genesis, seed, steps, nodePolicy, protectMembers, models },
     ({ regulator }) =>
       withController(community, (findController) =>
         measureStudy(community, { ...options, regulator, findController }, signal),
@@ -205,7 +204,7 @@ export async function summariseStudy(
   );
 
   const { result, results, findings, predictions } = controlled.result;
-  const finished = results.finish({ ...findings, customPolicy, protectMembers });
+  const finished = results.finish({ ...findings, customPolicy, nodePolicy, protectMembers });
   const { kpis, quality, savings, feederFiles } = finished;
 
   const summary: MarketOnlySummary = {
@@ -223,7 +222,7 @@ export async function summariseStudy(
     study: label,
     pricing: pricingOf(community, null).name,
     rule: RULE_NAMES[genesis.params.clearingRule]!,
-    policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
+    policy: finished.summary.regulator.policy,
     ...(customPolicy && { customPolicy }),
     ...(await reportController(community, options, { ...controlled, savings }, signal)),
     blocks: result.blocks,

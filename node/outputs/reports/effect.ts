@@ -1,6 +1,6 @@
 /** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
 import { FIGURES as NAMED } from '../../chain/accounting/figures.ts';
-import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
+import { GENERAL_MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
 import {
   type EffectVerdict,
   judgeEffect,
@@ -150,6 +150,7 @@ const FIGURES: Readonly<Record<Measure, Figure>> = {
     name: 'cost, stores counted',
     read: (flows) => Number(formatMoney(BigInt(flows.costNanoEur), 2)),
   },
+  'rush-hours': { ...ENERGY, name: 'grid use in rush hours', read: (flows) => flows.rushHoursWh },
 };
 const WORSE_OFF: Figure = {
   ...withDecimals(0),
@@ -195,6 +196,7 @@ const PLAIN_NAMES: Readonly<Record<Measure, string>> = {
   'peak-import': 'the peak import',
   'self-consumption': 'self-consumption',
   cost: "the homes' cost",
+  'rush-hours': 'grid use in rush hours',
 };
 
 /** One sentence on whether the policy met its objective; none without a policy. */
@@ -234,7 +236,7 @@ export function tabulateEffect(source: EffectSource): Table | null {
   if (effect === null) return null;
 
   const own = source.measure;
-  const figures = [...new Set([...(own ? [own] : []), ...MEASURES])].map((measure) => {
+  const figures = [...new Set([...(own ? [own] : []), ...GENERAL_MEASURES])].map((measure) => {
     const unit = measure === 'cost' ? ` (${source.currency})` : '';
     const name = `${measure === own ? 'objective: ' : ''}${FIGURES[measure].name}${unit}`;
     return { ...FIGURES[measure], name };

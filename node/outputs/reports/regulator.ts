@@ -82,6 +82,8 @@ export function objectiveChanges(
 
 /** What is known of a run's policy besides its payments. */
 export interface Regulation {
+  /** The built-in policy that applied while the chain's objective was `none`. */
+  nodePolicy?: string | undefined;
   protectMembers?: boolean | undefined;
   customPolicy: PolicyReport | undefined;
   changes?: readonly ObjectiveChange[];
@@ -107,8 +109,9 @@ export function regulatorReportOf(
   const unpaidNanoEur = (run.unpaidRewardsNanoEur ?? 0n) + BigInt(customPolicy?.unpaidRewardsNanoEur ?? 0);
 
   const isDecreed = customPolicy !== undefined;
-  const first = customPolicy?.name ?? OBJECTIVES[genesis.policy.objective]!;
-  const later = changes.map(({ fromStep, objective }) => `${OBJECTIVES[objective]} from step ${fromStep}`);
+  const names = OBJECTIVES.map((name) => (name === 'none' ? (run.nodePolicy ?? name) : name));
+  const first = customPolicy?.name ?? names[genesis.policy.objective]!;
+  const later = changes.map(({ fromStep, objective }) => `${names[objective]} from step ${fromStep}`);
   const measure = customPolicy ? customPolicy.measure : OBJECTIVE_MEASURES[first];
 
   return {

@@ -1,6 +1,6 @@
 /** The placebos, the course day and the regulator's objectives in docs/market-figures.md. */
 import { fileURLToPath } from 'node:url';
-import { MEASURES, type Measure } from '../../../node/home/analytics/kpi/measures.ts';
+import { GENERAL_MEASURES, type Measure } from '../../../node/home/analytics/kpi/measures.ts';
 import { computeChange } from '../../../node/home/analytics/kpi/placebo.ts';
 import { mean, meanBy } from '../../../node/platform/util/statistics.ts';
 import { sumBy } from '../../../node/platform/util/sums.ts';
@@ -73,10 +73,11 @@ const REGULATOR_CELLS = '# % | # of # | # % | # | # % | # % |';
 
 /** The rows that both presets have. */
 function listPresetRows(preset: string): Passages<Record<'placebo' | 'p2p', Trial[]>> {
-  const cells = '# | '.repeat(MEASURES.length).trim();
+  const cells = '# | '.repeat(GENERAL_MEASURES.length).trim();
 
   return {
-    [`\`${preset}\`, largest | ${cells}`]: ({ placebo }) => MEASURES.map((each) => findRange(placebo, each)),
+    [`\`${preset}\`, largest | ${cells}`]: ({ placebo }) =>
+      GENERAL_MEASURES.map((each) => findRange(placebo, each)),
     [`\`${preset}\` | ${REGULATOR_CELLS}`]: ({ p2p }) => describeRegulator(p2p),
   };
 }

@@ -19,7 +19,7 @@ import type { SettledStep } from '../../../node/lab/studies/market/run.ts';
 import { runUnderPolicy } from '../../../node/lab/studies/objectives/run.ts';
 import { warmUp } from '../../../node/lab/studies/objectives/warm-up.ts';
 import { installHasher } from '../../../node/platform/crypto/hasher.ts';
-import { sumBigints } from '../../../node/platform/util/sums.ts';
+import { sum, sumBigints } from '../../../node/platform/util/sums.ts';
 
 const STEPS_PER_DAY = 24;
 const { signal } = new AbortController();
@@ -33,6 +33,7 @@ interface Design {
 
 export interface Outcome extends CommunityFlows {
   readonly lastDayTradedWh: number;
+  readonly savingNanoEur: number;
   readonly leastSavingNanoEur: number;
   readonly rewardsPaidNanoEur: number;
   readonly rewardsDueNanoEur: number;
@@ -66,6 +67,7 @@ function summarise({ genesis, models }: StudiedCommunity, steps: readonly Settle
   return {
     ...tallyFlows(genesis, models, steps),
     lastDayTradedWh: tallyFlows(genesis, models, steps.slice(-STEPS_PER_DAY)).tradedWh!,
+    savingNanoEur: sum(savings),
     leastSavingNanoEur: Math.min(...savings),
     rewardsPaidNanoEur: Number(payments.rewardsNanoEur),
     rewardsDueNanoEur: Number(rewardsDue),

@@ -40,6 +40,9 @@ function policyCommand(y: Argv): Argv {
       printResult(args.json, policy, () => [
         ...fieldLines([
           ...policyTextFields(policy),
+          ...(policy.nodePolicy
+            ? [['node policy', `${policy.nodePolicy}, while the objective is none`] as const]
+            : []),
           ['fund', `${moneyText(policy.fundNanoEur)} ${currencyOf(policy.tariff.local)}`],
           ['signatures', `${policy.regulatorThreshold} of ${policy.regulators.length} regulators`],
           ['next step', policy.nextStep],

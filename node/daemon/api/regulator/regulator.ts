@@ -5,11 +5,15 @@ import { FUND } from '../../../chain/protocol/accounts.ts';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import type { Registration } from '../../../chain/protocol/state.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { isTestnetNode } from '../../../inputs/community/testnet-file.ts';
+import { findNodePolicy, type NodePolicy } from '../../../inputs/config/node-policy.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import { policyStartMs } from '../../roles/policy/schedule.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { readDescription } from '../../testnet-support/description.ts';
 import { tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';
 import { describeEffectivePolicy } from '../policy-json.ts';
@@ -54,6 +58,15 @@ function describeRegistration(
   };
 }
 
+/** The chain holds a node policy's rates, but not its name. */
+function readNodePolicy(access: NodeAccess): NodePolicy | undefined {
+  const { dataDir, config } = access;
+  if (access.regulator !== undefined) return config.policyFile === undefined ? config.nodePolicy : undefined;
+  if (!isTestnetNode(dataDir, config, genesisOf(access))) return undefined;
+
+  return findNodePolicy(readDescription(dataDir, config.lab).manifest.objective);
+}
+
 export function regulatorHandlers(queries: Queries): RegulatorHandlers {
   const { access } = queries;
   return {
@@ -62,9 +75,11 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       const fund = state.systemBalance(FUND);
       const { params } = genesisOf(access);
       const { regulators, regulatorThreshold } = tipAuthorities(access);
+      const nodePolicy = readNodePolicy(access);
 
       return {
         ...describeEffectivePolicy(access, state.policy(), state.market().nextToClear),
+        ...(nodePolicy && { nodePolicy }),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
         regulatorThreshold,
         regulators: regulators.map((key) => toHex(key)),

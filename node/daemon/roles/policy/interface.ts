@@ -114,7 +114,8 @@ export interface RegulatorPolicy {
     | 'traded-energy'
     | 'peak-import'
     | 'self-consumption'
-    | 'cost';
+    | 'cost'
+    | 'rush-hours';
   /** Called once when the run or the node starts, so that incentives need not wait for a settled step. */
   onStart?(outlook: PolicyOutlook): Announcement | Promise<Announcement>;
   /** Called once per settled step, in order. Return `{}` to do nothing. */

@@ -1,7 +1,8 @@
-/** The incentives that each built-in objective announces (docs/guides/policies.md). Pure. */
+/** The incentives that each built-in policy announces (docs/guides/policies.md). Pure. */
 
 import { type IncentiveRates, NO_RATES } from '../../../chain/protocol/incentives.ts';
 import type { PriceBand } from '../../../home/agent/pricing.ts';
+import { findRushDirection } from '../../../home/analytics/kpi/rush-hours.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { affordableRates, type MemberUse } from './objective-limit.ts';
 
@@ -148,4 +149,17 @@ export function objectiveRates(
       sharedRewardMicroEurPerKwh: Math.round(whole(sharedReward)),
     };
   };
+}
+
+const RUSH_LEVY_MICRO_EUR_PER_KWH = { import: 90_000, export: 60_000 };
+
+/** The rates of `rush-hours`, which prices what a flat tariff does not: when the grid is used. It needs no forecast. */
+export function chooseRushRates(localHour: number, currencyScale: number): IncentiveRates {
+  const direction = findRushDirection(localHour);
+  if (direction === null) return NO_RATES;
+
+  const levy = RUSH_LEVY_MICRO_EUR_PER_KWH[direction] * currencyScale;
+  return direction === 'import'
+    ? { ...NO_RATES, importLevyMicroEurPerKwh: levy }
+    : { ...NO_RATES, exportLevyMicroEurPerKwh: levy };
 }

@@ -4,16 +4,20 @@ import { executeBlock } from '../../../chain/market/pipeline.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { createBody, payloadOf } from '../../../chain/protocol/codec.ts';
 import { NO_RATES } from '../../../chain/protocol/incentives.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import { drawCommunity } from '../../../lab/studies/market/drawn-community.ts';
 import { announcingWarnings } from '../../warnings/announcing.ts';
 import { affordableRates, createUseHistory } from './objective-limit.ts';
-import { objectiveRates } from './objective-rates.ts';
+import { chooseRushRates, objectiveRates } from './objective-rates.ts';
 import { createObjectiveRegulator } from './objective-regulator.ts';
 
 function chainOf(objective, protocol = 7, protectMembers = false) {
   const { genesis } = drawCommunity('demo', '1', null, { objective, protocol });
   const state = createGenesisState(genesis);
-  const regulator = createObjectiveRegulator(genesis, { protectMembers });
+  const regulator = createObjectiveRegulator(genesis, {
+    protectMembers,
+    nodePolicy: findNodePolicy(objective),
+  });
   let height = 0;
   const decrees = (step) => regulator.decrees(state, deliveryStartMs(genesis, step));
   const mine = (step, bodies) => {
@@ -23,6 +27,43 @@ function chainOf(objective, protocol = 7, protectMembers = false) {
   };
   return { genesis, state, decrees, mine };
 }
+
+describe('rush-hours', () => {
+  // Step 0 begins at 09:00.
+  it('levies five hours a day, and continues after a restart', () => {
+    const { genesis, state, decrees, mine } = chainOf('rush-hours');
+    mine(-2, decrees(-2));
+    expect(state.policy().objective).toBe(0);
+    expect(state.announced().map(({ step }) => step)).toEqual([5, 6, 21, 22, 23, 29, 30, 45, 46, 47]);
+
+    const restarted = createObjectiveRegulator(genesis, { nodePolicy: 'rush-hours' });
+    const [body] = restarted.decrees(state, deliveryStartMs(genesis, 19));
+    expect(payloadOf(body, 'announce').entries).toEqual([
+      { ...NO_RATES, step: 53, exportLevyMicroEurPerKwh: 60_000 },
+      { ...NO_RATES, step: 54, exportLevyMicroEurPerKwh: 60_000 },
+      { ...NO_RATES, step: 69, importLevyMicroEurPerKwh: 90_000 },
+    ]);
+  });
+
+  it('gives way to an objective from its first step', () => {
+    const { state, decrees, mine } = chainOf('rush-hours');
+    mine(-2, decrees(-2));
+    state.setPendingPolicies([{ fromStep: 23, policy: { ...state.policy(), objective: 1 } }]);
+    mine(-2, decrees(-2));
+
+    const levied = state.announced().filter((rates) => rates.importLevyMicroEurPerKwh === 90_000);
+    expect(levied.map(({ step }) => step)).toEqual([21, 22]);
+  });
+
+  it('scales with the currency', () => {
+    expect(chooseRushRates(6, 100).importLevyMicroEurPerKwh).toBe(9_000_000);
+  });
+
+  it('warns a node that has the setting, but no regulator key', () => {
+    const [warning] = announcingWarnings({ config: { nodePolicy: 'rush-hours' } });
+    expect(warning.message).toContain('rush-hours: it has no regulator key');
+  });
+});
 
 describe('a built-in objective', () => {
   it.each(['maximise-p2p', 'maximise-renewables', 'maximise-community-profit', 'maximum-chaos'])(

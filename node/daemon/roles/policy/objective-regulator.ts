@@ -1,4 +1,4 @@
-/** Announces the incentives of the chain's built-in objective, from public chain data only. Used by every host. */
+/** Announces the incentives of a built-in policy, from public chain data only. Used by every host. */
 
 import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import {
@@ -10,10 +10,12 @@ import {
 } from '../../../chain/market/incentives.ts';
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
 import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
-import { openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
+import { calendarMs, openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
 import { FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
+import { currencyScale } from '../../../chain/protocol/currency-scale.ts';
 import type { AnnouncedStep } from '../../../chain/protocol/incentives.ts';
+import { localClock } from '../../../chain/protocol/locale.ts';
 import type { SettlementLine } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -21,28 +23,30 @@ import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createOutlook } from '../../../home/agent/outlook.ts';
 import type { WarmStart } from '../../../home/household/model.ts';
+import type { NodePolicy } from '../../../inputs/config/node-policy.ts';
 import { groupBy } from '../../../platform/util/maps.ts';
 import { homesOf, publicViewOf } from '../member/market-events.ts';
 import { PRIORS } from '../member/priors.ts';
 import { createFundForecast, type FundForecast } from './objective-funding.ts';
 import { createUseHistory } from './objective-limit.ts';
 import { createAnnouncementQueue } from './objective-queue.ts';
-import { createLevyWeight, objectiveRates } from './objective-rates.ts';
+import { chooseRushRates, createLevyWeight, objectiveRates } from './objective-rates.ts';
 import type { Regulator } from './regulator.ts';
 
 /** Each announcement covers two days, so agents always know the day that they plan, even if one comes late. */
 const ANNOUNCEMENTS_PER_DAY = 2;
 
-/** Whether the chain has, or is about to have, an objective that announces incentives. */
-export function hasAnnouncingObjective(state: StateStore): boolean {
+/** Whether there are incentives to announce: for the node's policy, or for a present or coming objective. */
+export function hasAnnouncingObjective(state: StateStore, nodePolicy?: NodePolicy): boolean {
   const policies = [state.policy(), ...state.pendingPolicies().map(({ policy }) => policy)];
   return (
     rulesOfState(state).announcesIncentives &&
-    policies.some(({ objective }) => OBJECTIVES[objective] !== 'none')
+    (nodePolicy !== undefined || policies.some(({ objective }) => OBJECTIVES[objective] !== 'none'))
   );
 }
 
 interface ObjectiveOptions {
+  readonly nodePolicy?: NodePolicy | undefined;
   /** Default: true. */
   readonly protectMembers?: boolean | undefined;
   /** The warm-up of a simulated community, which trains the regulator's forecasts as it does the members'. */
@@ -75,7 +79,7 @@ function withholdUnfunded(
 }
 
 function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOptions) {
-  const { protectMembers = true, history = [] } = options;
+  const { nodePolicy, protectMembers = true, history = [] } = options;
   let latest = first;
   const outlook = createOutlook({ genesis, usual: PRIORS, history });
   const community = createCommunityForecast({ genesis, outlook, history, homes: () => homesOf(latest) });
@@ -116,7 +120,7 @@ function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOp
           policy.tariff,
           prices,
         ).sharedRewardMicroEurPerKwh;
-        return { step: from + i, objective: policy.objective, prices, demandWh, rewardCapMicroEurPerKwh };
+        return { step: from + i, policy, prices, demandWh, rewardCapMicroEurPerKwh };
       });
 
       const weightOf = createLevyWeight(steps);
@@ -125,7 +129,14 @@ function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOp
       const period = { steps, members: uses.members(), protectMembers };
       const maxRate = maxRateMicroEurPerKwh(state.policy().tariff);
       const rules = OBJECTIVES.map((name) => objectiveRates(name, period, maxRate));
-      const wanted = steps.map((each) => ({ step: each.step, ...rules[each.objective]!(each) }));
+      const wanted = steps.map((expected) => {
+        const { step, policy } = expected;
+        if (nodePolicy === undefined || OBJECTIVES[policy.objective] !== 'none')
+          return { step, ...rules[policy.objective]!(expected) };
+
+        const { hour } = localClock(policy)(calendarMs(genesis, step));
+        return { step, ...chooseRushRates(hour, currencyScale(policy.tariff)) };
+      });
 
       // The protecting rule has set its reward by what its levy raises, and counts on it to protect members.
       return protectMembers ? wanted : withholdUnfunded(genesis, state, funding, wanted);
@@ -149,7 +160,7 @@ function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map
   );
 }
 
-/** Under `none`, and before protocol 7, it only withdraws an earlier objective's announcements. */
+/** Under `none` without a node policy, and before protocol 7, it only withdraws an earlier objective's announcements. */
 export function createObjectiveRegulator(genesis: Genesis, options: ObjectiveOptions = {}): Regulator {
   const intervalSteps = Math.ceil(stepsPerDay(genesis) / ANNOUNCEMENTS_PER_DAY);
   const queue = createAnnouncementQueue();
@@ -157,7 +168,7 @@ export function createObjectiveRegulator(genesis: Genesis, options: ObjectiveOpt
   let planned: { untilStep: number; key: string; objectives: Map<number, number> } | null = null;
 
   const ensurePlanner = (state: StateStore) => {
-    if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, options);
+    if (hasAnnouncingObjective(state, options.nodePolicy)) planner ??= createPlanner(genesis, state, options);
     return planner;
   };
 

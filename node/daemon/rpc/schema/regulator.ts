@@ -232,6 +232,12 @@ export const regulatorMethods = {
     result: () =>
       z.strictObject({
         ...policyFields(),
+        nodePolicy: z
+          .enum(['rush-hours'])
+          .optional()
+          .describe(
+            "announced while the objective is none; only the regulator's node and a testnet's nodes know it",
+          ),
         fundNanoEur: nanoEur(),
         regulatorThreshold: uint(255),
         regulators: z.array(hash()),

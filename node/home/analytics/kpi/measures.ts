@@ -1,6 +1,7 @@
 /** The measures by which a regulator can be judged. */
 
-export const MEASURES = [
+/** Those that describe every policy. */
+export const GENERAL_MEASURES = [
   'grid-import',
   'local-share',
   'traded-energy',
@@ -8,6 +9,8 @@ export const MEASURES = [
   'self-consumption',
   'cost',
 ] as const;
+
+export const MEASURES = [...GENERAL_MEASURES, 'rush-hours'] as const;
 export type Measure = (typeof MEASURES)[number];
 
 export const isMeasure = (name: unknown): name is Measure => MEASURES.includes(name as Measure);
@@ -17,4 +20,5 @@ export const OBJECTIVE_MEASURES: Readonly<Record<string, Measure>> = {
   'maximise-renewables': 'self-consumption',
   'maximise-community-profit': 'cost',
   'maximum-chaos': 'local-share',
+  'rush-hours': 'rush-hours',
 };

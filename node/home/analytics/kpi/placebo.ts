@@ -1,9 +1,11 @@
 /** Tells a policy's effect from the changes that a placebo causes too (docs/market-figures.md#placebos). */
+
 import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { HomeModel } from '../../household/model.ts';
 import type { Measure } from './measures.ts';
 import type { CommunityFlows } from './regulation.ts';
+import { RUSH_HOURS_PER_DAY } from './rush-hours.ts';
 import { usesSeedLabels } from './seed-labels.ts';
 
 /** Two runs of the same homes, weather, prices and seed. */
@@ -26,6 +28,10 @@ interface Scale {
 /** Grid import and cost can be near zero in summer, so their changes are related to this instead. */
 const sumNetImportsWh = ({ sharedWh, gridImportWh }: CommunityFlows): number => sharedWh + gridImportWh;
 
+/** The flow in rush hours can be near zero too, so its change is in Wh per home and day. */
+const countHomeDays = ({ members = SMALL_HOMES, rushHours = 0 }: CommunityFlows): number =>
+  members * Math.max(1, rushHours / RUSH_HOURS_PER_DAY);
+
 const SCALES: Readonly<Record<Measure, Scale>> = {
   'traded-energy': { read: (flows) => flows.tradedWh, base: ({ tradedWh = 0 }) => tradedWh, better: 1 },
   'grid-import': { read: (flows) => flows.gridImportWh, base: sumNetImportsWh, better: -1 },
@@ -38,6 +44,7 @@ const SCALES: Readonly<Record<Measure, Scale>> = {
   },
   // MilliEUR per Wh, which is EUR per kWh.
   cost: { read: (flows) => flows.costNanoEur / 1e6, base: sumNetImportsWh, better: -1 },
+  'rush-hours': { read: (flows) => flows.rushHoursWh, base: countHomeDays, better: -1 },
 };
 
 const SMALL_HOMES = 12;
@@ -51,6 +58,7 @@ const THRESHOLDS: Readonly<Record<Measure, readonly [small: number, large: numbe
   'self-consumption': [0.015, 0.01],
   'peak-import': [0.23, 0.03],
   cost: [0.004, 0.0003],
+  'rush-hours': [100, 100],
 };
 
 /** In a run of this length, the first day no longer decides the effect. */

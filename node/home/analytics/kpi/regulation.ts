@@ -1,4 +1,5 @@
 /** The regulator's revenue and spending in a run, and the metered flows that measure its effect. */
+
 import { indexTrades, sumMemberPayments } from '../../../chain/accounting/member-step.ts';
 import { addLinePayments, addTradePayments, type Payments } from '../../../chain/accounting/payments.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
@@ -6,12 +7,14 @@ import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { sumBigints } from '../../../platform/util/sums.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { HomeModel } from '../../household/model.ts';
 import { communityCostNanoEur, createBillTotals, type MemberBill } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
 import { energyTotals } from './energy-kpis.ts';
 import { sumExpelled } from './expelled.ts';
 import { netExchangeWh } from './power-kpis.ts';
+import { findRushDirection } from './rush-hours.ts';
 import type { SettledStep } from './settled-step.ts';
 import { communityStepOf } from './settled-step.ts';
 import { sharingKpis } from './sharing-kpis.ts';
@@ -75,6 +78,10 @@ export interface CommunityFlows {
   gridExportWh?: number;
   /** The part of `gridImportWh` that homes imported after their expulsion. */
   expelledImportWh?: number;
+  /** Grid import from 06:00 to 09:00 plus grid export from 14:00 to 16:00, local time. */
+  rushHoursWh?: number;
+  /** How many such hours the run covers. */
+  rushHours?: number;
 }
 
 export interface FlowTally {
@@ -94,6 +101,7 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
   const stores = createStoreTally(genesis, models);
   const batteryGainsWh = new Map<number, number>();
   const energy = { peakImportWh: 0, peakExportWh: 0, tradedWh: 0, gridExportWh: 0, expelledImportWh: 0 };
+  const rush = { wh: 0, steps: 0 };
   let chargedAheadWh = 0;
   let importWh = 0;
   let last: SettledStep | undefined;
@@ -104,7 +112,8 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
     add(settled, step) {
       const netWh = netExchangeWh([step])[0]!;
       const { ownUseWh, pvWh } = energyTotals([step]);
-      const hour = hours[clock(calendarMs(genesis, step.step)).hour]!;
+      const localHour = clock(calendarMs(genesis, step.step)).hour;
+      const hour = hours[localHour]!;
       const expelled = sumExpelled(settled, last);
       const gridImportWh = Math.max(0, netWh) + expelled.importWh;
       last = settled;
@@ -124,6 +133,13 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
       energy.expelledImportWh += expelled.importWh;
       chargedAheadWh += expelled.storedWh;
       importWh += expelled.importWh;
+
+      const direction = findRushDirection(localHour);
+      if (direction !== null) {
+        const gridExportWh = gridImportWh - netWh - expelled.netWh;
+        rush.wh += direction === 'import' ? gridImportWh : gridExportWh;
+        rush.steps++;
+      }
 
       bills.add(step);
       stores.add(settled);
@@ -147,6 +163,8 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
       membersWorseOff: countWorseOff(bills.result(), stores),
       members: last?.lines.length ?? 0,
       ...energy,
+      rushHoursWh: rush.wh,
+      rushHours: (rush.steps * genesis.params.stepNominalMs) / HOUR_MS,
     }),
   };
 }

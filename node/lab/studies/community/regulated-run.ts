@@ -1,8 +1,9 @@
-/** Runs a full simulation with the policy file or the built-in objective at the regulator's node. */
+/** Runs a full simulation with the policy file or the built-in policy at the regulator's node. */
 
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import { hasAnnouncingObjective } from '../../../daemon/roles/policy/objective-regulator.ts';
 import { keySeedsOf } from '../../../inputs/community/genesis.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { attachRegulator } from '../../simulation/engine/household-access.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
@@ -19,10 +20,11 @@ export function runRegulated(
   const limits = { preset, steps, signal, onProgress };
   const { seed, protectMembers } = manifest;
   const models = nodes.map(({ model }) => model);
-  const period = { genesis: document.genesis, seed, steps, protectMembers, models };
+  const nodePolicy = findNodePolicy(manifest.objective);
+  const period = { genesis: document.genesis, seed, steps, nodePolicy, protectMembers, models };
 
   return withPolicyFile(policyFile, period, (policy) => {
-    if (policyFile === undefined && !hasAnnouncingObjective(createGenesisState(document.genesis)))
+    if (policyFile === undefined && !hasAnnouncingObjective(createGenesisState(document.genesis), nodePolicy))
       return runUntilFinal(run, limits);
 
     const index = manifest.nodes.findIndex(({ roles }) => roles.includes('regulator'));

@@ -15,6 +15,7 @@ import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import { formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import { askBidReferences } from '../../../outputs/reports/chain/bid-references.ts';
 import { listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
 import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
@@ -282,7 +283,14 @@ async function simulateNodes(
   const settled = pricedSteps(data, homes);
   const effect = await findEffect(given, study, homes, settled);
   const { protectMembers } = manifest;
-  const results = await measureChain(chain, settled, { references, customPolicy, protectMembers, effect });
+  const nodePolicy = findNodePolicy(manifest.objective);
+  const results = await measureChain(chain, settled, {
+    references,
+    customPolicy,
+    nodePolicy,
+    protectMembers,
+    effect,
+  });
   const { kpis, savings } = results;
 
   const summary: SimulationSummary = {

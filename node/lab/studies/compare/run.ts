@@ -17,6 +17,7 @@ import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts'
 import { createStoreTally } from '../../../home/analytics/kpi/stores.ts';
 import { policyChoiceOf } from '../../../inputs/community/policy-choice.ts';
 import { formatStartDate } from '../../../inputs/community/run-start.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import type { ChartData } from '../../../outputs/reports/html/data.ts';
 import type { PolicyReport } from '../../../outputs/reports/policy.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
@@ -151,7 +152,7 @@ async function runSeed(
   const { seed, exogenous, protectMembers, models } = community;
   const { customPolicy } = await withPolicyFile(
     policyFile,
-    { genesis, seed, steps: exogenous.steps, protectMembers, models },
+    { genesis, seed, steps: exogenous.steps, nodePolicy: findNodePolicy(objective), protectMembers, models },
     (file) =>
       runStudy(
         {

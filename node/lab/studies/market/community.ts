@@ -15,6 +15,7 @@ import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { homeModels, householdSeed } from '../../../inputs/community/home-models.ts';
 import { objectiveOf } from '../../../inputs/community/policy-choice.ts';
+import { findNodePolicy, type NodePolicy } from '../../../inputs/config/node-policy.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
@@ -51,6 +52,7 @@ export interface StudiedCommunity {
   readonly warmUpDays: number;
   readonly prices: CommunityOptions['prices'];
   readonly controller?: CommunityOptions['controller'];
+  readonly nodePolicy?: NodePolicy | undefined;
   /** The regulator's setting; absent: on. */
   readonly protectMembers?: boolean | undefined;
 }
@@ -136,6 +138,7 @@ export function studyCommunity(
     warmUpDays,
     prices,
     controller: choice.controller,
+    nodePolicy: findNodePolicy(manifest.objective),
     protectMembers,
   };
 }

@@ -2,6 +2,7 @@
 
 import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import type { ControllerEffect } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { drawStudyCommunity, type StudyChoice } from '../market/community.ts';
@@ -26,7 +27,11 @@ export async function startCompanionStudy(
 ): Promise<CompanionStudy> {
   const { preset, genesis } = drawCommunity(choice.preset, choice.seed, choice.config, choice);
   const { steps = preset.steps, policyFile, optimum } = choice;
-  const hasEffect = hasMeasurableEffect(genesis, { steps, policyFile });
+  const hasEffect = hasMeasurableEffect(genesis, {
+    steps,
+    policyFile,
+    nodePolicy: findNodePolicy(choice.objective),
+  });
 
   // The warm-up alone reads no further than the first day.
   const drawnSteps = hasEffect || choice.controller ? steps : Math.min(steps, stepsPerDay(genesis));

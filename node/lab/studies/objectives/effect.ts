@@ -7,6 +7,7 @@ import { BASE_VERSION, genesisVersion } from '../../../chain/protocol/versions.t
 import { type CommunityFlows, createFlowTally } from '../../../home/analytics/kpi/regulation.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
 import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
+import type { NodePolicy } from '../../../inputs/config/node-policy.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import type { StudiedCommunity } from '../market/community.ts';
 import { solveLeastImport } from './ceiling.ts';
@@ -19,9 +20,14 @@ const MAX_DAYS = 7;
 /** Whether a run has a policy, and is short enough to be repeated without it. */
 export function hasMeasurableEffect(
   genesis: Genesis,
-  { steps, policyFile }: { steps: number; policyFile?: string | undefined },
+  {
+    steps,
+    policyFile,
+    nodePolicy,
+  }: { steps: number; policyFile?: string | undefined; nodePolicy: NodePolicy | undefined },
 ): boolean {
-  const hasPolicy = policyFile !== undefined || OBJECTIVES[genesis.policy.objective] !== 'none';
+  const hasPolicy =
+    (policyFile ?? nodePolicy) !== undefined || OBJECTIVES[genesis.policy.objective] !== 'none';
   return hasPolicy && genesisVersion(genesis) > BASE_VERSION && steps <= MAX_DAYS * stepsPerDay(genesis);
 }
 

@@ -8,6 +8,7 @@ import { addPayments, createFlowTally } from '../../../home/analytics/kpi/regula
 import { createRunTotals } from '../../../home/analytics/kpi/run-totals.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
+import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
 import { withController } from '../controller.ts';
 import {
   genesisUnder,
@@ -73,6 +74,7 @@ export async function runUnderPolicy(
     genesis,
     seed: community.seed,
     steps: community.exogenous.steps,
+    nodePolicy: objective === null ? community.nodePolicy : findNodePolicy(objective),
     protectMembers: community.protectMembers,
     models: community.models,
     phase: terms.phase,

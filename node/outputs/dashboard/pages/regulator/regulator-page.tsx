@@ -1,5 +1,6 @@
 /** The current policy, the fund, counters, sanctions, the regulator's decrees and policy simulation. */
 
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { formatFigure, nameFigure } from '../../app/figures.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, Table } from '../../app/parts.tsx';
 import { RangeHeading, useRange } from '../../app/range.tsx';
@@ -78,6 +79,11 @@ function FundPayments() {
   ));
 }
 
+type PolicyState = Result<'regulator_getPolicy'>;
+
+const namePolicy = ({ objective, nodePolicy }: Pick<PolicyState, 'objective' | 'nodePolicy'>) =>
+  objective === 'none' ? (nodePolicy ?? objective) : objective;
+
 function Policy() {
   const policy = useRpc('regulator_getPolicy', {});
   return (
@@ -85,7 +91,11 @@ function Policy() {
       {(data) => (
         <>
           <Figures source={POLICY_HREF}>
-            <Figure label={text.objective} value={text.objectives[data.objective]} hint={data.objective} />
+            <Figure
+              label={text.objective}
+              value={text.objectives[namePolicy(data)]}
+              hint={namePolicy(data)}
+            />
             <Figure label={text.fund} value={money(data.fundNanoEur)} href={ledgerHref('account', 'fund')} />
             <FundPayments />
             {data.tariff.bands.length === 0 && (
@@ -104,7 +114,7 @@ function Policy() {
           </Figures>
           {data.pending.map(({ fromStep, policy: next }) => (
             <p key={fromStep} className="notice">
-              {text.pending(count(fromStep), text.objectives[next.objective])}
+              {text.pending(count(fromStep), text.objectives[namePolicy({ ...data, ...next })])}
             </p>
           ))}
         </>
@@ -119,12 +129,18 @@ function Rules() {
     <Await query={policy}>
       {(data) => (
         <>
-          <p>
-            {text.bonuses}: {tiersText(data.bonusTiers)}. {data.bonusTiers.length > 0 && text.fundLimit}
-          </p>
-          <p>
-            {text.penalties}: {tiersText(data.penaltyTiers)}.
-          </p>
+          {data.objective === 'none' ? (
+            <p>{text.tiersUnused}</p>
+          ) : (
+            <>
+              <p>
+                {text.bonuses}: {tiersText(data.bonusTiers)}. {data.bonusTiers.length > 0 && text.fundLimit}
+              </p>
+              <p>
+                {text.penalties}: {tiersText(data.penaltyTiers)}.
+              </p>
+            </>
+          )}
           <p>
             {' '}
             {text.keys(
