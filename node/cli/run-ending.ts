@@ -87,7 +87,7 @@ function isAboutRegulator({ preset, customPolicy }: Finished, options: ChosenOpt
 }
 
 /** Abbreviates a POSIX home directory, so that a testnet's default path fits 80 columns. */
-function shortenPath(path: string): string {
+export function shortenPath(path: string): string {
   const home = `${homedir()}/`;
   return path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
 }

@@ -8,9 +8,10 @@ import { joined } from '../network/conditions.ts';
 import { judgeObservation } from '../network/invariants.ts';
 import type { Accounts } from '../network/ledger.ts';
 import { quantile } from './calibrate.ts';
-import { evaluateTiming, makeReport, reportLines } from './report.ts';
+import { evaluateTiming, makeReport } from './report.ts';
 import { draw } from './scenario.ts';
 import { loadScenario, SCENARIOS } from './scenarios/scenarios.ts';
+import { formatSummary } from './summary.ts';
 
 const MANIFEST = createManifest({ preset: 'demo', seed: '42', timeMs: 1, portBase: 20_000 });
 const ACCOUNTS: Accounts = {
@@ -136,6 +137,7 @@ describe('measurements', () => {
         scenario: 's',
         seed: 1n,
         dir: '/net',
+        clock: 'real-time',
         durationMs: 1,
         violations: violated ? [{ invariant: 'i', nodes: ['n01'], heights: [7], detail: 'd' }] : [],
         bars: [{ name: 'b', valueMs, limitMs: 10 }],
@@ -149,13 +151,13 @@ describe('measurements', () => {
       [make(false, 10), make(true, 10), make(false, 11), make(false, 11, false)].map(({ ok }) => ok),
     ).toEqual([true, false, false, true]);
     expect(make(false, 1).figures).toMatchObject({ killsSurvived: 2, staleRate: 0.02, oneTipMs: null });
-    expect(reportLines(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
-    expect(reportLines(make(false, 1)).filter((line) => line.includes('lost'))).toEqual([
-      '  transactions          31 sent: 28 in blocks, 2 refused, 1 without a fair chance, 0 lost',
-    ]);
+    expect(formatSummary(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
+    expect(formatSummary(make(false, 1)).join('').replace(/ +/g, ' ')).toContain(
+      'transactions 31 sent: 28 in blocks, 2 refused, 1 without a fair chance, 0 lost',
+    );
     const { figures } = make(false, 1, true, [true, false]);
     expect(figures).toMatchObject({ finalLost: 0, confirmedLost: 0, leftForGood: 1 });
-    expect(reportLines(make(true, 11)).join('\n')).toMatch(/FAILED[\s\S]*Checks: 1 failed\n +FAILED i: d/);
+    expect(formatSummary(make(true, 11)).join('\n')).toMatch(/FAILED[\s\S]*Checks: 1 failed\n +FAILED i: d/);
   });
 });
 

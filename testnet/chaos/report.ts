@@ -1,16 +1,12 @@
-/** The report of a scenario, as data and as text. */
-import {
-  type Check,
-  type CheckStatus,
-  combineStatuses,
-  summariseChecks,
-} from '../../node/outputs/reports/chain/check.ts';
-import { describeOutcomes, type OutcomeCounts } from '../checks/delivery.ts';
+/** The report of a scenario, as `--json` prints it. */
+import { type Check, type CheckStatus, combineStatuses } from '../../node/outputs/reports/chain/check.ts';
+import type { OutcomeCounts } from '../checks/delivery.ts';
 import type { Violation } from '../network/ledger.ts';
 import type { TransactionOutcome } from '../network/outcomes.ts';
 import type { NetworkVerdict } from '../network/verdict.ts';
 import { type Calibration, quantile } from './calibrate.ts';
-import type { Figures, TimingTarget } from './scenario.ts';
+import type { Figures, TimingTarget, WriteCounts } from './scenario.ts';
+import type { Plan } from './storm/plan.ts';
 
 interface TimingVerdict extends TimingTarget {
   /** `inconclusive`: a timing target was missed on an overloaded machine. */
@@ -23,7 +19,10 @@ export interface ChaosReport {
   dir: string;
   ok: boolean;
   status: Exclude<CheckStatus, 'skipped'>;
+  clock: Plan['clock'];
+  /** In real time, like every duration but the next. */
   durationMs: number;
+  chainDurationMs: number;
   violations: Violation[];
   /** Every invariant, kept or not. */
   checks: Check[];
@@ -34,6 +33,8 @@ export interface ChaosReport {
     killsSurvived: number;
     /** What became of each transaction that a node took on; null if no node returned the whole chain. */
     outcomes: OutcomeCounts | null;
+    /** Null unless a storm sent writes. */
+    writes: WriteCounts | null;
     /** This count and the following ones are of what the observer saw. */
     transactions: number;
     final: number;
@@ -62,7 +63,7 @@ export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 's
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };
 }
 
-export interface ReportParts extends NetworkVerdict {
+export interface ReportParts extends NetworkVerdict, Pick<ChaosReport, 'clock' | 'chainDurationMs'> {
   scenario: string;
   seed: bigint;
   dir: string;
@@ -89,7 +90,9 @@ export function makeReport(parts: ReportParts): ChaosReport {
     dir: parts.dir,
     ok: status === 'passed',
     status,
+    clock: parts.clock,
     durationMs: Math.round(parts.durationMs),
+    chainDurationMs: Math.round(parts.chainDurationMs),
     violations: [...parts.violations],
     checks,
     bars,
@@ -97,6 +100,7 @@ export function makeReport(parts: ReportParts): ChaosReport {
       faults: figures.faults,
       killsSurvived: (figures.faults.kill ?? 0) - figures.notBack.length,
       outcomes: parts.outcomes ?? null,
+      writes: figures.writes ?? null,
       transactions: accounts?.transactions ?? 0,
       final: accounts?.final ?? 0,
       confirmed: accounts?.confirmed ?? 0,
@@ -119,42 +123,4 @@ export function makeReport(parts: ReportParts): ChaosReport {
     logFiles: [],
     logLines: [],
   };
-}
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-
-/** The report's figures, each as a label and a text. */
-export function figureRows({ figures, calibration }: ChaosReport): string[][] {
-  const { backAtTipMs: back, oneTipMs: tips } = figures;
-  const faults = Object.entries(figures.faults).map(([name, times]) => `${times} x ${name}`);
-  const fitness = calibration.sane ? '' : '  (overloaded: timings are inconclusive)';
-  const describeTimes = (times: Record<string, number>) =>
-    Object.entries(times)
-      .map(([name, ms]) => `${name} ${seconds(ms)}`)
-      .join('  ');
-
-  return Object.entries({
-    faults: faults.length === 0 ? 'none' : faults.join(', '),
-    'kills survived': `${figures.killsSurvived} of ${figures.faults.kill ?? 0}`,
-    transactions: figures.outcomes
-      ? describeOutcomes(figures.outcomes)
-      : 'unknown: no node returned the whole chain',
-    ...(back && { 'resync time': describeTimes(back) }),
-    ...(tips && { 'convergence time': describeTimes(tips) }),
-    'stale blocks': `${(100 * figures.staleRate).toFixed(1)} % of those seen`,
-    machine: `disk sync p99 ${calibration.diskSyncP99Ms} ms, timer lag p99 ${calibration.timerLagP99Ms} ms, ${calibration.loadPerCore} processes per core${fitness}`,
-  });
-}
-
-export function reportLines(report: ChaosReport): string[] {
-  return [
-    `Scenario ${report.scenario}, seed ${report.seed}: ${report.ok ? 'ok' : report.status.toUpperCase()} after ${seconds(report.durationMs)}`,
-    ...figureRows(report).map(([label, text]) => `  ${label!.padEnd(20)}  ${text}`),
-    ...report.bars.map(
-      (bar) =>
-        `  ${bar.verdict.padEnd(12)} ${bar.name}: ${seconds(bar.valueMs)}, limit ${seconds(bar.limitMs)}`,
-    ),
-    ...report.logFiles.map((path) => `  log                   ${path}`),
-    ...summariseChecks(report.checks),
-  ];
 }

@@ -1,12 +1,14 @@
 /** Types of a chaos scenario. */
 
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Rng } from '../../node/platform/util/rng.ts';
 import type { Testnet as Kit, ScenarioNet } from '../kit/interface.ts';
+import { requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Condition } from '../network/observer.ts';
 import type { Watch } from '../network/verdict.ts';
-import type { Plan } from './storm/plan.ts';
+import type { Plan, StoredPlan } from './storm/plan.ts';
 
 /** A timing target; inconclusive if missed on an overloaded machine. */
 export interface TimingTarget {
@@ -14,6 +16,9 @@ export interface TimingTarget {
   valueMs: number;
   limitMs: number;
 }
+
+/** The nodes' answers to a storm's writes. An unanswered one may have arrived. */
+export type WriteCounts = Record<'accepted' | 'refused' | 'unanswered', number>;
 
 /** Counters that a scenario adds to. */
 export interface Figures {
@@ -24,12 +29,13 @@ export interface Figures {
   backAtTipMs: number[];
   /** From the end of the faults until a node shared the common tip, one entry per node and heal. */
   oneTipMs: number[];
+  writes?: WriteCounts;
 }
 
 export interface StormOptions {
   /** Played in place of a drawn one. */
-  plan?: Plan | undefined;
-  /** Default: real time. */
+  plan?: StoredPlan | undefined;
+  /** Default: that of the plan, or as the scenario's `pacing` says. */
   clock?: Plan['clock'] | undefined;
   /** Whether clients send orders, cancels, contracts and payments. Default: only on a testnet of its own. */
   writes?: boolean | undefined;
@@ -67,11 +73,29 @@ export interface ChaosContext extends StormOptions {
   contract: Kit['contract'];
 }
 
+/** What the length of a scenario depends on. */
+export interface Extent extends Pick<ChaosContext, 'minutes' | 'kills' | 'quick' | 'plan'> {
+  nodes: readonly ManifestNode[];
+}
+
 export interface Scenario {
   name: string;
   /** The path of a user's scenario. */
   file?: string;
+  /**
+   * By default a temporary testnet is paced around the faults. `on-request`: only with `--paced`. `stepwise`: likewise,
+   * and the clock then stands between the scenario's calls. `never`: it reads the system's clock.
+   */
+  pacing?: 'on-request' | 'stepwise' | 'never';
+  /** The least size of a new testnet. The text follows "needs". */
+  needs?: { text: string; isMet(nodes: readonly ManifestNode[]): boolean };
+  /** The rough length of its faults: the waits that a paced clock shortens, and the rest. */
+  estimate?(extent: Extent): { chainSeconds: number; realSeconds: number };
   run(net: ScenarioNet, context: ChaosContext): Promise<void>;
+}
+
+export function listFull({ testnet, names }: ChaosContext): string[] {
+  return names.filter((name) => !requireNode(testnet, name).roles.includes('light'));
 }
 
 /** A random subset in random order. */

@@ -26,8 +26,7 @@ describe('chaos', () => {
   it.each(SCENARIOS.map(({ name }) => name))(
     '%s keeps every promise',
     async (name) => {
-      const dir = join(home, name);
-      const options = ['--dir', dir, '--seed', '42', '--json', ...(OPTIONS[name] ?? [])];
+      const options = ['--seed', '42', '--json', ...(OPTIONS[name] ?? [])];
       const { code, out, err } = await wattmesh('testnet', 'chaos', name, ...options);
       expect({ code, err: code === 0 ? '' : err }).toEqual({ code: 0, err: '' });
       const report = JSON.parse(out) as ChaosReport;
@@ -53,7 +52,7 @@ describe('chaos', () => {
       await Promise.all(['n04', 'n05', 'n06', 'n10'].map(stop));
 
       expect(await exit).toBe(7);
-      expect(seen).toContain('6 miners are mining, and finality needs 7');
+      expect(seen.replace(/\s+/g, ' ')).toContain('6 miners are mining, and finality needs 7');
     },
     LIMIT_MS,
   );

@@ -55,8 +55,8 @@ describe('chaos with real processes', () => {
 
       const page = readFileSync(join(dir, 'report.html'), 'utf8');
       for (const shown of [
-        'Height of each node',
-        '<th>n12',
+        '<title>n12: at the tip',
+        '>heal</text>',
         '<td>heal</td>',
         '<td>finality returns</td><td>passed',
       ]) {

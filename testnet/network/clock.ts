@@ -23,7 +23,7 @@ export interface Pacing {
   singleProcess?: boolean | undefined;
 }
 
-/** Under real time, `run` and `stand` do nothing. */
+/** Under real time, `run`, `stand` and `keepMoving` do nothing. */
 export interface TestnetClock {
   readonly pacer: Pacer | undefined;
   nowMs(): number;
@@ -33,6 +33,11 @@ export interface TestnetClock {
    */
   run(maxRate?: number, lastHeight?: number, goalMs?: number): void;
   stand(): Promise<void>;
+  /**
+   * During the work, `stand` only slows the clock to real speed, and `run` keeps to `limitRate()`. On a standing clock a
+   * kill would hit an idle node, which would miss no block.
+   */
+  keepMoving<T>(limitRate: () => number, work: () => Promise<T>): Promise<T>;
 }
 
 /** Real ms for nodes to dial each other and form their gossip mesh, and the highest rate meanwhile. */
@@ -56,8 +61,16 @@ function followLinks(dir: string): () => number {
   };
 }
 
+const SYSTEM_CLOCK: TestnetClock = {
+  pacer: undefined,
+  nowMs: () => Date.now(),
+  run: () => {},
+  stand: async () => {},
+  keepMoving: (_, work) => work(),
+};
+
 export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): TestnetClock {
-  if (pacing === null) return { pacer: undefined, nowMs: Date.now, run: () => {}, stand: async () => {} };
+  if (pacing === null) return SYSTEM_CLOCK;
 
   const { speed, steps, startMs = manifest.timeMs } = pacing;
   const pacer = startPacer({
@@ -70,18 +83,34 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     limitJumps: pacing.singleProcess ? followLinks(dir) : undefined,
   });
 
+  let limitMovingRate: (() => number) | null = null;
+
+  const run: TestnetClock['run'] = (maxRate = speed, lastHeight = undefined, goalMs = undefined) => {
+    pacer.setGoal(goalMs);
+    pacer.setLastHeight(lastHeight);
+    pacer.setMaxRate(Math.min(speed, maxRate, limitMovingRate?.() ?? speed));
+  };
+
   return {
     pacer,
     nowMs: pacer.nowMs,
-    run(maxRate = speed, lastHeight = undefined, goalMs = undefined) {
-      pacer.setGoal(goalMs);
-      pacer.setLastHeight(lastHeight);
-      pacer.setMaxRate(Math.min(speed, maxRate));
-    },
-    stand() {
+    run,
+    async stand() {
+      if (limitMovingRate !== null) return run(1);
+
       // A miner that lags could still find a block after the clock has stopped.
       pacer.setLastHeight(0);
       return pacer.stand();
+    },
+    async keepMoving(limitRate, work) {
+      limitMovingRate = limitRate;
+      run(1);
+
+      try {
+        return await work();
+      } finally {
+        limitMovingRate = null;
+      }
     },
   };
 }

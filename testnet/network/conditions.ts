@@ -10,7 +10,7 @@ import type { BlockRef } from './ledger.ts';
 import { askTips, type Condition, type Finding, ignoreMissingTip, type Tip } from './observer.ts';
 
 /** A node this far behind the highest counts as synced, because blocks propagate during polling. */
-const MAX_LAG = 2;
+export const MAX_LAG = 2;
 const REFERENCE_BLOCKS = 100;
 const TIP_LIMIT_MS = 3000;
 

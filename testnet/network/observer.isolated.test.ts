@@ -26,12 +26,12 @@ it('samples an old chain throughout, and takes no silent node for a loss', async
   vi.useFakeTimers();
   const names = ['n01', 'n02'];
   const ledger = createLedger(12);
-  const observer = startObserver(names, () => names.map((name) => ({ name, url: name })), ledger);
+  const observer = startObserver(names, () => names.map((name) => ({ name, url: name })), ledger, Date.now);
   onTestFinished(observer.stop);
 
   for (; chain.height < 1005; chain.height++) {
     await vi.advanceTimersByTimeAsync(2000);
-    expect(observer.samples.at(-1).heights).toEqual({ n01: null, n02: chain.height });
+    expect(observer.samples.at(-1).nodes).toMatchObject({ n01: 'silent', n02: { height: chain.height } });
   }
 
   await vi.advanceTimersByTimeAsync(20_000);

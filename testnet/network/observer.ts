@@ -69,24 +69,39 @@ export async function waitUntil<F extends Finding>(
   }
 }
 
-export interface HeightSample {
-  atMs: number;
-  heights: Record<string, number | null>;
+/** A node's latest answer. */
+export interface SeenTip extends BlockRef {
+  finalHeight: number;
+  /** The number of samples that had been taken when the node was asked. */
+  askedAfter: number;
+}
+
+export interface Sample {
+  chainMs: number;
+  /** `down`: stopped, killed or paused. */
+  nodes: Record<string, SeenTip | 'down' | 'silent'>;
+  /** The fault that has just begun or ended. */
+  fault?: string | undefined;
 }
 
 export interface Observer {
   /** Polls the full nodes now and reads their new blocks. Returns those that responded, by final block and then tip, the highest first. */
   look(): Promise<string[]>;
-  /** The heights of each round, at `performance.now()`; null for a node that did not respond. */
-  readonly samples: readonly HeightSample[];
+  /** One for each round, and one for each fault. */
+  readonly samples: readonly Sample[];
+  /** The parent of each block that was read, by hash. */
+  readonly parents: ReadonlyMap<string, string>;
+  /** Takes a sample now, because a short outage may fall between two rounds. */
+  noteFault(text: string): void;
   stop(): void;
 }
 
 interface State {
   listRunning(): readonly NodeAddress[];
   ledger: Ledger;
-  heights: Map<string, number>;
-  finals: Map<string, number>;
+  tips: Map<string, SeenTip>;
+  parents: Map<string, string>;
+  samples: Sample[];
   /** The lowest height that is read; the first answer sets it. */
   floor: number | null;
   isStopped: boolean;
@@ -99,15 +114,15 @@ async function readChain(state: State, address: NodeAddress): Promise<void> {
   const { ledger } = state;
   const { name } = address;
   const call = callAt(address);
+  const askedAfter = state.samples.length;
   const info = await call('chain_getInfo', {});
-  state.heights.set(name, info.height);
-  state.finals.set(name, info.finalHeight);
+  const tip = { height: info.height, hash: info.hash };
+  state.tips.set(name, { ...tip, finalHeight: info.finalHeight, askedAfter });
   if (address.isLight) return;
 
   state.floor ??= Math.max(0, info.finalHeight - HISTORY_BLOCKS);
   const { floor } = state;
   const blocks: BlockRef[] = [];
-  const tip = { height: info.height, hash: info.hash };
   const isNew = ({ height, hash }: BlockRef): boolean =>
     height >= floor && ledger.hashAt(name, height) !== hash;
 
@@ -122,6 +137,7 @@ async function readChain(state: State, address: NodeAddress): Promise<void> {
     for (const { height, parent } of items) {
       if (!isNew(next)) break;
       blocks.push(next);
+      state.parents.set(next.hash, parent);
       next = { height: height - 1, hash: parent };
     }
   }
@@ -135,19 +151,19 @@ async function pollNode(state: State, address: NodeAddress, withPending: boolean
     if (withPending) state.ledger.onPending((await callAt(address)('tx_getPending', { limit: 500 })).items);
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
-    state.heights.delete(address.name);
+    state.tips.delete(address.name);
   }
 }
 
 /** Asks only responsive nodes that still follow the block. The accounts count what stays unread. */
 async function readBodies(state: State): Promise<void> {
-  const { ledger, heights } = state;
+  const { ledger, tips } = state;
   const nodes = state.listRunning();
   const failing = new Set<string>();
 
   await mapPool(ledger.missingBodies(), PARALLEL_BODIES, async ({ hash, height }) => {
     const holder = nodes.find(
-      ({ name }) => heights.has(name) && !failing.has(name) && ledger.hashAt(name, height) === hash,
+      ({ name }) => tips.has(name) && !failing.has(name) && ledger.hashAt(name, height) === hash,
     );
     if (holder === undefined || state.isStopped) return;
 
@@ -164,23 +180,38 @@ async function readBodies(state: State): Promise<void> {
   });
 }
 
+/** Forgets the tips of the nodes that are down, and lists each node's state. */
+function sampleNodes(
+  { tips }: State,
+  names: readonly string[],
+  running: readonly NodeAddress[],
+): Sample['nodes'] {
+  const down = names.filter((name) => !running.some((address) => address.name === name));
+  for (const name of down) tips.delete(name);
+
+  return Object.fromEntries(
+    names.map((name) => [name, tips.get(name) ?? (down.includes(name) ? 'down' : 'silent')]),
+  );
+}
+
 /** `names` are sampled whether they run or not. An error in the background is thrown by the next `look`. */
 export function startObserver(
   names: readonly string[],
   listRunning: State['listRunning'],
   ledger: Ledger,
+  nowMs: () => number,
 ): Observer {
   const state: State = {
     listRunning,
     ledger,
-    heights: new Map(),
-    finals: new Map(),
+    tips: new Map(),
+    parents: new Map(),
+    samples: [],
     floor: null,
     isStopped: false,
   };
 
-  const { heights, finals } = state;
-  const samples: HeightSample[] = [];
+  const { tips, parents, samples } = state;
   const errors: unknown[] = [];
 
   const tasks = new Map<string, Promise<void>>();
@@ -196,14 +227,14 @@ export function startObserver(
     await runOnce(key, task);
   };
 
+  let round = 0;
   const timer = setInterval(() => {
     const running = listRunning();
-    for (const name of names) if (!running.some((address) => address.name === name)) heights.delete(name);
-    const seen = names.map((name) => [name, heights.get(name) ?? null]);
-    samples.push({ atMs: performance.now(), heights: Object.fromEntries(seen) });
+    samples.push({ chainMs: nowMs(), nodes: sampleNodes(state, names, running) });
+    round++;
 
     for (const [i, address] of running.entries()) {
-      const isSlowRound = (samples.length + i) % SLOW_ROUNDS === 0;
+      const isSlowRound = (round + i) % SLOW_ROUNDS === 0;
       if (address.isLight && !isSlowRound) continue;
       void runOnce(address.name, () => pollNode(state, address, isSlowRound && !address.isLight));
     }
@@ -213,6 +244,10 @@ export function startObserver(
 
   return {
     samples,
+    parents,
+    noteFault(fault) {
+      samples.push({ chainMs: nowMs(), nodes: sampleNodes(state, names, listRunning()), fault });
+    },
     async look() {
       const full = listRunning().filter(({ isLight }) => !isLight);
       await Promise.all(
@@ -221,8 +256,10 @@ export function startObserver(
       await runAfresh('bodies', () => readBodies(state));
       if (errors.length > 0) throw errors[0];
 
-      const answered = full.flatMap(({ name }) => (heights.has(name) ? name : []));
-      return answered.sort((a, b) => finals.get(b)! - finals.get(a)! || heights.get(b)! - heights.get(a)!);
+      const answered = full.flatMap(({ name }) => (tips.has(name) ? { name, ...tips.get(name)! } : []));
+      return answered
+        .sort((a, b) => b.finalHeight - a.finalHeight || b.height - a.height)
+        .map(({ name }) => name);
     },
     stop() {
       state.isStopped = true;

@@ -68,7 +68,8 @@ export interface Watch {
   onAcknowledged(write: { id: string; node: string; method: string }): void;
   /** Returns each node's time until it shared the highest tip. A node that times out fails the verdict. */
   waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
-  judge(): Promise<NetworkVerdict>;
+  /** `tell` gets each stage of the recovery. */
+  judge(tell?: (text: string) => void): Promise<NetworkVerdict>;
 }
 
 interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'finalBeforeFault'> {
@@ -173,13 +174,15 @@ async function tradeAgain(state: State): Promise<number | undefined> {
 
 type Recovery = Omit<Observation, 'forkedHeights'> & { height: number | undefined; couldFork: boolean };
 
-async function observeRecovery(state: State): Promise<Recovery> {
+async function observeRecovery(state: State, tell: (text: string) => void): Promise<Recovery> {
   const { testnet, clock, genesis, ledger, faults } = state;
   const { signal } = state.start;
 
   // Sides that cannot reach each other are not waited for.
   clock.run(CATCH_UP_RATE);
   const { splits } = await waitOneTip(state, undefined, listSides(testnet).length > 1 ? 0 : ONE_TIP_LIMIT_MS);
+
+  if (splits.length === 0) tell('all nodes share one tip; waiting for a new final block');
 
   clock.run();
   const wait = {
@@ -206,7 +209,9 @@ async function observeRecovery(state: State): Promise<Recovery> {
     listRunning(testnet).length < testnet.manifest.nodes.length;
 
   const hasRecovered = finality !== null && checkFinality(finality).ok;
-  const height = hasRecovered && (couldFork || hadRestarts) ? await tradeAgain(state) : undefined;
+  const mustTrade = hasRecovered && (couldFork || hadRestarts);
+  if (mustTrade) tell('a new block is final; waiting for a whole step of trading');
+  const height = mustTrade ? await tradeAgain(state) : undefined;
 
   const limitMs = splits.length > 0 ? 0 : OUTCOME_LIMIT_MS;
   return {
@@ -249,10 +254,11 @@ function keepFailures({ failures }: State, checks: readonly Check[], stopped: re
   });
 }
 
-async function judge(state: State): Promise<NetworkVerdict> {
+async function judge(state: State, tell: (text: string) => void): Promise<NetworkVerdict> {
   const { testnet, genesis, clock, start } = state;
   const { dir, manifest } = testnet;
-  const recovery = await observeRecovery(state);
+  const recovery = await observeRecovery(state, tell);
+  tell('verifying the chain on every node');
 
   const subject = {
     manifest,
@@ -289,7 +295,7 @@ export function startWatch(parts: NetworkParts): Watch {
   const genesis = buildGenesis(testnet.manifest);
   const ledger = createLedger(genesis.params.confirmationDepth);
   const names = testnet.manifest.nodes.map(({ name }) => name);
-  const observer = startObserver(names, () => listRunning(testnet), ledger);
+  const observer = startObserver(names, () => listRunning(testnet), ledger, clock.nowMs);
   const seen = {
     exits: [],
     splits: [],
@@ -313,7 +319,8 @@ export function startWatch(parts: NetworkParts): Watch {
       // A fast clock may have passed several blocks since the last poll, which the fault could revert unseen.
       if (state.finalBeforeFault === null || clock.pacer !== undefined) await countFinal();
     },
-    onFault({ fault, node }) {
+    onFault({ fault, node, text }) {
+      observer.noteFault(text);
       state.faults.add(fault);
       if (fault !== null) state.finalBeforeFault ??= ledger.countFinal().transactions;
       if (fault === 'pause' || node === METERS) state.interrupted.add(node!);
@@ -328,6 +335,6 @@ export function startWatch(parts: NetworkParts): Watch {
       state.splits.push(...splits);
       return times;
     },
-    judge: () => judge(state).finally(clock.stand),
+    judge: (tell = () => {}) => judge(state, tell).finally(clock.stand),
   };
 }

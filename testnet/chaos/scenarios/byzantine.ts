@@ -8,6 +8,7 @@ import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
 import type { ScenarioNet } from '../../kit/interface.ts';
 import { peerAddress } from '../../setup/folders.ts';
 import { type ChaosContext, count, draw, type Scenario } from '../scenario.ts';
+import { TWO_MINERS } from '../sizes.ts';
 
 /** Number of randomly drawn attacks in a quick run. */
 const QUICK_ATTACKS = 4;
@@ -23,8 +24,8 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
   const { url } = net.node(target.name);
 
   // Blocks signed with a stolen key may briefly win against honest ones, but no final block may change.
-  const attack = { text: `attack ${target.name}`, node: target.name };
-  context.watch.onFault({ fault: 'attack', ...attack });
+  const node = target.name;
+  context.watch.onFault({ fault: 'attack', text: `attack ${node}`, node });
   const reports = await runByzantinePeer({
     target: { p2p: await peerAddress(manifest, target), rpc: url },
     honest: net.nodes.filter(({ name }) => name !== target.name && context.names.includes(name)),
@@ -34,7 +35,7 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
     seed: context.seed,
     signal: context.signal,
     log: context.log,
-  }).finally(() => context.watch.onFault({ fault: 'attack-over', ...attack }));
+  }).finally(() => context.watch.onFault({ fault: 'attack-over', text: 'the attack ends', node }));
 
   const height = await context.topHeight();
   for (const report of reports) {
@@ -54,5 +55,8 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
 /** A hostile peer with an admitted miner's key runs every attack against one node. */
 export const byzantinePeer: Scenario = {
   name: 'byzantine-peer',
+  pacing: 'never',
+  needs: TWO_MINERS,
+  estimate: ({ quick }) => ({ chainSeconds: 0, realSeconds: quick ? 40 : 240 }),
   run: attackOne,
 };

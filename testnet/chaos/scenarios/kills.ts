@@ -2,12 +2,12 @@
 import type { ScenarioNet } from '../../kit/interface.ts';
 import { quantile } from '../calibrate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
+import { countMiners, countSpareMiners, TWO_FULL_NODES, TWO_MINERS } from '../sizes.ts';
 
 /** Limits of the time from SIGKILL until back at the tip: 95th percentile and maximum. */
 const BACK_P95_MS = 15_000;
 const BACK_MAX_MS = 60_000;
-/** Maximum nodes down at once: with three of ten miners down, a quorum remains. */
-const MINORITY = 3;
+const MAX_DOWN = 3;
 
 /** Kills nodes together, starts them at once, and waits for each at the tip; the time counts from the kill. */
 async function killAndReturn(
@@ -34,10 +34,14 @@ function killTargets({ bar, figures }: ChaosContext): void {
 /** Repeated SIGKILL of one to three nodes; --kills sets the total (default 12). */
 export const killMinority: Scenario = {
   name: 'kill-minority',
+  estimate: ({ kills }) => ({ chainSeconds: kills / 2, realSeconds: 2 * kills }),
   async run(net, context) {
     const { rng, names } = context;
+
+    // A quorum remains, unless the testnet is too small to spare any miner.
+    const minority = Math.min(MAX_DOWN, Math.max(1, countSpareMiners(context.miners.length)));
     for (let left = context.kills; left > 0; ) {
-      const victims = draw(rng, names, 1 + rng.below(Math.min(MINORITY, left)));
+      const victims = draw(rng, names, 1 + rng.below(Math.min(minority, left)));
       await killAndReturn(net, context, victims);
       left -= victims.length;
       if (!context.quick) await net.advance({ seconds: rng.below(2000) / 1000 });
@@ -50,6 +54,8 @@ export const killMinority: Scenario = {
 /** SIGKILL of all miners but one for 30 seconds. */
 export const killNineOfTen: Scenario = {
   name: 'kill-9-of-10',
+  needs: TWO_MINERS,
+  estimate: ({ quick, nodes }) => ({ chainSeconds: quick ? 10 : 30, realSeconds: countMiners(nodes) }),
   async run(net, context) {
     const victims = draw(context.rng, context.miners, context.miners.length - 1);
     const before = await context.topHeight();
@@ -78,6 +84,7 @@ export const killNineOfTen: Scenario = {
 /** Graceful restart of each node in turn, as in an upgrade. */
 export const rollingRestart: Scenario = {
   name: 'rolling-restart',
+  estimate: ({ nodes }) => ({ chainSeconds: 0, realSeconds: 2 * nodes.length }),
   async run(net, context) {
     for (const name of context.names) {
       const startMs = performance.now();
@@ -95,6 +102,8 @@ export const rollingRestart: Scenario = {
 /** Database corruption on three nodes, which detect it and repair from peers. */
 export const corruptAndHeal: Scenario = {
   name: 'corrupt-and-heal',
+  needs: TWO_FULL_NODES,
+  estimate: () => ({ chainSeconds: 0, realSeconds: 10 }),
   async run(net, context) {
     for (const name of draw(context.rng, context.names, 3)) {
       await net.corrupt(name, { bytes: 4 });

@@ -2,9 +2,9 @@
 import { presetOf } from '../../../node/inputs/community/configured.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { ignoreSilence } from '../../checks/patient-call.ts';
-import { requireNode } from '../../launcher/locate.ts';
-import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
+import { type ChaosContext, draw, listFull, type Scenario } from '../scenario.ts';
 import { healToOneTip } from './links.ts';
+import { SPARE_NODE, TWO_FULL_NODES } from '../sizes.ts';
 import { restartWith } from './steps.ts';
 
 export const BACK_IN_SYNC_MS = 20_000;
@@ -12,10 +12,6 @@ const LIMIT_MS = 120_000;
 /** A node that keeps 64 blocks prunes 64 at a time, so its first block may take 128 more to pass a given height. */
 const KEPT_BLOCKS = 64;
 const PRUNING_LIMIT_SPACINGS = 6 * KEPT_BLOCKS;
-
-function listFull({ testnet, names }: ChaosContext): string[] {
-  return names.filter((name) => !requireNode(testnet, name).roles.includes('light'));
-}
 
 /** The full nodes form a ring, and each light node has two of them. */
 function listRingLinks(context: ChaosContext): string[][] {
@@ -30,6 +26,8 @@ function listRingLinks(context: ChaosContext): string[][] {
 /** On a ring, one node catches up at 96 kbit/s, and then another loses all its bytes for 40 seconds. */
 export const badLines: Scenario = {
   name: 'bad-lines',
+  needs: TWO_FULL_NODES,
+  estimate: ({ quick }) => ({ chainSeconds: quick ? 10 : 30, realSeconds: quick ? 30 : 60 }),
   async run(net, context) {
     const [narrow, silent] = draw(context.rng, context.names, 2);
     await net.connect(listRingLinks(context));
@@ -54,6 +52,8 @@ function ignoreRestart(error: unknown): null {
 /** A node stays away until its only peer has pruned the blocks that it needs, and returns with a checkpoint. */
 export const longAbsence: Scenario = {
   name: 'long-absence',
+  needs: SPARE_NODE,
+  estimate: () => ({ chainSeconds: 200, realSeconds: 20 }),
   async run(net, context) {
     const absent = context.names.at(-1)!;
     const peer = listFull(context).findLast((name) => name !== absent)!;

@@ -6,6 +6,7 @@ import { halves } from '../../network/faults.ts';
 import { quantile } from '../calibrate.ts';
 import type { ChaosContext, Scenario } from '../scenario.ts';
 import { draw } from '../scenario.ts';
+import { TWO_MINERS } from '../sizes.ts';
 
 const ONE_TIP_MS = 10_000;
 const ONE_TIP_LIMIT_MS = 120_000;
@@ -37,9 +38,11 @@ async function waitForBothSides(net: ScenarioNet, context: ChaosContext): Promis
     context.log('one side has mined no block since the split');
 }
 
-/** Five miners on either side of a partition for a minute, then healed. */
+/** Half of the miners on either side of a partition for a minute, then healed. */
 export const splitInHalves: Scenario = {
   name: 'split-5-5',
+  needs: TWO_MINERS,
+  estimate: ({ quick }) => ({ chainSeconds: quick ? 15 : 65, realSeconds: 5 }),
   async run(net, context) {
     const sides = halves(context.testnet.manifest);
     const before = await context.topHeight();
@@ -56,6 +59,7 @@ export const splitInHalves: Scenario = {
 /** A miner is paused for 30 seconds with its connections open (SIGSTOP), then resumed. */
 export const pauseMiner: Scenario = {
   name: 'pause-miner',
+  estimate: ({ quick }) => ({ chainSeconds: 0, realSeconds: quick ? 10 : 30 }),
   async run(net, context) {
     const [name] = draw(context.rng, context.miners, 1);
     await net.pause(name!);
@@ -64,11 +68,12 @@ export const pauseMiner: Scenario = {
   },
 };
 
-/** Seven of ten miners stop mining for 40 seconds and start again: blocks become rare, then frequent. */
+/** Seven in ten miners stop mining for 40 seconds and start again: blocks become rare, then frequent. */
 export const hashrateShock: Scenario = {
   name: 'hashrate-shock',
+  estimate: ({ quick }) => ({ chainSeconds: quick ? 30 : 60, realSeconds: 0 }),
   async run(net, context) {
-    const stopped = draw(context.rng, context.miners, 7);
+    const stopped = draw(context.rng, context.miners, Math.round(0.7 * context.miners.length));
     const before = await context.topHeight();
     const seconds = context.quick ? 10 : 40;
     for (const name of stopped) await net.node(name).call('mining_stop');

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createRng } from '../../../node/platform/util/rng.ts';
-import { compareAnswers } from '../storm/answers.ts';
-import { drawActions } from '../storm/draw.ts';
+import { compareAnswers, countAnswers } from '../storm/answers.ts';
+import { drawActions, drawOpening } from '../storm/draw.ts';
 import { checkNodes, isWrite, readPlan } from '../storm/plan.ts';
 import { storm } from './storm.ts';
 
@@ -33,7 +33,7 @@ async function play(options) {
   );
 
   await storm.run(net, {
-    testnet: { dir, manifest: { nodes } },
+    testnet: { dir, manifest: { nodes, seed: '7', preset: 'demo' } },
     names: nodes.map(({ name }) => name),
     seed: 7n,
     rng: createRng(7n),
@@ -75,7 +75,7 @@ describe('a plan', () => {
       { do: 'kill', node: 'n02' },
       { do: 'kill', node: 'n02' },
     ];
-    expect(await play({ plan: { actions } })).toEqual([
+    expect(await play({ plan: { actions, source: {} } })).toEqual([
       ['skew', 'n02', 900],
       ['kill', 'n02'],
       ['start', 'n02'],
@@ -84,14 +84,64 @@ describe('a plan', () => {
     ]);
   });
 
+  it('opens with one write of each kind, and waits until their windows have closed', () => {
+    const [first, order, cancel, contract, pay, last] = drawOpening({ rng: createRng(1n), nodes }, []);
+
+    expect([first, last]).toEqual([
+      { do: 'wait', steps: 1 },
+      { do: 'wait', steps: 2 },
+    ]);
+    expect([order.do, contract.do]).toEqual(['order', 'contract']);
+    expect(cancel).toEqual({ do: 'cancel', node: order.node });
+    expect(contract.buyer).not.toBe(contract.node);
+    expect(pay).toMatchObject({ do: 'pay', node: 'n02' });
+  });
+
+  const writePlan = (action, seed = '7') =>
+    writeFileSync(
+      path,
+      `{ "miners": 1, "clock": "paced", // mine\n"seed": ${seed}, "actions": [\n{ "do": "wait", "steps": 2 },\n${action}] }`,
+    );
+
+  it('is not overwritten by its own run', async () => {
+    writePlan('{ "do": "cancel", "node": "n01" }');
+    const before = readFileSync(path, 'utf8');
+
+    expect(await play({ plan: readPlan(`${dir}/./plan.json`) })).toEqual([
+      ['advance', { steps: 2 }],
+      ['heal'],
+    ]);
+    expect(readFileSync(path, 'utf8')).toBe(before);
+  });
+
   it.each([
-    ['{ "do": "explode" }', 'actions.0.do: expected an action'],
-    ['{ "do": "wait", "seconds": -1 }', 'actions.0.seconds'],
-    ['{ "do": ', 'line 1: not JSON'],
-    ['{ "do": "kill", "node": "n09" },', 'it names n09'],
-  ])('is refused with %s', (action, cause) => {
-    writeFileSync(path, `{ "seed": "1", "miners": 1, "clock": "paced", "actions": [${action}] }`);
+    ['{ "do": "explode" }', 'line 4: do: expected an action'],
+    ['{ "do": "wait",\n"seconds": -1 }', 'line 5: seconds'],
+    ['{ "do": "wait" }', 'line 4: actions: expected either seconds or steps'],
+    ['{ "do": "kill" }', 'line 4: node'],
+    ['{ "do": "heal",\n"node": "n01" }', 'line 5: actions: Unrecognized key: "node"'],
+    ['"heal"', 'after line 3: actions: expected an action'],
+    ['{ "do": ', 'line 4: not JSON'],
+    ['{ "do": "kill", "node": "n09" },', 'line 4: it names n09'],
+  ])('is refused with %j', (action, cause) => {
+    writePlan(action);
     expect(() => checkNodes(readPlan(path), ['n01'])).toThrow(cause);
+  });
+
+  it('takes only seeds that are exact and fit a testnet', () => {
+    for (const seed of ['7', '"7"', '"9999999999999999999"']) {
+      writePlan('', seed);
+      expect(readPlan(path).seed).toBe(seed.replaceAll('"', ''));
+    }
+    for (const seed of ['"10000000000000000000"', '9007199254740993', '-1', '1.5', 'null']) {
+      writePlan('', seed);
+      expect(() => readPlan(path)).toThrow('line 2: seed: expected a whole number');
+    }
+  });
+
+  it('is refused above 8 MiB', () => {
+    writePlan(' '.repeat(8 * 1024 * 1024));
+    expect(() => readPlan(path)).toThrow(/cannot run the plan: .* is too large/);
   });
 });
 
@@ -103,6 +153,18 @@ describe('an answer', () => {
     account: 'p-0001',
     step: 3,
     payload: { side: 0, energyWh, limitMicroEurPerKwh: 150_001 },
+  });
+
+  it('is evidence only if it accepts the write', () => {
+    const failed = ['ORDER_CREDIT', 'ORDER_CREDIT', 'RPC_TIMEOUT'].map((code) => ({ ...asked, code }));
+    const all = [...failed, { ...asked, id: 'a' }];
+
+    expect(compareAnswers(failed, [])).toMatchObject({
+      observed: 0,
+      skip: expect.stringContaining('no write was accepted'),
+    });
+    expect(compareAnswers(all, [mine('a')]).observed).toBe(1);
+    expect(countAnswers(all)).toEqual({ accepted: 1, refused: 2, unanswered: 1 });
   });
 
   it.each([

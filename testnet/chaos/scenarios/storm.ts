@@ -1,4 +1,5 @@
 /** Plays a plan of faults and writes, which it draws from the seed unless it is given one. */
+import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { readBlocks } from '../../../node/outputs/reports/chain/collect.ts';
@@ -7,16 +8,28 @@ import { createPatientCalls, ignoreSilence } from '../../checks/patient-call.ts'
 import type { ScenarioNet } from '../../kit/interface.ts';
 import { askTips } from '../../network/observer.ts';
 import { listRunning } from '../../network/parts.ts';
-import type { ChaosContext, Scenario } from '../scenario.ts';
-import { type Client, compareAnswers, sendWrite } from '../storm/answers.ts';
-import { drawActions } from '../storm/draw.ts';
-import { type Action, formatPlan, isWrite, PLAN_FILE, type Plan, type Write } from '../storm/plan.ts';
+import type { ChaosContext, Extent, Scenario } from '../scenario.ts';
+import { type Client, compareAnswers, countAnswers, sendWrite } from '../storm/answers.ts';
+import { drawActions, drawOpening } from '../storm/draw.ts';
+import { recordNetwork } from '../storm/network.ts';
+import {
+  type Action,
+  formatPlan,
+  isWrite,
+  MAX_PLAN_BYTES,
+  PLAN_FILE,
+  type Plan,
+  type Write,
+} from '../storm/plan.ts';
 import { BACK_IN_SYNC_MS } from './lines.ts';
 import { healToOneTip } from './links.ts';
 
 const ANSWERS = 'every answer to a write agrees with the chain';
+/** For the estimate only: a step of the default testnet. */
+const STEP_SECONDS = 12;
 
-type Fault = Exclude<Action, Write | { do: 'wait' }>;
+type Wait = Extract<Action, { do: 'wait' }>;
+type Fault = Exclude<Action, Write | Wait>;
 
 interface Player {
   net: ScenarioNet;
@@ -28,8 +41,7 @@ interface Player {
 /** The plan as it is played here. */
 function preparePlan(context: ChaosContext): Plan {
   const { testnet, names, rng, clock = 'real-time', writes, plan } = context;
-  const all = testnet.manifest.nodes;
-  const nodes = all.filter(({ name }) => names.includes(name));
+  const nodes = testnet.manifest.nodes.filter(({ name }) => names.includes(name));
   const canPause = clock !== 'single-process';
 
   const drawn = plan?.actions ?? drawActions({ rng, nodes, canPause }, context.minutes);
@@ -37,16 +49,35 @@ function preparePlan(context: ChaosContext): Plan {
   if (!canPause && drawn.some((action) => action.do === 'pause'))
     context.log('no pauses: the nodes share one process');
 
-  const miners = all.filter(({ roles }) => roles.includes('miner')).length;
+  const opening = writes && plan === undefined ? drawOpening({ rng, nodes }, drawn) : [];
+  const possible = drawn.filter((action) =>
+    isWrite(action) ? writes : canPause || !['pause', 'resume'].includes(action.do),
+  );
   return {
-    seed: String(context.seed),
-    miners,
-    prosumers: all.filter(({ member }) => member !== null).length - miners,
+    ...recordNetwork(testnet.manifest, String(context.seed)),
     clock,
-    actions: drawn.filter((action) =>
-      isWrite(action) ? writes : canPause || !['pause', 'resume'].includes(action.do),
-    ),
+    actions: [...opening, ...possible],
   };
+}
+
+function storePlan({ testnet, plan: given, log }: ChaosContext, played: Plan): void {
+  const path = join(testnet.dir, PLAN_FILE);
+  const text = formatPlan(played);
+
+  // The user's file may have comments, and actions that are not played here.
+  const isGiven = given && existsSync(path) && realpathSync(path) === given.source.realPath;
+  if (!isGiven) writeFileAtomic(path, text);
+
+  log(`plan of ${played.actions.length} actions: ${path}`);
+  if (text.length > MAX_PLAN_BYTES) log('warning: this plan is too long for --plan; repeat it with --seed');
+}
+
+function estimateStorm({ plan, minutes }: Extent): { chainSeconds: number; realSeconds: number } {
+  const waits = plan?.actions.filter((action) => action.do === 'wait') ?? [
+    { seconds: 60 * minutes, steps: 3 },
+  ];
+  const lengths = waits.map(({ seconds = 0, steps = 0 }) => seconds + steps * STEP_SECONDS);
+  return { chainSeconds: lengths.reduce((sum, seconds) => sum + seconds, 0), realSeconds: 10 };
 }
 
 /** Whether the action's nodes are in the state that it needs, which a shortened plan does not ensure. */
@@ -89,6 +120,23 @@ function injectFault({ net, absent, skewed }: Player, fault: Fault): Promise<voi
   }
 }
 
+/** In real time the actions take time too, which the next waits make up for. */
+function createWaiter(net: ScenarioNet, { clock }: Plan): (wait: Wait) => Promise<void> {
+  let dueMs = performance.now();
+
+  return async ({ seconds = 0, steps }) => {
+    if (steps !== undefined) {
+      await net.advance({ steps });
+      dueMs = performance.now();
+      return;
+    }
+
+    dueMs += 1000 * seconds;
+    const leftSeconds = Math.max(0, dueMs - performance.now()) / 1000;
+    await net.advance({ seconds: clock === 'real-time' ? leftSeconds : seconds });
+  };
+}
+
 async function auditAnswers(
   { testnet, signal }: ChaosContext,
   { answers, fromHeight }: Client,
@@ -111,11 +159,11 @@ async function auditAnswers(
 /** Random faults of every kind every few seconds, for --minutes N (default 5). */
 export const storm: Scenario = {
   name: 'storm',
+  pacing: 'stepwise',
+  estimate: estimateStorm,
   async run(net, context) {
     const plan = preparePlan(context);
-    const path = join(context.testnet.dir, PLAN_FILE);
-    writeFileAtomic(path, formatPlan(plan));
-    context.log(`plan of ${plan.actions.length} actions: ${path}`);
+    storePlan(context, plan);
 
     const player: Player = { net, absent: new Map(), skewed: new Set() };
     const client: Client = {
@@ -126,17 +174,14 @@ export const storm: Scenario = {
     };
     if (plan.actions.some(isWrite)) context.concludeLater(ANSWERS, () => auditAnswers(context, client));
 
-    // In real time the actions take time too, which the next waits make up for.
-    let dueMs = performance.now();
+    const wait = createWaiter(net, plan);
     for (const action of plan.actions) {
-      if (action.do === 'wait') {
-        dueMs += 1000 * action.seconds;
-        const leftSeconds = Math.max(0, dueMs - performance.now()) / 1000;
-        await net.advance({ seconds: plan.clock === 'real-time' ? leftSeconds : action.seconds });
-      } else if (!isApplicable(player, action)) context.log(`skipped: ${JSON.stringify(action)}`);
+      if (action.do === 'wait') await wait(action);
+      else if (!isApplicable(player, action)) context.log(`skipped: ${JSON.stringify(action)}`);
       else if (isWrite(action)) context.log(await sendWrite(client, action));
       else await injectFault(player, action);
     }
+    if (plan.actions.some(isWrite)) context.figures.writes = countAnswers(client.answers);
 
     for (const [node, remedy] of player.absent) await net[remedy](node);
     for (const node of player.skewed) await net.skew(node, 0);

@@ -7,6 +7,7 @@ import { countCauses } from '../../../node/outputs/reports/chain/lost.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { blame } from '../../checks/causes.ts';
 import type { ScenarioNet, Testnet } from '../../kit/interface.ts';
+import type { WriteCounts } from '../scenario.ts';
 import type { Write } from './plan.ts';
 
 /** After these errors the write may have arrived. Any other says that it has not. */
@@ -136,6 +137,12 @@ function findContradiction(
   );
 }
 
+export function countAnswers(answers: readonly Answer[]): WriteCounts {
+  const errors = answers.flatMap(({ code }) => code ?? []);
+  const unanswered = errors.filter((code) => IN_TRANSIT.includes(code)).length;
+  return { accepted: answers.length - errors.length, refused: errors.length - unanswered, unanswered };
+}
+
 /** Finds what the chain holds against an answer. Whether it lacks an accepted write is for the rule of delivery. */
 export function compareAnswers(answers: readonly Answer[], transactions: readonly Mined[]): Findings {
   const chain = transactions.map((each) => ({ ...each, terms: describeTerms(each) }));
@@ -146,12 +153,14 @@ export function compareAnswers(answers: readonly Answer[], transactions: readonl
       : [];
   });
 
-  const errors = answers.flatMap(({ code }) => code ?? []);
+  const { accepted } = countAnswers(answers);
+  const errors = countCauses(answers.flatMap(({ code }) => code ?? [])) || 'none';
   const mined = answers.filter(({ id }) => chain.some((each) => each.id === id)).length;
   return {
-    observed: answers.length,
-    evidence: `${answers.length - errors.length} accepted, ${mined} of them in blocks; errors: ${countCauses(errors) || 'none'}`,
+    // A refusal can contradict the chain, but shows nothing of delivery.
+    observed: accepted,
+    evidence: `${accepted} accepted, ${mined} of them in blocks; errors: ${errors}`,
     ...blame(wrong),
-    skip: 'no write was sent',
+    skip: answers.length === 0 ? 'no write was sent' : `no write was accepted: ${errors}`,
   };
 }

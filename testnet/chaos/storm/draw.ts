@@ -142,6 +142,29 @@ function endDue(storm: Storm, nowSeconds: number): void {
   storm.active = storm.active.filter(({ end }) => !ends.has(end));
 }
 
+/**
+ * One write of each kind, which no fault can excuse. They are sent as a step's window opens, and the first fault waits
+ * for two steps. Their amounts differ from those of all `later` actions.
+ */
+export function drawOpening(
+  { rng, nodes }: Pick<Storm, 'rng' | 'nodes'>,
+  later: readonly Action[],
+): Action[] {
+  const [node, buyer] = draw(rng, listNames(nodes.filter(({ roles }) => roles.includes('prosumer'))), 2);
+  const regulator = nodes.find(({ roles }) => roles.includes('regulator'));
+  if (node === undefined) return [];
+
+  const terms = { energyWh: 10, microEurPerKwh: 150_000 };
+  const writes: Action[] = [
+    { do: 'order', node, side: 'buy', ...terms },
+    { do: 'cancel', node },
+  ];
+  if (buyer) writes.push({ do: 'contract', node, buyer, ...terms });
+  if (regulator) writes.push({ do: 'pay', node: regulator.name, payer: node, microEur: 1 + later.length });
+
+  return [{ do: 'wait', steps: 1 }, ...writes, { do: 'wait', steps: 2 }];
+}
+
 /** The waits add up to `minutes`, and every fault is undone. */
 export function drawActions(given: Pick<Storm, 'rng' | 'nodes' | 'canPause'>, minutes: number): Action[] {
   const storm: Storm = { ...given, actions: [], active: [] };

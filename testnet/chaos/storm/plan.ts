@@ -1,12 +1,22 @@
 /** A storm's plan: its faults, writes and waits, and the file that holds them. */
-import { statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import * as z from 'zod';
-import { readJsonFile } from '../../../node/inputs/config/json-file.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { MAX_MEMBERS, MAX_MINERS } from '../../../node/chain/protocol/types.ts';
+import { JsonTextError, readJsonText } from '../../../node/inputs/config/json-text.ts';
+import { readTextFile } from '../../../node/platform/files/read-file.ts';
+import { hasCode, WattmeshError } from '../../../node/platform/util/errors.ts';
+import { listNames } from '../../../node/platform/util/list-names.ts';
 import { Offset, Slowness, Width } from '../../kit/handle.ts';
 
 export const PLAN_FILE = 'plan.json';
-const MAX_PLAN_BYTES = 64 * 1024 * 1024;
+/** Enough for a storm of a day. */
+export const MAX_PLAN_BYTES = 8 * 1024 * 1024;
+
+const CORRECT_IT = 'correct the file; docs/guides/testing.md lists its keys and actions';
+const SEED_RULE = 'expected a whole number of up to 19 digits, in quotes if it has more than 15';
+const Seed = z
+  .union([z.string().regex(/^\d{1,19}$/, SEED_RULE), z.int(SEED_RULE).min(0, SEED_RULE)], SEED_RULE)
+  .transform(String);
 
 const node = z.string();
 const trade = { energyWh: z.uint32().min(1), microEurPerKwh: z.int32() };
@@ -22,7 +32,16 @@ export type Write = z.infer<typeof Write>;
 const Action = z.discriminatedUnion(
   'do',
   [
-    z.strictObject({ do: z.literal('wait'), seconds: z.number().min(0) }),
+    z
+      .strictObject({
+        do: z.literal('wait'),
+        seconds: z.number().min(0).optional(),
+        steps: z.int().min(0).optional(),
+      })
+      .refine(
+        ({ seconds, steps }) => (seconds === undefined) !== (steps === undefined),
+        'expected either seconds or steps',
+      ),
     z.strictObject({ do: z.enum(['kill', 'corrupt', 'start', 'pause', 'resume', 'blackHole']), node }),
     z.strictObject({
       do: z.literal('partition'),
@@ -41,14 +60,27 @@ const Action = z.discriminatedUnion(
 export type Action = z.infer<typeof Action>;
 
 const Plan = z.strictObject({
-  seed: z.string().regex(/^\d{1,20}$/, 'expected a whole number in quotes'),
-  miners: z.int().min(1),
-  /** Absent: the preset's homes. */
-  prosumers: z.int().min(0).optional(),
+  seed: Seed,
+  miners: z.int().min(1).max(MAX_MINERS),
+  /** The number of light nodes. Absent: the preset's homes. */
+  prosumers: z.int().min(0).max(MAX_MEMBERS).optional(),
+  /** These three describe a testnet that the storm did not create. */
+  testnetSeed: Seed.optional(),
+  preset: z.string().optional(),
+  fromFile: z.boolean().optional(),
   clock: z.enum(['real-time', 'paced', 'single-process']),
   actions: z.array(Action),
 });
 export type Plan = z.infer<typeof Plan>;
+
+/** A plan's file, and the line of each key by its path, such as `actions.3.side`. */
+interface Source {
+  path: string;
+  realPath: string;
+  lines: ReadonlyMap<string, number>;
+}
+
+export type StoredPlan = Plan & { source: Source };
 
 export function isWrite(action: Action): action is Write {
   return Write.options.some(({ shape }) => shape.do.value === action.do);
@@ -58,20 +90,49 @@ function refusePlan(problem: string, remedy: string): WattmeshError {
   return new WattmeshError({ code: 'SCENARIO_FILE', message: `cannot run the plan: ${problem}`, remedy });
 }
 
+/** Names the file, and the line of a key. For a missing key, that is the line of its action. */
+function locateKey({ path, lines }: Source, keys: readonly PropertyKey[]): string {
+  const [field, index] = keys;
+  const entries = [...lines];
+
+  const sibling = entries.find(([key]) => key.startsWith(`${keys.slice(0, 2).join('.')}.`));
+  const line = lines.get(keys.slice(0, 3).join('.')) ?? sibling?.[1];
+  if (line !== undefined) return `${path}: line ${line}`;
+  if (field !== 'actions' || typeof index !== 'number') return path;
+
+  // Only keys have lines, and this action has none.
+  return `${path}: after line ${lines.get(`actions.${index - 1}.do`) ?? lines.get('actions')}`;
+}
+
+function parsePlanFile(path: string): ReturnType<typeof readJsonText> {
+  try {
+    return readJsonText(readTextFile(path, MAX_PLAN_BYTES));
+  } catch (error) {
+    if (error instanceof JsonTextError)
+      throw refusePlan(`${path}: line ${error.line}: not JSON: ${error.message}`, CORRECT_IT);
+    if (hasCode(error, 'FILE_TOO_LARGE'))
+      throw refusePlan((error as Error).message, 'delete actions, or split them over several plans');
+    throw error;
+  }
+}
+
 /** Reads and validates a stored plan. Throws SCENARIO_FILE. */
-export function readPlan(path: string): Plan {
+export function readPlan(path: string): StoredPlan {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile())
     throw refusePlan(
       `${path} is not a file`,
       `give the ${PLAN_FILE} that a storm wrote into its testnet's folder`,
     );
 
-  try {
-    return readJsonFile(path, Plan, MAX_PLAN_BYTES);
-  } catch (error) {
-    if (!(error instanceof WattmeshError) || error.code !== 'CONFIG_INVALID') throw error;
-    throw refusePlan(error.message, 'correct the file; docs/guides/testing.md lists the actions');
-  }
+  const { value, lines } = parsePlanFile(path);
+  const source = { path, realPath: realpathSync(path), lines };
+  const parsed = Plan.safeParse(value);
+  if (parsed.success) return { ...parsed.data, source };
+
+  const issue = parsed.error.issues[0]!;
+  const keys = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path;
+  const field = issue.path.filter((key) => typeof key === 'string').slice(-1);
+  throw refusePlan([locateKey(source, keys), ...field, issue.message].join(': '), CORRECT_IT);
 }
 
 /** One action per line, so that deleting lines shortens it. */
@@ -90,12 +151,14 @@ function listNodes(action: Action): string[] {
 }
 
 /** Throws SCENARIO_FILE if the plan names a node other than these. */
-export function checkNodes({ actions }: Plan, names: readonly string[]): void {
-  const unknown = actions.flatMap(listNodes).find((name) => !names.includes(name));
-  if (unknown === undefined) return;
+export function checkNodes({ actions, source }: StoredPlan, names: readonly string[]): void {
+  for (const [i, action] of actions.entries()) {
+    const unknown = listNodes(action).find((name) => !names.includes(name));
+    if (unknown === undefined) continue;
 
-  throw refusePlan(
-    `it names ${unknown}, which does not run in this testnet`,
-    `delete its actions, or choose among: ${names.join(', ')}`,
-  );
+    throw refusePlan(
+      `${locateKey(source, ['actions', i])}: it names ${unknown}, which does not run in this testnet`,
+      `delete its actions, or choose among: ${listNames(names, 12)}`,
+    );
+  }
 }

@@ -31,9 +31,10 @@ it.each([
 
   const report = JSON.parse(out);
   expect(report).toMatchObject({ seed: '1', bars: [], figures: { faults, outcomes: { lost: 0 } } });
-  expect(readPlan(join(dir, 'plan.json'))).toEqual(readPlan(plan));
+  expect(readPlan(join(dir, 'plan.json'))).toEqual({ ...readPlan(plan), source: expect.anything() });
 
   const { detail } = report.checks.find((check) => check.name.startsWith('every answer'));
   expect(detail).toMatch(/^[1-4] accepted/);
+  expect(detail).toContain(`${report.figures.writes.accepted} accepted`);
   expect(detail).not.toContain('RPC_');
 });

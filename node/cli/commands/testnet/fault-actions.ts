@@ -1,15 +1,9 @@
 /** Implements the testnet's fault injection commands; loaded on demand. */
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { healAndWait } from '../../../../testnet/chaos/heal.ts';
 import { describeOutcome } from '../../../../testnet/chaos/heal-outcome.ts';
-import { reportLines } from '../../../../testnet/chaos/report.ts';
-import { type ChaosOptions, runChaos } from '../../../../testnet/chaos/run.ts';
-import { loadScenario, SCENARIOS } from '../../../../testnet/chaos/scenarios/scenarios.ts';
-import { PLAN_FILE, readPlan } from '../../../../testnet/chaos/storm/plan.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
-import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
 import {
@@ -21,11 +15,8 @@ import {
 } from '../../../../testnet/network/faults.ts';
 import { MAX_KBIT_PER_SECOND } from '../../../daemon/rpc/schema/dev.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listNames } from '../../../platform/util/list-names.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { withInterrupt } from '../../interrupt.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { findNode, withNetwork } from './actions.ts';
 
@@ -34,9 +25,6 @@ interface OnNode {
   name: string;
   json: boolean;
 }
-
-/** A user's scenario may leave timers or connections open, which must not keep the command alive. */
-const EXIT_GRACE_MS = 1000;
 
 export async function pause({ json, ...args }: OnNode): Promise<void> {
   const { testnet, name } = findNode(args);
@@ -242,89 +230,4 @@ export async function rm({ json, ...args }: OnNode): Promise<void> {
   await removeNode(testnet, name);
   forgetFaults(testnet.dir, name);
   printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
-}
-
-interface ChaosArguments {
-  dir: string | undefined;
-  scenario: string;
-  seed: string;
-  minutes: number;
-  kills: number;
-  quick: boolean;
-  json: boolean;
-  plan: string | undefined;
-  writes: boolean | undefined;
-  miners: number | undefined;
-  prosumers: number | undefined;
-  paced: boolean | undefined;
-  'single-process': boolean | undefined;
-}
-
-const STORM_FLAGS = ['plan', 'writes', 'miners', 'prosumers', 'paced', 'single-process'] as const;
-
-/** Throws USAGE, SCENARIO_FILE. */
-function readStormOptions(args: ChaosArguments): Partial<ChaosOptions> {
-  const flag = STORM_FLAGS.find((name) => args[name] !== undefined);
-  if (flag !== undefined && args.scenario !== 'storm')
-    throw usageError(
-      `--${flag} is only for the scenario storm`,
-      'omit it, or run: wattmesh testnet chaos storm',
-    );
-
-  const { writes, miners, prosumers } = args;
-  const clock = (['single-process', 'paced'] as const).find((name) => args[name]);
-  const plan = args.plan === undefined ? undefined : readPlan(args.plan);
-  return { writes, miners, prosumers, clock, ...(plan && { plan, seed: BigInt(plan.seed) }) };
-}
-
-async function runScenario(args: ChaosArguments): Promise<void> {
-  const scenario = await loadScenario(args.scenario);
-  if (!(args.minutes > 0) || !Number.isInteger(args.kills) || args.kills < 1) {
-    throw usageError(
-      '--minutes must be positive, and --kills a positive integer',
-      'for example: wattmesh testnet chaos storm --minutes 5',
-    );
-  }
-  const print = args.json ? printNote : printLine;
-  const { report, timeline } = await withInterrupt((signal) =>
-    runChaos(
-      scenario,
-      {
-        dir: args.dir,
-        seed: BigInt(args.seed),
-        minutes: args.minutes,
-        kills: args.kills,
-        quick: args.quick,
-        ...readStormOptions(args),
-        start: startBase(signal),
-      },
-      print,
-    ),
-  );
-  printResult(args.json, report, () => reportLines(report));
-  print(`Report: ${(await import('./chaos-page.ts')).writeChaosPage(report, timeline)}`);
-  if (report.ok) return;
-  const reasons = [
-    ...report.checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`),
-    ...report.bars
-      .filter(({ verdict }) => verdict === 'failed')
-      .map(({ name, valueMs, limitMs }) => `${name}: ${Math.round(valueMs)} ms, limit ${limitMs} ms`),
-  ];
-  const again =
-    args.scenario === 'storm' ? `--plan ${shellWord(join(report.dir, PLAN_FILE))}` : `--seed ${report.seed}`;
-  throw new WattmeshError({
-    code: 'CHECK_FAILED',
-    message: reasons.join('; '),
-    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${shellWord(args.scenario)} ${again}`,
-    details: { logLines: report.logLines },
-  });
-}
-
-export async function chaos(args: ChaosArguments): Promise<void> {
-  try {
-    await runScenario(args);
-  } finally {
-    const isOwn = !SCENARIOS.some(({ name }) => name === args.scenario) && existsSync(args.scenario);
-    if (isOwn) setTimeout(() => process.stdout.write('', () => process.exit()), EXIT_GRACE_MS).unref();
-  }
 }

@@ -168,17 +168,22 @@ function membershipCommands(y: Argv): Argv {
     );
 }
 
+const NETWORK_OPTIONS = {
+  miners: { type: 'number', describe: 'Number of miners of a new testnet' },
+  prosumers: { type: 'number', describe: 'Number of homes with a light node in a new testnet' },
+  paced: {
+    type: 'boolean',
+    describe:
+      "Speed up a new testnet's clock (the default without --dir, except for storm, byzantine-peer and your own scenario)",
+  },
+  'real-time': { type: 'boolean', describe: 'Keep the system clock throughout' },
+} as const;
+
 const STORM_OPTIONS = {
-  plan: { type: 'string', describe: 'Storm: run this plan.json, with its seed and duration' },
+  plan: { type: 'string', describe: 'Storm: run this plan.json, with its seed, network and duration' },
   writes: {
     type: 'boolean',
     describe: 'Storm: send orders, cancels, contracts and payments (default: only on a new testnet)',
-  },
-  miners: { type: 'number', describe: 'Storm: number of miners of a new testnet' },
-  prosumers: { type: 'number', describe: 'Storm: number of homes with a light node in a new testnet' },
-  paced: {
-    type: 'boolean',
-    describe: 'Storm: run as fast as the nodes keep up, and count --minutes in chain time',
   },
   'single-process': {
     type: 'boolean',
@@ -208,7 +213,7 @@ function chaosCommand(y: Argv): Argv {
         .option('minutes', {
           type: 'number',
           default: 5,
-          describe: 'Duration of the storm scenario in minutes',
+          describe: "Duration of the storm's faults in minutes of chain time",
         })
         .option('kills', {
           type: 'number',
@@ -220,6 +225,7 @@ function chaosCommand(y: Argv): Argv {
           default: false,
           describe: 'Shorten the timed faults, and run fewer attacks',
         })
+        .options(NETWORK_OPTIONS)
         .options(STORM_OPTIONS)
         .example('$0 testnet chaos split-5-5', 'Run on a temporary testnet')
         .example('$0 testnet chaos ./mine.mjs', 'Run your own scenario')
@@ -227,7 +233,7 @@ function chaosCommand(y: Argv): Argv {
         .example('$0 testnet chaos storm --miners 3 --single-process', 'Run a small, fast storm')
         .example('$0 testnet chaos storm --plan plan.json', 'Run a storm again')
         .example('$0 testnet chaos storm --minutes 10 --dir ./net', 'Use the running testnet in ./net'),
-    async (args) => (await load()).chaos(args),
+    async (args) => (await import('./chaos-actions.ts')).chaos(args),
   );
 }
 

@@ -104,6 +104,7 @@ describe('chaos', () => {
       scenario: 'storm',
       seed: 9n,
       dir,
+      clock: 'real-time',
       durationMs: 61_260,
       violations: [],
       checks,
@@ -112,13 +113,14 @@ describe('chaos', () => {
       observation: { accounts: null, questions: [] },
       calibration: { sane: true },
     });
-    const samples = [0, 3000].map((atMs) => ({ atMs, heights: { n01: atMs / 1000 } }));
-    const timeline = { samples, events: [{ atMs: 2500, text: 'kill n01' }] };
-    return vi.spyOn(chaos, 'runChaos').mockResolvedValue({ report, timeline });
+    const timeline = { endMs: 9000, lanes: [], heights: [], stalls: [], faults: [] };
+    const events = [{ atMs: 2500, chainMs: 8000, text: 'kill n01' }];
+    return vi.spyOn(chaos, 'runChaos').mockResolvedValue({ report, timeline, events });
   }
 
   it.each([
     ['storm', { seed: 42n, minutes: 5, kills: 12, quick: false }],
+    ['split-5-5 --miners 4 --real-time', { miners: 4, clock: 'real-time' }],
     [
       'storm --miners 3 --prosumers 1 --paced --no-writes',
       { miners: 3, prosumers: 1, clock: 'paced', writes: false },
@@ -148,7 +150,9 @@ describe('chaos', () => {
   });
 
   it.each([
-    ['split-5-5 --paced', '--paced is only for the scenario storm'],
+    ['split-5-5 --single-process', '--single-process is only for the scenario storm'],
+    ['split-5-5 --paced --real-time', 'different clocks'],
+    ['split-5-5 --prosumers 1.5', 'invalid --prosumers 1.5'],
     ['storm --miners 3 --dir DIR', 'its size and clock are fixed'],
   ])('refuses "%s"', async (words, cause) => {
     expect(await type(`chaos ${words}`)).toMatchObject({ code: 2, err: expect.stringContaining(cause) });
@@ -163,7 +167,7 @@ describe('chaos', () => {
     await type('chaos storm');
 
     const text = readFileSync(join(dir, page), 'utf8').replace(/(<[^<>]+>\s*)+/g, '|');
-    for (const part of ['Seed 9, 61.3 s', '|1|2.5|kill n01|', '|resync|passed|1.2 s, limit 2 s|']) {
+    for (const part of ['Seed 9, 61.3 s', '|2.5|8.0|kill n01|', '|resync|passed|1.2 s, limit 2 s|']) {
       expect(text.includes(part), part).toBe(true);
     }
   });

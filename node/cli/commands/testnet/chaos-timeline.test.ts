@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { drawTimeline } from './chaos-timeline.ts';
+
+const EMPTY = { endMs: 100_000, lanes: [], heights: [], stalls: [], faults: [] };
+
+it('labels the faults, an outage, a stall and the heights', () => {
+  const kills = ['n01', 'n02', 'n03', 'n04'].map((name, i) => ({ atMs: 20_000 + i, text: `kill ${name}` }));
+  const svg = drawTimeline({
+    ...EMPTY,
+    lanes: [{ name: 'n01', periods: [{ state: 'down', fromMs: 20_000, untilMs: 50_000 }] }],
+    heights: [
+      { atMs: 0, top: 15, final: 3 },
+      { atMs: 100_000, top: 60, final: 44 },
+    ],
+    stalls: [{ fromMs: 21_000, untilMs: 70_000, hasEnded: true }],
+    faults: [...kills, { atMs: 50_000, text: 'kill n05' }, { atMs: 60_000, text: '<b>' }],
+  });
+
+  const texts = [
+    'kill 4 nodes',
+    'kill n05',
+    'down',
+    'finality stalls at 21 s, resumes at 70 s',
+    'top 60',
+    'final 44',
+  ];
+  for (const text of texts) expect(svg).toContain(`>${text}</text>`);
+  expect(svg).not.toMatch(/<b>|NaN|figcaption/);
+});
+
+it('says how many faults have no label', () => {
+  const faults = Array.from({ length: 11 }, (_, i) => ({ atMs: 0, text: `skew n01 ${i} ms` }));
+  expect(drawTimeline({ ...EMPTY, faults })).toContain('without room for a label: 3.');
+});

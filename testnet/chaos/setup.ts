@@ -1,0 +1,103 @@
+/** Chooses a scenario's testnet and clock. What cannot run is refused before anything is written. */
+import { resolve } from 'node:path';
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import { currentTestnet } from '../launcher/locate.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { type Opened, openTestnet } from '../launcher/up.ts';
+import { BACKDATE_MS, type Pacing } from '../network/clock.ts';
+import { listRunning } from '../network/parts.ts';
+import { planTestnet } from '../setup/description.ts';
+import type { Scenario, StormOptions } from './scenario.ts';
+import { chooseProsumers, readIntactManifest } from './storm/network.ts';
+import { checkNodes, type Plan } from './storm/plan.ts';
+
+export interface ChaosOptions extends StormOptions {
+  /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
+  dir: string | undefined;
+  seed: bigint;
+  minutes: number;
+  kills: number;
+  quick: boolean;
+  /** The size of a new testnet; default: that of the plan, or of the preset. */
+  miners?: number | undefined;
+  prosumers?: number | undefined;
+  start: Omit<StartOptions, 'bound' | 'onProgress'>;
+}
+
+export interface Setup {
+  testnet: Testnet;
+  /** Null: the testnet runs already. */
+  opened: Opened | null;
+  pacing: Pacing | null;
+  /** With the defaults for this testnet. */
+  options: ChaosOptions;
+}
+
+type Print = (text: string) => void;
+
+function findRunning(dir: string | null | undefined, read: typeof readManifest): Testnet | null {
+  const manifest = dir ? read(dir) : null;
+  if (!dir || manifest === null || runningNodes(resolve(dir), manifest).size === 0) return null;
+  return { dir: resolve(dir), manifest };
+}
+
+export function isCurrentTestnetRunning(): boolean {
+  return findRunning(currentTestnet(), readIntactManifest) !== null;
+}
+
+function chooseClock({ name, pacing }: Scenario, { clock, plan, dir }: ChaosOptions): Plan['clock'] {
+  if (pacing === 'never' && clock === 'paced')
+    throw usageError(`${name} runs only in real time`, 'omit --paced');
+
+  // A paced genesis lies in the past, and the user may resume a folder of their own.
+  return clock ?? plan?.clock ?? (pacing === undefined && dir === undefined ? 'paced' : 'real-time');
+}
+
+function adoptTestnet(testnet: Testnet, options: ChaosOptions): Setup {
+  const { miners, prosumers, clock = 'real-time', plan } = options;
+  if ((miners ?? prosumers) !== undefined || clock !== 'real-time') {
+    throw usageError(
+      `the testnet in ${testnet.dir} is running, so its size and clock are fixed`,
+      'omit --miners, --prosumers, --paced and --single-process, or choose a new --dir',
+    );
+  }
+
+  const names = listRunning(testnet).map(({ name }) => name);
+  if (plan) checkNodes(plan, names);
+  return { testnet, opened: null, pacing: null, options };
+}
+
+async function createTestnet(scenario: Scenario, options: ChaosOptions, print: Print): Promise<Setup> {
+  const { dir, plan, writes = true } = options;
+  const clock = chooseClock(scenario, options);
+  const description = {
+    preset: plan?.preset,
+    seed: plan?.testnetSeed ?? String(options.seed),
+    miners: options.miners ?? plan?.miners,
+    prosumers: options.prosumers ?? (plan && chooseProsumers(plan, print)),
+  };
+
+  const { nodes } = await planTestnet(description, { timeMs: Date.now() });
+  if (scenario.needs?.isMet(nodes) === false)
+    throw usageError(`${scenario.name} needs ${scenario.needs.text}`, 'raise --miners, or omit it');
+
+  const names = nodes.map(({ name }) => name);
+  if (plan) checkNodes(plan, names);
+  if (plan?.fromFile) {
+    print("warning: the plan's testnet came from a file, so this one has other homes and roles");
+    print('To replay it there, start that testnet and add --dir DIR --writes');
+  }
+
+  const pacing =
+    clock === 'real-time' ? null : { speed: Infinity, singleProcess: clock === 'single-process' };
+  const opened = await openTestnet({ ...description, ...pacing, dir, backdateMs: BACKDATE_MS, fresh: true });
+  return { testnet: opened.testnet, opened, pacing, options: { ...options, clock, writes } };
+}
+
+/** Finds the running testnet, or writes the folders of a new one. Throws USAGE, SCENARIO_FILE, TESTNET_EXISTS. */
+export async function setUpTestnet(scenario: Scenario, options: ChaosOptions, print: Print): Promise<Setup> {
+  const running = findRunning(options.dir, readManifest);
+  return running === null ? createTestnet(scenario, options, print) : adoptTestnet(running, options);
+}

@@ -1,0 +1,105 @@
+/** The report of a scenario as text. */
+import { type Check, countChecks, formatCheck } from '../../node/outputs/reports/chain/check.ts';
+import { wrapText } from '../../node/outputs/reports/terminal/paragraph.ts';
+import { describeOutcomes } from '../checks/delivery.ts';
+import type { ChaosReport } from './report.ts';
+import type { WriteCounts } from './scenario.ts';
+
+export const SUMMARY_COLUMNS = 80;
+/** Two more name the page. */
+const MAX_LINES = 12;
+const LABEL_COLUMNS = 18;
+
+type Row = [label: string, text: string];
+
+const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+function describeWrites({ accepted, refused, unanswered }: WriteCounts): string {
+  const others = `${refused} refused${unanswered > 0 ? `, ${unanswered} unanswered` : ''}`;
+  return accepted === 0 ? `no write was accepted: ${others}` : `${accepted} accepted, ${others}`;
+}
+
+function listMainFigures({ figures }: ChaosReport): Row[] {
+  const { faults, killsSurvived, writes, outcomes } = figures;
+  const counts = Object.entries(faults).map(([name, times]) => `${times} x ${name}`);
+
+  return Object.entries({
+    faults: counts.join(', ') || 'none',
+    ...(faults.kill !== undefined && { 'kills survived': `${killsSurvived} of ${faults.kill}` }),
+    ...(writes && { writes: describeWrites(writes) }),
+    transactions: outcomes ? describeOutcomes(outcomes) : 'unknown: no node returned the whole chain',
+  });
+}
+
+/** Lists the summary's figures, and those that only the page shows. */
+export function listFigures(report: ChaosReport): Row[] {
+  const { backAtTipMs, oneTipMs, staleRate } = report.figures;
+  const { diskSyncP99Ms, timerLagP99Ms, loadPerCore, sane } = report.calibration;
+  const fitness = sane ? '' : ' (overloaded: timings are inconclusive)';
+  const describeTimes = (times: Record<string, number>) =>
+    Object.entries(times)
+      .map(([name, ms]) => `${name} ${formatSeconds(ms)}`)
+      .join(', ');
+
+  const details = Object.entries({
+    ...(backAtTipMs && { 'resync time': describeTimes(backAtTipMs) }),
+    ...(oneTipMs && { 'convergence time': describeTimes(oneTipMs) }),
+    'stale blocks': `${(100 * staleRate).toFixed(1)} % of those seen`,
+    machine: `disk sync p99 ${diskSyncP99Ms} ms, timer lag p99 ${timerLagP99Ms} ms, ${loadPerCore} processes per core${fitness}`,
+  });
+  return [...listMainFigures(report), ...details];
+}
+
+export function listTargets({ bars }: ChaosReport): Row[] {
+  return bars.map(({ name, verdict, valueMs, limitMs }) => {
+    const label = { ok: 'in time', failed: 'TOO SLOW', inconclusive: 'inconclusive' }[verdict];
+    const cause = verdict === 'inconclusive' ? ' (overloaded)' : '';
+    return [label, `${name}: ${formatSeconds(valueMs)}, limit ${limitMs / 1000} s${cause}`];
+  });
+}
+
+export function describeLength({ clock, durationMs, chainDurationMs }: ChaosReport): string {
+  const paced = clock === 'real-time' ? '' : ` (${Math.round(chainDurationMs / 1000)} s of chain time)`;
+  return `${formatSeconds(durationMs)}${paced}`;
+}
+
+/** Wraps a text, and marks where it had to be cut. */
+function fitText(text: string, columns: number, maxLines: number): string[] {
+  const lines = wrapText(text, columns);
+
+  return lines.slice(0, maxLines).map((line, i) => {
+    const isCut = line.length > columns || (i === maxLines - 1 && lines.length > maxLines);
+    return isCut ? `${line.slice(0, columns - 4)} ...` : line;
+  });
+}
+
+function formatRow([label, text]: Row): string[] {
+  const lines = fitText(text, SUMMARY_COLUMNS - LABEL_COLUMNS, 2);
+  return lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line);
+}
+
+/** Shares the lines among the checks that went wrong or, if none did, among the skipped ones. */
+function formatFindings(checks: readonly Check[], room: number): string[] {
+  const wrong = checks.filter(({ ok }) => !ok);
+  const findings = wrong.length > 0 ? wrong : checks.filter(({ status }) => status === 'skipped');
+  const shown = findings.slice(0, Math.max(0, room));
+
+  return shown.flatMap((check) =>
+    fitText(formatCheck(check), SUMMARY_COLUMNS - 2, Math.floor(room / shown.length)).map((line, i) =>
+      i === 0 ? line : `  ${line}`,
+    ),
+  );
+}
+
+/** The page and the error message have in full what is cut here. */
+export function formatSummary(report: ChaosReport): string[] {
+  const { scenario, seed, ok, status, checks } = report;
+  const heading = `Scenario ${scenario}, seed ${seed}: ${ok ? 'ok' : status.toUpperCase()} after ${describeLength(report)}`;
+
+  const lines = [
+    ...fitText(heading, SUMMARY_COLUMNS, 3),
+    ...[...listMainFigures(report), ...listTargets(report)].flatMap(formatRow),
+    `Checks: ${countChecks(checks)}`,
+  ];
+  return [...lines, ...formatFindings(checks, MAX_LINES - lines.length)];
+}

@@ -1,0 +1,125 @@
+/** Turns the observer's samples into what a report draws. All times are chain ms from the scenario's start. Pure. */
+import { MAX_LAG } from '../network/conditions.ts';
+import type { Observer, Sample, SeenTip } from '../network/observer.ts';
+
+export type NodeState = 'tip' | 'behind' | 'forked' | 'down' | 'silent';
+
+export interface Period {
+  fromMs: number;
+  untilMs: number;
+}
+
+export interface Timeline {
+  endMs: number;
+  lanes: { name: string; periods: (Period & { state: NodeState })[] }[];
+  /** The highest tip of any node that answered, and the highest final block so far. */
+  heights: { atMs: number; top: number; final: number }[];
+  /** The long times without a new final block. */
+  stalls: (Period & { hasEnded: boolean })[];
+  faults: { atMs: number; text: string }[];
+}
+
+type Observed = Pick<Observer, 'samples' | 'parents'>;
+
+function listTips({ nodes }: Sample): SeenTip[] {
+  return Object.values(nodes).filter((node) => typeof node !== 'string');
+}
+
+/** The hashes of the branch that was ahead in the end. During a split, the lead may change sides. */
+function traceWinner({ samples, parents }: Observed): Set<string> {
+  const listRead = (sample: Sample): SeenTip[] => listTips(sample).filter(({ hash }) => parents.has(hash));
+  const last = samples.findLast((sample) => listRead(sample).length > 0);
+  const tips = last
+    ? listRead(last).sort((a, b) => b.finalHeight - a.finalHeight || b.height - a.height)
+    : [];
+
+  const winner = new Set<string>();
+  for (let hash = tips[0]?.hash; hash !== undefined && !winner.has(hash); hash = parents.get(hash))
+    winner.add(hash);
+  return winner;
+}
+
+function createClassifier(observed: Observed): (node: Sample['nodes'][string]) => NodeState {
+  const winner = traceWinner(observed);
+
+  // A node is compared with what was known when it was asked, because its answer may be several rounds old.
+  const knownHeights = [0];
+  for (const sample of observed.samples) {
+    const heights = listTips(sample).flatMap(({ hash, height }) => (winner.has(hash) ? height : []));
+    knownHeights.push(Math.max(knownHeights.at(-1)!, ...heights));
+  }
+
+  return (node) => {
+    if (typeof node === 'string') return node;
+
+    // Miners often tie for one block, so the parent decides.
+    const parent = observed.parents.get(node.hash);
+    if (parent !== undefined && !winner.has(parent)) return 'forked';
+    return knownHeights[node.askedAfter]! - node.height > MAX_LAG ? 'behind' : 'tip';
+  };
+}
+
+function listLanes(observed: Observed): Timeline['lanes'] {
+  const { samples } = observed;
+  const classify = createClassifier(observed);
+
+  return Object.keys(samples[0]?.nodes ?? {}).map((name) => {
+    const periods: Timeline['lanes'][number]['periods'] = [];
+    for (const { chainMs, nodes } of samples) {
+      const [state, last] = [classify(nodes[name]!), periods.at(-1)];
+      if (last) last.untilMs = chainMs;
+      if (last?.state !== state) periods.push({ state, fromMs: chainMs, untilMs: chainMs });
+    }
+
+    // A lane begins once the node has been asked.
+    return {
+      name,
+      periods: periods.length > 1 && periods[0]!.state === 'silent' ? periods.slice(1) : periods,
+    };
+  });
+}
+
+function listHeights(samples: readonly Sample[]): Timeline['heights'] {
+  let final = 0;
+
+  return samples.flatMap((sample) => {
+    const tips = listTips(sample);
+    if (tips.length === 0) return [];
+
+    final = Math.max(final, ...tips.map(({ finalHeight }) => finalHeight));
+    return { atMs: sample.chainMs, top: Math.max(...tips.map(({ height }) => height)), final };
+  });
+}
+
+function listStalls(heights: Timeline['heights'], endMs: number, leastMs: number): Timeline['stalls'] {
+  // A new chain's wait for its first final block is no stall.
+  const rises = heights.filter(({ final }, i) => final > (heights[i - 1]?.final ?? 0));
+
+  return rises
+    .map(({ atMs }, i) => ({
+      fromMs: atMs,
+      untilMs: rises[i + 1]?.atMs ?? endMs,
+      hasEnded: i + 1 < rises.length,
+    }))
+    .filter(({ fromMs, untilMs }) => untilMs - fromMs > leastMs);
+}
+
+/** Finality has stalled if no block became final for more than `stallMs`. */
+export function buildTimeline(
+  observed: Observed,
+  { startMs, stallMs }: { startMs: number; stallMs: number },
+): Timeline {
+  const samples = observed.samples.map((sample) => ({ ...sample, chainMs: sample.chainMs - startMs }));
+  const endMs = samples.at(-1)?.chainMs ?? 0;
+  const heights = listHeights(samples);
+
+  return {
+    endMs,
+    lanes: listLanes({ samples, parents: observed.parents }),
+    heights,
+    stalls: listStalls(heights, endMs, stallMs),
+    faults: samples.flatMap(({ chainMs, fault }) =>
+      fault === undefined ? [] : { atMs: chainMs, text: fault },
+    ),
+  };
+}
