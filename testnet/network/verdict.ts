@@ -16,11 +16,13 @@ import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { createPatientCalls, raceSignal } from '../checks/patient-call.ts';
 import { askDisturbances } from '../checks/records.ts';
+import { explainExit } from '../launcher/exits.ts';
 import { outputPath } from '../launcher/launcher.ts';
 import { readLogTail } from '../launcher/log-lines.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { advance, CATCH_UP_RATE, findLeader } from './advance.ts';
 import { oneTip } from './conditions.ts';
+import { readFailures } from './failures.ts';
 import { type FaultEvent, listExited } from './injector.ts';
 import { judgeObservation, listViolations, type Observation, type Question } from './invariants.ts';
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
@@ -91,7 +93,7 @@ export function readLastLines({ dir }: Testnet, name: string): string[] {
 }
 
 function describeExit(testnet: Testnet, name: string): Violation {
-  const detail = `${name} exited unexpectedly: ${readLastLines(testnet, name).at(-1) ?? 'no log output'}`;
+  const detail = `${name} ${explainExit(testnet.dir, name)?.text ?? 'has no process'}`;
   return { invariant: 'no node dies by itself', nodes: [name], heights: [], detail };
 }
 
@@ -272,7 +274,11 @@ async function judge(state: State, tell: (text: string) => void): Promise<Networ
     received: [...state.received],
   };
   const addresses = listAddresses(testnet);
-  const access = { ...start, readToken: (name: string) => readNodeToken(testnet, name) };
+  const access = {
+    ...start,
+    readToken: (name: string) => readNodeToken(testnet, name),
+    readFailures: () => readFailures(testnet),
+  };
   const evidence = prepareEvidence(await gatherEvidence(subject, addresses, access));
   const sources = { addresses, callAt: createPatientCalls(start), priceFile: manifest.prices?.file };
   const amounts = await checkAmounts(evidence, sources);

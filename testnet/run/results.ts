@@ -36,6 +36,7 @@ import { postponedCharging } from '../../node/outputs/reports/outcome.ts';
 import { objectiveChanges } from '../../node/outputs/reports/regulator.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { checkAmounts } from '../checks/amounts/index.ts';
+import { type NodeFailures, skipAfterCrash } from '../checks/bugs.ts';
 import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
@@ -65,6 +66,7 @@ export interface FinishedRun
   listStopped(): string[];
   /** Without it, the nodes' outboxes are not read. */
   readToken?: (name: string) => string | null;
+  readFailures?: () => NodeFailures[];
   startOptions: { signal: AbortSignal };
 }
 
@@ -140,6 +142,8 @@ export async function awaitRecovery(
 
 interface Ending {
   finished: Check;
+  /** The nodes that a bug has stopped, which ended the run. */
+  crashed?: readonly string[];
   finality: FinalityEvidence;
   usage: Usage | null;
   clockRate: number;
@@ -169,7 +173,8 @@ async function checkAndWrite(run: FinishedRun, ending: Ending): Promise<Summary>
   const absent = addresses.filter(({ name }) => !finality.nodes.some((node) => node.name === name));
   const stopped = [...new Set([...absent.map(({ name }) => name), ...run.listStopped()])];
 
-  const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
+  const { readToken, readFailures } = run;
+  const patience = { signal: run.startOptions.signal, restartLimitMs, readToken, readFailures };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
   const gathered = await readResultData(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
   const chain = describeChain(run, gathered);
@@ -198,7 +203,7 @@ async function checkAndWrite(run: FinishedRun, ending: Ending): Promise<Summary>
     steps,
     date: formatStartDate(preset),
     warmUpDays: manifest.warmUpDays,
-    verdict: { nodes, checks },
+    verdict: { nodes, checks: skipAfterCrash(checks, ending.crashed ?? []) },
     data,
     blocksMined: mined,
     blocksStale: stale,

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { readHomeModel } from '../../inputs/community/model-file.ts';
 import { hashPolicyFile } from '../../inputs/community/testnet-file.ts';
+import { markBug } from '../../platform/util/bugs.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { followChain } from '../api/regulator/policy-follower.ts';
 import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
@@ -83,6 +84,8 @@ export function startPolicy(
     if (isStopped) return;
     running = running
       .then(follow)
-      .catch((err) => log.warn({ err }, 'policy transactions not submitted; retrying at the next block'));
+      .catch((err) =>
+        log.warn(markBug(err), 'policy transactions not submitted; retrying at the next block'),
+      );
   };
 }
