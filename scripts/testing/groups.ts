@@ -55,7 +55,17 @@ export const GROUPS: Record<string, TestGroup> = {
     workers: 4,
   },
   nodes: {
-    files: e2e('repair', 'many-homes', 'apart', 'light', 'keys', 'private-data', 'policy', 'main-meter'),
+    files: e2e(
+      'repair',
+      'many-homes',
+      'apart',
+      'light',
+      'keys',
+      'private-data',
+      'policy',
+      'main-meter',
+      'observer',
+    ),
     workers: 3,
   },
   kit: {
