@@ -2,6 +2,7 @@
 
 import { equalBytes } from '../../platform/util/bytes.ts';
 import { type Violation, violation } from '../market/violation.ts';
+import { accountName } from '../protocol/accounts.ts';
 import { blockId } from '../protocol/codec.ts';
 import { headerMessage, type Verifier, verifySignature } from '../protocol/signing.ts';
 import type { Genesis, Header, SignedHeader } from '../protocol/types.ts';
@@ -83,7 +84,8 @@ export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: Signe
 
   const miners = authorsOf(schedule, body);
   const miner = miners.find((candidate) => candidate.member === body.author);
-  if (miner === undefined) return violation('BLOCK_AUTHOR', `member ${body.author} is not an admitted miner`);
+  if (miner === undefined)
+    return violation('BLOCK_AUTHOR', `${accountName(body.author)} is not an admitted miner`);
 
   // Author spacing bounds one miner's share of the blocks, whatever its hash power.
   const minerCount = miners.length;
@@ -91,7 +93,7 @@ export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: Signe
     authorSpacing === 1 &&
     body.timestampMs < earliestAuthorMs(parent, body.author, { minerCount, spacingMs })
   ) {
-    return violation('BLOCK_AUTHOR_SPACING', `member ${body.author} authored too recently`);
+    return violation('BLOCK_AUTHOR_SPACING', `${accountName(body.author)} authored too recently`);
   }
 
   const message = headerMessage(rules.genesisRoot, signed.header);

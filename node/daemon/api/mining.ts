@@ -22,12 +22,21 @@ function findMiner(access: NodeAccess): NodeAccess['miner'] {
   return access.config.roles.includes('miner') || findAuthorName(access) !== null ? access.miner : null;
 }
 
+function adviseOnSeat({ miner, config: { member } }: NodeAccess): string {
+  if (miner === null) return 'a light node cannot mine; use a full node';
+
+  const seat = `the regulator gives it a miner's seat: wattmesh regulator miner add ${member === null ? 'MEMBER' : accountName(member)}`;
+  return member === null
+    ? `first it must be admitted: wattmesh member status; then ${seat}`
+    : `it starts by itself once ${seat}`;
+}
+
 function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
   if (findMiner(access) === null) {
     throw new WattmeshError({
       code: 'MINING_DISABLED',
       message: 'this node has no miner',
-      remedy: 'use a node with the miner role; node_info lists the roles',
+      remedy: adviseOnSeat(access),
     });
   }
 

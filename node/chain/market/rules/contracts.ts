@@ -1,4 +1,5 @@
 /** Bilateral contracts: agreed off chain, valid on chain within both parties' headroom. */
+import { accountName } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import { currencyScale, priceLimitMicroEurPerKwh } from '../../protocol/currency-scale.ts';
 import type { ContractEntry } from '../../protocol/state.ts';
@@ -47,7 +48,8 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
     checkTrader(context, buyer, step);
   if (refused) return refused;
 
-  if (seller === buyer) return violation('CONTRACT_ONESELF', `member ${seller} is both buyer and seller`);
+  if (seller === buyer)
+    return violation('CONTRACT_ONESELF', `${accountName(seller)} is both buyer and seller`);
   if (context.height > expiryHeight) {
     return violation(
       'CONTRACT_EXPIRED',

@@ -1,4 +1,5 @@
 /** Orders of the call auction and their cancellation. */
+import { accountName } from '../../protocol/accounts.ts';
 import { createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { OrderPayload, TransactionBody } from '../../protocol/types.ts';
 import { ASK, BID } from '../clearing/interface.ts';
@@ -40,7 +41,7 @@ export function checkOrderTerms(
   // A cancelled order stays in the book with 0 Wh, so its sequence cannot be reused.
   const use = context.bookUse(step, account);
   if (use.orders.has(sequence))
-    return violation('TX_DUPLICATE', `order ${sequence} of member ${account} exists`);
+    return violation('TX_DUPLICATE', `order ${sequence} of ${accountName(account)} exists`);
 
   const { side, energyWh } = order;
   return (
@@ -89,7 +90,10 @@ function checkCancel(context: BlockContext, body: TransactionBody): Violation | 
 
   const position = context.bookUse(step, account).orders.get(sequence);
   if (position === undefined || context.state.orders(step)[position]!.energyWh === 0) {
-    return violation('ORDER_NOT_OPEN', `member ${account} has no open order ${sequence} for step ${step}`);
+    return violation(
+      'ORDER_NOT_OPEN',
+      `${accountName(account)} has no open order ${sequence} for step ${step}`,
+    );
   }
 
   return null;

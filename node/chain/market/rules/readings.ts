@@ -1,6 +1,6 @@
 /** Signed meter readings of members, and of the feeder that serves them all. */
 
-import { NETWORK_OPERATOR } from '../../protocol/accounts.ts';
+import { accountName, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import type { Account } from '../../protocol/state.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
@@ -68,7 +68,7 @@ function checkReading(context: BlockContext, body: TransactionBody): Violation |
   if (refused) return refused;
   if (sequence !== 0) return violation('TX_OVER_QUOTA', 'one reading per meter and step, with sequence 0');
   if (context.hasReading(step, account))
-    return violation('TX_DUPLICATE', `account ${account} already has a reading`);
+    return violation('TX_DUPLICATE', `${accountName(account)} already has a reading`);
 
   if (isFeeder) return checkFeeder(context, body);
   return checkMemberRegisters(context, body, context.ledger.account(account), payloadOf(body, 'reading'));

@@ -1,7 +1,7 @@
 /** Suspension, expulsion, new keys and new policies by the regulator; appeals and evidence by members. */
 
 import { equalBytes } from '../../../platform/util/bytes.ts';
-import { NOBODY } from '../../protocol/accounts.ts';
+import { accountName, NOBODY } from '../../protocol/accounts.ts';
 import type { ActionKind } from '../../protocol/action-kinds.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { CHANGE, STATUS } from '../../protocol/membership.ts';
@@ -101,7 +101,7 @@ export const expelRule: Rule = decreeRule({
     }
 
     return context.state.pendingChanges().some((held) => isExpulsion(held) && held.member === member)
-      ? violation('TX_DUPLICATE', `member ${member} is about to be expelled`)
+      ? violation('TX_DUPLICATE', `${accountName(member)} is about to be expelled`)
       : null;
   },
   apply(context, body) {
@@ -172,7 +172,9 @@ export function checkMemberSlot(context: BlockContext, body: TransactionBody): V
   const { step, account, sequence } = body;
   const refused =
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
-    (account < context.state.memberCount() ? null : violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`));
+    (account < context.state.memberCount()
+      ? null
+      : violation('TX_UNKNOWN_ACCOUNT', `no member ${accountName(account)}`));
   if (refused) return refused;
 
   return sequence === 0 ? null : violation('TX_OVER_QUOTA', 'one per member and step, with sequence 0');
@@ -208,12 +210,12 @@ export const appealRule: Rule = {
 function checkOffence(context: BlockContext, author: number, parent: Uint8Array): Violation | null {
   const known = context.state.offences().filter((offence) => offence.author === author);
   if (known.some((offence) => equalBytes(offence.parent, parent))) {
-    return violation('TX_DUPLICATE', `two blocks of member ${author} on this parent are on record`);
+    return violation('TX_DUPLICATE', `two blocks of ${accountName(author)} on this parent are on record`);
   }
 
   return known.length < MAX_OFFENCES_PER_MINER
     ? null
-    : violation('EVIDENCE_ENOUGH', `${known.length} offences of member ${author} are on record`);
+    : violation('EVIDENCE_ENOUGH', `${known.length} offences of ${accountName(author)} are on record`);
 }
 
 /** Evidence is two blocks by one author on one parent. Their signatures are checked with the transaction's. */

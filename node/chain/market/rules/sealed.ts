@@ -1,6 +1,8 @@
 /** Sealed orders: a commitment until shortly before the gate, then a reveal. Unrevealed orders forfeit a deposit. */
+
 import { ByteVectorType, ContainerType } from '@chainsafe/ssz';
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import { accountName } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
 import { Uint16, Uint32 } from '../../protocol/ssz-basic.ts';
 import { REVEAL_AUTHORS } from '../../protocol/state.ts';
@@ -67,7 +69,7 @@ function checkSealed(context: BlockContext, body: TransactionBody): Violation | 
   }
 
   if (context.state.sealed(step).some((held) => held.account === account && held.sequence === sequence)) {
-    return violation('TX_DUPLICATE', `order ${sequence} of member ${account} exists`);
+    return violation('TX_DUPLICATE', `order ${sequence} of ${accountName(account)} exists`);
   }
 
   // The deposit is forfeited if the order is never revealed.
@@ -87,7 +89,7 @@ function checkReveal(context: BlockContext, body: TransactionBody): Violation | 
 
   const position = findHidden(context, body);
   if (position < 0) {
-    return violation('REVEAL_UNKNOWN', `member ${account} has no sealed order ${sequence} to reveal`);
+    return violation('REVEAL_UNKNOWN', `${accountName(account)} has no sealed order ${sequence} to reveal`);
   }
 
   const { genesisRoot } = context;

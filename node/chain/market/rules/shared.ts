@@ -1,4 +1,5 @@
 /** Checks shared by the rules of market transactions. */
+import { accountName } from '../../protocol/accounts.ts';
 import { amountText, localeOf } from '../../protocol/locale.ts';
 import { STATUS } from '../../protocol/membership.ts';
 import { STEP_RING, type TransactionBody } from '../../protocol/types.ts';
@@ -54,13 +55,14 @@ export function checkWindow(
 
 /** Checks that the account is a member that has neither left nor been expelled. */
 export function checkMember(context: BlockContext, account: number): Violation | null {
-  if (account >= context.state.memberCount()) return violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`);
+  if (account >= context.state.memberCount())
+    return violation('TX_UNKNOWN_ACCOUNT', `no member ${accountName(account)}`);
 
   const { status } = context.state.member(account);
   if (status !== STATUS.active)
     return violation(
       'TX_EXPELLED',
-      `member ${account} ${status === STATUS.left ? 'has left' : 'was expelled'}`,
+      `${accountName(account)} ${status === STATUS.left ? 'has left' : 'was expelled'}`,
     );
 
   return null;
@@ -73,7 +75,7 @@ export function checkTrader(context: BlockContext, account: number, step: number
 
   const { suspendedUntilStep } = context.state.member(account);
   return suspendedUntilStep > step
-    ? violation('TX_SUSPENDED', `member ${account} is suspended until step ${suspendedUntilStep}`)
+    ? violation('TX_SUSPENDED', `${accountName(account)} is suspended until step ${suspendedUntilStep}`)
     : null;
 }
 
@@ -86,7 +88,10 @@ export function checkHeadroom(
   const { account, step, side, energyWh } = wanted;
   // With both sides open a member could trade with itself, and be rewarded for it.
   if ((side === BID ? use.sellWh : use.buyWh) > 0) {
-    return violation('ORDER_BOTH_SIDES', `member ${account} is on the other side of step ${step} already`);
+    return violation(
+      'ORDER_BOTH_SIDES',
+      `${accountName(account)} is on the other side of step ${step} already`,
+    );
   }
 
   const limitWh = connectionLimitWh(context.genesis, context.state.member(account).connectionW);

@@ -34,6 +34,15 @@ describe('the live text view', () => {
     expect(text).toMatch(/p-\d{4} > p-\d{4}/);
   });
 
+  it('shows the local share of the reports, and not that of the trades', () => {
+    const kpis = {
+      ...sample('community_getKpis'),
+      localShareBps: 9740,
+      figures: { meteredLocalShare: 0.971 },
+    };
+    expect(topLines(data({ kpis }), plain).join('\n')).toContain('local share 97.1 %');
+  });
+
   it('shows the current and next price, and the energy of the newest settled step', () => {
     const point = sample('price_getForecast').points[0]!;
     const forecast = [3, 4].map((step) => ({ ...point, step, priceMicroEurPerKwh: 100_000 * step }));

@@ -6,6 +6,7 @@ import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
+import { shareText } from '../../../platform/util/text.ts';
 import { describeFinality } from '../chain/finality.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
@@ -140,7 +141,8 @@ function describeHealth({ chain, health }: TopData, colors: Colors): string[] {
 
 function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const { chain, kpis, peers } = data;
-  const share = kpis.localShareBps === null ? '-' : `${(kpis.localShareBps / 100).toFixed(1)} %`;
+  const localShare = kpis.figures?.meteredLocalShare ?? null;
+  const share = localShare === null ? '-' : shareText(Number(localShare));
   const shared = kpis.outcome?.members ? `shared ${kwhText(kpis.outcome.sharedWh)} kWh  ` : '';
   const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
@@ -149,7 +151,7 @@ function headLines(data: TopData, colors: Colors, currency: string): string[] {
     `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  ${chain.ended ? 'ended' : `peers ${peers}`}`,
     ...describeHealth(data, colors),
     ...describeSaving(data, currency),
-    `between members ${share}  ${priceWords(data, currency)}`,
+    `local share ${share}  ${priceWords(data, currency)}`,
     `${shared}fund ${moneyText(kpis.balances.fundNanoEur)} ${currency}  residual ${sound ? residual : colors.red(residual)}`,
   ];
 }

@@ -109,6 +109,7 @@ it('takes any open step that can accept the order, counting contracts and waitin
 
   expect((await buy(node, { energyWh: 5001 })).step).toBe(0);
   expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe('ORDER_BOTH_SIDES');
+  expect((await node.fail('market_submitOrder', ORDER)).message).toContain('p-0003 is on the other side');
   expect((await node.fail('market_submitOrder', { ...ORDER, step: 0 })).data.reason).toBe('ORDER_ENERGY');
   expect((await buy(node, { energyWh: 999 })).step).toBe(0);
 });
