@@ -112,6 +112,10 @@ export const VALUE_OPTIONS: Readonly<Record<string, string>> = {
   'chain info': '--node',
   'chain mempool': '--node',
   'member status': '--node',
+  'meters list': '--node',
+  'mine start': '--node',
+  'mine stop': '--node',
+  'mine info': '--node',
   'market trades': '--member',
   'prosumer statement': '--member',
 };

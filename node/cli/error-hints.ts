@@ -1,8 +1,10 @@
 /** CLI hints that suggest the next command after an error. */
 import { Parser } from 'yargs/helpers';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { shellWord } from '../platform/util/shell-word.ts';
 import { commandWords } from './command-words.ts';
-import { printError, printNote } from './output.ts';
+import { printCommand, printError, printNote } from './output.ts';
+import { formatOptions, removeSelection, selectRegulator } from './selection.ts';
 
 /** Errors that may be about a testnet's node or port. */
 const ABOUT_NODES = /^(NODE_NONE|NODE_UNREACHABLE|RPC_TIMEOUT|\w*PORT_BUSY)$/;
@@ -35,6 +37,16 @@ function nextCommand(error: unknown, argv: readonly string[]): string | null {
   return next === undefined ? null : `Next: ${next}`;
 }
 
+/** Repeats a refused command for the regulator's node. False outside a testnet. */
+function printRedirection({ code, message }: WattmeshError, argv: readonly string[]): boolean {
+  const regulator = selectRegulator();
+  if (regulator === null) return false;
+
+  printError(new WattmeshError({ code, message, remedy: `this testnet's regulator is ${regulator.node}:` }));
+  printCommand(`wattmesh ${removeSelection(argv).map(shellWord).join(' ')}${formatOptions(regulator)}`);
+  return true;
+}
+
 /** Prints an error, and the command that helps. */
 export async function reportError(error: unknown, argv: readonly string[]): Promise<void> {
   if (error instanceof WattmeshError && ABOUT_NODES.test(error.code)) {
@@ -43,6 +55,9 @@ export async function reportError(error: unknown, argv: readonly string[]): Prom
     const restated = restateForTestnet(error, typeof dir === 'string' ? dir : undefined);
     if (restated !== null) return printError(restated);
   }
+
+  const isWrongNode = error instanceof WattmeshError && error.code === 'REGULATOR_KEY_MISSING';
+  if (isWrongNode && printRedirection(error, argv)) return;
 
   printError(error);
   const next = nextCommand(error, argv);

@@ -22,7 +22,10 @@ const NOT_FOUND = {
 function adviseOnMiss(query: string, { limits, asOf }: Found): string {
   if (/^\d{1,9}$/.test(query)) return [`The newest block has height ${asOf.height}.`, ...limits].join('\n');
   if (parseIdPrefix(query) === null) {
-    return `give a height, at least ${MIN_PREFIX_DIGITS} hex digits of an id, or a name from: wattmesh member list`;
+    return [
+      'Nodes do not know members by the names in a community file, which stay off the chain.',
+      `Give a height, at least ${MIN_PREFIX_DIGITS} hex digits of an id, or a name from: wattmesh member list`,
+    ].join('\n');
   }
 
   const causes = 'Check the id. A reorganisation may have removed it, and roots and keys are not searched.';
@@ -58,27 +61,22 @@ async function hasMatch(client: RpcClient, query: string): Promise<boolean> {
 }
 
 /**
- * Connects to a node that knows an id, and returns the options that select it. Unless the user chose a node, this may
- * be any node of the testnet, because `testnet status` prints the blocks of both sides of a split.
+ * Connects to a node that knows an id. Unless the user chose a node, this may be any node of the testnet,
+ * because `testnet status` prints the blocks of both sides of a split.
  */
-export async function connectToHolder(
-  options: NodeOptions,
-  query: string,
-): Promise<{ client: RpcClient; options: NodeOptions }> {
+export async function connectToHolder(options: NodeOptions, query: string): Promise<{ client: RpcClient }> {
   const { listOtherNodes } = await import('./target.ts');
   const target = await connectToNode(options);
-  const usual = { client: target.client, options };
   const others = parseIdPrefix(query) === null ? [] : listOtherNodes(options, target);
-  if (others.length === 0 || (await hasMatch(target.client, query))) return usual;
+  if (others.length === 0 || (await hasMatch(target.client, query))) return target;
 
   // A node that is down has nothing to add.
   const answers = await Promise.allSettled(others.map(({ client }) => hasMatch(client, query)));
   const holder = others[answers.findIndex((answer) => answer.status === 'fulfilled' && answer.value)];
-  if (holder === undefined) return usual;
+  if (holder === undefined) return target;
 
   printNote(`note: not every node has this; the answer is from ${holder.name}`);
-  const chosen = { ...options, node: holder.name };
-  return { client: (await connectToNode(chosen)).client, options: chosen };
+  return connectToNode({ ...options, node: holder.name });
 }
 
 /** The whole id that `text` begins. A node of a release without the lookup gets the text as it is. */
@@ -97,10 +95,31 @@ export async function resolveId(client: RpcClient, kind: Kind, text: string): Pr
   return found === null ? text : requireOne(found, text, kind).id;
 }
 
+/** The whole id of the pending registration that begins with `prefix`. Throws ADMIT_UNKNOWN, ID_AMBIGUOUS. */
+export async function resolveRegistration(client: RpcClient, prefix: string): Promise<string> {
+  const { items } = await client.call('regulator_listRegistrations');
+  const ids = items.map(({ id }) => id).filter((id) => id.startsWith(prefix));
+  if (ids.length === 1) return ids[0]!;
+
+  if (ids.length === 0) {
+    throw new WattmeshError({
+      code: 'ADMIT_UNKNOWN',
+      message: `no pending registration matches "${prefix}"`,
+      remedy: 'a new one is listed once it is in a block: wattmesh regulator registrations',
+    });
+  }
+
+  throw new WattmeshError({
+    code: 'ID_AMBIGUOUS',
+    message: `several registrations match "${prefix}"`,
+    remedy: ['type more digits:', ...ids.map((id) => `  ${id}`)].join('\n'),
+  });
+}
+
 /** Calls `use` with the whole id. If the id is of another kind, the error names the command that shows it. */
 export async function withId<T>(
   client: RpcClient,
-  { kind, text, nodeFlags }: { kind: Kind; text: string; nodeFlags: string },
+  { kind, text }: { kind: Kind; text: string },
   use: (id: string) => Promise<T>,
 ): Promise<T> {
   try {
@@ -116,7 +135,7 @@ export async function withId<T>(
     throw new WattmeshError({
       code: NOT_FOUND[kind],
       message: `no ${kind} has this id, but one ${items[0]!.kind} does`,
-      remedy: `show it: wattmesh chain show ${text}${nodeFlags}`,
+      remedy: `show it: wattmesh chain show ${text}`,
     });
   }
 }

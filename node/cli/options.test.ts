@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkCount, checkSeed, repeatNodeOptions } from './options.ts';
+import { checkCount, checkSeed } from './options.ts';
 import { defaultDataDir } from './paths.ts';
 import { kwhOption, moneyOption } from './quantity-options.ts';
 
@@ -48,12 +48,6 @@ it('takes whole counts from their least value, and seeds of up to 18 digits', ()
 
   for (const seed of ['0', '9'.repeat(18)]) expect(checkSeed(seed)).toBe(seed);
   for (const seed of ['', '-1', '1.5', '1'.repeat(19)]) expect(() => checkSeed(seed)).toThrow('invalid seed');
-});
-
-it('repeats every option that selects a node', () => {
-  const given = { rpc: 'a', 'data-dir': 'b', dir: 'c d', node: 'e', timeout: 5, json: true };
-
-  expect(repeatNodeOptions(given)).toMatch(/^ --rpc a --data-dir b --dir ['"]c d['"] --node e$/);
 });
 
 it('keeps data in the home folder unless XDG_DATA_HOME is absolute', () => {

@@ -1,7 +1,6 @@
 /** Options that many commands share. */
 import type { Argv } from 'yargs';
 import { holdsUser } from '../platform/util/addresses.ts';
-import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { defaultDataDir } from './paths.ts';
 
@@ -55,8 +54,8 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
     .option('timeout', {
       type: 'number',
       default: 30,
-      describe: 'Request timeout in seconds',
-      coerce: (seconds: number) => Math.min(seconds, MAX_TIMEOUT_S),
+      describe: 'Request timeout in seconds (0: no limit)',
+      coerce: (seconds: number) => (seconds <= 0 ? MAX_TIMEOUT_S : Math.min(seconds, MAX_TIMEOUT_S)),
     })
     .option('json', JSON_OPTION) as unknown as Argv<T & NodeOptions>;
 }
@@ -68,13 +67,6 @@ export function withSigningOptions<T>(y: Argv<T>) {
     requiresArg: true,
     describe: 'Your own id for this write: repeating it within 7 days submits nothing',
   });
-}
-
-/** The options that selected a node, each after a space, for a suggested command that must reach the same node. */
-export function repeatNodeOptions(args: NodeOptions): string {
-  return (['rpc', 'data-dir', 'dir', 'node'] as const)
-    .map((name) => (args[name] === undefined ? '' : ` --${name} ${shellWord(args[name])}`))
-    .join('');
 }
 
 export interface TestnetOptions {

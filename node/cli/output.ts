@@ -3,18 +3,26 @@
 import { colorsOf, toPrintable } from '../outputs/reports/terminal/colors.ts';
 import { terminalWidth, wrapText } from '../outputs/reports/terminal/paragraph.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { addressCommands } from '../platform/util/printed-commands.ts';
+import { formatSelection } from './selection.ts';
 
 function writeWrapped(stream: NodeJS.WriteStream, text: string): void {
-  stream.write(wrapText(toPrintable(`${text}\n`), terminalWidth(stream)).join('\n'));
+  const addressed = addressCommands(text, formatSelection);
+  stream.write(wrapText(toPrintable(`${addressed}\n`), terminalWidth(stream)).join('\n'));
 }
 
-/** Prints text for people, wrapped on a terminal. */
+/** Prints text for people, wrapped on a terminal. The commands in it get the user's node or testnet. */
 export function printLine(text: string): void {
   writeWrapped(process.stdout, text);
 }
 
 export function printNote(text: string): void {
   writeWrapped(process.stderr, text);
+}
+
+/** Prints a complete command as a note, on a line of its own. */
+export function printCommand(command: string): void {
+  process.stderr.write(toPrintable(`  ${command}\n`));
 }
 
 /** Prints data or code, whose lines must stay as they are. */

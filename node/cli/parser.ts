@@ -9,6 +9,7 @@ import { COMMANDS, loadDeclarations } from './command-groups.ts';
 import { groupCommands } from './command-help.ts';
 import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { printLine } from './output.ts';
+import { recordSelection } from './selection.ts';
 import { recordTypedWords } from './typed-flags.ts';
 import { findMeantOption, rejectOtherMeaning, rejectUnknownCommand } from './unknown-command.ts';
 
@@ -145,6 +146,8 @@ async function explainMistake(message: string, words: readonly string[]): Promis
 
 /** Runs the command that `argv` names, or prints its help. */
 export async function runCommandLine(argv: readonly string[]): Promise<void> {
+  await recordSelection(argv);
+
   const [first = ''] = argv;
   if (first === 'version') return printLine(VERSION);
   if (first === 'help') return printHelp(listWords(argv));

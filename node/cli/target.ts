@@ -20,6 +20,7 @@ import { usageError } from '../platform/util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printNote } from './output.ts';
 import { defaultDataDir } from './paths.ts';
+import { recordTarget } from './selection.ts';
 
 /** A node that may or may not be reachable. */
 interface Candidate {
@@ -170,6 +171,8 @@ async function choose(options: NodeOptions): Promise<Candidate> {
  */
 export async function findNode(options: NodeOptions): Promise<Target> {
   const candidate = await choose(options);
+  await recordTarget(candidate.dataDir, options.node);
+
   const token = candidate.dataDir === null ? null : readToken(candidate.dataDir);
   const client = clientOf({ url: candidate.url, token, timeoutMs: Math.round(options.timeout * 1000) });
   return { ...candidate, client };

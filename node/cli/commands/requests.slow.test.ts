@@ -20,7 +20,7 @@ it.each([
   ['audit list', 'audit_list', { limit: 20 }],
   ['audit list --to 0 --limit 5', 'audit_list', { toStep: 0, limit: 5 }],
   ['audit verify', 'audit_verify', { steps: 168 }],
-  ['audit verify --from 0 --to 9 --steps 4', 'audit_verify', { fromStep: 0, toStep: 9, steps: 4 }],
+  ['audit verify --from 0 --to 3 --steps 4', 'audit_verify', { fromStep: 0, toStep: 3, steps: 4 }],
   ['chain info', 'chain_getInfo', {}],
   ['chain block', 'chain_getBlock', { height: 'latest', transactions: 'ids' }],
   ['chain block 0 --full', 'chain_getBlock', { height: 0, transactions: 'full' }],
@@ -38,7 +38,7 @@ it.each([
   ['chain checkpoint', 'chain_getCheckpoint', {}],
   ['chain checkpoint --height 6400', 'chain_getCheckpoint', { height: 6400 }],
   ['community kpis', 'community_getKpis', {}],
-  ['community kpis --from-step 2 --to-step 5', 'community_getKpis', { fromStep: 2, toStep: 5 }],
+  ['community kpis --from-step 1 --to-step 2', 'community_getKpis', { fromStep: 1, toStep: 2 }],
   ['community kpis --to-step 0', 'community_getKpis', { toStep: 0 }],
   ['market step', 'market_getStep', {}],
   ['market step 0', 'market_getStep', { step: 0 }],
@@ -179,6 +179,7 @@ it.each([
   ['mine info', 30_000],
   ['mine info --timeout 1.001', 1001],
   ['mine info --timeout 99999999', 2_147_483_000],
+  ['mine info --timeout 0', 2_147_483_000],
   ['chain verify', 604_800_000],
   ['chain verify --timeout 299', 300_000],
   ['chain verify --timeout 301', 301_000],
@@ -196,7 +197,7 @@ it.each([
 });
 
 it.each([
-  ['chain block 9', 'BLOCK_NOT_FOUND', 'Next: wattmesh chain info'],
+  ['chain block 9', 'BLOCK_NOT_FOUND', "Next: wattmesh chain info --rpc 'http://node.invalid'"],
   ['chain block 9', 'RPC_INVALID_PARAMS', 'Next: wattmesh chain block --help'],
   ['rpc chain_getBlock', 'RPC_INVALID_PARAMS', undefined],
 ])('%s follows %s with the hint %s', async (typed, reason, hint) => {

@@ -3,8 +3,10 @@ import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import { LIMIT_OPTION, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printJson, printNote, printResult } from '../../output.ts';
 import { CHECKPOINT_OPTION } from '../proof/options.ts';
@@ -39,6 +41,9 @@ function listCommand(y: Argv): Argv {
         ),
         ...(page.nextToStep === null ? [] : [`more: --to ${page.nextToStep}`]),
       ]);
+
+      const steps = page.items.map(({ issuedStep }) => issuedStep);
+      noteCoveredSteps({ toStep: args.to }, { fromStep: steps.at(-1), toStep: steps[0] });
     },
   );
 }
@@ -92,6 +97,8 @@ function verifyCommand(y: Argv): Argv {
         ]),
         ...result.failures.flatMap(failureLines),
       ]);
+      noteCoveredSteps({ fromStep: args.from, toStep: args.to }, result);
+
       if (result.ok) return;
       const { receipt, blockHeight } = result.failures[0]!;
       throw new WattmeshError({
@@ -128,7 +135,7 @@ function exportCommand(y: Argv): Argv {
       if (args.out === undefined) return;
       if (args.json) printJson({ ...result, file: args.out, bytes: bundle.length });
       printNote(
-        `${result.predictions} predictions after step ${result.issuedStep} written to ${args.out}; check it with: wattmesh audit verify ${args.out}`,
+        `${result.predictions} predictions after step ${result.issuedStep} written to ${args.out}; check it with: wattmesh audit verify ${shellWord(args.out)}`,
       );
     },
   );

@@ -11,7 +11,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { connectToHolder, withId } from '../../lookup.ts';
-import { LIMIT_OPTION, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { loadFormats } from './transactions.ts';
 
@@ -54,6 +54,7 @@ export async function describeBlock(client: RpcClient, block: Block): Promise<st
       ['author', formats.name(block.author)],
       ['time', timeText(block.timestampMs)],
       ['target', block.targetHex],
+      ['nonce', block.nonce],
       ['state root', block.stateRoot],
       ['transactions', block.transactions.length],
       ['confirmations', `${block.confirmations}${block.final ? ', final' : ''}`],
@@ -95,7 +96,7 @@ export function blockCommand(y: Argv): Argv {
 
       const block = isHeight
         ? await read(args.id)
-        : await withId(client, { kind: 'block', text: args.id, nodeFlags: repeatNodeOptions(args) }, read);
+        : await withId(client, { kind: 'block', text: args.id }, read);
 
       const lines = await describeBlock(client, block);
       printResult(args.json, block, () => lines);

@@ -60,6 +60,7 @@ it('prints a block with all its transactions and trades', async () => {
     'author n03 (p-0002)',
     'time 1970-01-01 00:00:01Z',
     'target dd',
+    `nonce ${'7'.padStart(64, '0')}`,
     'state root bb',
     'transactions 1',
     'confirmations 13, final',

@@ -53,7 +53,9 @@ it.each([80, 400])('shows every id and name that is printed in %i columns', asyn
   let printed = '';
   for (const typed of READ_COMMANDS) printed += await read(typed);
   const ids = new Set(
-    printed.replace(/^(target|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g),
+    printed
+      .replace(/^(target|nonce|state root)\s+\w+/gm, '')
+      .match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g),
   );
 
   const kinds = new Set();
@@ -109,6 +111,7 @@ it('leads from "chain tx" with the id of a trade to that trade', async () => {
 
 it.each([
   ['46', 'newest block has height 45'],
+  ['Roof', 'names in a community file'],
   ['p-0004', 'wattmesh member list'],
   ['abc', 'at least 4 hex digits'],
   ['f'.repeat(64), 'Check the id'],

@@ -5,7 +5,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
-import { type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { describeBlock } from './blocks.ts';
 import { loadFormats, timelineLines } from './transactions.ts';
@@ -44,7 +44,7 @@ function actionLines({ id, blockHeight, action }: Match, formats: TimelineFormat
   ]);
 }
 
-function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats, args: NodeOptions): string[] {
+function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats): string[] {
   const fields = fieldLines([
     ['member', formats.name(member.id)],
     ['status', `${member.status}${member.miner ? ', miner' : ''}`],
@@ -56,11 +56,7 @@ function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats, a
     ['meter', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
   ]);
 
-  return [
-    ...fields,
-    '',
-    `Its bill: wattmesh prosumer statement --member ${member.id}${repeatNodeOptions(args)}`,
-  ];
+  return [...fields, '', `Its bill: wattmesh prosumer statement --member ${member.id}`];
 }
 
 async function printMatch(client: RpcClient, match: Match, args: NodeOptions): Promise<void> {
@@ -76,11 +72,11 @@ async function printMatch(client: RpcClient, match: Match, args: NodeOptions): P
     }
     case 'transaction': {
       const timeline = await client.call('tx_getTimeline', { id });
-      return print(timeline, timelineLines(timeline, formats, args));
+      return print(timeline, timelineLines(timeline, formats));
     }
     case 'member': {
       const member = await client.call('prosumer_get', { id });
-      return print(member, memberLines(member, formats, args));
+      return print(member, memberLines(member, formats));
     }
     case 'trade':
       return print(match.trade, tradeLines(match.trade!, formats));
@@ -128,10 +124,10 @@ export function showCommand(y: Argv): Argv {
         .example('$0 chain show 7b02ce41', 'Show whatever has an ID that begins like this'),
     async (args) => {
       const { query } = args;
-      const { client, options } = await connectToHolder(args, query);
+      const { client } = await connectToHolder(args, query);
       if (SYSTEM_BALANCES.has(query)) return printSystemAccount(client, query, args);
 
-      await printMatch(client, requireOne(await client.call('chain_search', { query }), query), options);
+      await printMatch(client, requireOne(await client.call('chain_search', { query }), query), args);
     },
   );
 }

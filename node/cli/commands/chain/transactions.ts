@@ -14,7 +14,7 @@ import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { withId } from '../../lookup.ts';
-import { LIMIT_OPTION, type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 const MARKS = { done: '[x]', waiting: '[ ]', failed: '[!]' } as const;
@@ -31,11 +31,7 @@ export async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
   };
 }
 
-export function timelineLines(
-  timeline: Result<'tx_getTimeline'>,
-  formats: TimelineFormats,
-  args: NodeOptions,
-): string[] {
+export function timelineLines(timeline: Result<'tx_getTimeline'>, formats: TimelineFormats): string[] {
   const { id, status, transaction, trade } = timeline;
   const what =
     transaction &&
@@ -62,7 +58,7 @@ export function timelineLines(
 
   const { account, step } = transaction;
   const range = `--member ${account} --from-step ${step} --to-step ${step}`;
-  return [...lines, '', `The step's bill: wattmesh prosumer statement ${range}${repeatNodeOptions(args)}`];
+  return [...lines, '', `The step's bill: wattmesh prosumer statement ${range}`];
 }
 
 export function txCommand(y: Argv): Argv {
@@ -79,10 +75,10 @@ export function txCommand(y: Argv): Argv {
         .example('$0 chain tx 7b02ce41…', 'Follow an order ("market order" prints the ID)'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const wanted = { kind: 'transaction', text: args.id, nodeFlags: repeatNodeOptions(args) } as const;
+      const wanted = { kind: 'transaction', text: args.id } as const;
       const timeline = await withId(client, wanted, (id) => client.call('tx_getTimeline', { id }));
       const formats = await loadFormats(client);
-      printResult(args.json, timeline, () => timelineLines(timeline, formats, args));
+      printResult(args.json, timeline, () => timelineLines(timeline, formats));
     },
   );
 }

@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
@@ -130,6 +131,7 @@ function kpisCommand(y: Argv): Argv {
       const { describeKpis } = await import('./kpis.ts');
       const lines = args.json ? [] : await describeKpis(client, kpis);
       printResult(args.json, kpis, () => lines);
+      noteCoveredSteps(args, { fromStep: kpis.fromStep, toStep: kpis.fromStep + kpis.settledSteps - 1 });
     },
   );
 }

@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import { heightOption } from '../../height-option.ts';
 import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -27,6 +28,7 @@ function csvCommand(y: Argv): Argv {
 
       if (result.fromStep > 0)
         printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);
+      if (args.steps !== undefined) noteCoveredSteps({ toStep: args.steps - 1 }, result);
       if (!result.complete)
         printNote('warning: this node lacks the receipts of some blocks; rows are missing');
       printResult(args.json, result, () => result.files);

@@ -32,9 +32,6 @@ interface RequestArgs extends FolderArgs {
   passwordFile: string | undefined;
 }
 
-const folderOption = ({ dataDir }: FolderArgs): string =>
-  dataDir === undefined ? '' : ` --data-dir ${shellWord(dataDir)}`;
-
 function printFileWarnings(community: string): void {
   const { file, rowNotes } = readCommunityFile(community);
   for (const warning of [...listModelWarnings(rowNotes), ...unusedKeyWarnings(file, 'founding')])
@@ -76,7 +73,7 @@ export async function request(args: RequestArgs): Promise<void> {
     ]),
     '',
     `Send ${result.request} to the founder who runs "wattmesh genesis build". When the founding file arrives:`,
-    `  wattmesh genesis accept founding.json${folderOption(args)}`,
+    '  wattmesh genesis accept founding.json',
   ]);
 }
 
@@ -106,7 +103,7 @@ export function accept(args: Omit<AcceptOptions, 'dataDir'> & FolderArgs): void 
     args.hash === undefined
       ? 'Compare the hash with the other founders. If it matches:'
       : 'The hash matches. Next:',
-    `  wattmesh start${folderOption(args)}`,
+    '  wattmesh start',
     'Connect your meter before billing starts (docs/guides/meters.md).',
   ];
   printResult(args.json, { ...summary, dataDir, member: id, outcome }, () => [

@@ -10,6 +10,7 @@ import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
+import { noteFutureStep } from '../../covered-steps.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { cancelCommand, orderCommand, ordersCommand } from './orders.ts';
@@ -85,6 +86,7 @@ function bookCommand(y: Argv): Argv {
           [...rows('sell', [...book.asks].reverse()), ...rows('buy', book.bids)],
         ),
       ]);
+      if (book.asks.length + book.bids.length === 0) await noteFutureStep(client, args.step);
     },
   );
 }
@@ -125,6 +127,7 @@ function tradesCommand(y: Argv): Argv {
         ),
         ...(page.nextCursor === null ? [] : [`more: --cursor ${page.nextCursor}`]),
       ]);
+      if (page.items.length === 0) await noteFutureStep(client, step);
     },
   );
 }

@@ -10,13 +10,13 @@ import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
+import { noteFutureStep } from '../../covered-steps.ts';
 import { resolveId } from '../../lookup.ts';
 import {
   type ArgumentsOf,
   checkCount,
   LIMIT_OPTION,
   type NodeOptions,
-  repeatNodeOptions,
   withNodeOptions,
   withSigningOptions,
 } from '../../options.ts';
@@ -128,7 +128,7 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   const printLoss = (): void => {
     if (loss === null) return;
     printWarning(loss.text);
-    printNote(`To withdraw it: wattmesh market cancel ${id}${repeatNodeOptions(args)}`);
+    printNote(`To withdraw it: wattmesh market cancel ${id}`);
   };
 
   // After the wait it may be too late to cancel.
@@ -139,7 +139,7 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   printResult(args.json, result, () => [
     `${displayName(homes, result.account)} ${side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${unit} in step ${result.step}: ${result.status}${mined ? ` in block ${mined.blockHeight}` : ''}`,
     `transaction ${id}`,
-    `Follow it: wattmesh chain tx ${id}${repeatNodeOptions(args)}`,
+    `Follow it: wattmesh chain tx ${id}`,
   ]);
   printLoss();
 }
@@ -168,7 +168,7 @@ async function requireSupport<T>(answer: Promise<T>, action: string): Promise<T>
   });
 }
 
-function formatOrders({ items }: Result<'market_listOrders'>, args: NodeOptions): string[] {
+function formatOrders({ items }: Result<'market_listOrders'>): string[] {
   const formatEnergy = (energyWh: number | null): string => (energyWh === null ? '-' : kwhText(energyWh));
   const rows = items.map((order) => [
     order.id,
@@ -184,9 +184,7 @@ function formatOrders({ items }: Result<'market_listOrders'>, args: NodeOptions)
   return [
     ...tableLines(['~ORDER', '>STEP', 'SIDE', '>kWh', '>LIMIT', 'STATE', '>FILLED', '>PRICE'], rows),
     ...items.flatMap(({ id, note }) => (note === null ? [] : [`${id.slice(0, 12)}: ${note}`])),
-    ...(items.some(({ canCancel }) => canCancel)
-      ? [`To withdraw one: wattmesh market cancel ORDER${repeatNodeOptions(args)}`]
-      : []),
+    ...(items.some(({ canCancel }) => canCancel) ? ['To withdraw one: wattmesh market cancel ORDER'] : []),
   ];
 }
 
@@ -213,8 +211,9 @@ export function ordersCommand(y: Argv): Argv {
       printResult(args.json, orders, () =>
         orders.items.length === 0
           ? [`${name} has no ${step === undefined ? 'recent orders' : `orders in step ${step}`}`]
-          : [`orders of ${name}, with prices in ${currency}/kWh`, ...formatOrders(orders, args)],
+          : [`orders of ${name}, with prices in ${currency}/kWh`, ...formatOrders(orders)],
       );
+      if (orders.items.length === 0) await noteFutureStep(client, step);
     },
   );
 }
@@ -241,7 +240,7 @@ export function cancelCommand(y: Argv): Argv {
           ? [
               `${order}: cancel requested`,
               'The order stands until a block includes the cancel.',
-              `Check it: wattmesh market orders${repeatNodeOptions(args)}`,
+              'Check it: wattmesh market orders',
             ]
           : [`${order}: cancelled`],
       );

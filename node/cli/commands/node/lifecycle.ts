@@ -68,6 +68,7 @@ function withInitOptions<T>(y: Argv<T>) {
 async function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }: Joined): Promise<string[]> {
   const { readTerms, termsLines } = await import('../member/terms.ts');
   const place = [home.latitudeMicroDeg, home.longitudeMicroDeg].map((deg) => (deg / 1_000_000).toFixed(2));
+  // Also the default folder is named, because a running testnet would outrank it.
   const here = `--data-dir ${shellWord(dataDir)}`;
   const start = `  wattmesh start ${here}`;
   const register = `  wattmesh member register ${here}`;
@@ -133,7 +134,7 @@ export function initCommand(y: Argv): Argv {
       const result = await initNode({ preset, ...place });
       await printCreated(args.json, result, [
         `Initialised a node with preset ${preset} in ${dataDir}.`,
-        `Start it: wattmesh start${args.dataDir === undefined ? '' : ` --data-dir ${shellWord(args.dataDir)}`}`,
+        'Start it: wattmesh start',
       ]);
     },
   );

@@ -7,6 +7,7 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { bpsText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -136,6 +137,7 @@ function historyCommand(y: Argv): Argv {
         ),
         ...(page.nextToStep === null ? [] : [`more: --to ${page.nextToStep}`]),
       ]);
+      noteCoveredSteps(to, { fromStep: page.items.at(-1)?.step, toStep: page.items[0]?.step });
     },
   );
 }

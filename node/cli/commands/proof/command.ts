@@ -5,6 +5,7 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
@@ -38,7 +39,8 @@ function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
 async function reportExport(lines: string[], rows: Result<'chain_getProof'>[], out?: string): Promise<void> {
   const { missingFinalityLines } = await import('../../../outputs/proofs/finality-notes.ts');
   for (const line of [...lines, ...missingFinalityLines(rows)]) printNote(line);
-  if (out !== undefined) printNote(`written to ${out}; check it with: wattmesh proof verify ${out}`);
+  if (out !== undefined)
+    printNote(`written to ${out}; check it with: wattmesh proof verify ${shellWord(out)}`);
 }
 
 type Subject = ParamsInput<'chain_getProof'>;

@@ -4,9 +4,11 @@ import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { stripColors } from '../../../outputs/reports/terminal/paragraph.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import { OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
@@ -38,6 +40,11 @@ async function textOf(statement: Statement, format: (typeof FORMATS)[number]): P
   const { statementCsv, statementLines } = await import('../../../outputs/reports/statement/text.ts');
   if (format === 'csv') return statementCsv(statement);
   return stripColors(`${statementLines(statement, Number.POSITIVE_INFINITY).join('\n')}\n`);
+}
+
+/** A statement repeats the range that was asked for, even where the chain ends earlier. */
+function findLastStep({ lines, readings }: Statement): number {
+  return [...lines, ...readings].reduce((last, { step }) => Math.max(last, step), -1);
 }
 
 async function printStatement(statement: Statement): Promise<void> {
@@ -86,14 +93,19 @@ function statementCommand(y: Argv): Argv {
         const { statementProofs } = await import('../../../outputs/reports/statement/proofs.ts');
         const { text, count, notes } = await statementProofs(client, statement);
         writeText(args.proofs, text);
-        printNote(`${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${args.proofs}`);
+        printNote(
+          `${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${shellWord(args.proofs)}`,
+        );
         for (const note of notes) printNote(note);
       }
 
-      const named = addDisplayNames(statement, await listHomeNames(client));
       const format = args.json ? 'json' : args.format;
+      const covered = { ...statement, toStep: findLastStep(statement) };
+      const isRetitled = format !== 'json' && toStep !== undefined && covered.toStep >= 0;
+      const named = addDisplayNames(isRetitled ? covered : statement, await listHomeNames(client));
       if (format === 'text' && args.out === undefined) await printStatement(named);
       else writeText(args.out, await textOf(named, format));
+      noteCoveredSteps(args, covered);
 
       if (statement.residualNanoEur === '0') return;
       throw new WattmeshError({

@@ -4,6 +4,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
+import { noteFutureStep } from '../../covered-steps.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -83,6 +84,7 @@ export function decisionsCommand(y: Argv): Argv {
       const result = await client.call('prosumer_getDecisions', wanted);
       const { currency } = await nodeLocale(client);
       printResult(args.json, result, () => linesOf(result, currency));
+      if (result.steps.length + result.negotiations.length === 0) await noteFutureStep(client, step);
     },
   );
 }

@@ -8,6 +8,7 @@ import { kwhText, moneyText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { noteCoveredSteps } from '../../covered-steps.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
@@ -167,4 +168,5 @@ export async function simulatePolicy(args: SimulatePolicyArguments): Promise<voi
         asked,
       );
   printResult(args.json, answer, () => linesOf(answer));
+  noteCoveredSteps(asked, answer);
 }

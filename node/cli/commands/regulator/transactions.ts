@@ -1,6 +1,7 @@
 /** `wattmesh regulator admit|suspend|lift|expel|rotate-key|set-policy|cosign`. */
 import { existsSync } from 'node:fs';
 import type { Argv } from 'yargs';
+import { ID_DIGITS, parseIdPrefix } from '../../../daemon/rpc/block-names.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../../daemon/rpc/schema/regulator.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
@@ -8,9 +9,11 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/file
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
+import { resolveRegistration } from '../../lookup.ts';
 import { type NodeOptions, withNodeOptions, withSigningOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
+import { findRepeat } from './repeats.ts';
 
 type Proposal = ParamsInput<'regulator_propose'>['action'];
 type PolicyChange = Extract<Proposal, { kind: 'policy' }>['change'];
@@ -96,6 +99,28 @@ export async function propose(args: DecreeOptions, action: Proposal): Promise<vo
   await printDecree(args, await client.call('regulator_propose', { action, after, inputHash, requestId }));
 }
 
+/** `registration` is an id or its first digits. The node judges any other text. */
+async function admit(
+  args: DecreeOptions,
+  registration: string,
+  creditLimitNanoEur: string | undefined,
+): Promise<void> {
+  const action = { kind: 'admit', registration, creditLimitNanoEur } as const;
+  const prefix = parseIdPrefix(registration);
+  if (prefix === null || prefix.length === ID_DIGITS) return propose(args, action);
+
+  // Once admitted, the registration is no longer listed.
+  const { client } = await connectToNode(args);
+  const inputs = { values: ['admit', prefix, creditLimitNanoEur], paths: [args.after] };
+  const { answer, inputHash } = await findRepeat(client, args.requestId, inputs);
+  if (answer !== null) return printDecree(args, answer);
+
+  await propose(
+    { ...args, inputHash },
+    { ...action, registration: await resolveRegistration(client, prefix) },
+  );
+}
+
 function admitCommand(y: Argv): Argv {
   return y.command(
     'admit <registration>',
@@ -105,12 +130,11 @@ function admitCommand(y: Argv): Argv {
         .positional('registration', {
           type: 'string',
           demandOption: true,
-          describe: 'Registration ID from "wattmesh regulator registrations"',
+          describe: 'Registration ID from "wattmesh regulator registrations", or its first digits',
         })
         .option('credit-limit', moneyOption('credit-limit', 'Credit limit to grant (default: as requested)'))
         .example('$0 regulator admit 3f2a...', 'Metering starts at the next step'),
-    ({ registration, creditLimit, ...args }) =>
-      propose(args, { kind: 'admit', registration, creditLimitNanoEur: creditLimit }),
+    (args) => admit(args, args.registration, args.creditLimit),
   );
 }
 

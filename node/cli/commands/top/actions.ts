@@ -4,9 +4,11 @@ import { createScreen } from '../../../../testnet/launcher/view.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { terminalWidth } from '../../../outputs/reports/terminal/paragraph.ts';
+import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { listHomeNames, nodeLocale } from '../../connect.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';
+import { formatSelection } from '../../selection.ts';
 import { findNode } from '../../target.ts';
 import { listenForQuit } from './keys.ts';
 import { type TopData, topLines } from './view.ts';
@@ -86,7 +88,7 @@ export async function top(args: TopOptions & Parameters<typeof findNode>[0]): Pr
 
     try {
       while (!signal.aborted) {
-        screen.draw(await render());
+        screen.draw((await render()).map((line) => addressCommands(line, formatSelection)));
         await delay(1000 * args.interval, undefined, { signal }).catch(() => undefined);
       }
     } finally {
