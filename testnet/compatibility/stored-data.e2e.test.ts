@@ -8,14 +8,14 @@ import { findDifferences, listVersionsWith } from './testing/replay.ts';
 vi.setConfig({ maxConcurrency: 2 });
 beforeAll(build);
 
-const withOutbox = listVersionsWith('outbox');
-
 it.concurrent("opens the chain and the closed month of a founded community's bookkeeper", async () => {
   expect(await findDifferences(FOUNDED, { probes: ['bookkeeper'] })).toEqual([]);
 });
 
 it.concurrent.each(testnetVersions())('opens the miner and the light node of %s', async (version) => {
-  const probes = [...(withOutbox.includes(version) ? ['outbox'] : []), 'miner', 'light'];
+  const probes = ['outbox', 'requests', 'miner', 'light'].filter((probe) =>
+    listVersionsWith(probe).includes(version),
+  );
   expect(await findDifferences(version, { probes })).toEqual([]);
 });
 

@@ -17,6 +17,14 @@ export const JOINED = { dir: 'joined', member: 'p-0002' };
 export const BACKED_UP = { dir: 'encrypted', member: 'p-0001' };
 export const GENESIS = `${MINER.dir}/genesis.json`;
 export const PASSWORD_FILE = 'password.txt';
+/** From release 0.6.0: a storm's plan, and an order that the miner and the light node each accepted. */
+export const STORM_PLAN = 'storm-plan.json';
+export const REQUESTED_ORDER = {
+  side: 'buy',
+  energyWh: 100,
+  limitMicroEurPerKwh: 150_000,
+  requestId: 'fixture-order',
+} as const;
 
 /** The fixture of a founded community. */
 export const FOUNDED = 'founded';

@@ -2,6 +2,7 @@
  * Uses a fixture as its owner would. The recorder runs these probes with the release, the test with the current
  * build.
  */
+import { rejects } from 'node:assert';
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +14,16 @@ import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { until } from '../../../node/platform/util/testing/until.ts';
 import type { Daemon } from '../../testing/daemon.ts';
 import { fieldPaths, type Names } from './compare.ts';
-import { BACKED_UP, GENESIS, JOINED, LIGHT, MINER, PASSWORD_FILE } from './fixture.ts';
+import {
+  BACKED_UP,
+  GENESIS,
+  JOINED,
+  LIGHT,
+  MINER,
+  PASSWORD_FILE,
+  REQUESTED_ORDER,
+  STORM_PLAN,
+} from './fixture.ts';
 import type { Program } from './program.ts';
 
 export interface Answers {
@@ -166,6 +176,36 @@ async function outbox(program: Program): Promise<Answers> {
   };
 }
 
+/** Repeats the stored request on both nodes, which must give their first answers. */
+async function requests(program: Program): Promise<Answers> {
+  const repeat = async ({ call }: Daemon) => {
+    const changed = { ...REQUESTED_ORDER, energyWh: 1 };
+    await rejects(call('market_submitOrder', changed), { code: 'REQUEST_ID_CONFLICT' });
+
+    return call('market_submitOrder', REQUESTED_ORDER);
+  };
+
+  return {
+    values: {
+      miner: await program.withNode(MINER.dir, [], repeat),
+      light: await program.withNode(LIGHT.dir, [], repeat),
+    },
+  };
+}
+
+/** Runs the stored plan, which must pass, with the same actions on nodes with the same roles. */
+async function storm(program: Program): Promise<Answers> {
+  await program.run(`testnet chaos storm --plan ${STORM_PLAN} --dir storm`);
+
+  const nodes: { name: string; roles: string[] }[] = JSON.parse(program.read('storm/manifest.json')).nodes;
+  return {
+    values: {
+      roles: Object.fromEntries(nodes.map(({ name, roles }) => [name, roles])),
+      actions: JSON.parse(program.read('storm/plan.json')).actions,
+    },
+  };
+}
+
 /** Every stored reading, as `data export` gives it. */
 async function readings(program: Program): Promise<Answers> {
   const values: Record<string, unknown> = {};
@@ -306,6 +346,8 @@ export const PROBES = {
   miner,
   light,
   outbox,
+  requests,
+  storm,
   joined,
   readings,
   keys,

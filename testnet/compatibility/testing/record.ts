@@ -25,6 +25,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { zipSync } from 'fflate';
+import { until } from '../../../node/platform/util/testing/until.ts';
 import type { Daemon } from '../../testing/daemon.ts';
 import { withoutProse } from './compare.ts';
 import {
@@ -37,8 +38,10 @@ import {
   MINER,
   NEWCOMER,
   PASSWORD_FILE,
+  REQUESTED_ORDER,
   type Release,
   readRecorded,
+  STORM_PLAN,
   SURFACE,
   unpackFixture,
 } from './fixture.ts';
@@ -50,6 +53,7 @@ import { listBreaks, readSurface } from './surface.ts';
 
 /** Long enough to finalise block 128, the first checkpoint that contains an archive segment. */
 const TESTNET_COMMAND = 'testnet run --preset demo --seed 42 --prosumers 2 --steps 15';
+const STORM_COMMAND = 'testnet chaos storm --seed 7 --miners 3 --prosumers 1 --single-process --minutes 0.5';
 /** Logs and process state. LevelDB's numbered `.log` files are data. */
 const TRANSIENT =
   /(^|\/)([a-z]+\d*\.log|LOG(\.old)?|LOCK|token|(running|process)\.json)$|^(state|data|bin)\/|\.out$/;
@@ -61,7 +65,10 @@ function isKept(path: string): boolean {
   return !DATABASE.test(path) || KEPT_DATABASES.some((prefix) => path.startsWith(prefix));
 }
 
-/** Adds a waiting order to both outboxes, and a refused one to the light node's. Nobody mines meanwhile. */
+/**
+ * Adds a waiting order with a request id to both outboxes, and a refused one to the light node's. Nobody mines
+ * meanwhile.
+ */
 async function writeOutboxes(program: Program): Promise<void> {
   const path = (dir: string) => join(program.folder, dir);
   const order = ({ call }: Daemon, energyWh: number) =>
@@ -78,7 +85,7 @@ async function writeOutboxes(program: Program): Promise<void> {
       await order(node, 200);
     });
     await follow(program, miner, light, async (node) => {
-      await order(node, 100);
+      await node.call('market_submitOrder', REQUESTED_ORDER);
       await rejects(order(node, 300), { code: 'TX_DUPLICATE' });
     });
   });
@@ -88,7 +95,26 @@ async function writeOutboxes(program: Program): Promise<void> {
   renameSync(path(`${light.dir}/outbox`), path(`${LIGHT.dir}/outbox`));
   for (const { dir } of [source, twin, light]) rmSync(path(dir), { recursive: true });
 
-  await program.withNode(MINER.dir, [], (node) => order(node, 200));
+  // A miner without a full peer is not in sync, and refuses the order.
+  const peer = copyAsNewPeer(program, 'net/nodes/n04');
+  await program.withNode(MINER.dir, [`p2p.allowedPeers=${peer.peerId}`], (miner) =>
+    program.withNode(
+      peer.dir,
+      [`p2p.seeds=${miner.address}`, `p2p.allowedPeers=${miner.peerId}`],
+      async () => {
+        await until('the miner to be ready', async () => (await fetch(new URL('/readyz', miner.url))).ok);
+        await miner.call('market_submitOrder', REQUESTED_ORDER);
+      },
+    ),
+  );
+  rmSync(path(peer.dir), { recursive: true });
+}
+
+async function writeStormPlan({ run, folder }: Program): Promise<void> {
+  await run(`${STORM_COMMAND} --dir storm`);
+
+  renameSync(join(folder, 'storm/plan.json'), join(folder, STORM_PLAN));
+  rmSync(join(folder, 'storm'), { recursive: true });
 }
 
 /**
@@ -191,6 +217,7 @@ async function recordFiles(folder: string): Promise<void> {
   await writeProofs(createProgram(checkout, folder, stoppedMs));
   await writeJoined(createProgram(checkout, folder, stoppedMs));
   await writeKeys(program);
+  await writeStormPlan(program);
   for (const name of ['rule-pay-as-bid.mjs', 'strategy-patient.mjs']) {
     cpSync(join(checkout, 'docs/examples', name), join(folder, name));
   }
