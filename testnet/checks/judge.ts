@@ -12,6 +12,7 @@ import { type Evidence, skipIfPruned } from './evidence.ts';
 import { auditGossip } from './gossip.ts';
 import { auditLosses, auditWrites, checkFinalHeights } from './history.ts';
 import { auditOrders } from './orders.ts';
+import { auditPauses } from './pauses.ts';
 import { auditReadings } from './readings.ts';
 import { checkRecords } from './records.ts';
 import { judgeVerification } from './verify.ts';
@@ -55,6 +56,7 @@ export function judgeEvidence(evidence: MarketEvidence): Check[] {
     judgeVerification(verification, stopped, evidence.failures),
     checkRecords(evidence, data),
     judge('what the agents decided to order reached a block', auditOrders),
+    judge('agents paused only for gaps in their readings', auditPauses),
     judge('every undisturbed home reported every step', auditReadings),
     judge("each home's total energy on the chain equals its meter's", auditTotals),
     judge("the feeder's meter agrees with the members' in most steps", auditFeeder),

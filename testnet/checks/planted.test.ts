@@ -13,6 +13,7 @@ const RECORDING = gunzipSync(readFileSync(new URL('testing/recording.json.gz', i
 const GENESIS_MS = JSON.parse(RECORDING).manifest.timeMs;
 
 const ORDERS = 'what the agents decided to order reached a block';
+const PAUSES = 'agents paused only for gaps in their readings';
 const READINGS = 'every undisturbed home reported every step';
 const TOTALS = "each home's total energy on the chain equals its meter's";
 const FEEDER = "the feeder's meter agrees with the members' in most steps";
@@ -51,6 +52,7 @@ const lost = [{ id: 'aa', ...place }];
 const dropOrders = set(({ data }) => data, { orders: [], trades: [] });
 const silenceFirst = set((seen) => linesOfN02(seen)[0], { substituted: true });
 const silence = set(linesOfN02, { substituted: true });
+const pause = (...pausedSteps) => set(({ nodes }) => nodes[1].activity, { pausedSteps });
 const expireReading = (step, receivedMs) => (seen) =>
   seen.nodes[2].expired.push({ id: 'aa', kind: 'reading', step, parties: ['p-0001'], receivedMs });
 const omit = expireReading(2);
@@ -148,6 +150,7 @@ const PLANTS = {
   'energy and money balance': set(({ verification }) => verification.ledger, { residualWh: 1 }),
   'the records of all nodes and homes are complete': ({ lines }) => lines.pop(),
   [ORDERS]: dropOrders,
+  [PAUSES]: pause(2),
   [READINGS]: silence,
   [TOTALS]: (seen) => linesOfN02(seen)[1].importWh++,
   [FEEDER]: set(({ data }) => data.feederChecks, { outside: true }),
@@ -465,6 +468,36 @@ it('skips the checks of the chain only if every full node has pruned it', () => 
   expect(checks.filter(({ ok }) => !ok)).toEqual([]);
   expect(get(WRITES)).toMatchObject({ status: 'skipped', detail: expect.stringContaining('pruned') });
   expect(judge(prune([0, 1, 2])).get(WRITES).status).toBe('inconclusive');
+});
+
+describe('a pause', () => {
+  /** Repeats n02's last line in step 4. */
+  function addStep(seen) {
+    seen.data.settlements.push({ ...linesOfN02(seen).at(-1), step: 4 });
+    seen.steps++;
+  }
+
+  it('fails without a gap, even in the first step or after a restart', () => {
+    const failed = withDetail('failed', 'n02 paused in step 0 without a gap');
+    expect(judge(pause(0)).get(PAUSES)).toMatchObject({ ...failed, nodes: ['n02'] });
+    expect(judge(pause(0), disturb(1, 'down')).get(PAUSES)).toMatchObject(failed);
+  });
+
+  it('may last for three exact steps after a gap, and no longer', () => {
+    expect(judge(silenceFirst, addStep, pause(1, 2, 3)).get(PAUSES).status).toBe('passed');
+    expect(judge(silenceFirst, addStep, pause(1, 2, 3, 4)).get(PAUSES)).toMatchObject(
+      withDetail('failed', 'n02 was still paused in step 4'),
+    );
+  });
+
+  it.each([
+    [1, 18, 'passed'],
+    [1, 12, 'failed'],
+    [2, 18, 'failed'],
+  ])('beside meter %i, which was %i s late for exact steps, has %s', (index, seconds, status) => {
+    const late = disturb(index, 'meter', { fromSeconds: 30, untilSeconds: 30 + seconds });
+    expect(judge(pause(2), late).get(PAUSES).status).toBe(status);
+  });
 });
 
 describe('evidence that could not be read', () => {

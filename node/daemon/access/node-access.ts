@@ -61,6 +61,8 @@ export interface NodeAccess {
   readonly bugs?: BugRecord;
   /** The member's newest reading transaction since the start. */
   readonly lastReading?: () => SubmittedReading | null;
+  /** Why the chain would not credit the member's trades now; null: it would. */
+  readonly findMeterFault?: () => string | null;
   /** Current problems of the oracle's price file. */
   readonly priceProblems?: () => readonly Warning[];
   /** Absent: this node runs no controller plug-in. */

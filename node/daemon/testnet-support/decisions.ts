@@ -1,6 +1,6 @@
 /** Records what a testnet's agent decided, negotiated and was refused, for the checks of its orders and negotiation. */
 import { listParties } from '../../chain/market/parties.ts';
-import { orderWindow } from '../../chain/market/windows.ts';
+import { orderWindow, stepAt } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../chain/protocol/codec.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
@@ -17,6 +17,7 @@ export function describeTalk({ step, kind, account }: Decision): Talk {
 
 export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecorder {
   let nextStep = 0;
+  let pausedStep: number | null = null;
 
   return {
     onTalks(decisions, openStep) {
@@ -36,6 +37,11 @@ export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecord
       const { fromMs, untilMs } = orderWindow(genesis, body.step);
       if (chainClock.wallMs() > untilMs + (untilMs - fromMs))
         journal.note({ event: 'refused', refusal: { kind, step: body.step, code: 'TX_EXPIRED' } });
+    },
+    onPaused() {
+      const step = Math.max(0, stepAt(genesis, chainClock.wallMs()));
+      if (step !== pausedStep) journal.note({ event: 'paused', step });
+      pausedStep = step;
     },
     onRefused: (refusal) => journal.note({ event: 'refused', refusal }),
   };

@@ -34,6 +34,8 @@ export type JournalEntry =
   | { event: 'heard'; gossip: HeardGossip }
   | ({ event: 'disturbed' } & Disturbance)
   | { event: 'decided'; trade: DecidedTrade }
+  /** The agent was paused while this step was delivered. The time before step 0 counts towards it. */
+  | { event: 'paused'; step: number }
   /** The negotiation of steps whose orders have closed. */
   | { event: 'talked'; talks: Talk[] }
   | {
@@ -113,6 +115,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     heard: z.object({ gossip: z.object({ untilMs: z.number() }) }),
     disturbed: z.object({ cause: z.string(), fromMs: z.number(), untilMs: z.number().nullable() }),
     decided: z.object({ trade: ofStep }),
+    paused: ofStep,
     talked: z.object({ talks: z.array(ofStep) }),
     refused: z.object({ refusal: ofStep }),
     tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),

@@ -12,7 +12,8 @@ import { pruningNotices } from '../access/billing-hold.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { calendarNow } from '../roles/metering/metering.ts';
-import { readingWarnings, type SubmittedReading } from '../roles/metering/reading-warnings.ts';
+import { readingWarnings, readLastClose } from '../roles/metering/reading-warnings.ts';
+import { pausesWithoutReadings } from '../roles/metering/trading-pause.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NetworkHealth } from '../rpc/schema/node.ts';
 import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
@@ -35,20 +36,15 @@ import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-ho
 import { trackSplit } from './split.ts';
 import { storageWarnings } from './storage.ts';
 import { syncWarnings } from './sync.ts';
+import { announcePause } from './trading-pause.ts';
 import { upgradeWarnings } from './upgrade.ts';
 
 /** For the log only: a request always gets a fresh report. The many nodes of a paced run check less often. */
 const CHECK_EVERY_MS = { real: 2000, paced: 20_000 };
 
-/** After a restart, the reading store still knows what was submitted last. */
-function lastSubmitted({ lastReading, metering }: NodeAccess): SubmittedReading | null {
-  const close = metering?.store.lastClose(metering.meterId);
-  const stored = close && {
-    step: close.step,
-    importRegisterWh: close.importWh,
-    exportRegisterWh: close.exportWh,
-  };
-  return lastReading?.() ?? stored ?? null;
+function findPauseReason({ config, findMeterFault }: NodeAccess): string | null {
+  const fault = findMeterFault?.() ?? null;
+  return fault !== null && !config.review && pausesWithoutReadings(config) ? fault : null;
 }
 
 function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning | undefined): Warning[] {
@@ -64,7 +60,7 @@ function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning 
       state,
       account: config.member,
       meterKey: config.household === null ? null : (access.meterKey ?? null),
-      submitted: lastSubmitted(access),
+      submitted: access.lastReading?.() ?? (metering === undefined ? null : readLastClose(metering)),
       meter: metering === undefined ? null : { id: metering.meterId, latestMs, problem },
     });
     return [...readings, ...ownCreditWarnings(state, config.member)];
@@ -121,7 +117,7 @@ function buildReport(
     ...(isProven(state) ? priceWarnings(config, current, state) : priceWarnings(config, genesis, null)),
   ];
 
-  return {
+  const report = {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
     notices: [
       ...abandoned.notices,
@@ -131,6 +127,7 @@ function buildReport(
       ...pruningNotices(access),
     ],
   };
+  return announcePause(report, findPauseReason(access));
 }
 
 /** Logs a condition when it appears, when its remedy changes and when it clears; messages change with every step. */

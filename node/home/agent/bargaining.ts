@@ -65,6 +65,8 @@ export interface Bargaining {
   /** Mandate energy not covered by a signed contract. */
   remainingWh(step: number): number | null;
   contractedWh(step: number): number;
+  /** Sets the part of a mandate that may no longer be offered or signed. */
+  withhold(step: number, energyWh: number): void;
   /** Whether an offer awaits its response, at most until `ANSWER_MS` after the negotiation's end. */
   hasOpenOffer(step: number): boolean;
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
@@ -150,10 +152,8 @@ export function createBargaining(options: BargainingOptions): Bargaining {
         .get(step)
         ?.negotiator.contracts()
         .reduce((sum, { terms }) => sum + terms.energyWh, 0) ?? 0,
-    hasOpenOffer(step) {
-      const negotiator = negotiators.get(step)?.negotiator;
-      return negotiator !== undefined && negotiator.freeWh() < negotiator.remainingWh();
-    },
+    withhold: (step, energyWh) => negotiators.get(step)?.negotiator.withhold(energyWh),
+    hasOpenOffer: (step) => negotiators.get(step)?.negotiator.hasOpenOffer() ?? false,
     hasRoomFor(step, what) {
       const open = negotiators.get(step);
       return open === undefined

@@ -158,7 +158,7 @@ function accessOf(
   view: MarketView,
   band: PriceBand,
 ): PlannedStep['access'] {
-  if (isAlone() || isInverted(band)) return 'none';
+  if (isAlone() || isInverted(band) || view.pauseReason) return 'none';
   if (view.suspendedUntilStep <= step && hasMarket(band)) return 'market';
   return view.isNetted(step) ? 'pool' : 'none';
 }

@@ -85,6 +85,8 @@ export interface MarketView {
   penaltyBps: number;
   /** No trade between members in steps below this number. */
   suspendedUntilStep: number;
+  /** Why the chain would not credit the member's trades now; absent or null: it would. */
+  pauseReason?: string | null;
   /** The member's balance plus its credit limit; absent: unlimited. */
   findCreditNanoEur?(): bigint;
 }

@@ -177,12 +177,23 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     decide(prosumer, event.view, event.nowMs);
   }
 
+  for (const { decision } of prosumer.open.values())
+    prosumer.bargaining?.withhold(decision.step, findWithheld(prosumer, decision)?.energyWh ?? 0);
+
   const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
   // Runs after the tip's events, which may include a contract for a step that has closed.
   if (event.type === 'tip')
     prosumer.bargaining?.closeBefore(openSteps(prosumer.options.genesis, event.view.clockMs).first - 1);
   if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));
   return effects;
+}
+
+/** The part of a decision that the agent must not trade after all, and why; null: none. */
+function findWithheld(
+  { view }: Prosumer,
+  { energyWh }: Decision,
+): { energyWh: number; reason: string } | null {
+  return view?.pauseReason ? { energyWh, reason: `trading is paused: ${view.pauseReason}` } : null;
 }
 
 /** When a member decides on a step: after a quarter of its order window, as the newest reading has arrived by then. */
@@ -269,8 +280,13 @@ function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
     }
 
     prosumer.open.delete(step);
-    const energyWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
-    decision.contractedWh = decision.energyWh - energyWh;
+    const remainingWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
+    decision.contractedWh = decision.energyWh - remainingWh;
+
+    const withheld = findWithheld(prosumer, decision);
+    const energyWh = Math.max(0, remainingWh - (withheld?.energyWh ?? 0));
+    if (energyWh < remainingWh)
+      decision.reason += `; ${remainingWh - energyWh} Wh withheld, as ${withheld!.reason}`;
     if (energyWh < MIN_ORDER_WH) continue;
 
     const { limitMicroEurPerKwh } = decision;

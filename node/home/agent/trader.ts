@@ -86,6 +86,7 @@ export function createTrader(options: TraderOptions): Trader {
   const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
     if (control.isAlone()) return noOrder('the member has no neighbours');
     if (view.suspendedUntilStep > step) return noOrder('the member is suspended');
+    if (view.pauseReason) return noOrder(`trading is paused: ${view.pauseReason}`);
 
     const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
     if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
@@ -141,7 +142,7 @@ export function createTrader(options: TraderOptions): Trader {
       if (link === undefined) return describeDecision(step, plan, orderOf(step, plan, view));
 
       const steered = steerStep({ options, planner: control, link }, step, view, plan);
-      const mayOrder = !control.isAlone() && view.suspendedUntilStep <= step;
+      const mayOrder = !control.isAlone() && view.suspendedUntilStep <= step && !view.pauseReason;
       return describeDecision(
         step,
         steered.plan,

@@ -51,6 +51,8 @@ export interface DataFolder {
   readonly mainMeterSteps: string;
   /** The node's client id at an external MQTT broker. */
   readonly mqttClientId: string;
+  /** Exists while the meter is silent or too slow for trading. */
+  readonly meterGap: string;
   /** An oracle's cache of weather service responses. */
   readonly weather: string;
   /** A miner's signed upgrade file. */
@@ -100,6 +102,7 @@ export function dataFolder(root: string): DataFolder {
     communitySteps: join(root, 'community-steps.jsonl'),
     mainMeterSteps: join(root, 'main-meter-steps.jsonl'),
     mqttClientId: join(root, 'mqtt-client-id'),
+    meterGap: join(root, 'meter-gap'),
     weather: join(root, 'weather'),
     checkpoints: join(root, 'checkpoints.json'),
     upgrade: join(root, 'upgrade.json'),

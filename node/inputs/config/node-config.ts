@@ -248,6 +248,10 @@ export const NodeConfig = z.strictObject({
       trading: z.boolean().optional().meta({
         description: 'false: report readings, but leave all orders to the user; absent: true.',
       }),
+      tradeWithoutReadings: z.boolean().optional().meta({
+        description:
+          'true: the agent trades on while the meter gives no exact readings, which loses money unless the member is settled on official readings; absent: it pauses.',
+      }),
       pricing: z.enum(['zero-intelligence', 'truthful', 'seed']).default('zero-intelligence').meta({
         description: 'Pricing strategy: between the tariffs, at true value, or as in the Prosumers project.',
       }),

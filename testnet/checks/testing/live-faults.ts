@@ -45,6 +45,16 @@ export const EDITS: [path: string, from: string, to: string][] = [
     ...(process.env.PLANT === 'swap' && account < 5 && { importRegisterWh: close.exportWh, exportRegisterWh: close.importWh }),`,
   ],
   [
+    'node/daemon/roles/metering/trading-pause.ts',
+    'if (isOver()) return null;',
+    "if (isOver()) return null;\nif (process.env.PLANT === 'needless-pause' && account === 1) return 'planted';",
+  ],
+  [
+    'node/daemon/roles/metering/meter-cadence.ts',
+    "enter('steady');",
+    "enter(process.env.PLANT === 'endless-pause' ? cadence : 'steady');",
+  ],
+  [
     'node/daemon/api/submit.ts',
     'const { idHex, violation } = await',
     "if (process.env.PLANT === 'ack-drop') return transactionIdHex(transaction);\nconst { idHex, violation } = await",
@@ -114,6 +124,13 @@ const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.adv
 export const LIVE_FAULTS: LiveFault[] = [
   { plant: 'no-trades', fails: ['what the agents decided'] },
   { plant: 'silent', fails: ['reported every step'] },
+  { plant: 'needless-pause', fails: ['agents paused only'] },
+  {
+    plant: 'endless-pause',
+    scenario: `await net.kill('meters'); await net.advance({ steps: 3 });
+      await net.start('meters'); await net.advance({ steps: 8 });`,
+    fails: ['agents paused only'],
+  },
   { plant: 'swap', fails: ['total energy on the chain', 'load, sun and battery', "the feeder's meter"] },
   {
     plant: 'silent',

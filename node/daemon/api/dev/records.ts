@@ -15,6 +15,7 @@ import { readBugs } from '../../../platform/log/bug-record.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
+import { hasDevice } from '../../roles/metering/trading-pause.ts';
 import type { Talk } from '../../rpc/schema/lab-activity.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { describeTalk } from '../../testnet-support/decisions.ts';
@@ -195,13 +196,19 @@ function readActivity(
     refused: entries
       .flatMap((entry) => (entry.event === 'refused' ? entry.refusal : []))
       .filter((each) => isServed(each) || (isDecree(each.kind) && each.step >= endStep)),
+    pausedSteps: [
+      ...new Set(entries.flatMap((entry) => (entry.event === 'paused' && isServed(entry) ? entry.step : []))),
+    ],
     disturbances: listDisturbances(entries),
     ...(range.steps > 0 && { history: readHistory(access, entries, range) }),
     talks: listTalks(access, entries, range.node).filter(isServed).slice(-MAX_TALKS),
     ...(range.node !== undefined &&
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
-    ...(range.steps > 0 && { hasOwnPrices: hasOwnPrices(access, range.node) }),
     bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
+    ...(range.steps > 0 && {
+      hasOwnPrices: hasOwnPrices(access, range.node),
+      hasDevice: hasDevice(readSettings(access, range.node)),
+    }),
     isFull,
   };
 }

@@ -21,6 +21,7 @@ import type { Warning } from '../../rpc/schema/warnings.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { SubmittedReading } from '../metering/reading-warnings.ts';
+import { type MeterWatch, watchMeter } from '../metering/trading-pause.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
 import { loadController, NODE_ANSWER_MS } from './controller-file.ts';
 import { type ExpectFill, followExpectedFill } from './expected-fill.ts';
@@ -57,6 +58,7 @@ export interface LiveMember {
     readonly sealed: SealedOrders | undefined;
     agentFailures(): number;
     lastReading(): SubmittedReading | null;
+    findMeterFault(): string | null;
     priceProblems(): readonly Warning[];
     readonly controllerWarnings: (() => readonly Warning[]) | undefined;
   };
@@ -191,6 +193,27 @@ function createPorts(
   };
 }
 
+/** Returns whether the node has run before, and logs what that means for its agent. */
+function noteRestart({ config, core, log }: LiveMemberOptions): boolean {
+  const isRestart = core.chain.tip().height > 0;
+  if (isRestart && config.household && config.household.negotiation !== 'off')
+    log.info('restarted: sending no contracts or orders for the steps whose negotiation had begun');
+  return isRestart;
+}
+
+function openMeterWatch({ config, keys, core: { chain }, metering }: LiveMemberOptions): MeterWatch | null {
+  if (metering === null || config.household === null) return null;
+
+  return watchMeter({
+    config,
+    genesis: chain.rules.genesis,
+    metering,
+    meterKey: keys.meter?.publicKey ?? null,
+    state: () => chain.execution(chain.tip()).state,
+    steps: pacedSteps(),
+  });
+}
+
 /** Throws STRATEGY_FILE, and the price file's errors. */
 export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const { config, keys, verifier, file, core, network, nowMs, log } = options;
@@ -199,12 +222,11 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const { close: closeThreads, ...threads } = openThreads(options);
 
   const { submit, lastReading } = createSubmitter(options);
+  const meter = openMeterWatch(options);
 
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
-  const warnings = { priceProblems, controllerWarnings: threads.controller?.warnings };
-  const isRestart = core.chain.tip().height > 0;
-  if (isRestart && config.household && config.household.negotiation !== 'off')
-    log.info('restarted: sending no contracts or orders for the steps whose negotiation had begun');
+  const findMeterFault = () => (meter && services.member !== null ? meter.findFault(services.member) : null);
+  const warnings = { priceProblems, findMeterFault, controllerWarnings: threads.controller?.warnings };
 
   let agentFailures = 0;
   const services = createMemberServices({
@@ -216,12 +238,13 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     model: options.model,
     sealed: options.sealed,
     core: () => core,
-    isRestart,
+    isRestart: noteRestart(options),
     recorder: options.recorder,
     steps: pacedSteps(),
     submit,
     ...threads,
     metering: options.metering ?? undefined,
+    findMeterFault: meter?.findFault,
     observations: options.observations ?? undefined,
     onError: (error) => log.error(markBug(error), 'a step could not be read from the meter'),
     onRefused: (violation, step) => reportRefusal(log, violation, step),
@@ -278,6 +301,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
       isStopped = true;
       cancelTick?.();
       fills?.stop();
+      meter?.stop();
       services.stop();
       closeThreads();
     },

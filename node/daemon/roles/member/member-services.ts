@@ -22,6 +22,7 @@ import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
 import { createRememberingProsumer } from '../metering/home-memory.ts';
 import { createMeter, type Meter } from '../metering/household-meter.ts';
 import { createMqttMeter, readLatestClockMs } from '../metering/mqtt-meter.ts';
+import { pausesWithoutReadings } from '../metering/trading-pause.ts';
 import { createOracle } from '../oracle/oracle.ts';
 import { requireRealMeter } from '../real-home.ts';
 import { guardAgent } from './agent-guard.ts';
@@ -87,6 +88,10 @@ function signBody(root: Uint8Array, signer: Signer, body: TransactionBody): Tran
 /** Whether the last step of a run takes no more readings. */
 function isRunOver({ genesis, steps, core }: MemberServicesOptions): boolean {
   return steps !== undefined && core().clockMs() >= readingWindow(genesis, steps - 1).untilMs;
+}
+
+function findPauseReason({ config, findMeterFault }: MemberServicesOptions, account: number): string | null {
+  return findMeterFault !== undefined && pausesWithoutReadings(config) ? findMeterFault(account) : null;
 }
 
 /** A node's configuration with the member number that the chain has given it since. */
@@ -188,6 +193,9 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
 
         const view = viewOf(core, account, notice);
         if (expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
+        view.pauseReason = findPauseReason(options, account);
+        if (view.pauseReason !== null) options.recorder?.onPaused();
+
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
         options.recorder?.onTalks(agent.negotiations(), openSteps(genesis, core.clockMs()).first);
       }

@@ -39,6 +39,8 @@ export interface AgentRecorder {
   onDecided(account: number, body: TransactionBody): void;
   /** At each tip: the agent's log, and the first step whose orders are still open. */
   onTalks(decisions: readonly NegotiationDecision[], openStep: number): void;
+  /** At each tip at which the agent is paused. */
+  onPaused(): void;
   onRefused(refusal: { kind: TransactionKind; step: number; code: string }): void;
 }
 
@@ -69,6 +71,8 @@ export interface MemberServicesOptions {
   observations?: ObservationSource | undefined;
   /** Readings come by MQTT; absent: from the simulated household of the configuration. */
   metering?: Metering | undefined;
+  /** Why the chain would not credit a member's trades now; absent or null: it would. */
+  findMeterFault?: ((account: number) => string | null) | undefined;
   /** For a simulated household that is read directly; absent: there is no main meter. */
   mainMeter?: SimulatedMainMeter | undefined;
   /** Receives asynchronous errors. */

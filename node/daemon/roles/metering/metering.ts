@@ -29,6 +29,7 @@ import type { Warning } from '../../rpc/schema/warnings.ts';
 import { gatewayClock, type MeterClock } from '../clock/meter-clock.ts';
 import { chooseClientId } from './client-id.ts';
 import { createHomeReports, createSharedTopics, startOutputs } from './home-devices.ts';
+import { createPauseMark, type PauseMark } from './pause-mark.ts';
 import { openStepLogs, type StepLogs } from './step-log.ts';
 
 export interface Metering {
@@ -55,6 +56,7 @@ export interface Metering {
   batteryWarnings: () => Warning[];
   /** What the member's agent has learnt from. */
   readonly stepLogs: StepLogs;
+  readonly pauseMark: PauseMark;
   /** By meter: why its latest step got no reading. */
   readonly stepProblems: Map<string, WattmeshError>;
   /** Called once the chain knows the member. A joiner's default meter then also accepts the member's name. */
@@ -322,6 +324,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     sharedTopics: shared.list,
     batteryWarnings: () => [],
     stepLogs: openStepLogs(dataFolder(options.dataDir), log),
+    pauseMark: createPauseMark(dataFolder(options.dataDir).meterGap, log),
     nowMs,
     stepProblems: new Map(),
     admit(account, connectionW) {

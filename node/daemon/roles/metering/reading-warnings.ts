@@ -10,12 +10,19 @@ import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
+import type { Metering } from './metering.ts';
 
 /** The registers of a reading transaction. */
 export interface SubmittedReading {
   step: number;
   importRegisterWh: number;
   exportRegisterWh: number;
+}
+
+/** What was submitted last, which the reading store still knows after a restart. */
+export function readLastClose({ store, meterId }: Metering): SubmittedReading | null {
+  const close = store.lastClose(meterId);
+  return close && { step: close.step, importRegisterWh: close.importWh, exportRegisterWh: close.exportWh };
 }
 
 export interface ReadingFacts {
@@ -44,7 +51,7 @@ const registersText = (registers: Omit<SubmittedReading, 'step'>): string =>
   `${registers.importRegisterWh} Wh import and ${registers.exportRegisterWh} Wh export`;
 
 /** Applies the chain's rules locally: only a miner sees why a transaction is left out of a block. */
-function explainRefusal(facts: ReadingFacts): Cause | null {
+export function explainRefusal(facts: Omit<ReadingFacts, 'meter'>): Cause | null {
   const { state, account, meterKey, submitted } = facts;
   const member = state.member(account);
   if (member.status !== STATUS.active) {

@@ -112,6 +112,10 @@ export const labActivityMethods = {
             }),
           )
           .describe('transactions that this node refused or dropped; without parties, its own'),
+        pausedSteps: z
+          .array(uint32())
+          .optional()
+          .describe('the steps during which the agent was paused for lack of readings'),
         disturbances: z.array(disturbance()).describe('of all steps'),
         history: history().optional().describe('absent if `steps` is 0'),
         talks: z
@@ -122,6 +126,7 @@ export const labActivityMethods = {
           .enum(['default', 'custom', 'off'])
           .optional()
           .describe("of a stopped node: its agent's strategy"),
+        hasDevice: z.boolean().optional().describe('its meter has a payload that no simulated home sends'),
         hasOwnPrices: z
           .boolean()
           .optional()

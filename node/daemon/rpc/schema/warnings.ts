@@ -62,6 +62,8 @@ export const WARNING_CODES = [
   'MAIN_METER_SILENT',
   'MAIN_METER_WRONG',
   'WRITE_DROPPED',
+  'STORE_NO_SPACE',
+  'METER_STORE_FAILED',
 ] as const;
 
 /** Conditions that may be intended, such as simulated input, so they are kept apart from warnings. */
@@ -73,6 +75,7 @@ export const NOTICE_CODES = [
   'PRICES_SIMULATED',
   'PRUNING_HELD',
   'TESTNET_ENDED',
+  'TRADING_PAUSED',
 ] as const;
 
 function warning() {

@@ -14,6 +14,10 @@ export interface Commitments {
   freeWh(): number;
   /** Energy that is signed or included, and so is unavailable to the auction too. */
   committedWh(): number;
+  /** Energy that open offers hold. */
+  heldWh(): number;
+  /** Sets the part of the imbalance that may no longer be offered or signed. */
+  withhold(energyWh: number): void;
   /** Reserves energy for an outgoing offer. */
   hold(dialogue: string, energyWh: number): void;
   release(dialogue: string): void;
@@ -43,6 +47,7 @@ export function createCommitments(given: {
   const held = new Map<string, number>();
   const signed = new Map<string, SignedContract>();
   const sequences = new Set<number>();
+  let withheldWh = 0;
 
   const sum = (values: Iterable<number>) => {
     let total = 0;
@@ -50,7 +55,7 @@ export function createCommitments(given: {
     return total;
   };
   const committedWh = () => sum([...signed.values()].map(({ terms }) => terms.energyWh));
-  const freeWh = () => given.quantityWh - committedWh() - sum(held.values());
+  const freeWh = () => given.quantityWh - withheldWh - committedWh() - sum(held.values());
   const sequenceOf = (terms: ContractTerms) =>
     terms.seller === given.account ? terms.sellerSequence : terms.buyerSequence;
 
@@ -58,6 +63,10 @@ export function createCommitments(given: {
     // The free energy can be negative after a restart, when forgotten contracts appear on the chain.
     freeWh: () => Math.max(0, freeWh()),
     committedWh,
+    heldWh: () => sum(held.values()),
+    withhold(energyWh) {
+      withheldWh = energyWh;
+    },
     hold(dialogue, energyWh) {
       assert(!held.has(dialogue) && energyWh <= freeWh(), 'an offer fits what is free');
       held.set(dialogue, energyWh);

@@ -175,6 +175,9 @@ export interface Negotiator {
   step(event: NegotiationEvent): NegotiationEffect[];
   /** Energy that is neither offered nor committed. */
   freeWh(): number;
+  hasOpenOffer(): boolean;
+  /** Sets the part of the imbalance that may no longer be offered or signed. */
+  withhold(energyWh: number): void;
   /** Energy left for the auction: the imbalance minus signed and included contracts. */
   remainingWh(): number;
   contracts(): readonly Readonly<SignedContract>[];

@@ -117,6 +117,8 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
     },
     idleUntilMs: () => idleUntilMs(session, pace),
     freeWh: () => session.commitments.freeWh(),
+    hasOpenOffer: () => session.commitments.heldWh() > 0,
+    withhold: session.commitments.withhold,
     remainingWh: () => Math.max(0, quantityWh - session.commitments.committedWh()),
     contracts: () => session.commitments.contracts(),
     messages: () => session.budget.count(),
