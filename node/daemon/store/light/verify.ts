@@ -1,11 +1,13 @@
 /** Verifies a light node's stored chain by rechecking its proofs, without executing blocks. */
 
 import { checkHeader } from '../../../chain/consensus/header.ts';
+import { ancestorAt, type HeaderNode, linkHeader } from '../../../chain/consensus/header-chain.ts';
 import { ifReadable } from '../../../chain/core/header-archive.ts';
 import { checkFacts } from '../../../chain/core/light/check.ts';
 import { NO_ACCOUNT } from '../../../chain/core/light/scope.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { type Violation, violation } from '../../../chain/market/violation.ts';
+import { heightRange, parseKey } from '../../../platform/storage/layout.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { type ChainVerification, unreadableHeader } from '../chain/verify-chain.ts';
@@ -40,9 +42,13 @@ export async function verifyHeaders(
     if (node === undefined) return { ...result(null), ok: false, firstFailure: unreadableHeader(height) };
     if (node === null) break;
 
-    const signed = await readHeader(store.raw, node);
+    // This waits for a block that is still being written.
+    const signed = (await store.block(height, node.id))?.signedHeader ?? null;
     const facts = await readFacts(store.raw, node.id);
     if (signed === null || facts === null) {
+      // A block that waits for disk space is not damaged.
+      const fullDisk = store.waiting();
+      if (fullDisk !== null) throw fullDisk;
       return result(violation('BLOCK_RECORD_MISSING', 'its header or its receipts are not on disk'), node);
     }
 
@@ -54,10 +60,47 @@ export async function verifyHeaders(
     if (height % BLOCKS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
 
-  // A reorganisation may have replaced the block that completed the proof. Every side branch holds the final block.
-  const tip = chain.tip();
-  if ([tip, ...chain.sideBlocks()].every((node) => chain.finalHeight(node) < chain.final().height)) {
-    return result(violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'), tip);
+  if (!(await provesFinalBlock(chain, store))) {
+    return result(
+      violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'),
+      chain.tip(),
+    );
   }
   return result(null);
+}
+
+/**
+ * Whether some branch proves the final block. A reorganisation may have replaced the block that completed the proof.
+ * A restart loads only the main chain, but the header of every former tip stays on disk.
+ */
+async function provesFinalBlock(chain: Core['chain'], store: ChainStore): Promise<boolean> {
+  const [final, tip] = [chain.final(), chain.tip()];
+  if (chain.finalHeight(tip) >= final.height) return true;
+
+  // Writes are ordered, so all former tips are on disk once this one is.
+  await store.block(tip.height, tip.id);
+
+  const replaced = new Map<string, HeaderNode>();
+  const findOnMain = (height: number, id: Uint8Array): HeaderNode | undefined => {
+    const node = ancestorAt(tip, height);
+    return node?.idHex === toHex(id) ? node : undefined;
+  };
+
+  const { from, to } = heightRange('header', final.height + 1);
+  for await (const { key } of store.raw.range(from, to)) {
+    const stored = parseKey(key);
+    if (stored?.family !== 'header' || findOnMain(stored.height, stored.id)) continue;
+
+    const signed = await readHeader(store.raw, stored);
+    if (signed === null) continue;
+
+    const parentId = signed.header.body.parent;
+    const parent = replaced.get(toHex(parentId)) ?? findOnMain(stored.height - 1, parentId);
+    if (parent === undefined || checkHeader(chain.rules, parent, signed) !== null) continue;
+
+    const node = linkHeader(parent, signed, stored.id);
+    if (chain.finalHeight(node) >= final.height) return true;
+    replaced.set(node.idHex, node);
+  }
+  return false;
 }
