@@ -20,6 +20,7 @@ import type { Runtime } from './runtime.ts';
 export interface NodeControl {
   /** Logs the error that ends the process, with its stack, to the node's log. */
   logFatal(error: unknown): void;
+  logWarning(message: string): void;
   /** Waits for a start that is under way. */
   stop(): Promise<void>;
 }

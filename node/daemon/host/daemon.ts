@@ -8,6 +8,7 @@ import '../../platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { waitUntilRecorded } from '../../platform/files/launch-gate.ts';
+import { asNoSpaceError } from '../../platform/files/no-space.ts';
 import { asPathError } from '../../platform/files/path-errors.ts';
 import { isEndedLink } from '../../platform/p2p/transport/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
@@ -17,9 +18,13 @@ import { escapeControls } from '../../platform/util/terminal-text.ts';
 import type { NodeControl } from './assembly.ts';
 import { startNode } from './node.ts';
 import { serveSlots } from './single-process.ts';
+import { handleHangUp, ignoreOutputErrors } from './terminal.ts';
 
 /** Exit codes of the daemon; the command line documents them. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
+
+const FREE_SPACE =
+  "free at least 30 MB on the data folder's disk, or raise its quota, then start the node again";
 
 const printNote = (text: string): void => void process.stderr.write(escapeControls(text));
 
@@ -32,7 +37,7 @@ function printAddresses(dataDir: string): void {
 }
 
 function describeError(thrown: unknown): string {
-  const error = asPathError(thrown);
+  const error = asPathError(asNoSpaceError(thrown, FREE_SPACE));
   return error instanceof WattmeshError
     ? `error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`
     : `error: ${(error as Error).message}\n  this is a bug in wattmesh: please report it with node.log\n`;
@@ -51,8 +56,19 @@ const OPTIONS = {
   'die-with-parent': { type: 'boolean' },
 } as const;
 
+function handleSignals(nodes: ReadonlyMap<string, NodeControl>, stop: () => void): void {
+  const note = (message: string): void => {
+    for (const node of nodes.values()) node.logWarning(message);
+    printNote(`${message}\n`);
+  };
+
+  process.on('SIGTERM', stop).on('SIGINT', stop);
+  handleHangUp(note, stop);
+}
+
 /** Returns once the nodes have started. */
 export async function main(): Promise<void> {
+  ignoreOutputErrors();
   const { values, positionals } = parseArgs({ allowPositionals: true, options: OPTIONS });
 
   const dataDirs = values['data-dir'] ?? [];
@@ -91,8 +107,7 @@ export async function main(): Promise<void> {
     else onFatal(error);
   };
 
-  process.on('SIGTERM', () => void stop(EXIT.ok));
-  process.on('SIGINT', () => void stop(EXIT.ok));
+  handleSignals(nodes, () => void stop(EXIT.ok));
   process.on('uncaughtException', onUncaught);
   process.on('unhandledRejection', onUncaught);
 

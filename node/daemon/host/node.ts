@@ -109,7 +109,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
   // Libraries throw from their own timers while they are being stopped.
   const logFatal = (err: unknown) =>
     log.fatal(stack.length > 0 ? markBug(err) : { err }, 'fatal process error');
-  const control: NodeControl = { stop, logFatal };
+  const control: NodeControl = { stop, logWarning: (message) => log.warn(message), logFatal };
 
   let hasOpened = false;
   const onOpening = (): void => {
@@ -190,9 +190,11 @@ function startJournal(
   return { ...journal, ...faults, history };
 }
 
-function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {
+function openHousehold({ folder, log }: Assembly, journal: Journal | null): HouseholdFile {
   return {
     ...createHouseholdFile(folder.household),
+    noteUnsaved: (err) =>
+      log.warn({ err }, 'cannot save the simulated home: its readings wait for disk space'),
     noteDelivery: (delivery) => journal?.note({ event: 'delivered', delivery }),
   };
 }

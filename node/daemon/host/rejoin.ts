@@ -1,5 +1,6 @@
 /** Brings a node that is behind its peers' pruning back, from its checkpoint (docs/adr/0056-sync-status.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isLackOfSpace, NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import type { Store } from '../../platform/storage/interface.ts';
 import { markBug } from '../../platform/util/bugs.ts';
@@ -77,7 +78,13 @@ async function watch(rejoin: Rejoin): Promise<void> {
 
     const dir = isLight(config) ? folder.headers : folder.chain;
     const fill = async (store: Store) => (await download(rejoin, store)) && isDue();
-    if (await prepareReplacement(dir, log, fill)) return restart('checkpoint');
+    try {
+      if (await prepareReplacement(dir, log, fill)) return restart('checkpoint');
+    } catch (err) {
+      if (!isLackOfSpace(err)) throw err;
+      log.warn({ err }, 'the checkpoint cannot be stored yet');
+      rejoin.note = `its checkpoint does not fit on the disk: ${NO_SPACE_REMEDY}`;
+    }
     waitMs = Math.min(2 * waitMs, MAX_WAIT_MS);
   }
 }

@@ -84,7 +84,7 @@ interface RuntimeState {
   /** That job waits for a testnet's launcher to allow its height. */
   isJobHeld: boolean;
   /** Block requests deferred until there is disk space. */
-  readonly deferredRequests: Extract<Effect, { type: 'request' }>[];
+  readonly deferredRequests: Extract<Effect, { type: 'request' | 'askFull' }>[];
 }
 
 export function createRuntime(parts: RuntimeParts): Runtime {
@@ -233,14 +233,14 @@ function setWake(runtime: RuntimeState, atMonoMs: number): void {
 function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
   const { log, miner } = runtime.parts;
   if (cause === null) {
-    log.info({}, 'disk space recovered: all blocks written, mining resumed');
+    log.info({}, 'disk space recovered: all blocks are written, and the node resumes');
     if (runtime.job !== null) mine(runtime, runtime.job);
     for (const effect of runtime.deferredRequests.splice(0)) void request(runtime, effect);
     return;
   }
 
   const { code, remedy } = cause;
-  log.error({ code, remedy, err: cause }, 'disk full: mining paused, block writes queued');
+  log.error({ code, remedy, err: cause }, 'disk full: the node takes no new blocks until there is space');
   miner?.cancel();
 }
 
@@ -338,8 +338,9 @@ function deferIfDiskFull(
   { parts, deferredRequests }: RuntimeState,
   effect: Extract<Effect, { type: 'request' | 'askFull' }>,
 ): boolean {
-  if (effect.type !== 'request' || effect.protocol !== 'blocks' || parts.store.waiting() === null)
-    return false;
+  const bringsBlocks = effect.protocol === 'blocks' || effect.protocol === 'follow';
+  if (!bringsBlocks || parts.store.waiting() === null) return false;
+
   deferredRequests.push(effect);
   return true;
 }

@@ -1,9 +1,9 @@
 /** Runs the nodes and meters of a whole testnet in this process, as its slots ask (docs/adr/0058-single-process.md). */
-import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
 import { importFile } from '../../platform/files/import-file.ts';
+import { openRotatingFile } from '../../platform/log/rotating-file.ts';
 import { chainClock, sleepOnChain } from '../../platform/time/clock.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
 import { type Ending, listSlots, readOccupant, removeSlot } from '../testnet-support/slots.ts';
@@ -43,7 +43,7 @@ async function startTenant(
 ): Tenant['started'] {
   const { name, settings } = readOccupant(slot);
   const dataDir = processFolder(dir, name);
-  const write = (text: string): void => appendFileSync(join(dataDir, 'output.log'), text);
+  const { write } = openRotatingFile(join(dataDir, 'output.log'), (message) => `${message}\n`);
   const note = (text: string): void => write(`${text}\n`);
 
   const onFatal = (error: unknown): null => {
@@ -118,6 +118,9 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
     firstStart,
     logFatal(error) {
       for (const control of running) control?.logFatal?.(error);
+    },
+    logWarning(message) {
+      for (const control of running) control?.logWarning?.(message);
     },
     async stop() {
       clearInterval(timer);

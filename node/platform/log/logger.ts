@@ -1,6 +1,6 @@
 /** Per-node JSON Lines logging with pino. */
 
-import { type Logger, pino } from 'pino';
+import { type Logger, levels, pino } from 'pino';
 import { openRotatingFile } from './rotating-file.ts';
 import { mapLocations } from './source-maps.ts';
 
@@ -20,7 +20,10 @@ export function createLogger(options: {
   node: string;
   stderr?: boolean | undefined;
 }): Logger {
-  const file = openRotatingFile(options.path);
+  const file = openRotatingFile(options.path, (msg, droppedLines) => {
+    const line = { level: levels.values.warn, time: Date.now(), node: options.node, droppedLines, msg };
+    return `${JSON.stringify(line)}\n`;
+  });
   const destination = options.stderr
     ? pino.multistream([
         { level: 'trace', stream: file },

@@ -88,7 +88,7 @@ function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
   const { nowMs, log, signal } = options;
   const { zone, fallback } = settings;
   const ports = { ...createSystemPorts('application/json, application/xml, */*'), nowMs };
-  const cache = createFolderCache(options.cacheDir);
+  const cache = createFolderCache(options.cacheDir, log);
 
   const open = (own: ServiceSettings, setting: string, attempts: number): Feed => {
     const service = createService(own, { zone, setting }, options.dataDir);

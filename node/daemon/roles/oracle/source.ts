@@ -134,7 +134,7 @@ export async function openObservations(options: ObservationsOptions): Promise<Ob
   const client = createWeatherClient({
     place: placeOf(genesis),
     ports: { ...createSystemPorts(), nowMs },
-    cache: createFolderCache(cacheDir),
+    cache: createFolderCache(cacheDir, log),
     addresses: addressesOf(weather),
     signal,
   });

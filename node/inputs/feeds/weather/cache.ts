@@ -36,7 +36,10 @@ export function createMemoryCache(): ResponseCache {
 const CachedFile = z.object({ key: z.string(), savedAtMs: z.int(), text: z.string() });
 
 /** One file per key, in a folder created on the first write. A corrupt file is a cache miss. */
-export function createFolderCache(folder: string): ResponseCache {
+export function createFolderCache(
+  folder: string,
+  log: { warn(fields: object, message: string): void },
+): ResponseCache {
   const memory = createMemoryCache();
   const pathOf = (key: string) =>
     join(folder, `${createHash('sha256').update(key).digest('hex').slice(0, 32)}.json`);
@@ -56,8 +59,8 @@ export function createFolderCache(folder: string): ResponseCache {
       try {
         mkdirSync(folder, { recursive: true });
         writeFileAtomic(pathOf(key), JSON.stringify({ key, ...answer }));
-      } catch {
-        // A failed write, such as on a full disk, only loses the persistent copy.
+      } catch (err) {
+        log.warn({ err }, 'cannot cache a reply: a restart will fetch it again');
       }
     },
   };

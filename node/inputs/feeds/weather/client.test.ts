@@ -196,8 +196,11 @@ describe('createFolderCache', () => {
   it('works with an unwritable folder', async () => {
     const blocked = join(folder, 'file');
     writeFileSync(blocked, '');
-    const { client } = start([GOOD], createFolderCache(join(blocked, 'weather')));
+    const warnings = [];
+    const log = { warn: (_, message) => warnings.push(message) };
+    const { client } = start([GOOD], createFolderCache(join(blocked, 'weather'), log));
     expect((await client.forecast()).source).toBe('service');
+    expect(warnings).toEqual([expect.stringContaining('cannot cache')]);
   });
 });
 
