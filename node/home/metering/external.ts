@@ -269,7 +269,8 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     },
     onDown() {
       up = null;
-      evictions.onDown();
+      // Leaving the broker over a reading that cannot be stored is no eviction.
+      if (gateway.store.failure() === null) evictions.onDown();
       log.warn({ url }, 'the connection to the broker is lost');
     },
     prepare: (client) => acknowledgeLater(client, store),

@@ -40,7 +40,7 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
       ? 'move the folder away; meter registers are cumulative, so no energy is lost'
       : 'check disk space and permissions; meters resend readings that were not stored',
     details: { dir },
-    cause: error,
+    cause: named,
   });
 }
 

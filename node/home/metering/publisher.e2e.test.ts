@@ -1,6 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { setDiskFull } from '../../platform/files/testing/full-disk.ts';
 import { freePort } from '../../platform/util/testing/port.ts';
 import { openSpool } from './spool.ts';
 import { figuresOf, sequencesOf, withFolder } from './testing/helpers.ts';
@@ -53,3 +54,24 @@ describe('the spool', () => {
       expect(await readFile(file, 'utf8')).toBe(`= 24999\n+ 1 {"n":1}\n`);
     }));
 });
+
+it('brings the spool up to date after a full disk', () =>
+  withFolder(async (dir) => {
+    const file = join(dir, 'm1.spool');
+    const entry = (sequence) => ({ sequence, payload: 'x' });
+    const codes = [];
+    const spool = openSpool(file, ({ code }) => codes.push(code));
+    spool.append(entry(1));
+
+    setDiskFull(true);
+    try {
+      spool.remove(1);
+      spool.append(entry(2));
+    } finally {
+      setDiskFull(false);
+    }
+
+    spool.close();
+    expect(codes).toEqual(['EFBIG']);
+    expect(openSpool(file)).toMatchObject({ left: [entry(2)], lastSequence: 2 });
+  }));

@@ -212,7 +212,9 @@ function resendOverdue(sendQueue: SendQueue, options: PublisherOptions): void {
 }
 
 function createSendQueue(options: PublisherOptions): SendQueue {
-  const spool = options.spoolFile ? openSpool(options.spoolFile) : null;
+  const onFull = (err: Error) =>
+    options.log.warn({ err }, 'the disk is full: undelivered readings wait in memory');
+  const spool = options.spoolFile ? openSpool(options.spoolFile, onFull) : null;
   const stats = { isUp: false, published: 0, confirmed: 0, dropped: 0, resent: 0, waiting: 0 };
   const sendQueue: SendQueue = { queue: new Map(), stats, spool, client: null, unsent: [], inFlight: 0 };
   for (const entry of spool?.left ?? []) enqueue(sendQueue, options, entry);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { describe, expect, it } from 'vitest';
+import { isLackOfSpace } from '../../platform/files/no-space.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { createGroupCommit, type Op } from './group-commit.ts';
@@ -271,8 +272,13 @@ describe('a failing disk', () => {
       for (const add of refused) await expect(add).rejects.toMatchObject({ code: 'METER_STORE_FAILED' });
       await expect(store.add(readingOf(4), ARRIVAL)).rejects.toMatchObject({ code: 'METER_STORE_FAILED' });
       expect(store.latest('m1')).toMatchObject({ sequence: 1 });
+      expect(isLackOfSpace(store.failure())).toBe(true);
+      // The attempts to reopen it leave the database closed.
+      await expect.poll(() => store.refused().catch(({ code }) => code)).toBe('METER_STORE_FAILED');
+
       isFull = false;
       await until('the reading is stored', () => store.head('m1')?.sequence === 1);
+      expect(store.failure()).toBeNull();
       // Resent, because they were never acknowledged.
       expect(await Promise.all([2, 3].map((n) => store.add(readingOf(n), ARRIVAL)))).toEqual([
         'stored',

@@ -1,4 +1,8 @@
 /** Stores a gateway's readings on disk: deduplicated, ordered by sequence and synced before acknowledgement. */
+
+import { isLackOfSpace } from '../../platform/files/no-space.ts';
+import { folderHasSpace } from '../../platform/storage/retrying-store.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { Op } from './group-commit.ts';
 import { type Arrival, addReading } from './intake.ts';
 import { type MeteringLog, openReadings, readingsError } from './open-readings.ts';
@@ -72,6 +76,8 @@ export interface ReadingStore {
   syncMs(): readonly number[];
   /** Records that are not on disk yet. */
   waiting(): number;
+  /** METER_STORE_FAILED from a failed write until the folder is reopened; otherwise null. */
+  failure(): WattmeshError | null;
   /** Waits for pending writes, then closes the database. */
   close(): Promise<void>;
 }
@@ -97,6 +103,7 @@ const REOPEN_MS = 5000;
 /** The open database handle. */
 interface Holder {
   parts: StoreParts;
+  failure: WattmeshError | null;
   /** Stops the attempts to reopen it. */
   stop(): void;
 }
@@ -114,11 +121,16 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
   async function load(): Promise<StoreParts> {
     const db = await open(options.dir, options);
     try {
-      return await loadParts(db, { ...options, listeners, onFailure: () => retry() });
+      return await loadParts(db, { ...options, listeners, onFailure });
     } catch (error) {
       await db.close();
       throw readingsError(error, options.dir);
     }
+  }
+
+  function onFailure(failure: WattmeshError): void {
+    holder.failure = failure;
+    retry();
   }
 
   function retry(): void {
@@ -133,14 +145,19 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
   }
 
   async function reopen(): Promise<void> {
+    // The old handle still serves reads, and a new one cannot be opened without space.
+    if (isLackOfSpace(holder.failure) && !(await folderHasSpace(options.dir, 0))) return retry();
+
     await holder.parts.db.close();
     if (isStopped) return;
     holder.parts = await load();
+    holder.failure = null;
     log.info({ dir: options.dir }, 'readings store recovered');
   }
 
   const holder: Holder = {
     parts: await load(),
+    failure: null,
     stop() {
       isStopped = true;
       if (timer !== null) clearTimeout(timer);
@@ -204,17 +221,23 @@ async function listRefused({ db, tally }: StoreParts): Promise<Refused[]> {
 function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore {
   const stateOf = (meterId: string) => holder.parts.stateOf(meterId);
 
+  // A read fails while the database is being reopened, and the reason is the failed write.
+  const explain = <T>(read: Promise<T>): Promise<T> =>
+    read.catch((error: unknown) => {
+      throw holder.failure ?? error;
+    });
+
   // Changes to one meter's closes run one after another, also after one of them has failed.
   const changeCloses = <T>(meterId: string, change: (parts: StoreParts) => Promise<T>): Promise<T> => {
     const { parts } = holder;
     const state = parts.stateOf(meterId);
     const changed = state.closing.then(() => change(parts));
     state.closing = changed.catch(() => null);
-    return changed;
+    return explain(changed);
   };
 
   return {
-    add: (reading, arrival) => addReading(holder.parts, reading, arrival),
+    add: (reading, arrival) => explain(addReading(holder.parts, reading, arrival)),
     tracking: (meterId) => stateOf(meterId).tracking,
     track(meterId, tracking) {
       const { unsavedTracking, group } = holder.parts;
@@ -232,16 +255,22 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     },
     latest: (meterId) => stateOf(meterId).latest,
     head: (meterId) => stateOf(meterId).head,
-    readingAt: (meterId, atMs) => readingAt(holder.parts, meterId, atMs),
-    readings: (meterId, range) => readingsBetween(holder.parts, meterId, range),
+    readingAt: (meterId, atMs) => explain(readingAt(holder.parts, meterId, atMs)),
+    async *readings(meterId, range) {
+      try {
+        yield* readingsBetween(holder.parts, meterId, range);
+      } catch (error) {
+        throw holder.failure ?? error;
+      }
+    },
     closeStep: (meterId, step) => changeCloses(meterId, (parts) => closeStep(parts, meterId, step)),
     setClosesAside: (meterId, step) => changeCloses(meterId, (parts) => setClosesAside(parts, meterId, step)),
-    closeOf: (meterId, step) => closeOf(holder.parts, meterId, step),
+    closeOf: (meterId, step) => explain(closeOf(holder.parts, meterId, step)),
     lastClose: (meterId) => stateOf(meterId).lastClose,
-    telemetryOf: (close) => telemetryOf(holder.parts, close),
+    telemetryOf: (close) => explain(telemetryOf(holder.parts, close)),
     prune: (meterId, beforeMs, options) =>
-      prune(holder.parts, meterId, beforeMs, options?.isReported ?? true),
-    refused: () => listRefused(holder.parts),
+      explain(prune(holder.parts, meterId, beforeMs, options?.isReported ?? true)),
+    refused: () => explain(listRefused(holder.parts)),
     counters: () => ({ ...holder.parts.tally.counts }),
     onStored(listener) {
       listeners.add(listener);
@@ -249,6 +278,7 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     },
     syncMs: () => holder.parts.group.syncMs(),
     waiting: () => holder.parts.group.waiting(),
+    failure: () => holder.failure,
     async close() {
       holder.stop();
       await holder.parts.group.idle();

@@ -2,6 +2,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { appendFileAtomic, writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { isLackOfSpace } from '../../platform/files/no-space.ts';
 
 /** A reading ready to be sent. */
 export interface Entry {
@@ -66,8 +67,8 @@ function writeContent(file: string, { left, last }: Content): void {
   writeFileAtomic(file, lines.join(''));
 }
 
-/** Opens or creates the file; one process at a time. */
-export function openSpool(file: string): Spool {
+/** Opens or creates the file; one process at a time. While the disk is full, changes stay in memory. */
+export function openSpool(file: string, onFull: (error: Error) => void): Spool {
   mkdirSync(dirname(file), { recursive: true });
   const content = readContent(file);
   // Rewriting also removes a truncated last line.
@@ -76,10 +77,12 @@ export function openSpool(file: string): Spool {
   let fd = openSync(file, 'a');
   const left = [...content.left.values()].sort((a, b) => a.sequence - b.sequence);
 
-  function write(line: string): void {
+  let isStale = false;
+
+  function append(line: string): void {
     appendFileAtomic(fd, line);
     lines += 1;
-    if (lines < COMPACT_AFTER + 2 * content.left.size) return;
+    if (!isStale && lines < COMPACT_AFTER + 2 * content.left.size) return;
 
     closeSync(fd);
     try {
@@ -88,6 +91,17 @@ export function openSpool(file: string): Spool {
       fd = openSync(file, 'a');
     }
     lines = content.left.size + 1;
+  }
+
+  function write(line: string): void {
+    try {
+      append(line);
+      isStale = false;
+    } catch (error) {
+      if (!isLackOfSpace(error)) throw error;
+      if (!isStale) onFull(error as Error);
+      isStale = true;
+    }
   }
 
   return {
@@ -101,6 +115,9 @@ export function openSpool(file: string): Spool {
     remove(sequence) {
       if (content.left.delete(sequence)) write(`- ${sequence}\n`);
     },
-    close: () => closeSync(fd),
+    close() {
+      if (isStale) write(`= ${content.last}\n`);
+      closeSync(fd);
+    },
   };
 }

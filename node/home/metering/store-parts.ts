@@ -1,6 +1,7 @@
 /** State shared by the modules of the reading store. */
 import { writeBatch } from '../../platform/storage/level-walk.ts';
 import { toHex } from '../../platform/util/bytes.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
 import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
 import { type MessageOutcome, OUTCOMES, type Stored, type StoredReading } from './reading.ts';
@@ -116,7 +117,7 @@ export interface PartsOptions {
   readonly monotonicMs: () => number;
   readonly listeners: Listeners;
   /** Called once, when a write fails; this database handle then accepts no more writes. */
-  readonly onFailure: () => void;
+  readonly onFailure: (failure: WattmeshError) => void;
 }
 
 const putJson = (key: Uint8Array, value: unknown): Op => ({
@@ -140,7 +141,7 @@ function createGroup(
           { dir: given.dir, err: failure },
           'write failed: no readings are acknowledged until the store is reopened',
         );
-        given.onFailure();
+        given.onFailure(failure);
         throw failure;
       }
     },

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { writeDataFolders } from '../../../../testnet/setup/folders.ts';
 import type { MeterFigures } from '../../../home/metering/publisher.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
@@ -11,6 +11,7 @@ import { createManifest } from '../../../inputs/community/manifest.ts';
 import type { SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
 import { createStepNotes, MOST_STEPS } from '../../../lab/simulation/meters/steps.ts';
 import { testnetHomes } from '../../../lab/simulation/meters/testnet.ts';
+import { setDiskFull } from '../../../platform/files/testing/full-disk.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { simulateMeters } from './simulate.ts';
 
@@ -30,7 +31,7 @@ beforeEach(async () => {
 afterEach(() => rmSync(dir, { recursive: true }));
 
 /** Simulates the meters of the testnet from a wall clock on; registers by meter and calendar instant. */
-async function run(wallMs: number, time: string): Promise<Map<string, MeterFigures>> {
+async function run(wallMs: number, time: string, hooks = {}): Promise<Map<string, MeterFigures>> {
   const sent = new Map<string, MeterFigures>();
   let nowMs = wallMs;
   const args = {
@@ -44,6 +45,7 @@ async function run(wallMs: number, time: string): Promise<Map<string, MeterFigur
     nowMs: () => nowMs,
     async sleep(ms) {
       nowMs += Math.ceil(ms);
+      hooks.onTime?.(nowMs - wallMs);
     },
     connect: async ({ meterId }) => ({
       publish: (figures) => sent.set(`${meterId} ${figures.atMs}`, figures),
@@ -51,7 +53,7 @@ async function run(wallMs: number, time: string): Promise<Map<string, MeterFigur
       settled: async () => true,
       close: async () => {},
     }),
-    note: () => {},
+    note: (text) => hooks.onNote?.(text),
   });
   return sent;
 }
@@ -76,6 +78,30 @@ it('load + charge - PV matches the meter for every home and step, up to rounding
     expect(flowsOf(meterId, 12)).toBeNull();
   }
   expect(Math.min(charged, discharged)).toBeGreaterThan(10);
+});
+
+it('pauses on a full disk, and then loses no step and no energy', async () => {
+  const all = await run(GENESIS_MS, '6h');
+  const whole = readFileSync(homesPath(state), 'utf8');
+  rmSync(state, { recursive: true });
+
+  // The disk is full while the second and the third step end.
+  const notes = [];
+  let wasFull = false;
+  onTestFinished(() => setDiskFull(false));
+  const sent = await run(GENESIS_MS, '6h', {
+    onNote: (text) => notes.push(text),
+    onTime(ms) {
+      const isFull = ms > 40_000 && ms < 70_000;
+      if (isFull !== wasFull) setDiskFull(isFull);
+      wasFull = isFull;
+    },
+  });
+
+  expect(notes.slice(1, -1)).toEqual([expect.stringContaining('pause'), expect.stringContaining('resume')]);
+  expect(sent.size).toBeLessThan(all.size);
+  expect([...sent].at(-1)).toEqual([...all].at(-1));
+  expect(readFileSync(homesPath(state), 'utf8')).toBe(whole);
 });
 
 it('a restart logs the missed steps, and repairs a truncated line', async () => {

@@ -5,6 +5,7 @@ import type { HomeMeter, HomeReading } from '../../../home/household/home/meter.
 import type { HomeFigures } from '../../../home/metering/home-link.ts';
 import type { MeterFigures } from '../../../home/metering/publisher.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
+import { isLackOfSpace } from '../../../platform/files/no-space.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
@@ -29,6 +30,7 @@ const MOST_LATE_MS = 5000;
 const MOST_WAITING = 2000;
 const WAIT_MS = 5;
 const SAVE_EVERY_MS = 30_000;
+const SPACE_RETRY_MS = 1000;
 const SETTLE_MS = 10_000;
 
 /** The published fields of a reading. */
@@ -83,12 +85,46 @@ interface Progress {
   lastMs: number | null;
 }
 
+function saveFleet(fleet: Fleet, nextMs: number): void {
+  // Steps that a full disk held back go first: a restart simulates only those after the saved state.
+  fleet.noteSteps?.(Number.NEGATIVE_INFINITY);
+  fleet.save(nextMs);
+}
+
+/** The returned function writes what must be on disk before the readings of an instant; false: the disk is full. */
+function createRecorder(fleet: Fleet, ports: SimulateMetersPorts): (nextMs: number) => boolean {
+  let savedMs = ports.nowMs();
+  let isPaused = false;
+
+  return (nextMs) => {
+    try {
+      // Save new bounds before publishing readings that depend on them, or registers could decrease after a kill.
+      if (fleet.takeBoundsChanged() || isPaused || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
+        saveFleet(fleet, nextMs);
+        savedMs = ports.nowMs();
+      }
+
+      fleet.refresh?.();
+      fleet.noteSteps?.(nextMs);
+    } catch (error) {
+      if (!isLackOfSpace(error)) throw error;
+      if (!isPaused) ports.note('the disk is full: the meters pause until there is space');
+      isPaused = true;
+      return false;
+    }
+
+    if (isPaused) ports.note('the meters resume after a full disk');
+    isPaused = false;
+    return true;
+  };
+}
+
 /** Reads every meter at every instant that is a multiple of the interval, until the end or the signal. */
 async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: AbortSignal): Promise<Progress> {
   const { meters, clock, intervalMs, untilMs } = fleet;
   const progress: Progress = { readings: 0, skipped: 0, lastMs: null };
   const mostLateMs = MOST_LATE_MS * clock.speed;
-  let savedMs = ports.nowMs();
+  const tryRecord = createRecorder(fleet, ports);
   let nextMs = fleet.firstMs;
 
   while (nextMs <= untilMs && !signal.aborted) {
@@ -109,14 +145,11 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       continue;
     }
 
-    // Save new bounds before publishing readings that depend on them, or registers could decrease after a kill.
-    if (fleet.takeBoundsChanged() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
-      fleet.save(nextMs);
-      savedMs = ports.nowMs();
+    if (!tryRecord(nextMs)) {
+      await ports.sleep(SPACE_RETRY_MS, signal).catch(() => {});
+      continue;
     }
 
-    fleet.refresh?.();
-    fleet.noteSteps?.(nextMs);
     const homes = meters.map(({ meter, port }) => {
       const reading = meter.readAt(nextMs);
       port.publish(figuresOf(reading));
@@ -133,7 +166,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
     await setImmediate();
   }
 
-  fleet.save(nextMs);
+  saveFleet(fleet, nextMs);
   return progress;
 }
 

@@ -51,9 +51,12 @@ export function createStepNotes(
   const readMs = Math.max(...homes.map(({ meter }) => meter.snapshot().untilMs));
   let step = Math.max(0, Math.ceil((readMs - anchor.simulatedMs) / stepMs) - 1);
 
+  // The meters cannot be read backwards, so the lines of a failed write wait for the next call.
+  const lines: string[] = [];
+
   return (untilMs) => {
-    const lines: string[] = [];
     for (; step < MOST_STEPS && endMs(step) <= untilMs; step++) lines.push(lineOf(step, endMs(step), homes));
     if (lines.length > 0) appendFileAtomic(path, lines.join(''), { sync: true });
+    lines.length = 0;
   };
 }
