@@ -1,5 +1,6 @@
 /** Converts errors to JSON-RPC error objects. Clients match on `error.data.reason`. */
 
+import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import { categoryOf, type ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { jsonOf } from './codec.ts';
@@ -66,12 +67,21 @@ const RULE_REMEDIES: Partial<Record<ErrorCode, string>> = {
     'order less, cancel an open order (wattmesh market cancel ID), pay the community what is due, or ask its regulator for a higher credit limit',
 };
 
+/** A failure of the node's disk is no fault of the transaction, whatever its kind. */
+function findDiskRemedy(code: ErrorCode): string | undefined {
+  if (code === 'TX_NOT_SAVED')
+    return 'keep the node running, since a restart would forget it; free disk space or repair the disk, then repeat the call to confirm it';
+  if (code === 'STORE_NO_SPACE') return `${NO_SPACE_REMEDY}, and you can repeat the call`;
+  return code.startsWith('STORE_') ? "check the node's disk, then repeat the call" : undefined;
+}
+
 /** For a transaction that breaks a rule: the rule's own code becomes the reason. */
 export function rejected(
   violation: { code: ErrorCode; message: string },
   remedy = RULE_REMEDIES[violation.code] ?? 'correct the transaction, sign it again and submit it again',
 ): WattmeshError {
-  return new WattmeshError({ code: violation.code, message: violation.message, remedy });
+  const { code, message } = violation;
+  return new WattmeshError({ code, message, remedy: findDiskRemedy(code) ?? remedy });
 }
 
 export function limitExceeded(code: ErrorCode, message: string, remedy: string): WattmeshError {

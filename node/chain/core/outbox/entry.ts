@@ -81,4 +81,6 @@ export interface OutboxView {
   list(): Readonly<OutboxEntry>[];
   listWaiting(): Readonly<OutboxEntry>[];
   findRequest(id: string): ClientRequest | undefined;
+  /** Why the latest save failed; null once one has succeeded. */
+  saveFailure(): Violation | null;
 }

@@ -57,7 +57,7 @@ export interface Entry extends OutboxEntry {
 /** The callers that await the answer for one entry. */
 export interface Submission {
   readonly requestIds: number[];
-  readonly request: ClientRequest | undefined;
+  request: ClientRequest | undefined;
   isSaved: boolean;
   /** Light nodes wait until this monotonic time for a full node's verdict. */
   answerByMs: number;
@@ -188,7 +188,7 @@ export function updateEntry(
 
   // A caller that is still waiting gets the refusal as its answer. It needs no warning, and may reuse its request id.
   const submission = machine.submissions.get(entry);
-  if (submission === undefined || findRefusal(machine, entry, submission) === null) return;
+  if (!submission?.requestIds.length || findRefusal(machine, entry, submission) === null) return;
   entry.hasClient = false;
   if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
 }

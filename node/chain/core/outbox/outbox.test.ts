@@ -178,6 +178,42 @@ describe('a full node', () => {
     expect(node.answers.slice(2)).toEqual(['accepted', 'accepted']);
   });
 
+  it('tells a client that its cancellation is sent but not saved, until it is', async () => {
+    const node = await startNode();
+    const request = { id: 'a', digest: '', answer: '{}', acceptedMs: 0 };
+    const call = (requestId) =>
+      node.step({ type: 'submit', requestId, transaction: cancellation, client: { request } });
+
+    call(0);
+    await node.finishWrite(NO_SPACE);
+    call(1);
+    node.wait(1000);
+    expect([node.answers, node.sent]).toEqual([
+      ['TX_NOT_SAVED', 'TX_NOT_SAVED'],
+      [transactionIdHex(cancellation)],
+    ]);
+    expect([node.core.outbox.findRequest('a'), node.core.outbox.saveFailure()]).toEqual([
+      undefined,
+      NO_SPACE,
+    ]);
+
+    await node.flush();
+    call(2);
+    expect([node.answers, node.core.outbox.saveFailure()]).toEqual([
+      ['TX_NOT_SAVED', 'TX_NOT_SAVED', 'accepted'],
+      null,
+    ]);
+  });
+
+  it("still counts an unsaved cancellation as its client's when it expires, for the warning", async () => {
+    const node = await startNode();
+    node.step({ type: 'submit', requestId: 0, transaction: cancellation, client: {} });
+    await node.finishWrite(NO_SPACE);
+
+    node.connect(mineBranch(2, { timestampMs: GATE_MS }));
+    expect(node.core.outbox.list()).toMatchObject([{ status: 'expired', hasClient: true }]);
+  });
+
   it('neither sends nor lists a reveal before its window opens', async () => {
     const payload = {
       order: { side: 1, energyWh: 100, limitMicroEurPerKwh: 90_000 },

@@ -53,6 +53,7 @@ export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
       list: () => [...machine.entries.values()],
       listWaiting: () => [...machine.waiting],
       findRequest: (id) => machine.requests.get(id),
+      saveFailure: () => machine.saveFailure?.violation ?? null,
     },
     mempool: createMempoolView(machine),
     step(event, now) {

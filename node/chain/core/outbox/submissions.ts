@@ -44,7 +44,10 @@ export function onSubmit(
 
   const known = machine.entries.get(idHex);
   const pending = known && machine.submissions.get(known);
-  if (pending !== undefined) return void pending.requestIds.push(requestId);
+  if (pending !== undefined) {
+    known!.hasClient ||= client !== undefined;
+    return void pending.requestIds.push(requestId);
+  }
   if (known?.status === 'waiting') return answer(machine, requestId, idHex, null);
 
   const at = buildAdmissionContext(machine);
@@ -140,7 +143,7 @@ export function onSaved(machine: OutboxMachine, failure: Violation | null): void
     else if (submission !== undefined) submission.isSaved = true;
     if (entry.isReleased || entry.status !== 'waiting') continue;
 
-    // While the disk fails, an urgent transaction is better sent without a promise than lost. Its answer waits.
+    // While the disk fails, an urgent transaction is better sent without a promise than lost.
     if (failure === null || isUrgent(entry.transaction)) release(machine, entry);
     else updateEntry(machine, entry, { status: 'invalid', refusal: failure });
   }
@@ -164,11 +167,30 @@ function release(machine: OutboxMachine, entry: Entry): void {
 export function answerDue(machine: OutboxMachine): void {
   for (const [entry, submission] of machine.submissions) {
     const refusal = decideAnswer(machine, entry, submission);
-    if (refusal === undefined) continue;
+    if (refusal === undefined) {
+      answerUnsaved(machine, entry, submission);
+      continue;
+    }
 
     machine.submissions.delete(entry);
     for (const requestId of submission.requestIds) answer(machine, requestId, entry.idHex, refusal);
   }
+}
+
+/**
+ * A client must not wait for a failing disk, so it hears that its transaction goes out without a promise. The submission
+ * stays, so that a repeated call is acknowledged only after a save.
+ */
+function answerUnsaved(machine: OutboxMachine, entry: Entry, submission: Submission): void {
+  const { saveFailure } = machine;
+  const isOut = entry.isReleased || entry.status !== 'waiting';
+  if (saveFailure === null || submission.isSaved || !entry.hasClient || !isOut) return;
+
+  if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
+  submission.request = undefined;
+
+  const unsaved = violation('TX_NOT_SAVED', `sent, but not saved: ${saveFailure.violation.message}`);
+  for (const requestId of submission.requestIds.splice(0)) answer(machine, requestId, entry.idHex, unsaved);
 }
 
 /** Decides a submission's answer: the refusal, null to acknowledge it, or undefined to keep waiting. */

@@ -8,6 +8,7 @@ import { kindOf } from '../../../chain/protocol/codec.ts';
 import { isDecree } from '../../../chain/protocol/kinds.ts';
 import type { TransactionBody, TransactionKind } from '../../../chain/protocol/types.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { requireDiskSpace } from '../../access/disk-space.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { hasFellowMiners, reportSync } from '../../access/sync-report.ts';
 
@@ -59,6 +60,9 @@ export function hasMissedWindow(access: NodeAccess, body: TransactionBody): bool
 export function checkSync(access: NodeAccess, body: TransactionBody): void {
   const kind = kindOf(body);
   if (isUrgent({ body }) || REPAIRS.has(kind)) return;
+
+  // A node that stores no blocks has a stale tip, even if its outbox still finds room.
+  requireDiskSpace(access, 'nothing was submitted');
 
   if (hasMissedWindow(access, body)) {
     throw createSyncError(access, `by its clock step ${body.step} has closed`);

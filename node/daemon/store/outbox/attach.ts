@@ -41,7 +41,7 @@ export async function performOutboxEffect(
     if (effect.type === 'loadBlock') return { type: 'blockLoaded', transactions: null };
 
     const code = error instanceof WattmeshError ? error.code : 'STORE_IO_FAILED';
-    const failure = violation(code, `the transaction cannot be saved: ${(error as Error).message}`);
+    const failure = violation(code, `the outbox cannot be written: ${(error as Error).message}`);
     return { type: 'outboxSaved', failure };
   }
 }

@@ -63,5 +63,9 @@ export const API_ERRORS = {
   STATEMENT_TOO_LARGE: ['limitExceeded', 'The statement has too many lines; request fewer steps.'],
   TRADE_NOT_FOUND: ['notFound', 'No such trade is on the main chain.'],
   TX_NOT_FOUND: ['notFound', 'No such transaction is pending or on the main chain.'],
+  TX_NOT_SAVED: [
+    'failure',
+    'The transaction is sent and may take effect, but the disk failed, so a restart forgets it.',
+  ],
   VERIFY_BUSY: ['limitExceeded', 'Another verification is running.'],
 } satisfies ErrorTable;
