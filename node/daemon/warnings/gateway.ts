@@ -99,6 +99,12 @@ function loginWarning({ meters }: Gateway, { user, cause }: RefusedLogin): Meter
   };
 }
 
+function checkReadingStore({ meterId, store }: Metering): MeterWarning[] {
+  const failure = store.failure();
+  if (failure === null) return [];
+  return [{ meterId, code: 'METER_STORE_FAILED', message: failure.message, remedy: failure.remedy }];
+}
+
 /** Refused logins, a lost broker, and readings that the node withholds because the chain would refuse or misbill them. */
 export function meteringWarnings(metering: Metering): MeterWarning[] {
   const withheld = [...metering.stepProblems]
@@ -114,9 +120,13 @@ export function meteringWarnings(metering: Metering): MeterWarning[] {
     );
 
   const logins = metering.refusedLogins().map((login) => loginWarning(metering.gateway, login));
-  if (metering.isConnected()) return [...logins, ...withheld];
-
+  const failed = checkReadingStore(metering);
   const cause = metering.connectionError();
+
+  // The node itself leaves the broker after a reading that it cannot store, to get it again.
+  const hasLeft = failed.length > 0 && cause === null;
+  if (metering.isConnected() || hasLeft) return [...failed, ...logins, ...withheld];
+
   return [
     {
       meterId: metering.meterId,
@@ -124,6 +134,7 @@ export function meteringWarnings(metering: Metering): MeterWarning[] {
       message: `the node is not connected to the MQTT broker ${metering.url}${cause === null ? '' : `: ${cause}`}`,
       remedy: 'start the broker, or correct metering.broker, username and passwordFile',
     },
+    ...failed,
     ...withheld,
   ];
 }

@@ -34,7 +34,7 @@ import { reviewHealth, reviewReport } from './review.ts';
 import { checkSigning } from './signing.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
 import { trackSplit } from './split.ts';
-import { storageWarnings } from './storage.ts';
+import { checkDiskSpace, storageWarnings } from './storage.ts';
 import { syncWarnings } from './sync.ts';
 import { announcePause } from './trading-pause.ts';
 import { upgradeWarnings } from './upgrade.ts';
@@ -95,6 +95,7 @@ function buildReport(
   const isNotice = ({ code }: Warning) => code === 'PRICE_FEED_FALLBACK';
 
   const warnings = [
+    ...checkDiskSpace(access),
     ...network,
     ...clockWarnings(access.clockOffset?.() ?? null),
     ...syncWarnings(access),

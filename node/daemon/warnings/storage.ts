@@ -1,6 +1,9 @@
-/** The warning about disk space that pruning could not free. */
+/** The warnings about a full disk, and about space that pruning could not free. */
 
+import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { CompactionSkip } from '../../platform/storage/interface.ts';
+import { describeFullDisk } from '../access/disk-space.ts';
+import type { NodeAccess } from '../access/node-access.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 function explain(skip: CompactionSkip): [cause: string, remedy: string] {
@@ -22,4 +25,11 @@ export function storageWarnings(skip: CompactionSkip | null): Warning[] {
   const [cause, remedy] = explain(skip);
   const message = `pruned blocks still take up disk space: the compaction was skipped because ${cause}`;
   return [{ code: 'COMPACTION_SKIPPED', message, remedy }];
+}
+
+export function checkDiskSpace(access: NodeAccess): Warning[] {
+  if (describeFullDisk(access) === null) return [];
+
+  const message = 'the disk is full, so this node cannot store blocks, orders or readings';
+  return [{ code: 'STORE_NO_SPACE', message, remedy: NO_SPACE_REMEDY }];
 }

@@ -38,6 +38,8 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
+  STORE_NO_SPACE: 'storage',
+  METER_STORE_FAILED: 'storage',
   PRUNING_HELD: 'storage',
   HOME_SENSORS_DISAGREE: 'battery',
   BATTERY_NOT_REPORTING: 'battery',

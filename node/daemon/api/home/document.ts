@@ -47,6 +47,7 @@ const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   BATTERY_NOT_FOLLOWING: 'battery-ignores',
   BATTERY_NOT_STEERED: 'battery-unsteered',
   FINALITY_STALLED: 'unconfirmed',
+  STORE_NO_SPACE: 'disk',
   CLOCK_WRONG: 'clock',
   PROTOCOL_UNSUPPORTED: 'update',
 };

@@ -51,6 +51,7 @@ export type HomeTask =
   | 'battery-silent'
   | 'battery-ignores'
   | 'battery-unsteered'
+  | 'disk'
   | 'clock'
   | 'update'
   | 'credit-low'

@@ -39,6 +39,7 @@ export const DE: Words = {
       'Ihre Batterie hat nicht wie verlangt geladen oder Strom abgegeben und spart Ihnen daher weniger. Prüfen Sie, ob sie eingeschaltet und online ist. Wattmesh versucht es weiter. Bleibt das länger als einen Tag so, wenden Sie sich an die Person, die sie eingerichtet hat.',
     'battery-unsteered':
       'Wattmesh kann Ihre Batterie gerade nicht steuern; sie spart Ihnen daher weniger. Prüfen Sie, ob das Lesegerät am Zähler und Ihr Wattmesh-Rechner online sind. Wenn ja, wenden Sie sich an die Person, die Ihre Batterie eingerichtet hat.',
+    disk: 'Der Speicherplatz Ihres Wattmesh-Rechners ist voll. Schaffen Sie Platz, dann läuft er von selbst weiter.',
     clock: 'Die Uhr Ihres Wattmesh-Rechners geht falsch. Schalten Sie die automatische Zeit ein.',
     update: 'Ihr Wattmesh-Rechner braucht ein Software-Update.',
     'credit-low':

@@ -20,6 +20,7 @@ const tasks: Record<HomeTask, string> = {
     'Your battery did not charge or supply power when it was asked to, so it saves you less. Check that it is switched on and online. Wattmesh keeps trying. If this stays for more than a day, tell the person who set it up.',
   'battery-unsteered':
     'Wattmesh cannot control your battery at the moment, so it saves you less. Check that your meter reader and your Wattmesh computer are online. If they are, tell the person who set up your battery.',
+  disk: 'Your Wattmesh computer has run out of storage space. Free some, and it carries on by itself.',
   clock: 'The clock of your Wattmesh computer is wrong. Turn on automatic time.',
   update: 'Your Wattmesh computer needs a software update.',
   'credit-low':

@@ -39,6 +39,7 @@ export const IT: Words = {
       'La batteria non si è caricata o non ha fornito energia quando richiesto, quindi le fa risparmiare meno. Controlli che sia accesa e in rete. Wattmesh continua a provare. Se il problema dura più di un giorno, avvisi chi l’ha installata.',
     'battery-unsteered':
       'Al momento Wattmesh non può comandare la batteria, che quindi le fa risparmiare meno. Controlli che il lettore del contatore e il computer Wattmesh siano in rete. Se lo sono, avvisi chi ha installato la batteria.',
+    disk: 'Il suo computer Wattmesh ha esaurito lo spazio. Ne liberi un po’ e ripartirà da solo.',
     clock: 'L’orologio del computer Wattmesh è sbagliato. Attivi l’ora automatica.',
     update: 'Il suo computer Wattmesh ha bisogno di un aggiornamento.',
     'credit-low':
