@@ -4,7 +4,7 @@
  * A value that does not continue the series is a suspect and counts nothing. If a later value continues the suspect
  * instead of the series, the counter has restarted there, and only the rise from the suspect counts.
  */
-import { HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
 
 export interface Point {
   readonly valueWh: number;
@@ -44,8 +44,10 @@ export interface Counter {
 /** `corrected`: the last rise was a spike and is reverted. `restarted`: a suspect was confirmed. */
 export type CounterVerdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
 
-/** A larger difference between two timestamps is a clock being set, not time passing. */
+/** A larger difference between two timestamps is a clock being set, unless the first message was queued. */
 export const MAX_CLOCK_STEP_MS = 24 * HOUR_MS;
+/** A timestamp that is older on arrival comes from a clock that was never set, not from a queue. */
+const MAX_QUEUED_MS = 365 * DAY_MS;
 /** A little above three phases of 63 A. */
 export const DEFAULT_MAX_POWER_W = 45_000;
 /** Allowed beyond the power limit: some meters count in whole kWh. */
@@ -61,9 +63,14 @@ const FROM_ZERO = { powerShare: 1 / 4, maxMs: 4 * HOUR_MS };
 
 export type Instant = Omit<Point, 'valueWh'>;
 
+/** Whether a long step of the device's clock only makes up for the time that `from` waited in a queue. */
+function catchesUp(from: Instant, to: Instant): boolean {
+  return from.receivedMs - from.clockMs! <= MAX_QUEUED_MS && to.clockMs! - to.receivedMs <= MAX_CLOCK_STEP_MS;
+}
+
 export function elapsedMs(from: Instant, to: Instant): number {
   const byClock = from.clockMs === null || to.clockMs === null ? 0 : to.clockMs - from.clockMs;
-  const byDevice = byClock > MAX_CLOCK_STEP_MS ? 0 : byClock;
+  const byDevice = byClock > MAX_CLOCK_STEP_MS && !catchesUp(from, to) ? 0 : byClock;
   const byNode = to.receivedMs - from.receivedMs;
 
   // After the node's clock was set back the time is unknown, and too short a guess would refuse real energy.
@@ -152,6 +159,30 @@ export function openCounter(point: Point): Counter {
   };
 }
 
+/** What is left of a silence's allowance when a value arrives. */
+function findSpareWh({ series, spareWh, spareUntilMs }: Counter, point: Point, limits: Limits): number {
+  const isBurst = Math.abs(point.receivedMs - series.point.receivedMs) < limits.burstMs;
+  const spareMs = spareUntilMs - point.receivedMs;
+  return isBurst || (spareMs > 0 && spareMs <= CATCH_UP_MS) ? spareWh : 0;
+}
+
+/**
+ * Each 0 restarts the allowance, or a sensor that sends false zeros would save up for its lifetime total. But a 0 that
+ * ends a silence may have been queued, so the time that its clock does not account for stays allowed for a while.
+ */
+function repeatZero(counter: Counter, point: Point, limits: Limits): Counter {
+  const last = counter.series.point;
+  const byClock =
+    last.clockMs === null || point.clockMs === null ? 0 : Math.max(0, point.clockMs - last.clockMs);
+  const queuedMs = limits.trustsZero ? point.receivedMs - last.receivedMs - byClock : 0;
+  const queuedWh = Math.floor((limits.maxPowerW * queuedMs) / HOUR_MS);
+
+  const spareWh = findSpareWh(counter, point, limits);
+  const spare =
+    queuedWh > spareWh ? { spareWh: queuedWh, spareUntilMs: point.receivedMs + CATCH_UP_MS } : { spareWh };
+  return { ...counter, ...spare, series: { ...counter.series, point }, suspects: [] };
+}
+
 export function observe(
   counter: Counter,
   point: Point,
@@ -170,9 +201,8 @@ export function observe(
 
   if (riseWh <= 0 && riseWh >= -JITTER_WH) {
     const kept =
-      series.point.valueWh === 0 ? { point, totalWh: series.totalWh, former: series.former } : series;
-    const { spareWh, spareUntilMs } = counter;
-    return { counter: { series: kept, previous, suspects: [], spareWh, spareUntilMs }, verdict: 'counted' };
+      series.point.valueWh === 0 ? repeatZero(counter, point, limits) : { ...counter, suspects: [] };
+    return { counter: kept, verdict: 'counted' };
   }
 
   const start = confirmedSuspect(counter, point, limits);
@@ -181,9 +211,7 @@ export function observe(
     ({ valueWh }) => valueWh > series.point.valueWh && valueWh <= point.valueWh,
   );
 
-  const isBurst = Math.abs(point.receivedMs - series.point.receivedMs) < limits.burstMs;
-  const spareMs = counter.spareUntilMs - point.receivedMs;
-  const spareWh = isBurst || (spareMs > 0 && spareMs <= CATCH_UP_MS) ? counter.spareWh : 0;
+  const spareWh = findSpareWh(counter, point, limits);
   const allowedWh = Math.max(allowanceWh(series.point, point, limits), spareWh);
   if (riseWh > 0 && riseWh <= allowedWh + IMPLAUSIBLE_SLACK_WH && !isAfterJump) {
     const untilMs = allowedWh > spareWh ? point.receivedMs + CATCH_UP_MS : counter.spareUntilMs;

@@ -96,7 +96,8 @@ async function sumJumpsSince(
 ): Promise<Registers> {
   const point = (reading: StoredReading, name: keyof Registers) => ({
     valueWh: reading[name],
-    receivedMs: reading.receivedMs,
+    // A stored reading's own time has been checked, so it counts however long the reading was queued.
+    receivedMs: Math.min(reading.receivedMs, reading.atMs),
     clockMs: reading.atMs,
   });
 
