@@ -29,11 +29,13 @@ function listMeters(metering: Metering) {
     const { meterId, map } = meter;
     const latest = metering.store.latest(meterId);
     const close = metering.store.lastClose(meterId);
+    const unusedTopic = metering.findUnusedTopic?.(meterId);
 
     return {
       meterId,
       payload: map,
       filters: mappingOf(meter).filters,
+      ...(unusedTopic && { unusedTopic }),
       latest: latest === null ? null : describeMeterReading(latest),
       lastStep:
         close === null

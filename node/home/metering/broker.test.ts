@@ -28,6 +28,19 @@ describe('the embedded broker', () => {
     );
   });
 
+  it("names the closest topic that a meter uses in vain, but not a working meter's status", async () => {
+    await withBroker(async ({ join, broker }) => {
+      const client = await join('m1');
+      for (const topic of ['m1/online', 'energy/meter/m1', 'm1/status'])
+        await client.publishAsync(topic, '1', { qos: 1 });
+      expect(['m1', 'm2'].map(broker.findUnusedTopic)).toEqual(['energy/meter/m1', null]);
+
+      await client.publishAsync('energy/meters/m1', payloadOf(1), { qos: 1 });
+      await client.publishAsync('m1/status', '1', { qos: 1 });
+      expect(broker.findUnusedTopic('m1')).toBe(null);
+    });
+  });
+
   it('acknowledges nothing after a failed write, and closes the connection', async () => {
     await withBroker(
       async ({ join }) => {

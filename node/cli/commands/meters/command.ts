@@ -14,6 +14,17 @@ import { withSimulateMetersOptions } from './simulate-options.ts';
 
 type Listed = Result<'meters_list'>;
 
+function describeUnusedTopic({ meterId, filters, unusedTopic }: Listed['meters'][number]): string[] {
+  if (unusedTopic === undefined) return [];
+
+  const expected = filters.map((filter) => JSON.stringify(filter)).join(' or ');
+  return [
+    '',
+    `${meterId} publishes on ${JSON.stringify(unusedTopic)}, but the node expects ${expected}.`,
+    "If no readings follow, correct the device's topic, or device and payload in metering.meters.",
+  ];
+}
+
 function listLines(list: Listed): string[] {
   if (list.broker === null) return ['No MQTT meters are configured (see metering in node.json).'];
   const rows = list.meters.map(({ meterId, payload, latest, lastStep }) => [
@@ -38,6 +49,7 @@ function listLines(list: Listed): string[] {
       ['meter', 'payload', 'latest', '>import Wh', '>export Wh', '>power W', '>last step', 'attested'],
       rows,
     ),
+    ...list.meters.flatMap(describeUnusedTopic),
   ];
 }
 

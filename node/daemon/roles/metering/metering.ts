@@ -46,6 +46,8 @@ export interface Metering {
   connectionError(): string | null;
   /** Devices that the embedded broker keeps refusing. */
   refusedLogins(): RefusedLogin[];
+  /** Where a meter publishes in vain; absent with an external broker, which delivers only the expected topics. */
+  readonly findUnusedTopic?: Broker['findUnusedTopic'];
   /** The community's calendar, UTC ms. */
   nowMs(): number;
   /** Why the home's newest report was rejected; null if it was accepted. */
@@ -317,6 +319,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     isConnected: () => ('isUp' in transport ? transport.isUp() : true),
     connectionError: () => ('lastError' in transport ? transport.lastError() : null),
     refusedLogins: () => ('refusedLogins' in transport ? transport.refusedLogins() : []),
+    ...('findUnusedTopic' in transport && { findUnusedTopic: transport.findUnusedTopic }),
     passwordOf: (meterId) => brokerPassword(secret, meterId),
     onReading: gateway.onReading,
     onHome: homes.listen,

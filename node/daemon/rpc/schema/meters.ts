@@ -31,6 +31,7 @@ function meter() {
     meterId: meterId(),
     payload: text(40).describe('payload format'),
     filters: z.array(text(300)).describe('subscribed topics'),
+    unusedTopic: text(300).optional().describe('where it has published instead, at the embedded broker'),
     latest: meterReading().nullable().describe('null: none yet'),
     lastStep: z
       .strictObject({
