@@ -20,7 +20,7 @@ export async function registerApplicant(options: NodeOptions, requestId: string 
   const { findApplication } = await import('../daemon/setup/admission/application-file.ts');
   const folder = selectFolder(options);
   const earlier = folder && findApplication(folder, requestId);
-  return earlier && { ...earlier.answer, asOf: null };
+  return earlier && { ...earlier.answer, repeated: true, asOf: null };
 }
 
 /** Null if the options select an ordinary node. Results have the RPC methods' fields, without chain data. */

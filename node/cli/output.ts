@@ -34,10 +34,14 @@ export function printJson(value: unknown): void {
   printVerbatim(JSON.stringify(value, null, 2));
 }
 
-/** Prints a result as JSON or as human-readable text. */
+const REPEATED = 'Nothing new was placed: this request id was used before. The answer at that time was:';
+
+/** Prints a result as JSON or as human-readable text. The text of a repeated write must not pass for a new one. */
 export function printResult(json: boolean, value: unknown, lines: () => readonly string[]): void {
-  if (json) printJson(value);
-  else for (const line of lines()) printLine(line);
+  if (json) return printJson(value);
+
+  if ((value as { repeated?: unknown } | null)?.repeated === true) printLine(REPEATED);
+  for (const line of lines()) printLine(line);
 }
 
 /** Formats an error: cause, remedy, code and the node's last log lines if any. Never prints a stack trace. */

@@ -1,48 +1,16 @@
 /** Validates a write against the tip, with its signer's waiting transactions applied. */
 
-import { sketchContract } from '../../chain/core/light/own-orders.ts';
 import { ifStored } from '../../chain/core/light/proven-state.ts';
-import { isSignedBy } from '../../chain/core/light/scope.ts';
-import { checkWindow, DECREE_SEQUENCES, findWindow } from '../../chain/core/mempool.ts';
-import { isUrgent } from '../../chain/core/outbox/machine.ts';
-import type { BlockContext } from '../../chain/market/context.ts';
+import { checkWindow, DECREE_SEQUENCES } from '../../chain/core/mempool.ts';
 import { checkTransactionVersion } from '../../chain/market/rules/upgrade.ts';
 import { applyTransaction, checkTransaction } from '../../chain/market/transactions.ts';
 import { type Violation, violation } from '../../chain/market/violation.ts';
-import { bodyRoot, kindOf } from '../../chain/protocol/codec.ts';
+import { kindOf } from '../../chain/protocol/codec.ts';
 import { isDecree } from '../../chain/protocol/kinds.ts';
 import type { TransactionBody } from '../../chain/protocol/types.ts';
-import { equalBytes } from '../../platform/util/bytes.ts';
 import { nextBlock, recheckSignatures } from '../store/chain/next-block.ts';
+import { advanceToWindow, applyWaiting } from '../store/chain/waiting.ts';
 import { type NodeAccess, tipState } from './node-access.ts';
-
-/** A window that is not open yet would hide every other violation. */
-function advanceToWindow({ core }: NodeAccess, context: BlockContext, body: TransactionBody): BlockContext {
-  const { fromMs } = findWindow(core.chain.rules, context.state, body);
-  return fromMs > context.clockMs ? { ...context, clockMs: fromMs } : context;
-}
-
-/**
- * The next block after the waiting transactions of a member or applicant. A waiting cancellation frees nothing, because
- * a block applies it after the orders.
- */
-export function applyWaiting(access: NodeAccess, next: TransactionBody): BlockContext {
-  const context = nextBlock(access.core);
-  const isRelated = (body: TransactionBody): boolean =>
-    kindOf(next) === 'register' ? kindOf(body) === 'register' : isSignedBy(body, next.account);
-
-  for (const { transaction } of access.core.mempool.list()) {
-    const { body } = transaction;
-    if (!isRelated(body) || isUrgent(transaction) || equalBytes(bodyRoot(body), bodyRoot(next))) continue;
-
-    // A light node cannot check the other party's credit.
-    const outcome = ifStored(() => applyTransaction(advanceToWindow(access, context, body), body));
-    if (outcome === undefined && kindOf(body) === 'contract')
-      context.addContract(body.step, sketchContract(body));
-  }
-
-  return advanceToWindow(access, context, next);
-}
 
 /** The rule that a member's or applicant's write would break. What a light node cannot tell is left to its peers. */
 export function checkWrite(access: NodeAccess, body: TransactionBody): Violation | null {
@@ -52,7 +20,7 @@ export function checkWrite(access: NodeAccess, body: TransactionBody): Violation
   return (
     checkTransactionVersion(state, body) ??
     checkWindow(core.chain.rules, state, body, core.clockMs()) ??
-    ifStored(() => checkTransaction(applyWaiting(access, body), body)) ??
+    ifStored(() => checkTransaction(applyWaiting(core, body), body)) ??
     null
   );
 }
@@ -89,7 +57,7 @@ export function tryDecrees(
     context.receipts.actions.length = 0;
     if (turn >= 0) context.state.setMarket({ adminSequence: sequence });
 
-    const broken = applyTransaction(advanceToWindow(access, context, body), body);
+    const broken = applyTransaction(advanceToWindow(access.core, context, body), body);
     if (broken === null) previous = body;
     else failures.set(body, broken);
   }

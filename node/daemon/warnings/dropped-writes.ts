@@ -15,11 +15,7 @@ import { DAY_MS } from '../../platform/util/time.ts';
 import { type NodeAccess, tipState } from '../access/node-access.ts';
 import { reviewDecrees } from '../access/waiting-writes.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
-
-interface Loss {
-  readonly entry: OutboxEntry;
-  readonly cause: string;
-}
+import { type Loss, listFailedReveals } from './failed-reveals.ts';
 
 const MAX_NAMED = 20;
 const ID_DIGITS = 12;
@@ -117,9 +113,9 @@ function omitResolved(losses: readonly Loss[], entries: readonly OutboxEntry[]):
 }
 
 /** Only the final chain makes a repetition safe. */
-function advise(entry: OutboxEntry): string {
+function advise({ entry, isSettled }: Loss): string {
   const { body } = entry.transaction;
-  if (!entry.isSettled) return 'may still take effect, so do not repeat yet';
+  if (!isSettled) return 'may still take effect, so do not repeat yet';
   if (kindOf(body) === 'cancel') return 'the order stood, and "wattmesh market orders" shows its fill';
   return `can no longer take effect, so ${isTrading(body) ? 'order again for an open step' : 'submit again'} if still wanted, with a new request id if it had one`;
 }
@@ -138,8 +134,9 @@ function listLosses(access: NodeAccess): Loss[] {
   const blocked = hasDecrees && !access.store.isLight ? findBlockedDecrees(access) : undefined;
   const losses = unmined.flatMap((entry) => {
     const cause = findCause(entry, blocked);
-    return cause === undefined ? [] : [{ entry, cause }];
+    return cause === undefined ? [] : [{ entry, cause, isSettled: entry.isSettled }];
   });
+  losses.push(...listFailedReveals(access, entries));
   return losses.length === 0 ? [] : omitResolved(losses, entries);
 }
 
@@ -155,7 +152,7 @@ export function checkWrites(access: NodeAccess): Warning[] {
     lines.push(`"wattmesh rpc tx_getOutbox" lists ${losses.length - named.length} more`);
 
   const idsByAdvice = new Map<string, string[]>();
-  for (const { entry } of named) getOrInsert(idsByAdvice, advise(entry), () => []).push(shortenId(entry));
+  for (const loss of named) getOrInsert(idsByAdvice, advise(loss), () => []).push(shortenId(loss.entry));
 
   const subject = losses.length === 1 ? 'an accepted write is' : `${losses.length} accepted writes are`;
   const remedy = [...idsByAdvice].map(([advice, ids]) => `${ids.join(', ')}: ${advice}`).join('; ');

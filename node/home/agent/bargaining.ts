@@ -6,7 +6,7 @@ import { createBody, payloadOf } from '../../chain/protocol/codec.ts';
 import { type Genesis, MAX_ZONES, type TransactionBody } from '../../chain/protocol/types.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { Rng } from '../../platform/util/rng.ts';
-import type { AgentEffect, AgentEvent, ChainNews, MarketView } from './interface.ts';
+import type { AgentEffect, AgentEvent, ChainNews, MarketView, OwnerWrites } from './interface.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type {
   ContractSigner,
@@ -41,6 +41,7 @@ export interface BargainingOptions {
   readonly neighbourhood: number;
   readonly strategy: NegotiationStrategy;
   readonly signer: ContractSigner;
+  readonly owner?: OwnerWrites | undefined;
   /** Neighbourhood of an active member; null for any other account. */
   readonly neighbourhoodOf: (account: number) => number | null;
   readonly rng: Rng;
@@ -65,6 +66,7 @@ export interface Bargaining {
   /** Mandate energy not covered by a signed contract. */
   remainingWh(step: number): number | null;
   contractedWh(step: number): number;
+  listUnmined(): ContractTerms[];
   /** Sets the part of a mandate that may no longer be offered or signed. */
   withhold(step: number, energyWh: number): void;
   /** Whether an offer awaits its response, at most until `ANSWER_MS` after the negotiation's end. */
@@ -152,6 +154,7 @@ export function createBargaining(options: BargainingOptions): Bargaining {
         .get(step)
         ?.negotiator.contracts()
         .reduce((sum, { terms }) => sum + terms.energyWh, 0) ?? 0,
+    listUnmined: () => listUnmined(table),
     withhold: (step, energyWh) => negotiators.get(step)?.negotiator.withhold(energyWh),
     hasOpenOffer: (step) => negotiators.get(step)?.negotiator.hasOpenOffer() ?? false,
     hasRoomFor(step, what) {
@@ -174,6 +177,11 @@ export function createBargaining(options: BargainingOptions): Bargaining {
       for (const open of table.early.keys()) if (open < step) table.early.delete(open);
     },
   };
+}
+
+function listUnmined({ negotiators }: Table): ContractTerms[] {
+  const signed = [...negotiators.values()].flatMap(({ negotiator }) => negotiator.contracts());
+  return signed.filter(({ included }) => !included).map(({ terms }) => terms);
 }
 
 /** Finds the first tick at or after the earliest deadline; null if there is no deadline. */
@@ -248,6 +256,7 @@ function openNegotiator(
     isQuiet: restartedMs !== null && fromMs <= restartedMs && restartedMs <= untilMs,
     strategy,
     signer,
+    findConflict: (terms) => options.owner?.findConflict(contractBody(terms), listUnmined(table)) ?? null,
     rng,
   });
 }

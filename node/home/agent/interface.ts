@@ -183,6 +183,17 @@ export interface Decision {
   reason: string;
 }
 
+/** The sequence of an agent's order. Its owner's orders take the others first. */
+export const AGENT_SEQUENCE = 0;
+
+/** What the member has written by hand, to which its agent gives way. */
+export interface OwnerWrites {
+  /** The owner's mined and waiting orders for a step: purchases minus sales. */
+  sumOrderedWh(step: number): number;
+  /** Why the agent must not sign an order or contract, beside the contracts that it has signed; null: it may. */
+  findConflict(body: TransactionBody, signed: readonly ContractTerms[]): string | null;
+}
+
 export type AgentEffect =
   /** With sealed orders, the node publishes a commitment first and reveals the order later. */
   | { type: 'order'; body: TransactionBody; decision: Decision }
@@ -247,4 +258,6 @@ export interface Agent {
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
   /** Contracts signed for a step, included or not, Wh. */
   contractedWh(step: number): number;
+  /** The signed contracts that no block includes yet. */
+  listUnminedContracts?(): ContractTerms[];
 }

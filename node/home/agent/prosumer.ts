@@ -7,21 +7,24 @@ import { ASK, BID } from '../../chain/market/clearing/interface.ts';
 import { followsWholesale } from '../../chain/market/tariff.ts';
 import { openSteps, sendWindow } from '../../chain/market/windows.ts';
 import { createBody } from '../../chain/protocol/codec.ts';
+import type { TransactionBody } from '../../chain/protocol/types.ts';
 import type { Rng } from '../../platform/util/rng.ts';
 import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';
 import { type BargainingOptions, createBargaining, type Mandate, TICK_MS } from './bargaining.ts';
 import { type CommunityForecast, createCommunityForecast } from './community-forecast.ts';
 import type { ControllerLink } from './controller/interface.ts';
 import { createHomeForecast } from './home-forecast.ts';
-import type {
-  Agent,
-  AgentEffect,
-  AgentEvent,
-  ChainNews,
-  Decision,
-  Home,
-  MarketView,
-  PrivateTerms,
+import {
+  AGENT_SEQUENCE,
+  type Agent,
+  type AgentEffect,
+  type AgentEvent,
+  type ChainNews,
+  type Decision,
+  type Home,
+  type MarketView,
+  type OwnerWrites,
+  type PrivateTerms,
 } from './interface.ts';
 import { createOutlook, type ObservedMarket, type Outlook, type OutlookOptions } from './outlook.ts';
 import type { Dispatcher } from './planning.ts';
@@ -54,6 +57,8 @@ export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
   negotiation: Omit<BargainingOptions, 'genesis' | 'account' | 'neighbourhood' | 'rng'> | null;
   rng: Rng;
   controller?: ControllerLink | undefined;
+  /** Absent: only the agent trades for the member. */
+  owner?: OwnerWrites | undefined;
 }
 
 /** A decision whose order has not been placed yet. */
@@ -78,8 +83,8 @@ interface Prosumer {
 
 export function createProsumer(options: ProsumerOptions): Agent {
   const { genesis, home, trading = null, negotiation, rng, sizing = 'point', past = [] } = options;
-  const { account, neighbourhood } = options;
-  const own = { genesis, account, neighbourhood };
+  const { account, neighbourhood, owner } = options;
+  const own = { genesis, account, neighbourhood, owner };
 
   const history = options.start?.history;
   const outlook = createOutlook({ ...options, history });
@@ -146,6 +151,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     negotiations: () => prosumer.bargaining?.decisions() ?? [],
     hasRoomFor: (step, what) => prosumer.bargaining?.hasRoomFor(step, what) ?? false,
     contractedWh: (step) => prosumer.bargaining?.contractedWh(step) ?? 0,
+    listUnminedContracts: () => prosumer.bargaining?.listUnmined() ?? [],
   };
 }
 
@@ -190,10 +196,14 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
 
 /** The part of a decision that the agent must not trade after all, and why; null: none. */
 function findWithheld(
-  { view }: Prosumer,
-  { energyWh }: Decision,
+  { view, options }: Prosumer,
+  { step, side, energyWh }: Decision,
 ): { energyWh: number; reason: string } | null {
-  return view?.pauseReason ? { energyWh, reason: `trading is paused: ${view.pauseReason}` } : null;
+  if (view?.pauseReason) return { energyWh, reason: `trading is paused: ${view.pauseReason}` };
+
+  const orderedWh = (side === 'bid' ? 1 : -1) * (options.owner?.sumOrderedWh(step) ?? 0);
+  if (orderedWh < 0) return { energyWh, reason: 'the owner has an order on the other side' };
+  return orderedWh > 0 ? { energyWh: orderedWh, reason: `the owner has ordered ${orderedWh} Wh` } : null;
 }
 
 /** When a member decides on a step: after a quarter of its order window, as the newest reading has arrived by then. */
@@ -280,21 +290,40 @@ function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
     }
 
     prosumer.open.delete(step);
-    const remainingWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
-    decision.contractedWh = decision.energyWh - remainingWh;
-
-    const withheld = findWithheld(prosumer, decision);
-    const energyWh = Math.max(0, remainingWh - (withheld?.energyWh ?? 0));
-    if (energyWh < remainingWh)
-      decision.reason += `; ${remainingWh - energyWh} Wh withheld, as ${withheld!.reason}`;
-    if (energyWh < MIN_ORDER_WH) continue;
-
-    const { limitMicroEurPerKwh } = decision;
-    const payload = { side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh };
-    const { account } = prosumer.options;
-    const body = createBody({ kind: 'order', step, account, sequence: 0, payload });
-    effects.push({ type: 'order', body, decision });
+    const body = buildOrder(prosumer, decision);
+    if (body !== null) effects.push({ type: 'order', body, decision });
   }
 
   return effects;
+}
+
+/** The order for what is left of a decision; null: none. Notes in the decision what was contracted and withheld. */
+function buildOrder(prosumer: Prosumer, decision: Decision): TransactionBody | null {
+  const { bargaining, options } = prosumer;
+  const { step, limitMicroEurPerKwh } = decision;
+  let energyWh = bargaining?.remainingWh(step) ?? decision.energyWh;
+  decision.contractedWh = decision.energyWh - energyWh;
+
+  const withhold = (withheldWh: number, reason: string): void => {
+    energyWh -= withheldWh;
+    decision.reason += `; ${withheldWh} Wh withheld, as ${reason}`;
+  };
+
+  const withheld = findWithheld(prosumer, decision);
+  if (withheld !== null && energyWh > 0) withhold(Math.min(energyWh, withheld.energyWh), withheld.reason);
+  if (energyWh < MIN_ORDER_WH) return null;
+
+  const payload = { side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh };
+  const body = createBody({
+    kind: 'order',
+    step,
+    account: options.account,
+    sequence: AGENT_SEQUENCE,
+    payload,
+  });
+  const conflict = options.owner?.findConflict(body, bargaining?.listUnmined() ?? []);
+  if (!conflict) return body;
+
+  withhold(energyWh, conflict);
+  return null;
 }

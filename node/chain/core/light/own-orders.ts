@@ -39,7 +39,7 @@ export function ownOrders(machine: LightMachine, step: number): OrderEntry[] {
 }
 
 /** A contract as it counts against its parties' connections. The fee, which the chain adds, is left at 0. */
-export function sketchContract(body: TransactionBody): ContractEntry {
+function sketchContract(body: TransactionBody): ContractEntry {
   return {
     ...payloadOf(body, 'contract'),
     seller: body.account,

@@ -25,7 +25,7 @@ export function contractReserves(
   };
 }
 
-function buildEntry(context: BlockContext, body: TransactionBody): ContractEntry {
+export function buildContractEntry(context: BlockContext, body: TransactionBody): ContractEntry {
   const { buyer, energyWh, priceMicroEurPerKwh, buyerSequence } = payloadOf(body, 'contract');
   const seller = body.account;
   const zones = {
@@ -79,7 +79,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
   }
 
   // Energy must not be sold twice, so both parties' limits count orders and contracts together.
-  const { buyerNanoEur, sellerNanoEur } = contractReserves(buildEntry(context, body));
+  const { buyerNanoEur, sellerNanoEur } = contractReserves(buildContractEntry(context, body));
   return (
     checkHeadroom(context, selling, { account: seller, step, side: ASK, energyWh }) ??
     checkHeadroom(context, buying, { account: buyer, step, side: BID, energyWh }) ??
@@ -91,7 +91,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
 export const contractRule: Rule = {
   check: checkContract,
   apply(context, body) {
-    const contract = buildEntry(context, body);
+    const contract = buildContractEntry(context, body);
     context.addContract(body.step, contract);
 
     const { buyerNanoEur, sellerNanoEur } = contractReserves(contract);

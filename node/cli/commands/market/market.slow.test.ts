@@ -44,6 +44,15 @@ describe('market order', () => {
     expect((await ask(`market order ${typed} --kwh 1`)).err).toContain(warning);
   });
 
+  it("says that a repeated request id placed nothing, and prints the node's warnings", async () => {
+    const { out, err } = await ask('market order buy --kwh 1 --max 0.2 --request-id a', {
+      market_submitOrder: { repeated: true, warnings: ['too late'] },
+    });
+
+    expect(out).toMatch(/^Nothing new was placed/);
+    expect(err).toContain('warning: too late');
+  });
+
   it('confirms the order, also on a node that cannot name its tariff', async () => {
     const { lines } = await ask('market order sell --kwh 1.5 --min 0.1', {
       market_getTariff: failWith('RPC_METHOD_NOT_FOUND'),

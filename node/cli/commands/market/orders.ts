@@ -38,7 +38,6 @@ async function waitForOrder(
 ): Promise<Pick<Result<'tx_get'>, 'status' | 'blockHash' | 'blockHeight'>> {
   const { clientOf } = await import('../../../daemon/rpc/client-pool.ts');
   const { waitForTransaction } = await import('../../../daemon/rpc/client-wait.ts');
-  printNote(`submitted ${id}; waiting until it is ${until}`);
 
   const options = { until, timeoutMs: seconds && 1000 * seconds };
   const { status, blockHash, blockHeight } = await waitForTransaction(clientOf({ url }), id, options);
@@ -118,6 +117,7 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   const order = { side, energyWh, limitMicroEurPerKwh };
   const submitted = await client.call('market_submitOrder', { ...order, step, requestId });
   const { id, tariff = current } = submitted;
+  for (const warning of submitted.warnings ?? []) printWarning(warning);
 
   const loss =
     tariff &&
@@ -132,7 +132,13 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   };
 
   // After the wait it may be too late to cancel.
-  if (args.wait) printLoss();
+  if (args.wait) {
+    printLoss();
+    const sent = submitted.repeated
+      ? `nothing new was placed: this request id belongs to ${id}`
+      : `submitted ${id}`;
+    printNote(`${sent}; waiting until it is ${args.wait}`);
+  }
   const mined = args.wait ? await waitForOrder(url, id, args.wait, waitSeconds) : null;
 
   const result = { ...submitted, ...mined };

@@ -3,7 +3,9 @@
 import { ifStored } from '../../../chain/core/light/proven-state.ts';
 import { checkWindow, describeOpenSteps } from '../../../chain/core/mempool.ts';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import type { BlockContext } from '../../../chain/market/context.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
+import { checkTransaction } from '../../../chain/market/transactions.ts';
 import { type Violation, violation } from '../../../chain/market/violation.ts';
 import { sendWindow } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
@@ -13,15 +15,17 @@ import type { OrderPayload, TransactionBody } from '../../../chain/protocol/type
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
-import { applyWaiting, checkWrite } from '../../access/waiting-writes.ts';
+import { applySigned } from '../../roles/member/owner-writes.ts';
 import { precheckReveal } from '../../roles/member/sealed-orders.ts';
 import { scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
+import { applyWaiting } from '../../store/chain/waiting.ts';
 import { findNewestWholesale } from '../evcc.ts';
 import { policyAt } from '../policy-json.ts';
 import { requireMember, signBody, type Write } from '../writes/signing.ts';
-import { checkSync, listOpenSteps } from '../writes/windows.ts';
+import { checkSync, listOpenSteps, readOwnClockMs } from '../writes/windows.ts';
+import { mayGetCredit } from './pending-credit.ts';
 
 const FREE_ROOM = 'cancel an order ("wattmesh market orders" lists them) and wait until that is mined';
 const NAME_OPEN_STEP = 'name an open step, or none to take any that can accept the order';
@@ -38,6 +42,12 @@ const REMEDIES: Partial<Record<ErrorCode, string>> = {
 
 /** Stands in for an order's commitment until its step is chosen, because sealing writes to disk. */
 const ANY_COMMITMENT = new Uint8Array(32).fill(1);
+
+interface Placement {
+  readonly order: TransactionBody;
+  /** The refusal that awaits the order unless a payment is mined first. */
+  readonly shortfall: Violation | null;
+}
 
 const explain = (refusal: Violation): WattmeshError => rejected(refusal, REMEDIES[refusal.code]);
 
@@ -75,7 +85,7 @@ function tryStep(
   account: number,
   step: number,
   payload: OrderPayload,
-): TransactionBody | Violation {
+): Placement | Violation {
   const { core, sealed } = access;
   const sequence = findFreeSequence(access, account, step);
   const place = { step, account, sequence: sequence ?? 0 };
@@ -93,9 +103,21 @@ function tryStep(
     return violation('TX_OVER_QUOTA', `the quota of ${orderQuota} orders for step ${step} is exhausted`);
   }
 
-  const refusal = checkWrite(access, sent);
-  if (refusal !== null || sealed === undefined) return refusal ?? order;
-  return ifStored(() => precheckReveal(core, sealed, order, applyWaiting(access, sent))) ?? order;
+  const check = (start?: BlockContext): Violation | null => {
+    const context = applyWaiting(core, sent, account, start);
+    const broken = checkTransaction(context, sent);
+    if (broken !== null || sealed === undefined) return broken;
+
+    applySigned(context, access.agent?.listUnminedContracts?.() ?? [], account);
+    return precheckReveal(core, sealed, order, context);
+  };
+
+  // What a light node cannot tell is left to its peers.
+  const refusal = ifStored(check) ?? null;
+  if (refusal === null) return { order, shortfall: null };
+  return refusal.code === 'ORDER_CREDIT' && mayGetCredit(access, sent, check)
+    ? { order, shortfall: refusal }
+    : refusal;
 }
 
 /** Whether the member has a mined, waiting or sealed order on the other side. Contracts do not count. */
@@ -118,11 +140,7 @@ function hasOppositeOrder(access: NodeAccess, account: number, step: number, sid
  * Builds the order for the latest open step that takes it, because that window closes last. If all refuse, it returns
  * the reason of the latest one in which the member has no order on the other side.
  */
-function tryOpenSteps(
-  access: NodeAccess,
-  account: number,
-  payload: OrderPayload,
-): TransactionBody | Violation {
+function tryOpenSteps(access: NodeAccess, account: number, payload: OrderPayload): Placement | Violation {
   const steps = listOpenSteps(access, sendWindow);
   if (steps.length === 0) return violation('ORDER_WINDOW_CLOSED', 'no step is open for orders');
 
@@ -144,6 +162,22 @@ function tryOpenSteps(
   );
 }
 
+/** Why an accepted order may not trade, or may lose. */
+function listRisks(access: NodeAccess, { order: { step }, shortfall }: Placement): string[] {
+  const isLate = readOwnClockMs(access) >= sendWindow(genesisOf(access), step).untilMs;
+  const meterFault = access.findMeterFault?.() ?? null;
+  const deposit = access.sealed === undefined ? '' : ', and can lose its deposit,';
+
+  return [
+    isLate &&
+      `by this node's clock the orders of step ${step} have closed, so this one may expire; the node may be behind the chain`,
+    shortfall !== null &&
+      `${shortfall.message}; the order is dropped${deposit} unless a payment is mined before step ${step} opens`,
+    meterFault !== null &&
+      `${meterFault}; without an exact reading of step ${step} this trade loses money, unless you are settled on official readings`,
+  ].filter((risk) => risk !== false);
+}
+
 export function prepareOrder(
   access: NodeAccess,
   given: Params<'market_submitOrder'>,
@@ -152,12 +186,14 @@ export function prepareOrder(
   const { energyWh, limitMicroEurPerKwh } = given;
   const payload = { side: given.side === 'buy' ? BID : ASK, energyWh, limitMicroEurPerKwh };
 
-  const order =
+  const placement =
     given.step === undefined
       ? tryOpenSteps(access, account, payload)
       : tryStep(access, account, given.step, payload);
-  if ('code' in order) throw explain(order);
+  if ('code' in placement) throw explain(placement);
 
+  const { order } = placement;
+  const warnings = listRisks(access, placement);
   const { step, sequence } = order;
   const transaction = signBody(access, signer, access.sealed?.seal(order) ?? order);
   const answer = {
@@ -167,6 +203,7 @@ export function prepareOrder(
     account: accountName(account),
     sequence,
     tariff: estimateTariff(access, step),
+    ...(warnings.length > 0 && { warnings }),
   };
   return { transactions: [transaction], answer, explain };
 }

@@ -121,6 +121,7 @@ describe.each(signing)('%s over a line that breaks after the node has read it', 
     const answer = await client.callAny(method, params);
     const restarted = await startWritingNode({}, node.records);
 
+    expect(answer.repeated).toBe(true);
     expect(await restarted.call(method, params)).toEqual(answer);
     expect((await restarted.call('tx_getOutbox', { after: before })).items).toMatchObject([
       { id: answer.id },
@@ -139,7 +140,8 @@ describe('a request id', () => {
       node.fail('market_submitOrder', { ...order, energyWh: 301 }),
     ]);
 
-    expect(second).toEqual(first);
+    expect(first).not.toHaveProperty('repeated');
+    expect(second).toEqual({ ...first, repeated: true });
     expect(other.data.reason).toBe('REQUEST_ID_CONFLICT');
     expect((await node.fail('member_leave', { requestId: 'a' })).data.reason).toBe('REQUEST_ID_CONFLICT');
     expect(countEntries(node)).toBe(1);
@@ -158,7 +160,10 @@ describe('a request id', () => {
     const first = await node.call('regulator_propose', { ...LIFT, requestId: 'a' });
 
     const restarted = await startWritingNode(board, node.records);
-    expect(await restarted.call('regulator_propose', { ...LIFT, requestId: 'a' })).toEqual(first);
+    expect(await restarted.call('regulator_propose', { ...LIFT, requestId: 'a' })).toEqual({
+      ...first,
+      repeated: true,
+    });
   });
 
   it('is kept for seven days', async () => {

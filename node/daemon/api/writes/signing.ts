@@ -98,13 +98,16 @@ function hashCall(method: SigningMethod, params: object): string {
     .digest('hex');
 }
 
-/** The answer to the first call with this id; undefined if the id is free. Throws REQUEST_ID_CONFLICT. */
+/** The answer to the first call with this id, marked as repeated; undefined if the id is free. Throws REQUEST_ID_CONFLICT. */
 export function findAnswer<Answer>(access: NodeAccess, { id, digest }: CallKey): Promise<Answer> | undefined {
   const first = running.get(access)?.get(id) ?? access.core.outbox?.findRequest(id);
   if (first === undefined) return undefined;
 
-  if (first.digest === digest)
-    return Promise.resolve(typeof first.answer === 'string' ? JSON.parse(first.answer) : first.answer);
+  if (first.digest === digest) {
+    const answer = typeof first.answer === 'string' ? JSON.parse(first.answer) : first.answer;
+    return Promise.resolve(answer).then((fields) => ({ ...fields, repeated: true }));
+  }
+
   throw new WattmeshError({
     code: 'REQUEST_ID_CONFLICT',
     message: `request id ${JSON.stringify(id)} was already used with another method or other parameters`,

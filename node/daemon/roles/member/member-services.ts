@@ -38,9 +38,9 @@ import {
 } from './negotiation-transport.ts';
 import type { MemberServicesOptions } from './options.ts';
 import { createMemberFinder } from './own-member.ts';
+import { watchOwnerWrites } from './owner-writes.ts';
 import { PRIORS } from './priors.ts';
 import { privateTermsOf } from './private-terms.ts';
-import { precheckReveal } from './sealed-orders.ts';
 
 export interface MemberServices {
   /** Null if the node has no household or is not admitted yet. */
@@ -217,18 +217,10 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   };
 }
 
-/** Replaces an order with its commitment if orders are sealed. Empty if its reveal would fail or it cannot be saved. */
+/** Replaces an order with its commitment if orders are sealed. Empty if it cannot be saved. */
 function sealIfRequired(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
-  const { config, core, sealed, onRefused, onAgentFailure } = options;
+  const { sealed, onAgentFailure } = options;
   if (sealed === undefined) return [order];
-
-  // A light node lacks some of the state that this check needs.
-  const foreseen = config.roles.includes('light') ? null : precheckReveal(core(), sealed, order);
-  if (foreseen !== null) {
-    onRefused?.(foreseen, order.step);
-    options.recorder?.onRefused({ kind: 'order', step: order.step, code: foreseen.code });
-    return [];
-  }
 
   try {
     return [sealed.seal(order)];
@@ -346,6 +338,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     sizing: household.sizing,
     steps: household.trading === false ? 0 : options.steps,
     usual: PRIORS,
+    owner: watchOwnerWrites(options, account),
     controller: options.controller,
     forecastPrices: options.forecastPrices,
     publishedPrices: options.observations?.publishedPrices,

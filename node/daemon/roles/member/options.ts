@@ -78,7 +78,7 @@ export interface MemberServicesOptions {
   /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
   recorder?: AgentRecorder | undefined;
-  /** Called when an order of the agent is withheld because it would break a rule. */
+  /** Called when an order or contract of the agent is withheld because it would break a rule. */
   onRefused?: (violation: Violation, step: number) => void;
   /** Called when the agent throws or its order cannot be sealed, ending its turn. If absent, errors propagate. */
   onAgentFailure?: (error: WattmeshError) => void;

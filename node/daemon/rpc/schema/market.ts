@@ -189,6 +189,7 @@ export const marketMethods = {
           .describe(
             "the aggregator's prices in that step, at the newest wholesale price; a worse limit can lose money",
           ),
+        warnings: z.array(z.string()).optional().describe('why it may not trade, or may lose; absent: none'),
       }),
     example: () => ({
       params: { side: 'buy' as const, energyWh: 750, limitMicroEurPerKwh: 180_000, step: 4 },

@@ -42,13 +42,23 @@ function requestIdParam() {
     );
 }
 
+export function repeatedField() {
+  return z
+    .boolean()
+    .optional()
+    .describe(
+      "true: the requestId was used before, so this is that call's answer and nothing new was placed",
+    );
+}
+
 /** A method that signs a transaction. Its last parameter is `requestId`. */
-export function signingMethod<Shape extends z.ZodRawShape, R extends z.ZodType>(
-  definition: MethodDefinition<z.ZodObject<Shape, z.core.$strict>, R>,
+export function signingMethod<Shape extends z.ZodRawShape, Answer extends z.ZodRawShape>(
+  definition: MethodDefinition<z.ZodObject<Shape, z.core.$strict>, z.ZodObject<Answer, z.core.$strict>>,
 ) {
   const params = () => definition.params().extend({ requestId: requestIdParam() });
-  const extended = { ...definition, signs: true, params };
-  return method(extended as MethodDefinition<ReturnType<typeof params>, R>);
+  const result = () => definition.result().extend({ repeated: repeatedField() });
+  const extended = { ...definition, signs: true, params, result };
+  return method(extended as MethodDefinition<ReturnType<typeof params>, ReturnType<typeof result>>);
 }
 
 function once<T>(make: () => T): () => T {

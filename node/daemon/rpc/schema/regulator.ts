@@ -21,7 +21,7 @@ import {
 } from './common.ts';
 import { announceProposal, incentiveMethods } from './incentives.ts';
 import { amountParam, membershipProposals, postingReceipt } from './membership.ts';
-import { method, signingMethod } from './method.ts';
+import { method, repeatedField, signingMethod } from './method.ts';
 import { registration, SAMPLE_REGISTRATION } from './registration.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID, SAMPLE_POLICY } from './samples.ts';
 import { tariffProposals } from './tariff.ts';
@@ -358,7 +358,10 @@ export const regulatorMethods = {
     light: false,
     params: () => z.strictObject({ id: text(128).describe('its requestId'), inputHash: inputHashParam() }),
     result: () =>
-      z.strictObject({ answer: decree().nullable().describe('null: the id is free'), asOf: asOf() }),
+      z.strictObject({
+        answer: decree().extend({ repeated: repeatedField() }).nullable().describe('null: the id is free'),
+        asOf: asOf(),
+      }),
     example: () => ({
       params: { id: 'march', inputHash: SAMPLE_ID },
       result: { answer: null, asOf: SAMPLE_AS_OF },

@@ -84,7 +84,7 @@ export async function applicationStatus(applicant: Applicant) {
 export async function submitApplication(applicant: Applicant, requestId?: string) {
   const { folder, config, keys } = applicant;
   const earlier = findApplication(folder, requestId);
-  if (earlier?.isAccepted) return earlier.answer;
+  if (earlier?.isAccepted) return { ...earlier.answer, repeated: true };
 
   const signerOf = (seed: string | null) => (seed === null ? null : signerFromSeed(fromHex(seed)!));
   const { signer, member } = householdOf({

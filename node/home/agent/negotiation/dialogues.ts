@@ -289,14 +289,18 @@ function respond(
 function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reason: string): void {
   const { commitments, options } = session;
   dialogue.sequence ??= commitments.takeSequence();
-  if (dialogue.sequence === null) {
+
+  const decline = (kind: 'fault' | 'reject', why: string): void => {
     end(session, dialogue);
-    decide(session, { kind: 'fault', account: dialogue.partner, reason: 'contract quota exhausted' });
+    decide(session, { kind, account: dialogue.partner, reason: why });
     reject(session, dialogue.partner, offer, 'no-agreement');
-    return;
-  }
+  };
+  if (dialogue.sequence === null) return decline('fault', 'contract quota exhausted');
 
   const terms = contractTerms(offer, dialogue.partner, dialogue.sequence);
+  const conflict = options.findConflict?.(terms);
+  if (conflict) return decline('reject', `withheld, as ${conflict}`);
+
   commitments.sign(terms);
   dialogue.phase = 'signed';
   session.unavailable = 0;
@@ -343,6 +347,9 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   if (!wasOpen && session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
   if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
   if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
+
+  const conflict = options.findConflict?.(terms);
+  if (conflict) return decline('no-agreement', `withheld, as ${conflict}`);
 
   commitments.sign(terms);
   dialogue.phase = 'signed';

@@ -131,6 +131,8 @@ export interface NegotiatorOptions {
   isQuiet: boolean;
   strategy: NegotiationStrategy;
   signer: ContractSigner;
+  /** Why the member must not sign these terms; absent or null: it may. */
+  findConflict?(terms: ContractTerms): string | null;
   rng: Rng;
 }
 

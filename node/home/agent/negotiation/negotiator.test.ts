@@ -36,6 +36,24 @@ function proposing(overrides: Partial<NegotiatorOptions> = {}) {
   return { driver, proposal };
 }
 
+it.each([
+  ['its terms conflict', { findConflict: () => 'no credit' }, 0, 0],
+  ['its energy is withheld', {}, 401, 0],
+  ['enough energy is left', {}, 400, 1],
+])(
+  'gives way to the owner when asked to sign or countersign, if %s',
+  (_, options, withheldWh, signatures) => {
+    const { driver, proposal } = proposing(options);
+    driver.negotiator.withhold(withheldWh);
+    expect(submittedOf(driver.receive(acceptOf(proposal)))).toHaveLength(signatures);
+
+    const asked = seller({ ...options, strategy: scripted({ action: 'accept', reason: 'as told' }) });
+    asked.negotiator.withhold(withheldWh);
+    const sent = sentOf(asked.receive(proposalOf({ energyWh: 600 })));
+    expect(sent.filter(({ message }) => message.type === 'accept')).toHaveLength(signatures);
+  },
+);
+
 describe('intents', () => {
   it('announces side and energy once, without a price', () => {
     const { negotiator } = seller();

@@ -105,6 +105,9 @@ export function OrderForm() {
         </p>
       )}
       {sentLoss && <Notice>{`${sentLoss.text} ${text.howToCancel}`}</Notice>}
+      {sent?.warnings?.map((warning) => (
+        <Notice key={warning}>{warning}</Notice>
+      ))}
       <Failure failure={failure} />
     </form>
   );
