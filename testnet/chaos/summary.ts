@@ -9,6 +9,7 @@ export const SUMMARY_COLUMNS = 80;
 /** Two more name the page. */
 const MAX_LINES = 12;
 const LABEL_COLUMNS = 18;
+const NO_BREAK = '\u00a0';
 
 type Row = [label: string, text: string];
 
@@ -74,7 +75,12 @@ function fitText(text: string, columns: number, maxLines: number): string[] {
 }
 
 function formatRow([label, text]: Row): string[] {
-  const lines = fitText(text, SUMMARY_COLUMNS - LABEL_COLUMNS, 2);
+  // A count stays on the line of what it counts.
+  const bound = text.replace(/\d (x )?/g, (count) => count.replaceAll(' ', NO_BREAK));
+  const lines = fitText(bound, SUMMARY_COLUMNS - LABEL_COLUMNS, 2).map((line) =>
+    line.replaceAll(NO_BREAK, ' '),
+  );
+
   return lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line);
 }
 

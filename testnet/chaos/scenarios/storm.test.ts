@@ -2,8 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { createRng } from '../../../node/platform/util/rng.ts';
-import { compareAnswers, countAnswers } from '../storm/answers.ts';
+import { compareAnswers, countAnswers, sendWrite } from '../storm/answers.ts';
 import { drawActions, drawOpening } from '../storm/draw.ts';
 import { checkNodes, isWrite, readPlan } from '../storm/plan.ts';
 import { storm } from './storm.ts';
@@ -143,6 +144,27 @@ describe('a plan', () => {
     writePlan(' '.repeat(8 * 1024 * 1024));
     expect(() => readPlan(path)).toThrow(/cannot run the plan: .* is too large/);
   });
+});
+
+it.each([
+  [{ do: 'order', side: 'buy' }, /answers .* with ORDER_BOTH_SIDES/, 1],
+  [{ do: 'order', side: 'buy', adapt: true }, /accepts the order of n01 to sell/, 2],
+  [{ do: 'order', side: 'sell', adapt: true }, /accepts the order of n01 to sell/, 1],
+  [{ do: 'contract', buyer: 'n02', adapt: true }, /accepts the negotiated trade of n01 with n03/, 3],
+])('sends %j where only n03 may buy', async (write, line, calls) => {
+  const answer = async (isAllowed) => {
+    if (isAllowed) return { id: 'a' };
+    throw new WattmeshError({ code: 'ORDER_BOTH_SIDES', message: 'wrong side', remedy: '' });
+  };
+  const client = {
+    net: { node: (member) => ({ member, call: (_, { side }) => answer(side === 'sell') }) },
+    contract: ({ buyer }) => answer(buyer === 'n03'),
+    listHomes: () => ['n01', 'n02', 'n03'],
+    answers: [],
+  };
+
+  expect(await sendWrite(client, { node: 'n01', ...write })).toMatch(line);
+  expect(client.answers).toHaveLength(calls);
 });
 
 describe('an answer', () => {

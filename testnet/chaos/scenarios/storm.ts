@@ -6,6 +6,7 @@ import { readBlocks } from '../../../node/outputs/reports/chain/collect.ts';
 import { writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
 import { createPatientCalls, ignoreSilence } from '../../checks/patient-call.ts';
 import type { ScenarioNet } from '../../kit/interface.ts';
+import { requireNode } from '../../launcher/locate.ts';
 import { askTips } from '../../network/observer.ts';
 import { listRunning } from '../../network/parts.ts';
 import type { ChaosContext, Extent, Scenario } from '../scenario.ts';
@@ -78,6 +79,10 @@ function estimateStorm({ plan, minutes }: Extent): { chainSeconds: number; realS
   ];
   const lengths = waits.map(({ seconds = 0, steps = 0 }) => seconds + steps * STEP_SECONDS);
   return { chainSeconds: lengths.reduce((sum, seconds) => sum + seconds, 0), realSeconds: 10 };
+}
+
+function listHomes({ testnet, names }: ChaosContext): string[] {
+  return names.filter((name) => requireNode(testnet, name).roles.includes('prosumer'));
 }
 
 /** Whether the action's nodes are in the state that it needs, which a shortened plan does not ensure. */
@@ -170,6 +175,7 @@ export const storm: Scenario = {
       net,
       contract: context.contract,
       fromHeight: await context.topHeight(),
+      listHomes: () => listHomes(context).filter((name) => !player.absent.has(name)),
       answers: [],
     };
     if (plan.actions.some(isWrite)) context.concludeLater(ANSWERS, () => auditAnswers(context, client));

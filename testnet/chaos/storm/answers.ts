@@ -36,6 +36,8 @@ export interface Client {
   contract: Testnet['contract'];
   /** Keeps the payments' references apart from those of an earlier storm on the same testnet. */
   fromHeight: number;
+  /** The nodes that can be party to a trade at present. */
+  listHomes(): string[];
   answers: Answer[];
 }
 
@@ -66,7 +68,7 @@ function prepareCall(client: Client, write: Write): { terms: string; send(): Pro
     case 'contract': {
       const { node: seller, buyer, energyWh, microEurPerKwh } = write;
       return {
-        terms: `contract of ${member} with ${net.node(buyer).member} for ${energyWh} Wh at ${microEurPerKwh}`,
+        terms: `negotiated trade of ${member} with ${net.node(buyer).member} for ${energyWh} Wh at ${microEurPerKwh}`,
         send: () => client.contract({ seller, buyer, energyWh, priceMicroEurPerKwh: microEurPerKwh }),
       };
     }
@@ -83,7 +85,7 @@ function prepareCall(client: Client, write: Write): { terms: string; send(): Pro
 }
 
 /** Records the answer, and returns a line for the log. */
-export async function sendWrite(client: Client, write: Write): Promise<string> {
+async function sendOnce(client: Client, write: Write): Promise<string> {
   const prepared = prepareCall(client, write);
   if (prepared === null) return `${write.node} has no order to cancel`;
 
@@ -99,6 +101,29 @@ export async function sendWrite(client: Client, write: Write): Promise<string> {
   }
 }
 
+function listAlternatives({ listHomes }: Client, write: Write): Write[] {
+  if (!('adapt' in write && write.adapt)) return [];
+  if (write.do === 'order') return [{ ...write, side: write.side === 'buy' ? 'sell' : 'buy' }];
+
+  const partners = listHomes().filter((name) => name !== write.node);
+  return partners.flatMap((name) => [
+    ...(name === write.buyer ? [] : [{ ...write, buyer: name }]),
+    { ...write, node: name, buyer: write.node },
+  ]);
+}
+
+/** Sends a write, records each answer, and returns the last as a line for the log. */
+export async function sendWrite(client: Client, write: Write): Promise<string> {
+  let line = await sendOnce(client, write);
+
+  // A home trades on one side of a step, and no plan can know which one its agent has taken.
+  for (const alternative of listAlternatives(client, write)) {
+    if (client.answers.at(-1)!.code !== 'ORDER_BOTH_SIDES') break;
+    line = await sendOnce(client, alternative);
+  }
+  return line;
+}
+
 function describeTerms({ kind, account, step, sequence, payload }: Mined): string {
   if (kind === 'cancel') return `cancel of ${account}'s order ${sequence} in step ${step}`;
 
@@ -109,7 +134,7 @@ function describeTerms({ kind, account, step, sequence, payload }: Mined): strin
 
   const trade = (kind === 'reveal' ? payload.order : payload) as Record<string, number>;
   if (kind === 'contract')
-    return `contract of ${account} with ${accountName(trade.buyer!)} for ${trade.energyWh} Wh at ${trade.priceMicroEurPerKwh}`;
+    return `negotiated trade of ${account} with ${accountName(trade.buyer!)} for ${trade.energyWh} Wh at ${trade.priceMicroEurPerKwh}`;
   if (kind !== 'order' && kind !== 'reveal') return kind;
 
   return `order of ${account} to ${trade.side === BID ? 'buy' : 'sell'} ${trade.energyWh} Wh at ${trade.limitMicroEurPerKwh}`;

@@ -154,7 +154,7 @@ export function drawOpening(
   const regulator = nodes.find(({ roles }) => roles.includes('regulator'));
   if (node === undefined) return [];
 
-  const terms = { energyWh: 10, microEurPerKwh: 150_000 };
+  const terms = { energyWh: 10, microEurPerKwh: 150_000, adapt: true };
   const writes: Action[] = [
     { do: 'order', node, side: 'buy', ...terms },
     { do: 'cancel', node },

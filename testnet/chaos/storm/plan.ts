@@ -19,7 +19,12 @@ const Seed = z
   .transform(String);
 
 const node = z.string();
-const trade = { energyWh: z.uint32().min(1), microEurPerKwh: z.int32() };
+const trade = {
+  energyWh: z.uint32().min(1),
+  microEurPerKwh: z.int32(),
+  /** Take whichever side, and partner, the agents have left possible. */
+  adapt: z.boolean().optional(),
+};
 
 const Write = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('order'), node, side: z.enum(['buy', 'sell']), ...trade }),
