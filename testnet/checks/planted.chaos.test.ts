@@ -48,13 +48,17 @@ it.concurrent.for(LIVE_FAULTS)(
         execFile(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], planted, report);
       });
 
-    if (scenario !== undefined) {
-      writeFileSync(`${dir}.mjs`, `export default { name: 'planted', async run(net) { ${scenario} } };`);
+    const files = scenario === undefined ? [] : [`${dir}.mjs`];
+    for (const file of files)
+      writeFileSync(file, `export default { name: 'planted', async run(net) { ${scenario} } };`);
+    if (scenario !== undefined && fault.command === undefined) {
       onTestFinished(() => testnet('down'));
       await testnet('up', ...size);
     }
-    const command = scenario === undefined ? ['run', ...size, '--steps', '4'] : ['chaos', `${dir}.mjs`];
-    const { out, err, code } = await testnet(...command, ...options, '--json');
+
+    const usual = scenario === undefined ? ['run', ...size, '--steps', '4'] : ['chaos'];
+    const [command, ...flags] = fault.command?.split(' ') ?? usual;
+    const { out, err, code } = await testnet(command, ...files, ...flags, ...options, '--json');
 
     expect(code, err).toBe(EXIT.checkFailed);
     const failed = JSON.parse(out).checks.filter(({ status }) => status === 'failed');

@@ -7,6 +7,8 @@ export interface LiveFault {
   fails: string[];
   /** The body of a scenario; without one, the fault meets `testnet run`. */
   scenario?: string;
+  /** Replaces the command and its size. Its testnet is its own, and a scenario's file is added. */
+  command?: string;
   options?: string[];
   /** Replaces the three miners without further homes. */
   size?: string[];
@@ -29,7 +31,9 @@ export const EDITS: [path: string, from: string, to: string][] = [
   [
     'node/chain/core/producer.ts',
     'given.candidates(),',
-    "given.candidates().filter(({ body }) => process.env.PLANT !== 'omit' || body.account !== 2),",
+    `given.candidates().filter(({ body }) =>
+      !(process.env.PLANT === 'omit' && body.account === 2) &&
+      !(process.env.PLANT === 'omit-cancels' && require('../protocol/codec.ts').kindOf(body) === 'cancel')),`,
   ],
   [
     'node/daemon/roles/member/live-member.ts',
@@ -120,6 +124,7 @@ const CUT_OFF_ORDER = `const step = (await net.advance({ steps: 1 })).settledSte
 const RESTART = "await net.kill('n04'); await net.start('n04');";
 
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
+const PACED = 'chaos --miners 3 --prosumers 1 --paced';
 
 export const LIVE_FAULTS: LiveFault[] = [
   { plant: 'no-trades', fails: ['what the agents decided'] },
@@ -154,6 +159,29 @@ export const LIVE_FAULTS: LiveFault[] = [
     scenario: `${CUT_OFF_ORDER} ${plant === 'no-outbox' ? RESTART : ''} await net.heal();`,
     fails: ['every acknowledged transaction', 'no transaction was lost'],
   })),
+  {
+    plant: 'amnesia',
+    command: PACED,
+    scenario: "await net.kill('n02'); await net.start('n02');",
+    fails: ['takes back a final block'],
+  },
+  {
+    plant: 'no-outbox',
+    command: PACED,
+    scenario: `${CUT_OFF_ORDER} ${RESTART} await net.heal();`,
+    fails: ['every acknowledged transaction'],
+  },
+  {
+    plant: 'silent-after-restart',
+    command: PACED,
+    scenario: "await net.kill('n02'); process.env.PLANT = 'silent'; await net.start('n02');",
+    fails: ['reported every step'],
+  },
+  {
+    plant: 'omit-cancels',
+    command: 'chaos storm --miners 3 --prosumers 1 --single-process --minutes 0.5',
+    fails: ['no transaction was lost'],
+  },
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
   {
