@@ -53,11 +53,7 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
   'chaos-report.png': ({ dir }, path) =>
     inBrowser(900, 1000, async (page) => {
       await page.goto(pathToFileURL(join(dir, 'net/report.html')).href);
-      await page.screenshot({
-        path,
-        animations: 'disabled',
-        clip: { x: 0, y: 150, width: 900, height: 690 },
-      });
+      await page.locator('svg.timeline').screenshot({ path });
     }),
 
   'invoice.png': ({ dir }, path) => {

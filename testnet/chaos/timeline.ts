@@ -91,9 +91,16 @@ function listHeights(samples: readonly Sample[]): Timeline['heights'] {
   });
 }
 
-function listStalls(heights: Timeline['heights'], endMs: number, leastMs: number): Timeline['stalls'] {
+function listStalls(
+  { heights, faults, endMs }: Pick<Timeline, 'heights' | 'faults' | 'endMs'>,
+  leastMs: number,
+): Timeline['stalls'] {
   // A new chain's wait for its first final block is no stall.
   const rises = heights.filter(({ final }, i) => final > (heights[i - 1]?.final ?? 0));
+
+  // Finality also waits for unlucky miners, so a pause before or after the faults must last twice as long.
+  const isAmidFaults = ({ fromMs, untilMs }: Period): boolean =>
+    faults.length > 0 && untilMs > faults[0]!.atMs && fromMs < faults.at(-1)!.atMs;
 
   return rises
     .map(({ atMs }, i) => ({
@@ -101,10 +108,10 @@ function listStalls(heights: Timeline['heights'], endMs: number, leastMs: number
       untilMs: rises[i + 1]?.atMs ?? endMs,
       hasEnded: i + 1 < rises.length,
     }))
-    .filter(({ fromMs, untilMs }) => untilMs - fromMs > leastMs);
+    .filter((pause) => pause.untilMs - pause.fromMs > (isAmidFaults(pause) ? 1 : 2) * leastMs);
 }
 
-/** Finality has stalled if no block became final for more than `stallMs`. */
+/** During the faults, finality has stalled if no block became final for more than `stallMs`. */
 export function buildTimeline(
   observed: Observed,
   { startMs, stallMs }: { startMs: number; stallMs: number },
@@ -112,14 +119,15 @@ export function buildTimeline(
   const samples = observed.samples.map((sample) => ({ ...sample, chainMs: sample.chainMs - startMs }));
   const endMs = samples.at(-1)?.chainMs ?? 0;
   const heights = listHeights(samples);
+  const faults = samples.flatMap(({ chainMs, fault }) =>
+    fault === undefined ? [] : { atMs: chainMs, text: fault },
+  );
 
   return {
     endMs,
     lanes: listLanes({ samples, parents: observed.parents }),
     heights,
-    stalls: listStalls(heights, endMs, stallMs),
-    faults: samples.flatMap(({ chainMs, fault }) =>
-      fault === undefined ? [] : { atMs: chainMs, text: fault },
-    ),
+    stalls: listStalls({ heights, faults, endMs }, stallMs),
+    faults,
   };
 }
