@@ -1,6 +1,6 @@
 /** What disturbed a testnet's nodes, and whether it can have kept one from signing what it owed. */
 import { deliveryStartMs, orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
-import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
+import { accountFromName, accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
@@ -70,6 +70,26 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
       listOracles(node).some((oracle) => account === `oracle-${oracle}`) ||
       (account === accountName(NETWORK_OPERATOR) && node.roles.includes('network-operator')),
   );
+}
+
+/** Whether a member has no node in the testnet, and so no records: it runs its own, or its node was removed. */
+export function isGuest({ manifest }: Evidence, account: string): boolean {
+  return account.startsWith('p-') && findOwner(account, manifest.nodes) === undefined;
+}
+
+/** Whether a node was started as a miner, or has found a block since a decree made it one. */
+export function isMiner({ data }: Evidence, { roles, member }: ManifestNode): boolean {
+  if (roles.includes('miner')) return true;
+  if (member === null || roles.includes('light')) return false;
+
+  const name = accountName(member);
+  return data.blocks.some(({ author }) => author === name);
+}
+
+/** Whether the chain bills a member in a step. It owes nothing before its admission, or after it has left. */
+export function isMemberIn({ genesis, data }: MarketEvidence, member: string, step: number): boolean {
+  const last = data.memberChanges?.findLast((change) => change.member === member && change.step <= step);
+  return last === undefined ? accountFromName(member)! < genesis.members.length : last.kind === 'joined';
 }
 
 export const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
@@ -190,7 +210,7 @@ export function findDisturbance(evidence: MarketEvidence, duty: Duty): Excuse | 
     .filter(canFork)
     .filter((each) =>
       each.cause === 'links' || each.cause === 'clock'
-        ? each.node.roles.includes('miner') || owners.some(isLight)
+        ? isMiner(evidence, each.node) || owners.some(isLight)
         : owners.some(isLight) && !isAbsent(evidence, each),
     );
   return chooseWeightiest(evidence, [...own, ...others]);

@@ -8,6 +8,7 @@ import {
   type Excuse,
   findDisturbance,
   isLight,
+  isMiner,
   listOwners,
   type MarketEvidence,
 } from './causes.ts';
@@ -19,6 +20,7 @@ import { listForgotten, listSent, type SentTransaction } from './sent.ts';
 /** No sound node's transaction is rightly refused with these. */
 export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
 const BARRED: Excuse = { text: 'a sanction barred it', isTotal: true };
+const LEFT: Excuse = { text: 'its member had left', isTotal: true };
 
 const LABELS = {
   mined: 'in blocks',
@@ -34,10 +36,20 @@ export type OutcomeCounts = Record<Outcome, number>;
 type Ruling = { outcome: Outcome; excuse?: Excuse };
 export type Delivery = SentTransaction & Ruling;
 
+/** Whether a party was no longer a member in the transaction's step. */
+function hasLeft(
+  { data: { memberChanges = [] } }: MarketEvidence,
+  { parties = [], step }: Pick<Duty, 'parties' | 'step'>,
+): boolean {
+  return memberChanges.some(
+    (each) => each.kind === 'left' && each.step <= step && parties.includes(each.member),
+  );
+}
+
 function listRefusals(evidence: MarketEvidence, sent: SentTransaction): { node: string; code: string }[] {
   // A full peer checks an offer for the miners. The sender's own word is not enough, unless it mines.
   const judges = listActivities(evidence).filter(
-    ({ node }) => node.roles.includes('miner') || (!isLight(node) && node.name !== sent.sender.name),
+    ({ node }) => !isLight(node) && (node.name !== sent.sender.name || isMiner(evidence, node)),
   );
 
   return judges.flatMap(({ node, activity }) =>
@@ -83,6 +95,7 @@ function applyRule(evidence: MarketEvidence, sent: SentTransaction): Ruling {
   if (nameSlot(sent) in inclusions.slots) return explain('displaced', 'another transaction took its slot');
   if (isBarred({ parties: [sent.account], ...sent }, data.sanctions ?? []))
     return explain('refused', BARRED.text);
+  if (hasLeft(evidence, { parties: [sent.account], ...sent })) return explain('refused', LEFT.text);
 
   // An outbox also keeps what its peers refused at once, and what the node therefore promised to nobody.
   const codes = listRefusals(evidence, sent).map(({ code }) => code);
@@ -147,7 +160,7 @@ export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): s
 
   const records = listRefusals(evidence, sent).map(({ node, code }) => `${code} on ${node}`);
   for (const { node, expired } of evidence.nodes)
-    if (node.roles.includes('miner') && expired.some((each) => each.id === id))
+    if (isMiner(evidence, node) && expired.some((each) => each.id === id))
       records.push(`its expiry on ${node.name}`);
 
   const window = `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
@@ -167,6 +180,7 @@ export function listUndelivered(evidence: MarketEvidence, { kind, step, parties 
 /** Why a duty's transaction may be in no block, other than by a refusal: the rule decides once it is known to be signed. */
 export function findExcuse(evidence: MarketEvidence, duty: Duty): Excuse | null {
   if (isBarred(duty, evidence.data.sanctions ?? [])) return BARRED;
+  if (hasLeft(evidence, duty)) return LEFT;
 
   const signed = listUndelivered(evidence, duty);
   if (signed.some(({ outcome }) => outcome === 'lost')) return null;

@@ -1,6 +1,6 @@
 /** Compares the energy on the chain with the homes' meters, with their load, sun and battery, and with the feeder. */
 import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
-import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
+import { hasHousehold } from '../../node/chain/protocol/households.ts';
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
@@ -110,12 +110,12 @@ export function auditBalances(evidence: MarketEvidence): Findings {
 
 /**
  * Compares the steps in which every home has a reading, as in the step before, so that there is no catch-up. The
- * simulated feeder serves the testnet's homes, not households that joined later.
+ * simulated feeder serves the homes of the genesis, so the comparison ends when a home joins or leaves.
  */
 export function auditFeeder(evidence: MarketEvidence): Findings {
-  const { manifest, nodes, data, fromStep } = evidence;
+  const { manifest, genesis, nodes, data, fromStep } = evidence;
   const hasOperator = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
-  if (!hasOperator || nodes.some(({ deliveries }) => deliveries.length > 0)) {
+  if (!hasOperator || nodes.some(({ node, deliveries }) => !node.joined && deliveries.length > 0)) {
     return { skip: 'no meter reads the feeder of this testnet' };
   }
 
@@ -123,8 +123,9 @@ export function auditFeeder(evidence: MarketEvidence): Findings {
     return { skip: 'the simulated feeder does not carry the energy of a real meter' };
   }
 
-  const homes = manifest.nodes.filter((node) => node.member !== null && !isMinerOnly(node)).length;
-  const byStep = groupByStep(data.settlements);
+  const homes = genesis.members.filter(hasHousehold).length;
+  const changedStep = Math.min(...(data.memberChanges ?? []).map(({ step }) => step));
+  const byStep = groupByStep(data.settlements.filter(({ step }) => step < changedStep));
   const isRead = (step: number): boolean =>
     step < 0 || byStep.get(step)?.filter(({ substituted }) => !substituted).length === homes;
   const isSound = (step: number): boolean =>

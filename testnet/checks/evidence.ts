@@ -1,4 +1,6 @@
 /** Reads over RPC what the checks of a testnet judge. It is plain data, so tests can record it and plant faults in it. */
+
+import { accountFromName } from '../../node/chain/protocol/accounts.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
@@ -59,6 +61,12 @@ export function skipIfPruned({ verification }: Evidence, checks: readonly Check[
   );
 }
 
+/** A node lists the members of its tip, also those that joined after the steps. */
+function dropLaterMembers(data: ChainData, founders: number): ChainData {
+  const count = founders + (data.memberChanges ?? []).filter(({ kind }) => kind === 'joined').length;
+  return { ...data, prosumers: data.prosumers.filter(({ id }) => accountFromName(id)! < count) };
+}
+
 export async function gatherEvidence(
   subject: Subject,
   addresses: readonly NodeAddress[],
@@ -71,7 +79,7 @@ export async function gatherEvidence(
   const verification = await verifyNodes(running, patience);
   const known = { ...subject, ...records, verification, failures: patience.readFailures?.() };
 
-  const { params } = buildGenesis(subject.manifest);
+  const { params, members } = buildGenesis(subject.manifest);
   const range = { height: Math.max(subject.height ?? 0, known.verification.height), steps: subject.steps };
   const callAt = createPatientCalls(patience);
   for (const [i, { verified, isLight, fromHeight }] of known.verification.nodes.entries()) {
@@ -81,7 +89,7 @@ export async function gatherEvidence(
     const inclusions: Inclusions = { mined: [], slots: {}, full: [] };
     const call = searchBlocks(callAt(url), params, inclusions);
     const data = await collectFrom({ url, call }, range).catch(ignoreSilence);
-    if (data?.complete) return { ...known, data, inclusions };
+    if (data?.complete) return { ...known, data: dropLaterMembers(data, members.length), inclusions };
   }
 
   return { ...known, data: createEmptyData(), inclusions: { mined: [], slots: {}, full: [] } };

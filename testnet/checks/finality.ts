@@ -17,13 +17,20 @@ export interface FinalityEvidence {
   waitedMs: number;
   /** The caller's limit ended the wait before the chain had had its time. */
   wasCutShort?: boolean;
+  /** The caller asked not to wait at all. */
+  isUnawaited?: boolean | undefined;
+  /** Seats of members that have no node in the testnet, and may be mining. */
+  guestMiners?: number;
 }
 
 /** Says that fewer miners than a quorum are mining; null unless the answers prove it. */
-export function describeShortage(nodes: readonly NodeFinality[]): string | null {
+export function describeShortage({
+  nodes,
+  guestMiners = 0,
+}: Pick<FinalityEvidence, 'nodes' | 'guestMiners'>): string | null {
   const mining = nodes.filter(({ state }) => state?.isMining !== false).length;
   const quorum = Math.max(0, ...nodes.map(({ state }) => state?.quorum ?? 0));
-  if (mining >= quorum) return null;
+  if (mining + guestMiners >= quorum) return null;
 
   return `${mining === 1 ? '1 miner is' : `${mining} miners are`} mining, and finality needs ${quorum}`;
 }
@@ -39,9 +46,15 @@ export function checkFinality(evidence: FinalityEvidence): Check {
   const silent = nodes.flatMap(({ name, state }) => (state === null ? name : []));
   const finalHeight = Math.min(...nodes.map(({ state }) => state?.finalHeight ?? 0));
 
-  const shortage = describeShortage(nodes);
+  const shortage = describeShortage(evidence);
   const where = behind.length === nodes.length ? '' : ` on ${listNames(names)}`;
   const failure = `no block above ${afterHeight} became final${where} within ${Math.round(waitedMs / 1000)} s`;
+
+  if (evidence.isUnawaited && behind.length > 0 && shortage === null) {
+    return concludeCheck(FINALITY, {
+      skip: 'a fault is recent or still in force, and --all waits for no new block',
+    });
+  }
 
   if (evidence.wasCutShort && behind.length > 0 && shortage === null) {
     return concludeCheck(FINALITY, { unread: `${failure}; wait longer with --wait-seconds` });

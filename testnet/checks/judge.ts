@@ -3,6 +3,7 @@ import { stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
+import { countClosedSteps } from '../../node/outputs/reports/chain/collect.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { checkBugs } from './bugs.ts';
 import { listDisturbances, type MarketEvidence } from './causes.ts';
@@ -33,9 +34,7 @@ function findFirstStep({ fromStep, sinceMs, nodes }: Evidence, genesis: Genesis)
 /** Limits the evidence to the steps that the chain has settled or closed as empty, and adds the causes. */
 export function prepareEvidence(evidence: Evidence): MarketEvidence {
   const genesis = buildGenesis(evidence.manifest);
-  const { settlements, emptyRanges } = evidence.data;
-  const closed = Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
-  const steps = Math.min(evidence.steps, closed);
+  const steps = Math.min(evidence.steps, countClosedSteps(evidence.data));
   const fromStep = findFirstStep(evidence, genesis);
   const chain = timeBlocks(evidence);
 

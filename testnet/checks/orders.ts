@@ -4,7 +4,7 @@ import type { DecidedTrade } from '../../node/daemon/rpc/schema/lab-activity.ts'
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
-import { blame, type Charge, type Excuse, findUnproven, type MarketEvidence } from './causes.ts';
+import { blame, type Charge, type Excuse, findUnproven, isGuest, type MarketEvidence } from './causes.ts';
 import { DEFECTS, findExcuse, fulfils, listUndelivered } from './delivery.ts';
 import { listActivities } from './records.ts';
 
@@ -39,7 +39,7 @@ function findRefusal(evidence: MarketEvidence, decision: Decision): string | nul
 export function auditOrders(evidence: MarketEvidence): Findings {
   const { manifest, data, steps } = evidence;
   const homes = listActivities(evidence).filter(({ node }) => node.member !== null);
-  const decided = homes.flatMap(({ node: { name: node, member: number }, activity }) => {
+  const recorded = homes.flatMap(({ node: { name: node, member: number }, activity }) => {
     const member = accountName(number!);
     return activity.decided.flatMap((each) =>
       each.step < steps ? { ...each, node, member, parties: [member, each.partner ?? []].flat() } : [],
@@ -47,9 +47,14 @@ export function auditOrders(evidence: MarketEvidence): Findings {
   });
 
   const mined = indexMined(data);
-  const absent = decided.filter(
-    ({ kind, member, step, energyWh }) => !mined.has(`${kind} ${member} ${step} ${energyWh}`),
-  );
+  const isMined = ({ kind, member, step, energyWh }: Decision) =>
+    mined.has(`${kind} ${member} ${step} ${energyWh}`);
+
+  // A contract that no outbox shows may have been a guest's to submit.
+  const isLeftToGuest = (each: Decision): boolean =>
+    each.parties.some((party) => isGuest(evidence, party)) && listUndelivered(evidence, each).length === 0;
+  const decided = recorded.filter((each) => isMined(each) || !isLeftToGuest(each));
+  const absent = decided.filter((each) => !isMined(each));
   const reached = decided.length - absent.length;
 
   const excuses = new Map<Decision, Excuse>();

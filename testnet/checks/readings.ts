@@ -4,7 +4,7 @@ import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { type Excuse, findOwner, findUnproven, type MarketEvidence } from './causes.ts';
+import { type Excuse, findOwner, findUnproven, isMemberIn, type MarketEvidence } from './causes.ts';
 import { findExcuse } from './delivery.ts';
 import { listActivities, listSimulatedHomes } from './records.ts';
 
@@ -32,7 +32,7 @@ export function auditReadings(evidence: MarketEvidence): Findings {
   // Without a node's activity, a fault cannot be told from a disturbance.
   const homes = listSimulatedHomes(listActivities(evidence));
   const lines = [...data.settlements, ...listEmptyLines(evidence, homes)].filter(
-    ({ member, step }) => homes.has(member) && step >= fromStep,
+    ({ member, step }) => homes.has(member) && step >= fromStep && isMemberIn(evidence, member, step),
   );
   const attempts = lines.map(({ member, step, substituted }) => {
     const node = findOwner(member, manifest.nodes)!.name;
@@ -52,7 +52,7 @@ export function auditReadings(evidence: MarketEvidence): Findings {
   const silent = estimated.filter(({ excuse }) => excuse === null);
   const causes = countCauses(estimated.flatMap(({ excuse }) => excuse?.text ?? []));
   const reported = lines.length - estimated.length;
-  const summary = `${reported} readings of ${homes.size} homes${causes && `; estimated: ${causes}`}`;
+  const summary = `${reported} readings of ${new Set(lines.map(({ member }) => member)).size} homes${causes && `; estimated: ${causes}`}`;
 
   return {
     observed: reported,

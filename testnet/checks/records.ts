@@ -235,14 +235,17 @@ export function checkRecords(records: RunRecords, { settlements }: Pick<ChainDat
 }
 
 /** Mean time from the first node that followed a block to each other one; null: no block was seen twice. */
-export function measurePropagationMs(nodes: readonly Pick<NodeRecord, 'tips'>[]): number | null {
-  const seen = new Map<string, number[]>();
-  for (const { hash, atMs } of nodes.flatMap(({ tips }) => tips))
-    getOrInsert(seen, hash, () => []).push(atMs);
+export function measurePropagationMs(
+  nodes: readonly (Pick<NodeRecord, 'tips'> & { startsMs?: number[] })[],
+): number | null {
+  const seen = new Map<string, { atMs: number; startedMs: number }[]>();
+  for (const { tips, startsMs: [startedMs = 0] = [] } of nodes)
+    for (const { hash, atMs } of tips) getOrInsert(seen, hash, () => []).push({ atMs, startedMs });
 
-  const delays = [...seen.values()].flatMap((times) => {
-    const [first, ...later] = times.toSorted((a, b) => a - b);
-    return later.map((time) => time - first!);
+  // A node that was added later gets the older blocks by synchronisation.
+  const delays = [...seen.values()].flatMap((arrivals) => {
+    const [first, ...later] = arrivals.toSorted((a, b) => a.atMs - b.atMs);
+    return later.flatMap(({ atMs, startedMs }) => (startedMs > first!.atMs ? [] : atMs - first!.atMs));
   });
   return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
 }

@@ -2,7 +2,7 @@
 import { isDecree } from '../../node/chain/protocol/kinds.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
-import { findOwner, type MarketEvidence } from './causes.ts';
+import { findOwner, isGuest, type MarketEvidence } from './causes.ts';
 import type { OutboxRow } from './outboxes.ts';
 import { listActivities } from './records.ts';
 
@@ -19,7 +19,8 @@ export interface SentTransaction extends Expired {
 }
 
 /** Lists the transactions that some node saw expire. Without the sender's outbox, the first node that had one dates it. */
-function listExpired({ nodes, manifest, fromStep }: MarketEvidence): SentTransaction[] {
+function listExpired(evidence: MarketEvidence): SentTransaction[] {
+  const { nodes, manifest, fromStep } = evidence;
   const seen = nodes.flatMap(({ node, expired }) =>
     (expired as (Expired & { account?: string })[]).map((each) => {
       const { kind, parties = [], receivedMs = 0 } = each;
@@ -31,7 +32,13 @@ function listExpired({ nodes, manifest, fromStep }: MarketEvidence): SentTransac
       return { ...each, account, sender, acceptedMs: receivedMs };
     }),
   );
-  return seen.filter(({ step }) => step >= fromStep).sort((a, b) => a.acceptedMs - b.acceptedMs);
+
+  // Only its sender repeats an offer, and nothing is known of a guest's chances.
+  const own = seen.filter(
+    ({ kind, account, parties = [account] }) =>
+      kind === 'observation' || (kind !== 'register' && !parties.some((party) => isGuest(evidence, party))),
+  );
+  return own.filter(({ step }) => step >= fromStep).sort((a, b) => a.acceptedMs - b.acceptedMs);
 }
 
 /** Lists each transaction once for every node that took it on. */

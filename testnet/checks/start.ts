@@ -1,6 +1,7 @@
 /** Run check: the testnet was up in time for its first step. */
 import { sendWindow } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { isFounder } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
@@ -36,7 +37,7 @@ export function startCheck(
   wasReady = false,
 ): Check {
   const dueMs = Math.max(genesis.timeMs, sendWindow(genesis, 0).untilMs);
-  const late = nodes.filter(({ node, startsMs }) => node.member !== null && startsMs[0]! > dueMs);
+  const late = nodes.filter(({ node, startsMs }) => isFounder(node) && startsMs[0]! > dueMs);
   if (late.length > 0) {
     const names = late.map(({ node }) => node.name);
     const lateMs = Math.max(...late.map(({ startsMs }) => startsMs[0]! - dueMs));

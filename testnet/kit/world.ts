@@ -75,7 +75,10 @@ async function askConnectionW({ network, genesis }: Context, member: number): Pr
 }
 
 async function setMeter(context: Context, name: string, given: unknown): ReturnType<World['setMeter']> {
-  const { member } = requireHome(context, name);
+  const { member, joined } = requireHome(context, name);
+  if (joined)
+    throw usageError(`${name} joined later, and simulates its own meter`, 'name a home of the genesis');
+
   const energy = parseArgument(Energy, given, "setMeter('n02', { importWh: 1000, exportWh: 0 })");
 
   // The node would drop such readings as implausible, and the chain would bill an estimate.

@@ -154,17 +154,20 @@ it("status shows each node's own figures, and the market of the highest full nod
 
   const answer = (name, answers) =>
     writeFileSync(join(nodeFolder(dir, name), 'answers.json'), JSON.stringify(answers));
-  answer('n01', { chain_getInfo: { ...chain, hash, height: 40 } });
+  answer('n01', {
+    chain_getInfo: { ...chain, hash, height: 40 },
+    net_peers: [{ peerId: 'peer-n02' }, { peerId: 'peer-n05' }],
+  });
   answer('n05', {
     chain_getInfo: { ...chain, hash, height: 42 },
     mining_getInfo: { ...mining, enabled: false },
   });
   answer('n02', {
     chain_getInfo: { ...chain, hash, reorgs: 6, finality: { reached: false } },
-    mining_getInfo: { ...mining, enabled: true },
-    net_peers: [{}, {}],
+    mining_getInfo: { ...mining, enabled: true, member: 'p-0001' },
+    net_peers: [{ peerId: 'peer-n01' }, { peerId: 'stranger' }],
     node_info: { currency: 'CHF' },
-    community_getKpis: { trades: 8, energy },
+    community_getKpis: { trades: 8, energy, blocksPerMiner: [{ member: 'p-0001', blocks: 23 }] },
     market_getStep: { cleared: true, zonePrices: [{ priceMicroEurPerKwh: 7 }, { priceMicroEurPerKwh: 9 }] },
   });
 
@@ -187,20 +190,23 @@ it("status shows each node's own figures, and the market of the highest full nod
     ],
     meters: { state: 'up', pid: fakes.readStarts().meters.pid },
     groups: [['n01', 'n02', 'n05']],
+    guests: [{ peerId: 'stranger', nodes: ['n02'] }],
     community: { ...chain, ...energy, trades: 8, finality: false, currency: 'CHF', prices },
   });
   expect(fakes.readCalls('market_getStep')).toEqual({ n02: { step: 3 } });
 
   const lines = (await type('testnet status')).replace(/ +/g, ' ').split('\n');
-  expect(lines.slice(0, 8)).toEqual([
+  expect(lines.slice(0, 10)).toEqual([
     'down: n04 | paused: n03',
     'demo 3/5 up height 41 final 29 step 3 delivering trades 8 seed 5',
     'NODE ROLES STATE HEIGHT TIP FINAL PEERS MINED HASH RATE PID RPC',
     expect.stringMatching(/^n01 \S+ up 40 /),
-    `n02 ${roles} up 41 0123456789ab 29 2 17 12.3 kH/s ${pid} ${rpc}`,
+    `n02 ${roles} up 41 0123456789ab 29 2 23 12.3 kH/s ${pid} ${rpc}`,
     expect.stringMatching(/^n03 \S+ PAUSED - /),
     expect.stringMatching(/^n04 \S+ DOWN - /),
     expect.stringMatching(/^n05 \S+ up 42 \w+ 29 3 - - /),
+    'guest stranger',
+    ' connected to n02',
   ]);
 });
 

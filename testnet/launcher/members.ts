@@ -3,12 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { type Manifest, type ManifestNode, nameAddedNode } from '../../node/inputs/community/manifest.ts';
 import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
+import { drawNewHome, writeNewcomerFolder } from '../setup/newcomer.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { shutDownNode } from './control.ts';
 import { requireNode } from './locate.ts';
@@ -16,40 +17,21 @@ import type { Testnet } from './state.ts';
 
 const STOP_GRACE_MS = 10_000;
 
-/** The first of x01, x02, ... that the testnet does not have. */
-export function newNodeName({ nodes }: Manifest): string {
-  const taken = new Set(nodes.map(({ name }) => name));
-  for (let i = 1; ; i++) {
-    const name = `x${String(i).padStart(2, '0')}`;
-    if (!taken.has(name)) return name;
-  }
+/** The first of x01, x02, ... that no node has, and no removed home had. */
+export function newNodeName({ nodes, removed = [] }: Manifest): string {
+  const taken = new Set([...nodes, ...removed].map(({ name }) => name));
+  for (let i = 0; ; i++) if (!taken.has(nameAddedNode(i))) return nameAddedNode(i);
 }
 
-/**
- * Writes the folder of one more full node with a fresh identity that belongs to no member; it is not started. The
- * given testnet is stale afterwards; use the returned one, which includes the node.
- */
-export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; node: ManifestNode }> {
-  const { dir } = testnet;
-  const manifest = readManifest(dir) ?? testnet.manifest;
-  const ports = await reservePorts(2);
-  await ports.releaseAll();
-
-  const node: ManifestNode = {
-    name: newNodeName(manifest),
-    roles: [],
-    member: null,
-    oracle: null,
-    hashPower: 1,
-    p2pPort: ports.base + 1,
-    rpcPort: ports.base,
-    mqttPort: null,
-    home: null,
-  };
-
-  const [other] = manifest.nodes;
+/** Writes the folder of a node that only follows the chain, with a random identity. */
+async function writeFollowerFolder(
+  dir: string,
+  manifest: Manifest,
+  node: ManifestNode,
+  genesis: string,
+): Promise<void> {
   writeNodeFolder(nodeFolder(dir, node.name), {
-    genesis: readFileSync(dataFolder(nodeFolder(dir, other!.name)).genesis, 'utf8'),
+    genesis,
     config: NodeConfig.parse({
       name: node.name,
       roles: [],
@@ -70,16 +52,60 @@ export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; nod
       regulator: null,
     }),
   });
+}
+
+/**
+ * Writes the folder of one more full node, with `hasHome` that of a home that is yet to register; it is not started. The
+ * given testnet is stale afterwards; use the returned one, which includes the node.
+ */
+export async function addNode(
+  testnet: Testnet,
+  { hasHome = false } = {},
+): Promise<{ testnet: Testnet; node: ManifestNode }> {
+  const { dir } = testnet;
+  const ports = await reservePorts(2);
+  await ports.releaseAll();
+
+  const manifest = readManifest(dir) ?? testnet.manifest;
+  const name = newNodeName(manifest);
+  const first = manifest.nodes[0]!;
+  const node: ManifestNode = {
+    name,
+    roles: [],
+    member: null,
+    oracle: null,
+    hashPower: 1,
+    p2pPort: ports.base + 1,
+    rpcPort: ports.base,
+    mqttPort: null,
+    home: null,
+    ...(hasHome && {
+      joined: true,
+      roles: ['prosumer'],
+      hashPower: first.hashPower,
+      home: drawNewHome(manifest, name),
+    }),
+  };
+
+  const genesis = readFileSync(dataFolder(nodeFolder(dir, first.name)).genesis, 'utf8');
+  await (hasHome ? writeNewcomerFolder : writeFollowerFolder)(dir, manifest, node, genesis);
 
   const next = { ...manifest, nodes: [...manifest.nodes, node] };
   writeManifest(dir, next);
   return { testnet: { dir, manifest: next }, node };
 }
 
+/** Notes in the manifest what the chain has granted a node. */
+export function updateNode(testnet: Testnet, name: string, change: Partial<ManifestNode>): void {
+  const manifest = readManifest(testnet.dir) ?? testnet.manifest;
+  const nodes = manifest.nodes.map((node) => (node.name === name ? { ...node, ...change } : node));
+  writeManifest(testnet.dir, { ...manifest, nodes });
+}
+
 /** Ends a node and deletes its folder; throws NODE_UNKNOWN, NODE_LAST. */
 export async function removeNode(testnet: Testnet, name: string): Promise<Testnet> {
   const { dir } = testnet;
-  requireNode(testnet, name);
+  const removed = requireNode(testnet, name);
   const manifest = readManifest(dir) ?? testnet.manifest;
   const nodes = manifest.nodes.filter((node) => node.name !== name);
   if (nodes.length === 0) {
@@ -93,7 +119,11 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
 
   await shutDownNode({ dir, manifest }, name, STOP_GRACE_MS);
 
-  const next = { ...manifest, nodes };
+  const next = {
+    ...manifest,
+    nodes,
+    ...(removed.home && { removed: [...(manifest.removed ?? []), removed] }),
+  };
   writeManifest(dir, next);
   rmSync(nodeFolder(dir, name), { recursive: true, force: true });
   return { dir, manifest: next };

@@ -10,6 +10,8 @@ export interface NodeView {
   name: string;
   /** The peers that it is connected to. */
   peers?: { peerId: string }[];
+  /** The member as which it may mine; null if it has no seat. */
+  seat?: string | null;
   /** The node accepts connections, but did not answer in time. */
   isSlow?: boolean;
   /** Null: the node does not answer. */
@@ -20,6 +22,7 @@ export interface NodeView {
     peers: number;
     /** Null if the node does not mine. */
     hashesPerSecond: number | null;
+    /** Since its process started, like `blocksStale`. */
     blocksMined: number;
     blocksStale: number;
     reorgs: number;
@@ -42,6 +45,8 @@ export interface CommunityView {
   auctionWh: number;
   gridBuyWh: number;
   gridSellWh: number;
+  /** By member: its blocks on the highest chain. It lists every miner, and former ones that have any. */
+  blocksPerMiner: Record<string, number>;
   /** Zone prices of the last cleared step. */
   prices: { step: number; microEurPerKwh: number[] } | null;
 }
@@ -87,7 +92,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       blocksStale: mining.blocksStale,
       reorgs: info.reorgs,
     };
-    return { name: address.name, peers, up, info };
+    return { name: address.name, peers, seat: mining.member, up, info };
   } catch (error) {
     const isSlow = error instanceof WattmeshError && error.code === 'RPC_TIMEOUT';
     return { name: address.name, up: null, info: null, ...(isSlow && { isSlow }) };
@@ -119,6 +124,7 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
       auctionWh,
       gridBuyWh,
       gridSellWh,
+      blocksPerMiner: Object.fromEntries(kpis.blocksPerMiner.map(({ member, blocks }) => [member, blocks])),
       prices,
       currency: (await call('node_info')).currency,
     };

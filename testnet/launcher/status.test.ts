@@ -17,7 +17,16 @@ it("fits a node's row into 80 columns", () => {
   };
   const roles = ['prosumer', 'oracle', 'regulator'];
   const nodes = [{ name: 'n01', roles, state: 'up', pid: 2651, rpc: 'http://127.0.0.1:24053', view }];
-  const status = { dir: '/net', preset: 'demo', seed: '1', nodes, meters: null, faults: [], community: null };
+  const status = {
+    dir: '/net',
+    preset: 'demo',
+    seed: '1',
+    nodes,
+    guests: [],
+    meters: null,
+    faults: [],
+    community: null,
+  };
 
   expect(statusLines(status, pc.createColors(false)).slice(2, 5)).toEqual([
     'n01   prosumer, oracle,           up     55      0000225cc0  6      5      24053',

@@ -1,8 +1,10 @@
 /** `testnet status`: the running processes and the state that the nodes report. */
 
+import { accountName } from '../../node/chain/protocol/accounts.ts';
+import type { LabGuest } from '../../node/daemon/rpc/schema/lab.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
-import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
-import { describeFaults, findGroups } from '../../node/daemon/testnet-support/topology.ts';
+import { applySeat, readProcessState } from '../../node/daemon/testnet-support/survey.ts';
+import { describeFaults, findGroups, findGuests } from '../../node/daemon/testnet-support/topology.ts';
 import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { terminalWidth } from '../../node/outputs/reports/terminal/paragraph.ts';
@@ -10,6 +12,7 @@ import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { type Exit, explainExit } from './exits.ts';
+import { listHomes } from './locate.ts';
 import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, readState, runningNodes, type Testnet } from './state.ts';
@@ -27,6 +30,8 @@ export interface NodeStatus {
   pid: number | null;
   rpc: string | null;
   view: NodeView['up'];
+  /** Its member's blocks on the highest chain; null if it never had a seat, or no node answered. */
+  blocksOnChain: number | null;
   dataDir: string;
 }
 
@@ -36,6 +41,8 @@ export interface TestnetStatus {
   seed: string;
   supervised: boolean;
   nodes: NodeStatus[];
+  /** Connected peers that the testnet did not start. */
+  guests: LabGuest[];
   /** The process of the simulated meters; null if the testnet has none. */
   meters: { state: 'up' | 'paused' | 'down'; pid: number | null; exit?: Exit | null } | null;
   /** Nodes that reach each other; several during a split. */
@@ -77,25 +84,27 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
 
   const view = await observe(addresses.filter(({ paused }) => !paused));
   const views = new Map(view.nodes.map((node) => [node.name, node]));
-  const nodes = manifest.nodes.map(({ name, roles }): NodeStatus => {
+  const nodes = manifest.nodes.map(({ name, roles, member }): NodeStatus => {
     const process = processes.get(name);
-    const up = views.get(name)?.up ?? null;
+    const { up = null, seat } = views.get(name) ?? {};
     return {
       name,
-      roles: [...roles],
+      roles: seat === undefined ? [...roles] : applySeat(roles, seat !== null),
       state: process === undefined ? 'down' : up === null ? 'silent' : 'up',
       paused: findAddress(name)?.paused ?? false,
       exit: process === undefined ? explainExit(dir, name) : null,
       pid: process?.pid ?? null,
       rpc: findAddress(name)?.url ?? null,
       view: up,
+      blocksOnChain: member === null ? null : (view.community?.blocksPerMiner[accountName(member)] ?? null),
       dataDir: nodeFolder(dir, name),
     };
   });
 
-  const linked = nodes.map((node) => ({
+  const homes = listHomes({ dir, manifest });
+  const linked = nodes.map((node, i) => ({
     ...node,
-    peerId: findAddress(node.name)?.peerId ?? null,
+    peerId: findAddress(node.name)?.peerId ?? homes[i]!.peerId,
     height: node.view?.height ?? null,
     peers: views.get(node.name)?.peers ?? [],
   }));
@@ -107,6 +116,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     seed: manifest.seed,
     supervised: livingSupervisor(dir) !== null,
     nodes,
+    guests: findGuests(linked),
     meters,
     groups: findGroups(linked),
     faults: [...describeFaults(linked, readFaults(dir)), ...describeUnattended(dir, meters)],
@@ -118,7 +128,10 @@ const TITLES = ['NODE', 'ROLES', 'STATE', 'HEIGHT', 'TIP', 'FINAL', 'PEERS', '?M
 /** A narrower terminal shows each node's port instead of its URL, and less of its tip. */
 const MIN_WIDTH_FOR_URLS = 110;
 
-function formatRow({ name, roles, state, paused, pid, view }: NodeStatus, isNarrow: boolean): string[] {
+function formatRow(
+  { name, roles, state, paused, pid, view, blocksOnChain }: NodeStatus,
+  isNarrow: boolean,
+): string[] {
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
 
@@ -130,7 +143,7 @@ function formatRow({ name, roles, state, paused, pid, view }: NodeStatus, isNarr
     view === null ? '-' : view.hash.slice(0, isNarrow ? 10 : 12),
     number(view?.finalHeight),
     number(view?.peers),
-    roles.includes('miner') ? number(view?.blocksMined) : '-',
+    number(blocksOnChain),
     view === null || view.hashesPerSecond === null ? '-' : `${(view.hashesPerSecond / 1000).toFixed(1)} kH/s`,
     number(pid),
   ];
@@ -177,6 +190,10 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     ...(isFaulty ? [colors.red(status.faults.join(' | '))] : []),
     `${status.preset}  ${up}/${nodes.length} up  ${step}  seed ${status.seed}`,
     ...nodeLines(nodes, colors),
+    ...status.guests.flatMap((guest) => [
+      `guest ${guest.peerId}`,
+      `  connected to ${listNames(guest.nodes)}`,
+    ]),
     ...(meters === null
       ? []
       : [`meters ${meters.state === 'up' ? `up, pid ${meters.pid}` : meters.state.toUpperCase()}`]),

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { requirePreset } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
-import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import type { RunOptions } from '../../node/inputs/community/run-option-lists.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -142,6 +142,12 @@ export async function openTestnet(options: UpOptions): Promise<Opened> {
   const dir = resolve(options.dir);
   const manifest = readManifest(dir);
   return manifest === null ? createTestnet(options) : reopenTestnet(dir, manifest, options);
+}
+
+/** Sets the steps that `testnet report` covers by default. */
+export function storeReportSteps(testnet: Testnet, reportSteps: number): void {
+  testnet.manifest = { ...testnet.manifest, reportSteps };
+  writeManifest(testnet.dir, testnet.manifest);
 }
 
 export interface UpNode {

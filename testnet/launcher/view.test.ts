@@ -27,7 +27,7 @@ const FRAME: ViewFrame = {
   title: 'wattmesh testnet demo',
   view: {
     nodes: [
-      { name: 'n01', up: UP },
+      { name: 'n01', seat: 'p-0000', up: UP },
       { name: 'n02', up: null },
       { name: 'n12', up: { ...UP, hashesPerSecond: null } },
     ],
@@ -43,6 +43,7 @@ const FRAME: ViewFrame = {
       auctionWh: 12_300,
       gridBuyWh: 4000,
       gridSellWh: 500,
+      blocksPerMiner: { 'p-0000': 11 },
       prices: { step: 3, microEurPerKwh: [141_000, 152_000] },
     },
   },
@@ -63,7 +64,7 @@ describe('the live view', () => {
     expect(text).toContain('step 3 of 0-23');
     expect(text).toContain('auction at 0.141-0.152 EUR/kWh');
     expect(text).toMatch(/1.1 kWh negotiated and 12.3 kWh by auction\n.* 4.0 kWh bought and 0.5 kWh sold/);
-    expect(text).toMatch(/n01 +42 +000aaaaaaa +30 +8 +5 +22\.5 kH\/s +miner$/m);
+    expect(text).toMatch(/n01 +42 +000aaaaaaa +30 +8 +11 +22\.5 kH\/s +miner$/m);
     expect(text).toMatch(/n02 +DOWN/);
     expect(text).toMatch(/n12 .* - +- +regulator$/m);
     expect(text).toContain('42 blocks, 30 of them final\n');

@@ -31,17 +31,19 @@ function hashRateText(hashesPerSecond: number | null): string {
   return hashesPerSecond === null ? '-' : `${(hashesPerSecond / 1000).toFixed(1)} kH/s`;
 }
 
-function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): string {
+function nodeLine(node: NodeView, frame: ViewFrame, colors: Colors): string {
+  const roles = frame.roles.get(node.name) ?? [];
   const name = node.name.padEnd(5);
   if (node.up === null) return `${name} ${node.isSlow ? colors.yellow('SLOW') : colors.red('DOWN')}`;
 
-  const { height, hash, finalHeight, peers, blocksMined, hashesPerSecond } = node.up;
+  const { height, hash, finalHeight, peers, hashesPerSecond } = node.up;
+  const mined = node.seat && frame.view.community?.blocksPerMiner[node.seat];
   const cells = [
     String(height).padStart(7),
     hash.slice(0, 10).padStart(12),
     String(finalHeight).padStart(7),
     String(peers).padStart(6),
-    (hashesPerSecond === null ? '-' : String(blocksMined)).padStart(6),
+    String(mined ?? '-').padStart(6),
     hashRateText(hashesPerSecond).padStart(11),
   ];
   const duties = ['miner', 'oracle', 'regulator'].filter((role) => roles.includes(role));
@@ -112,7 +114,7 @@ export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
     ...communityLines(frame, colors),
     '',
     colors.dim('node  blocks      newest  final peers mined  hash rate  roles'),
-    ...shown.map((node) => nodeLine(node, frame.roles.get(node.name) ?? [], colors)),
+    ...shown.map((node) => nodeLine(node, frame, colors)),
     ...(hidden > 0 ? [colors.dim(`and ${hidden} light nodes`)] : []),
     '',
     colors.cyan(progressBar(frame.progress, frame.remainingMs)),

@@ -3,9 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../node/cli/testing/served-chain.ts';
+import { readDescription } from '../../node/daemon/testnet-support/description.ts';
 import { faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { listStopped, wasCorrupted } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { killNode, stopTestnet } from '../launcher/control.ts';
 import * as pauseGuard from '../launcher/pause-guard.ts';
 import { ownRecord } from '../launcher/processes.ts';
@@ -49,7 +51,15 @@ function takeCharge(onFault) {
 
 const listAlive = () => [...runningNodes(dir, findTestnet(dir).manifest).keys()];
 const listMarked = () => listStopped(dir, findTestnet(dir).manifest.nodes);
-const readLinks = () => fakes.readCalls('dev_setLinks');
+const isOfGuests = ({ name }) => name === 'guests';
+const listRules = () => Object.entries(fakes.readCalls('dev_setLinks'));
+const listClosedToGuests = () =>
+  listRules().flatMap(([name, { rules }]) => (rules.some(isOfGuests) ? name : []));
+/** The rules among the testnet's own nodes. */
+const readLinks = () =>
+  Object.fromEntries(
+    listRules().map(([name, { rules }]) => [name, { rules: rules.filter((rule) => !isOfGuests(rule)) }]),
+  );
 const readSkews = () => fakes.readCalls('dev_setClockSkew');
 const forAll = (value, names = NAMES) => Object.fromEntries(names.map((name) => [name, value]));
 
@@ -166,7 +176,13 @@ describe('links', () => {
     const printed = await type(`partition ${words} --json`);
 
     const sets = Object.keys(sides).map((side) => side.split(' '));
-    expect(printed).toEqual({ sets, silent: [], oneWay: words.includes('--one-way') });
+    expect(printed).toEqual({ sets, silent: [], oneWay: words.includes('--one-way'), guests: [] });
+    expect(listClosedToGuests().sort()).toEqual(
+      sets
+        .filter((set) => !set.includes('n01'))
+        .flat()
+        .sort(),
+    );
     expect(readLinks()).toEqual(Object.assign({}, ...sets.map((set) => forAll(sides[set.join(' ')], set))));
   });
 
@@ -361,6 +377,20 @@ it('"add" starts a node on the side of n01, and "rm" removes it with its data an
   expect(findTestnet(dir).manifest.nodes.map(({ name }) => name)).toEqual(NAMES);
   expect(readdirSync(join(dir, 'nodes'))).toEqual(NAMES);
   expect(readFaults(dir)).toEqual({ links: forAll(expect.any(Array)), skewsMs: {} });
+});
+
+it('"add --miner" creates nothing under protocol 5', async () => {
+  const { manifest } = findTestnet(dir);
+  writeManifest(dir, { ...manifest, protocol: 5 });
+  onTestFinished(() => writeManifest(dir, manifest));
+
+  expect((await attempt('add --miner')).err).toContain('runs protocol 5, whose miners cannot change');
+  expect([findTestnet(dir).manifest.nodes, readdirSync(join(dir, 'nodes'))]).toEqual([manifest.nodes, NAMES]);
+});
+
+it('"up --steps" sets the steps that the nodes give a report', async () => {
+  await type('up --steps 2');
+  expect(readDescription(nodeFolder(dir, 'n01'), '../..').steps).toBe(2);
 });
 
 describe("a program's faults", () => {

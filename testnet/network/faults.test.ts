@@ -15,6 +15,7 @@ import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { buildLinkPolicy } from '../../node/platform/p2p/faults/link-rules.ts';
 import { addNode, newNodeName, removeNode } from '../launcher/members.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { writeDataFolders } from '../setup/folders.ts';
@@ -30,7 +31,7 @@ import {
   revertChanges,
   throttleNode,
 } from './faults.ts';
-import { listSides } from './sides.ts';
+import { listSides, readPeerId } from './sides.ts';
 
 let home: string;
 let testnet: Testnet;
@@ -80,7 +81,10 @@ describe('partitions', () => {
     expect([links.n01![0]!.peers.length, links.n02![0]!.peers.length]).toEqual([NODES - 1, 1]);
     await partition(testnet, [['n02']], { oneWay: true });
     expect(readFaults(testnet.dir).links).toEqual({
-      n02: [expect.objectContaining({ drop: false, swallow: true })],
+      n02: [
+        expect.objectContaining({ drop: false, swallow: true }),
+        expect.objectContaining({ name: 'guests' }),
+      ],
     });
     await healLinks(testnet);
     expect(readFaults(testnet.dir)).toEqual({ links: {}, skewsMs: {} });
@@ -103,6 +107,7 @@ describe('chosen links', () => {
     );
     expect(readFaults(testnet.dir).links.n02).toMatchObject([
       { peers: { length: 9 }, addresses: { length: 2 } },
+      { name: 'guests' },
     ]);
 
     const ends = [
@@ -143,6 +148,29 @@ describe('chosen links', () => {
     expect(readFaults(testnet.dir).links).toEqual({
       n04: [expect.objectContaining({ downloadKbitPerSecond: 96 })],
     });
+  });
+});
+
+describe('a guest', () => {
+  const refuses = (name, peerId) => buildLinkPolicy(readFaults(testnet.dir).links[name] ?? []).denies(peerId);
+  const listOpen = () =>
+    testnet.manifest.nodes.flatMap(({ name }) => (refuses(name, 'stranger') ? [] : name));
+
+  it.each([false, true])("reaches only the first node's side of a partition; one way: %s", async (oneWay) => {
+    await partition(testnet, [['n03', 'n01']], { oneWay });
+    expect(listOpen()).toEqual(['n01', 'n03']);
+    expect(refuses('n02', readPeerId(testnet, 'n04'))).toBe(false);
+
+    await partition(testnet, [['n02', 'n01']], { oneWay });
+    expect(listOpen()).toEqual(['n01', 'n02']);
+
+    await healLinks(testnet);
+    expect(listOpen()).toHaveLength(NODES);
+  });
+
+  it('reaches only the first node under chosen links', async () => {
+    await connect(testnet, [['n01', 'n02']]);
+    expect(listOpen()).toEqual(['n01']);
   });
 });
 

@@ -6,6 +6,7 @@ import {
   BYPASSED,
   type Faults,
   faultsPath,
+  isGuestRule,
   RULE_NAMES,
   type RuleName,
   readFaults,
@@ -14,7 +15,7 @@ import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testn
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
-import { ANY_PEER, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
+import { ANY_PEER, EXCEPT, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
@@ -41,7 +42,9 @@ export async function imposeFaults(
 ): Promise<void> {
   const { links, skewsMs } = readFaults(testnet.dir);
   const rules = (links[name] ?? []).map((rule) =>
-    rule.drop && connected.includes(name) ? { ...rule, name: `${rule.name}${BYPASSED}` } : rule,
+    rule.drop && !isGuestRule(rule) && connected.includes(name)
+      ? { ...rule, name: `${rule.name}${BYPASSED}` }
+      : rule,
   );
 
   const call = adminCall(testnet, name);
@@ -52,7 +55,7 @@ export async function imposeFaults(
 /** The nodes that have a cut, and no way round it to every miner that runs. */
 export function listCutOff(testnet: Testnet): string[] {
   const cut = Object.entries(readFaults(testnet.dir).links).filter(([, rules]) =>
-    rules.some(({ drop }) => drop),
+    rules.some((rule) => rule.drop && !isGuestRule(rule)),
   );
   const connected = cut.length === 0 ? [] : listConnected(testnet);
   const absent = listStopped(testnet.dir, testnet.manifest.nodes);
@@ -119,6 +122,29 @@ export function revertChanges(
   return imposeEverywhere(testnet);
 }
 
+/**
+ * Keeps guests from bridging a cut. A guest takes no rules, and may arrive later, so the nodes refuse unknown peers: all
+ * that a partition parts from the first node, and with chosen links all but the first.
+ */
+function confineGuests(testnet: Testnet, faults: Faults): void {
+  const nodes = testnet.manifest.nodes.map(({ name }) => ({ name, peerId: readPeerId(testnet, name) }));
+  const host = nodes[0]!;
+  const rule = {
+    ...untouched,
+    name: 'guests',
+    drop: true,
+    peers: nodes.map(({ peerId }) => EXCEPT + peerId),
+  };
+  const isCut = (from: typeof host, to: typeof host) =>
+    findRule(faults, from.name, 'partition')?.peers.includes(to.peerId);
+
+  for (const node of nodes) {
+    const isClosed =
+      isCut(node, host) || isCut(host, node) || findRule(faults, node.name, 'topology') !== null;
+    setRule(faults, node.name, 'guests', isClosed && node !== host ? rule : null);
+  }
+}
+
 /** Keeps a new node from the nodes that `host` is kept from, so that it bridges nothing. False if there is no partition. */
 export async function joinSide(testnet: Testnet, name: string, host: string): Promise<boolean> {
   const faults = readFaults(testnet.dir);
@@ -130,6 +156,7 @@ export async function joinSide(testnet: Testnet, name: string, host: string): Pr
   for (const rule of ['partition', 'topology'] as const)
     setRule(faults, name, rule, findRule(faults, host, rule));
 
+  confineGuests(testnet, faults);
   writeFaults(testnet.dir, faults);
   await imposeEverywhere(testnet);
   return rules.some((rule) => rule.name === 'partition');
@@ -158,10 +185,10 @@ function badPartition(why: string): WattmeshError {
   });
 }
 
-/** Splits the nodes into two halves, with the miners divided as evenly as possible. */
-export function halves({ nodes }: Manifest): string[][] {
-  const miners = nodes.filter((node) => node.roles.includes('miner'));
-  const others = nodes.filter((node) => !node.roles.includes('miner'));
+/** Splits the nodes into two halves, with the miners divided as evenly as possible. `seated` names the chain's miners. */
+export function halves({ nodes }: Manifest, seated?: readonly string[]): string[][] {
+  const miners = nodes.filter(({ name, roles }) => seated?.includes(name) ?? roles.includes('miner'));
+  const others = nodes.filter((node) => !miners.includes(node));
 
   const sides: string[][] = [[], []];
   [...miners, ...others].forEach(({ name }, i) => void sides[i % 2]!.push(name));
@@ -200,6 +227,7 @@ export async function partition(
       setRule(faults, name, 'partition', options.oneWay && set !== sender ? null : rule);
   }
 
+  confineGuests(testnet, faults);
   writeFaults(testnet.dir, faults);
   return { sets, silent: await imposeEverywhere(testnet) };
 }
@@ -249,6 +277,7 @@ export async function connect(
     });
   }
 
+  confineGuests(testnet, faults);
   writeFaults(testnet.dir, faults);
   return { sets: listSides(testnet), silent: await imposeEverywhere(testnet) };
 }

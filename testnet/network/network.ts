@@ -1,4 +1,6 @@
 /** The one owner of a testnet's processes, clock, faults, observer and checks. The commands and the test kit share it. */
+
+import { isFounder } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type DownResult, startStoppedNode, stopTestnet } from '../launcher/control.ts';
@@ -44,9 +46,8 @@ export function reloadTestnet({ dir, manifest }: Testnet): Testnet {
 /** Takes in the nodes of `testnet add`, which would otherwise get no faults and bridge every partition. */
 export function adoptAddedNodes(testnet: Testnet): void {
   const { manifest } = testnet;
-  const added = reloadTestnet(testnet).manifest.nodes.filter(({ member }) => member === null);
-  const members = manifest.nodes.filter(({ member }) => member !== null);
-  testnet.manifest = { ...manifest, nodes: [...members, ...added] };
+  const added = reloadTestnet(testnet).manifest.nodes.filter((node) => !isFounder(node));
+  testnet.manifest = { ...manifest, nodes: [...manifest.nodes.filter(isFounder), ...added] };
 }
 
 /** Starts what other commands request, so that it gets this owner's clock and ends with it. */

@@ -1,7 +1,9 @@
 /** Waits until a block mined after the last fault is final on every running node. */
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { listProsumers, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { findOwner } from '../checks/causes.ts';
 import { describeShortage, type FinalityEvidence, listBehind } from '../checks/finality.ts';
 import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import { finalEverywhere } from './conditions.ts';
@@ -23,6 +25,18 @@ export interface FinalityWait {
   signal: AbortSignal;
   /** A shorter limit than the chain's own. */
   limitMs?: number;
+  /** Asks the nodes once. */
+  isUnawaited?: boolean;
+  /** With them, the other members' seats count as guests that may be mining. */
+  ownNodes?: readonly ManifestNode[];
+}
+
+async function countGuestMiners({ ownNodes }: FinalityWait, tips: ReadonlyMap<string, Tip>): Promise<number> {
+  const full = [...tips.values()].find(({ isLight }) => !isLight);
+  if (ownNodes === undefined || full === undefined) return 0;
+
+  const members = await listProsumers(callOf(full)).catch(ignoreSilence);
+  return (members ?? []).filter(({ id, miner }) => miner && findOwner(id, ownNodes) === undefined).length;
 }
 
 function describeNodes(
@@ -48,7 +62,11 @@ export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Prom
 
   const { tips } = await raceSignal(finalEverywhere(listRunning, 0)(), signal);
   const first = await raceSignal(describeNodes(wait, tips), signal);
-  const isFaulty = hadFault || first.some(({ state }) => state === null) || describeShortage(first) !== null;
+  const guestMiners = await raceSignal(countGuestMiners(wait, tips), signal);
+  const isFaulty =
+    hadFault ||
+    first.some(({ state }) => state === null) ||
+    describeShortage({ nodes: first, guestMiners }) !== null;
   const afterHeight = isFaulty ? Math.max(0, ...first.map(({ state }) => state?.height ?? 0)) : 0;
 
   const isFinal = finalEverywhere(listRunning, afterHeight + 1);
@@ -56,7 +74,7 @@ export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Prom
     const finding = await isFinal();
     const nodes = await describeNodes(wait, finding.tips);
     const awaited = finding.awaited ?? nodes.find(({ state }) => state === null)?.name ?? null;
-    return { awaited, evidence: { afterHeight, nodes, waitedMs: nowMs() - startMs } };
+    return { awaited, evidence: { afterHeight, nodes, guestMiners, waitedMs: nowMs() - startMs } };
   };
 
   let hopeMs = startMs;
@@ -64,14 +82,14 @@ export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Prom
   const { evidence } = await waitUntil(condition, {
     signal,
     givesUp({ evidence: seen }) {
-      if (listBehind(seen).length > 0 && describeShortage(seen.nodes) === null) hopeMs = nowMs();
+      if (listBehind(seen).length > 0 && describeShortage(seen) === null) hopeMs = nowMs();
       const isHopeless = nowMs() - hopeMs > HOPELESS_SPACINGS * params.spacingMs;
       const isLate = seen.waitedMs > chainLimitMs && performance.now() - realStartMs > LEAST_REAL_MS;
-      if (isHopeless || isLate) return true;
+      if (isHopeless || isLate || wait.isUnawaited) return true;
 
       wasCutShort = seen.waitedMs > limitMs;
       return wasCutShort;
     },
   });
-  return { ...evidence, wasCutShort };
+  return { ...evidence, wasCutShort, isUnawaited: wait.isUnawaited };
 }

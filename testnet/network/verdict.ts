@@ -189,6 +189,7 @@ async function observeRecovery(state: State, tell: (text: string) => void): Prom
   clock.run();
   const wait = {
     listRunning: () => listRunning(testnet),
+    ownNodes: testnet.manifest.nodes,
     params: genesis.params,
     nowMs: clock.nowMs,
     signal,

@@ -5,7 +5,7 @@ import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kpis-proofs.ts';
 import { meanBlockMsOf } from '../../node/outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../node/outputs/reports/chain/verdict.ts';
-import { canFork, describeDisturbance, type MarketEvidence } from '../checks/causes.ts';
+import { canFork, describeDisturbance, isLight, type MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, skipIfPruned } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
@@ -38,10 +38,13 @@ const STALE_PER_SPACING = 2;
  * other. A disturbance exempts the run only if it lasted long enough to explain the excess.
  */
 function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check {
-  const { manifest, genesis, nodes, stopped, disturbances } = evidence;
+  const { genesis, data, nodes, stopped, disturbances } = evidence;
   const figures = measureMining(evidence);
-  if (manifest.nodes.filter(({ roles }) => roles.includes('miner')).length === 1)
+  if (genesis.miners.length === 1 && new Set(data.blocks.map(({ author }) => author)).size <= 1)
     return staleCheck(figures, maxRate, 'a single miner has no rival');
+
+  if (evidence.manifest.nodes.filter((node) => !isLight(node)).length === 1)
+    return staleCheck(figures, maxRate, 'the other miners are guests, whose records are left out');
 
   const causes = disturbances.filter((each) => canFork(each) && !stopped.includes(each.node.name));
   const endMs = Math.max(0, ...nodes.map(({ tips }) => tips.at(-1)?.atMs ?? 0));

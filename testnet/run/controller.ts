@@ -21,7 +21,9 @@ export async function askControllerReport(run: ControlledRun): Promise<Controlle
   const { controller } = manifest;
   if (controller === undefined) return undefined;
 
-  const homes = manifest.nodes.filter((node) => isControlled(controller, node.member) && !isMinerOnly(node));
+  const homes = manifest.nodes.filter(
+    (node) => !node.joined && isControlled(controller, node.member) && !isMinerOnly(node),
+  );
   const asked = run.addresses.filter(({ name }) => homes.some((home) => home.name === name));
   const answers = await mapNodes(asked, async ({ name, url }) => {
     try {

@@ -7,7 +7,7 @@ import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts'
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
-import type { Check } from '../../node/outputs/reports/chain/check.ts';
+import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
@@ -17,6 +17,7 @@ import { usageError } from '../../node/platform/util/usage-error.ts';
 import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
+import { findFinalSteps } from './final-steps.ts';
 import { wasDecidedByFile } from './policy.ts';
 import { awaitRecovery, concludeRun, type FinishedRun } from './results.ts';
 import { awaitLastStep } from './watch.ts';
@@ -26,6 +27,8 @@ export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
   url: string;
   /** Default: those of the testnet's description, or else the preset's. */
   steps: number | undefined;
+  /** Covers every step that is final, and waits for nothing. */
+  all?: boolean | undefined;
   /** The local copy of the testnet's policy file, which `measureEffect` studies. */
   policyFile: string | undefined;
   /** The local copy of the testnet's price file, for the stand-alone baseline. */
@@ -86,9 +89,10 @@ async function discoverTestnet(options: RemoteOptions): Promise<{
   manifest: Manifest;
   addresses: NodeAddress[];
   steps: number | null;
+  stopped: string[];
   unknownTariffs: number;
 }> {
-  const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
+  const { url, all, waitMs = all ? 0 : FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
     const found = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
     return { awaited: found === null ? `the node at ${url}` : null, found };
@@ -112,7 +116,7 @@ async function discoverTestnet(options: RemoteOptions): Promise<{
 
   const unknownTariffs = options.community ? 0 : found.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  return { manifest, addresses, steps: found.steps, unknownTariffs };
+  return { manifest, addresses, steps: found.steps, stopped: found.stopped ?? [], unknownTariffs };
 }
 
 /** Asks the first full node that answers which processes were stopped on purpose. Earlier releases name none. */
@@ -157,10 +161,13 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses, steps: described, unknownTariffs } = await discoverTestnet(options);
+  const { manifest, addresses, unknownTariffs, ...served } = await discoverTestnet(options);
   const stopped: string[] = [];
   const preset = presetOf(manifest);
-  const steps = options.steps ?? described ?? preset.steps;
+  const final = options.all
+    ? await raceSignal(findFinalSteps(manifest, addresses, served.stopped), signal)
+    : null;
+  const steps = final?.steps ?? options.steps ?? served.steps ?? preset.steps;
   output.line(
     `Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps from ${formatStartDate(preset)}; seed ${manifest.seed}`,
   );
@@ -175,6 +182,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     feeder: options.feeder,
     localCopies: { prices: options.prices },
     unknownTariffs,
+    isPartial: final === null,
     listStopped: () => stopped,
     startOptions: { signal },
   };
@@ -183,11 +191,17 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     waitMs === undefined
       ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
       : beganMs + waitMs;
-  const finished = await waitUntilFinal(run, untilMs, options);
+  const finished = final
+    ? checkThat(`step ${steps - 1} settled and final`, true, `by block ${final.height}`)
+    : await waitUntilFinal(run, untilMs, options);
   stopped.push(...(await askStopped(run)));
-  const finality = await awaitRecovery(run, { nowMs: Date.now, limitMs: untilMs - Date.now() });
+  const finality = await awaitRecovery(run, {
+    nowMs: Date.now,
+    limitMs: untilMs - Date.now(),
+    isUnawaited: final !== null,
+  });
 
-  const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
+  const restartLimitMs = final ? 0 : Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
   return concludeRun(run, {
     finished,
     finality,

@@ -2,6 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Member } from '../../node/chain/protocol/types.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
@@ -17,6 +18,11 @@ import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-bas
 import { askBidReferences } from '../../node/outputs/reports/chain/bid-references.ts';
 import { listPowers, type MinerPower } from '../../node/outputs/reports/chain/blockchain-csv.ts';
 import { type Check, formatCheck } from '../../node/outputs/reports/chain/check.ts';
+import {
+  type Coverage,
+  describeMemberChanges,
+  describeOmissions,
+} from '../../node/outputs/reports/chain/coverage.ts';
 import type { StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../node/outputs/reports/chain/export.ts';
 import { pricedSteps } from '../../node/outputs/reports/chain/kpis.ts';
@@ -48,6 +54,7 @@ import { usageLines } from '../launcher/usage.ts';
 import { awaitFinality, type FinalityWait } from '../network/recovery.ts';
 import { judgeRun, measureMining } from './checks.ts';
 import { askControllerReport } from './controller.ts';
+import { askCoverage, askMembers, askMiners } from './membership.ts';
 import { askPolicyReport } from './policy.ts';
 import type { RunOutput, Watch } from './watch.ts';
 
@@ -62,6 +69,8 @@ export interface FinishedRun
   unknownTariffs?: number;
   /** Set where the manifest comes from another node, whose paths are never opened. */
   localCopies?: { prices: string | undefined };
+  /** The homes trade on after these steps, and the report is not of all that are final. */
+  isPartial?: boolean;
   /** The processes that were stopped on purpose. */
   listStopped(): string[];
   /** Without it, the nodes' outboxes are not read. */
@@ -76,6 +85,9 @@ const REPLAY_LIMIT_MS = 600_000;
 /** The evidence, and what only the result files need. */
 interface ResultData extends MarketEvidence {
   flowsOf: FlowsOf;
+  /** Also those that joined. Results look members up here, while checks replay the true genesis. */
+  members: Member[];
+  coverage?: Coverage;
   powers: MinerPower[];
   audit: ProofAudit | null;
   calendar: StepCalendar;
@@ -99,7 +111,13 @@ async function readResultData(run: FinishedRun, evidence: Evidence, callAt: Call
 
   const gathered = { ...prepareEvidence(evidence), flowsOf: combineFlows(evidence), powers, callAt };
   if (!data.complete)
-    return { ...gathered, audit: null, calendar: { startMs: 0, stepMs: 0 }, bidReferences: new Map() };
+    return {
+      ...gathered,
+      members: gathered.genesis.members,
+      audit: null,
+      calendar: { startMs: 0, stepMs: 0 },
+      bidReferences: new Map(),
+    };
 
   const call = callAt(data.url);
 
@@ -110,10 +128,17 @@ async function readResultData(run: FinishedRun, evidence: Evidence, callAt: Call
     );
   }
 
+  const members = await askMembers(call, gathered);
+  const laterSteps = run.isPartial ? Math.max(0, (data.closedSteps ?? 0) - run.steps) : 0;
+
   return {
     ...gathered,
+    members,
+    powers: await askMiners(call, data, powers),
+    coverage: await askCoverage(call, gathered, laterSteps),
     flowsOf: await withBaseline(data, {
       ...gathered,
+      genesis: { ...gathered.genesis, members },
       plan: manifest.community,
       publishedPrices,
       signal: run.startOptions.signal,
@@ -126,8 +151,8 @@ async function readResultData(run: FinishedRun, evidence: Evidence, callAt: Call
 
 /** Waits for a new final block, unless every node has already seen one since its last fault. */
 export async function awaitRecovery(
-  { addresses, preset, listStopped, startOptions: { signal } }: FinishedRun,
-  clock: Pick<FinalityWait, 'nowMs' | 'limitMs'>,
+  { testnet, addresses, preset, listStopped, startOptions: { signal } }: FinishedRun,
+  clock: Pick<FinalityWait, 'nowMs' | 'limitMs' | 'isUnawaited'>,
 ): Promise<FinalityEvidence> {
   const listRunning = (): FinishedRun['addresses'] => {
     const stopped = listStopped();
@@ -137,7 +162,10 @@ export async function awaitRecovery(
   const running = listRunning();
   const disturbances = await askDisturbances(running, signal);
   const hadFault = running.length < addresses.length || disturbances.some(({ untilMs }) => untilMs === null);
-  return awaitFinality({ ...clock, listRunning, params: preset.params, signal }, hadFault);
+  return awaitFinality(
+    { ...clock, listRunning, ownNodes: testnet.manifest.nodes, params: preset.params, signal },
+    hadFault,
+  );
 }
 
 interface Ending {
@@ -212,6 +240,7 @@ async function checkAndWrite(run: FinishedRun, ending: Ending): Promise<Summary>
   });
   summary.clockRate = Math.round(100 * clockRate) / 100;
   if (ending.singleProcess) summary.singleProcess = true;
+  if (gathered.coverage) summary.coverage = gathered.coverage;
 
   const controller = await askControllerReport(run);
   if (controller) summary.controller = controller;
@@ -221,8 +250,9 @@ async function checkAndWrite(run: FinishedRun, ending: Ending): Promise<Summary>
 }
 
 function describeChain({ testnet, preset, steps, feeder }: FinishedRun, gathered: ResultData): FinishedChain {
-  const { genesis, data, flowsOf, calendar, powers, bidReferences } = gathered;
-  const models = modelsOf(gathered);
+  const { members, nodes, data, flowsOf, calendar, powers, bidReferences } = gathered;
+  const genesis = { ...gathered.genesis, members };
+  const models = modelsOf({ genesis, nodes });
   const plan = testnet.manifest.community;
   const community = plan ? { plan, models, warnings: [] } : null;
   return {
@@ -255,9 +285,17 @@ async function collectFindings(
   const asked = await askReferences(callAt(data.url), { steps, stepMs: genesis.params.stepNominalMs });
   const references = { ...asked, ...(audit === null ? {} : { audit }) };
 
-  // The estimate studies the genesis objective, which says little about a run that changed it.
+  // The estimate studies the objective and the homes of the genesis, which says little about a run that changed them.
   const changes = objectiveChanges(genesis, data.policies ?? [], steps);
-  const effect = changes.length > 0 ? null : ((await measureEffect?.(testnet.manifest)) ?? null);
+  const hasOtherHomes = Boolean(data.memberChanges?.length);
+  if (hasOtherHomes)
+    run.output.line("note: the policy's effect is not estimated, because homes joined or left");
+  if (hasOtherHomes && run.feeder)
+    run.output.line(
+      "note: the feeder's figures cover only the community file's homes, while they are members",
+    );
+  const effect =
+    changes.length > 0 || hasOtherHomes ? null : ((await measureEffect?.(testnet.manifest)) ?? null);
 
   const settled = pricedSteps(data, chain);
   const { protectMembers } = testnet.manifest;
@@ -309,6 +347,8 @@ function detailLines(summary: Summary, notes: readonly string[], paths: readonly
     '  stale blocks include those of the start, when all miners begin at the lowest difficulty';
   return [
     ...summaryLines(summary),
+    ...describeMemberChanges(summary),
+    ...describeOmissions(summary).map((text) => `Left out: ${text}`),
     ...describeController(summary.controller),
     ...feederLines(summary.feeder),
     ...(summary.blocksStale > 0 ? [staleNote] : []),

@@ -13,7 +13,7 @@ import type { StartOptions } from '../launcher/launcher.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { dashboardLine, openTestnet, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
-import { ownNetwork, reloadTestnet } from '../network/network.ts';
+import { adoptAddedNodes, ownNetwork, reloadTestnet } from '../network/network.ts';
 import { listAddresses, listRunning, readNodeToken } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
 import { awaitRecovery, concludeRun } from './results.ts';
@@ -122,11 +122,13 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, measureEffect };
     const finished = await raceSignal(watchUntilFinal(watch), startOptions.signal);
 
+    adoptAddedNodes(testnet);
     const run = {
       ...watch,
+      addresses: listAddresses(testnet),
       feeder: options.community?.feeder,
       measureController: options.measureController,
-      listStopped: () => listStopped(testnet.dir, addresses),
+      listStopped: () => listStopped(testnet.dir, testnet.manifest.nodes),
       readToken: (name: string) => readNodeToken(testnet, name),
     };
     const finality = await awaitRecovery(run, clock);

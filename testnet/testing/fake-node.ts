@@ -49,9 +49,9 @@ function serve(root) {
   const usual = {
     node_info: { name: config.name, peerId, roles: ['miner'] },
     mining_start: { enabled: true },
-    net_peers: [{}, {}, {}],
+    net_peers: Array(3).fill({ peerId: 'peer-n01' }),
     chain_getInfo: { height: 9, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
-    mining_getInfo: { enabled: true, hashesPerSecond: 1000, blocksMined: 1, blocksStale: 0 },
+    mining_getInfo: { member: config.roles.includes('miner') ? 'p-000' + config.member : null, enabled: true, hashesPerSecond: 1000, blocksMined: 1, blocksStale: 0 },
     meters_list: { broker: 'fake-broker' },
   };
 

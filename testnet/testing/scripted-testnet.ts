@@ -50,7 +50,10 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     parent: `${branch}${height - 1}`,
     marketClockMs: 2000 * height,
     step: Math.floor(height / 6) - 2,
-    receipts: { settlements: height >= 24 && height % 6 === 0 ? [{ step: height / 6 - 4 }] : [] },
+    receipts: {
+      settlements: height >= 24 && height % 6 === 0 ? [{ step: height / 6 - 4 }] : [],
+      emptyRanges: [],
+    },
     transactions: [],
   });
   const listBlocks = ({ from = tip, limit }: { from?: number; limit: number }) => ({
@@ -66,6 +69,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     lab_getActivity: () => ({ disturbances: [] }),
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
+    prosumer_list: () => ({ items: [] }),
     tx_getPending: () => ({ items: [] }),
   };
 }

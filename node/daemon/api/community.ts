@@ -104,7 +104,7 @@ async function countBlocksPerMiner(
   const start = await view.totals(fromStep === undefined ? view.base.node.height : heightBefore(fromStep));
   const end = await view.totals(toStep === undefined ? view.tip.height : heightBefore(toStep + 1));
 
-  const counts = new Map(genesis.miners.map(({ member }) => [member, 0]));
+  const counts = new Map(view.state.miners().map(({ member }) => [member, 0]));
   for (const [author, total] of Object.entries(end.blocksByAuthor)) {
     const blocks = total - (start.blocksByAuthor[Number(author)] ?? 0);
     if (blocks > 0) counts.set(Number(author), blocks);

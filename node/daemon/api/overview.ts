@@ -1,10 +1,7 @@
-/** `community_getOverview`. */
-import { resolve } from 'node:path';
 import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
 import { notStoredError } from '../../chain/core/light/proven-state.ts';
 import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
 import { accountName, FUND } from '../../chain/protocol/accounts.ts';
-import { readHomes } from '../../inputs/community/home-flows.ts';
 import { sum } from '../../platform/util/sums.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
@@ -14,19 +11,19 @@ import { narrowToMember, readOutcomes } from './history/outcomes.ts';
 import { combineSums, describeOutcome, type Sums } from './history/sums.ts';
 import { openView, type View } from './history/view.ts';
 import { limitToRun, type Queries, requireAccount } from './queries.ts';
-
-type HomeReader = ReturnType<typeof readHomes>;
+import { type HomeReader, readSimulatedHomes } from './simulated-homes.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
 
-/**
- * Sums a step's energy flows. Load, PV and battery are null unless known for every member, since a partial sum would
- * mislead.
- */
+/** Sums a step's energy flows. Load, PV and battery are those of the known homes, and the others are counted. */
 function describeEnergy({ step, sharedWh, members }: StepOutcome, homeOf: HomeReader | null) {
   const gridWh = sum(members.map((own) => own.netImportWh - Math.sign(own.netImportWh) * own.sharedWh));
-  const homes = members.flatMap(({ member }) => homeOf?.(accountName(member), step) ?? []);
-  if (homes.length < members.length) return { ...UNKNOWN, sharedWh, gridWh };
+  const homes = members.flatMap(({ member, netImportWh }) => {
+    const home = homeOf?.(accountName(member), step);
+    return home ? { chargedWh: netImportWh - home.loadWh + home.pvWh, ...home } : [];
+  });
+  const unknownHomes = members.length - homes.length;
+  if (homes.length === 0 && unknownHomes > 0) return { ...UNKNOWN, sharedWh, gridWh };
 
   return {
     sharedWh,
@@ -34,6 +31,7 @@ function describeEnergy({ step, sharedWh, members }: StepOutcome, homeOf: HomeRe
     loadWh: sum(homes.map((home) => home.loadWh)),
     pvWh: sum(homes.map((home) => home.pvWh)),
     batteryWh: sum(homes.map((home) => -home.chargedWh)),
+    ...(unknownHomes > 0 && { unknownHomes }),
   };
 }
 
@@ -49,7 +47,7 @@ function describeCommunityStep({ step, community, members }: StepOutcome, homeOf
   const { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, sharedRewardMicroEurPerKwh } = rates;
 
   return {
-    tiers: { ownWh: ownUsesWh.length < members.length ? null : sum(ownUsesWh), p2pWh },
+    tiers: { ownWh: ownUsesWh.length === 0 ? null : sum(ownUsesWh), p2pWh },
     rates: { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, sharedRewardMicroEurPerKwh },
   };
 }
@@ -103,8 +101,7 @@ export async function getOverview(
     if (all.some(({ step }) => step >= toStep)) break;
   }
 
-  const { lab } = access.config;
-  const homeOf = lab === null ? null : readHomes(resolve(access.dataDir, lab));
+  const homeOf = await readSimulatedHomes(access);
   const day = Array.from({ length: toStep - fromStep + 1 }, (_, i) => {
     const step = fromStep + i;
     const settled = latest.get(step);

@@ -91,7 +91,7 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
 
       return { items, nextCursor, asOf: asOf(access) };
     },
-    prosumer_listNames: () => ({ items: listTestnetHomes(genesisOf(access)), asOf: asOf(access) }),
+    prosumer_listNames: () => ({ items: listTestnetHomes(access), asOf: asOf(access) }),
     prosumer_get({ id }) {
       const index = requireAccount(access, id);
       if (isSystemAccount(index)) {

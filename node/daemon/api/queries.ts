@@ -84,7 +84,7 @@ export function findAccount(access: NodeAccess, name: string): number | null {
   if (account !== null) return account;
 
   const own = { node: access.config.name, member: memberName(access), peerId: access.network.peerId };
-  const member = findHome([...listTestnetHomes(genesisOf(access)), own], name)?.member ?? null;
+  const member = findHome([...listTestnetHomes(access), own], name)?.member ?? null;
   return member === null ? null : accountFromName(member);
 }
 

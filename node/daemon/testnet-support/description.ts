@@ -25,5 +25,6 @@ export function readDescription(dataDir: string, lab: string | null): TestnetDes
     manifest,
     urls: manifest.nodes.map(({ rpcPort }) => `http://127.0.0.1:${rpcPort}`),
     metersUrl: null,
+    steps: manifest.reportSteps,
   };
 }

@@ -7,7 +7,7 @@ import { chainClock, repeatEvery } from '../../platform/time/clock.ts';
 import { reportMeterDelay } from '../../platform/time/launcher-link.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { Disturbance } from '../rpc/schema/lab-activity.ts';
-import { BYPASSED } from './faults-file.ts';
+import { BYPASSED, isGuestRule } from './faults-file.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 
 const HEARTBEAT_MS = 2000;
@@ -50,7 +50,7 @@ function measureDelayMs({ delayMs, jitterMs, kbitPerSecond, downloadKbitPerSecon
 
 /** `rate` is that of the chain's clock: delays are real, so a fast clock makes them longer. */
 function listFaults(rules: readonly LinkRule[], skewMs: number, rate: number): Fault[] {
-  const cuts = rules.filter(isCutting);
+  const cuts = rules.filter((rule) => isCutting(rule) && !isGuestRule(rule));
   const delayMs = Math.max(0, ...rules.map(measureDelayMs));
   const offsetMs = Math.abs(skewMs);
   const faults: Fault[] = [];

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import * as z from 'zod';
 
 /** The names of the rules that the testnet's commands store. A node has at most one of each. */
-export const RULE_NAMES = ['partition', 'topology', 'slow', 'throttle', 'black-hole'] as const;
+export const RULE_NAMES = ['partition', 'topology', 'slow', 'throttle', 'black-hole', 'guests'] as const;
 export type RuleName = (typeof RULE_NAMES)[number];
+
+/** Whether a rule only keeps out guests: the peers that the testnet did not start. It parts none of its own nodes. */
+export const isGuestRule = ({ name }: { name: string }): boolean => name === 'guests';
 
 /** Ends the name under which a node is sent a cut, if its other links still lead to every miner. */
 export const BYPASSED = '-bypassed';

@@ -16,7 +16,7 @@ import type { LabNetwork, LabNode } from '../rpc/schema/lab.ts';
 import { createBlockLog, type Follower } from './block-log.ts';
 import { findBranches } from './branches.ts';
 import { readFaults } from './faults-file.ts';
-import { describeFaults, findGroups } from './topology.ts';
+import { describeFaults, findGroups, findGuests } from './topology.ts';
 
 /** A node that does not respond within this time is reported as silent. */
 const ANSWER_LIMIT_MS = 4000;
@@ -83,6 +83,12 @@ function readNode(dir: string, listed: z.infer<typeof Listed>): LabNode {
   };
 }
 
+/** Gives the role of a miner to a node whose member has a seat on the chain, and to no other. */
+export function applySeat(roles: Readonly<LabNode['roles']>, hasSeat: boolean): LabNode['roles'] {
+  const others = roles.filter((role) => role !== 'miner');
+  return hasSeat ? ['miner', ...others] : others;
+}
+
 async function askNode(node: LabNode): Promise<LabNode> {
   const answers = await clientOf({ url: node.url!, timeoutMs: ANSWER_LIMIT_MS })
     .batch([{ method: 'chain_getInfo' }, { method: 'net_peers' }, { method: 'mining_getInfo' }])
@@ -95,7 +101,7 @@ async function askNode(node: LabNode): Promise<LabNode> {
   if (!chain.ok || !linked.ok || !mining.ok) return node;
 
   const { height, hash, finalHeight, reorgs, maxReorgDepth, staleBlocks } = chain.result;
-  const { hashesPerSecond } = mining.result;
+  const { hashesPerSecond, member: seat } = mining.result;
   const peers = linked.result.map(({ peerId, meshTopics, rttMs }) => ({
     peerId,
     mesh: meshTopics.length > 0,
@@ -105,6 +111,7 @@ async function askNode(node: LabNode): Promise<LabNode> {
   return {
     ...node,
     state: 'up',
+    roles: applySeat(node.roles, seat !== null),
     height,
     hash,
     finalHeight,
@@ -184,6 +191,6 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
     const tips = await log.update(followers);
     const branches = findBranches(log.blocks, groups, tips);
     const faults = describeFaults(nodes, dir === null ? { links: {}, skewsMs: {} } : readFaults(dir));
-    return { nodes, groups, branches, finalHeight, faults };
+    return { nodes, guests: findGuests(nodes), groups, branches, finalHeight, faults };
   };
 }

@@ -1,7 +1,8 @@
 /** Which nodes of a testnet reach each other, and its faults in words. */
 
 import { listNames } from '../../platform/util/list-names.ts';
-import type { LabNode } from '../rpc/schema/lab.ts';
+import { groupBy } from '../../platform/util/maps.ts';
+import type { LabGuest, LabNode } from '../rpc/schema/lab.ts';
 import type { Faults, RuleName } from './faults-file.ts';
 
 export type LinkedNode = Pick<LabNode, 'name' | 'state' | 'paused' | 'peerId' | 'height'> & {
@@ -40,9 +41,34 @@ export function findGroups(nodes: readonly LinkedNode[]): string[][] {
   return known.map((group) => group.map(({ name }) => name));
 }
 
-function describeSplit(nodes: readonly LinkedNode[]): string[] {
+/** The peers that are none of the testnet's nodes. */
+export function findGuests(nodes: readonly Pick<LinkedNode, 'name' | 'peerId' | 'peers'>[]): LabGuest[] {
+  const own = new Set(nodes.map(({ peerId }) => peerId));
+  const links = nodes.flatMap(({ name, peers }) =>
+    peers.flatMap(({ peerId }) => (own.has(peerId) ? [] : { name, peerId })),
+  );
+
+  const guests = [...groupBy(links, ({ peerId }) => peerId)].sort(([a], [b]) => (a < b ? -1 : 1));
+  return guests.map(([peerId, ends]) => ({ peerId, nodes: [...new Set(ends.map(({ name }) => name))] }));
+}
+
+/** The partition that a command has set. The nodes of one side are kept from the same peers. */
+function describePartition(nodes: readonly LinkedNode[], links: Faults['links']): string[] {
+  const cut = nodes.flatMap(({ name }) => {
+    const rule = links[name]?.find((each) => each.name === 'partition' && each.drop);
+    return rule === undefined ? [] : { name, side: rule.peers.join() };
+  });
+
+  const sides = [...groupBy(cut, ({ side }) => side).values()].map((side) =>
+    listNames(side.map(({ name }) => name)),
+  );
+  return sides.length === 0 ? [] : [`partition in force: ${sides.join('; ')}`];
+}
+
+function describeSplit(nodes: readonly LinkedNode[], links: Faults['links']): string[] {
   const groups = findGroups(nodes);
-  if (groups.length < 2) return [];
+  // The connections do not show a partition whose other side is down.
+  if (groups.length < 2) return describePartition(nodes, links);
 
   const sides = groups.map((names, i) => {
     const heights = nodes.filter(({ name }) => names.includes(name)).map(({ height }) => height ?? 0);
@@ -63,7 +89,7 @@ export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }:
   const skews = Object.entries(skewsMs).map(([name, ms]) => `${name} ${ms > 0 ? '+' : ''}${ms / 1000} s`);
 
   return [
-    ...describeSplit(nodes),
+    ...describeSplit(nodes, links),
     ...describe('down', ({ state }) => state === 'down'),
     ...describe('paused', ({ paused }) => paused),
     ...describe('not answering', ({ state, paused }) => state === 'silent' && !paused),

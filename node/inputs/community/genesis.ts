@@ -6,7 +6,7 @@ import { versionField } from '../../chain/protocol/versions.ts';
 import { presetOf } from './configured.ts';
 import { creditLimitOf } from './file/terms.ts';
 import { deriveKeySeed, publicKeyOf } from './keys.ts';
-import { listOracles, type Manifest, type ManifestNode } from './manifest.ts';
+import { listFounders, listOracles, type Manifest, type ManifestNode } from './manifest.ts';
 
 /** The keys of a node's data folder, as 32-byte seeds; null where the node has no such role. */
 export interface NodeKeySeeds {
@@ -47,7 +47,7 @@ export function chainNameOf({ preset, config, community, seed }: Manifest): stri
 /** The genesis of a testnet: a function of its manifest alone. Throws the codes of `presetOf`. */
 export function buildGenesis(manifest: Manifest): Genesis {
   const preset = presetOf(manifest);
-  const households = manifest.nodes.flatMap((node) => {
+  const households = listFounders(manifest).flatMap((node) => {
     const { member, home } = node;
     return member === null || home === null ? [] : [{ node, member, home }];
   });

@@ -2,7 +2,7 @@
 import type { HomeModel } from '../../home/household/model.ts';
 import { deriveSeed } from '../../platform/util/rng.ts';
 import type { LoadedCommunity } from './file/plan.ts';
-import { type Manifest, type ManifestNode, nodeName } from './manifest.ts';
+import { isFounder, type Manifest, type ManifestNode, nodeName } from './manifest.ts';
 
 /** Undefined for a purely synthetic home. A home with the user's own meter has no simulated devices. */
 export function nodeModel(
@@ -16,8 +16,8 @@ export function nodeModel(
 }
 
 /** Whether a testnet's node has a simulated home that begins after a warm-up. */
-export const startsWarm = ({ warmUpDays = 0 }: Manifest, { member, meter }: ManifestNode): boolean =>
-  warmUpDays > 0 && member !== null && meter === undefined;
+export const startsWarm = ({ warmUpDays = 0 }: Manifest, node: ManifestNode): boolean =>
+  warmUpDays > 0 && isFounder(node) && node.meter === undefined;
 
 /** By member number. */
 export function homeModels({ nodes }: Manifest, community?: LoadedCommunity | null): readonly HomeModel[] {

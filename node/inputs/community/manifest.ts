@@ -30,8 +30,10 @@ const count = z.int().min(0);
 const ManifestNode = z.strictObject({
   name: z.string(),
   roles: z.array(z.enum(ROLES)),
-  /** Member number (index in the genesis); null for a node that joined later, without a household. */
+  /** Member number; null for a node that was added later, and has no household or is not admitted yet. */
   member: count.nullable(),
+  /** Its home joined after the genesis, and is no part of it. The node simulates that home itself. */
+  joined: z.literal(true).optional(),
   oracle: count.nullable(),
   /** How many of the oracles after `oracle` the node also reports for; absent: none. */
   extraOracles: count.optional(),
@@ -49,6 +51,8 @@ const ManifestNode = z.strictObject({
   dailyLoadW: z.array(count).length(24).optional(),
 });
 export type ManifestNode = z.infer<typeof ManifestNode>;
+
+export const isFounder = ({ member, joined }: ManifestNode): boolean => member !== null && !joined;
 
 export const isMinerOnly = ({ home }: ManifestNode): boolean => home !== null && !hasHousehold(home);
 
@@ -98,8 +102,17 @@ export const Manifest = z.strictObject({
   /** Number of light nodes per process. */
   nodesPerProcess: z.int().min(1).default(1),
   nodes: z.array(ManifestNode).min(1),
+  /** Deleted nodes that had a home. The chain keeps their members, and the keys that derive from their names. */
+  removed: z.array(ManifestNode).optional(),
+  /** From `testnet up --steps`: what a report covers by default. */
+  reportSteps: z.int().min(1).optional(),
 });
 export type Manifest = z.infer<typeof Manifest>;
+
+/** The nodes of the genesis members, removed or not, by member number. */
+export function listFounders({ nodes, removed = [] }: Manifest): ManifestNode[] {
+  return [...nodes, ...removed].filter(isFounder).sort((a, b) => a.member! - b.member!);
+}
 
 /** Whether the genesis has too few miners for a real community. */
 export function isDevelopment({ miners = MIN_MINERS }: Pick<Manifest, 'miners'>): boolean {
@@ -170,6 +183,9 @@ export function processesOf(
 export function nodeName(index: number, total: number): string {
   return `n${String(index + 1).padStart(Math.max(2, String(total).length), '0')}`;
 }
+
+/** The names of nodes that are added later: x01, x02, ... */
+export const nameAddedNode = (index: number): string => `x${String(index + 1).padStart(2, '0')}`;
 
 /** The oracle number of node `index`, or null. Oracles are spread evenly, at most one per node. */
 function oracleAt(index: number, total: number, oracles: number): number | null {

@@ -2,6 +2,7 @@
 
 import { countText } from '../../platform/util/text.ts';
 import { type Check, countChecks, formatCheck, mergeInconclusive } from './chain/check.ts';
+import { describeMemberChanges, describeOmissions } from './chain/coverage.ts';
 import type { Summary } from './chain/summary.ts';
 import { describeController } from './controller.ts';
 import { summariseFeeder } from './feeder.ts';
@@ -68,11 +69,15 @@ export function describeNodeRun(summary: Summary): MarketTopics {
   };
 }
 
-export function closingLines(result: RunResult & Pick<Summary, 'strategy'>, layout: Layout): string[] {
+export function closingLines(
+  result: RunResult & Pick<Summary, 'strategy' | 'steps' | 'coverage'>,
+  layout: Layout,
+): string[] {
   const { regulator, feeder } = result;
   const { market, hasRegulatorTable, next } = layout;
 
   const topics = {
+    Members: describeMemberChanges(result),
     Energy: [...describeEnergy(result), ...describeShortfalls(listShortfalls(result))],
     Trades: market.Trades,
     Money: describeMoney(result),
@@ -81,6 +86,7 @@ export function closingLines(result: RunResult & Pick<Summary, 'strategy'>, layo
     Regulator: regulator && !hasRegulatorTable ? summariseRegulator(regulator) : [],
     Chain: market.Chain,
     Checks: market.Checks,
+    'Left out': describeOmissions(result),
   };
   const section = hasRegulatorTable ? regulatorLines(regulator, { isBrief: true }) : [];
 

@@ -7,7 +7,7 @@ import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import type { Talk } from '../../../node/daemon/rpc/schema/lab-activity.ts';
 import { nameStrategy } from '../../../node/inputs/config/strategy-name.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
-import { type Excuse, findDisturbance, type MarketEvidence } from '../causes.ts';
+import { type Excuse, findDisturbance, isGuest, type MarketEvidence } from '../causes.ts';
 import { findExcuse } from '../delivery.ts';
 import { listActivities } from '../records.ts';
 
@@ -77,11 +77,11 @@ const hasTalk = ({ talks }: Negotiator, kind: string, step: number): boolean =>
 const hasHeard = ({ talks }: Negotiator): boolean =>
   talks.some(({ kind, partner }) => partner !== undefined && REACTIONS.includes(kind));
 
-/** The messages of one kind, each with what disturbed either member at that time. */
+/** The messages of one kind among the testnet's own homes, each with what disturbed either member at that time. */
 function listSent({ evidence, negotiators }: Market, kind: string): (Talk & { excuse: Excuse | null })[] {
   return [...negotiators.values()].flatMap(({ member, talks }) =>
     talks
-      .filter((talk) => talk.kind === kind)
+      .filter((talk) => talk.kind === kind && !isGuest(evidence, talk.partner!))
       .map((talk) => {
         const loss = { kind: 'contract' as const, step: talk.step, parties: [member, talk.partner!] };
         return { ...talk, excuse: findDisturbance(evidence, loss) };

@@ -6,7 +6,13 @@ import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
-import { bringUp, chooseFrontNode, openTestnet, type UpOptions } from '../../../../testnet/launcher/up.ts';
+import {
+  bringUp,
+  chooseFrontNode,
+  openTestnet,
+  storeReportSteps,
+  type UpOptions,
+} from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
 import { createScreen, createStepLines, renderFrame } from '../../../../testnet/launcher/view.ts';
 import { type Network, ownNetwork } from '../../../../testnet/network/network.ts';
@@ -113,6 +119,8 @@ export async function up(
     const opened = await openTestnet({ ...options, ...connectStudy(options, signal) });
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
+    if (options.steps !== undefined) storeReportSteps(opened.testnet, options.steps);
+
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes(), onNote: printNote };
     const nodes = await bringUp(opened, start);
     for (const line of [...ownMeterLines(opened.testnet), ...describeOthers(dir)]) printNote(line);

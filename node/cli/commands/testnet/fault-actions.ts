@@ -3,16 +3,10 @@
 import { join } from 'node:path';
 import { healAndWait } from '../../../../testnet/chaos/heal.ts';
 import { describeOutcome } from '../../../../testnet/chaos/heal-outcome.ts';
-import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
-import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, runningNodes, type Testnet } from '../../../../testnet/launcher/state.ts';
+import { testnetStatus } from '../../../../testnet/launcher/status.ts';
 import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
-import {
-  forgetFaults,
-  halves,
-  joinSide,
-  MAX_DELAY_MS,
-  MAX_SKEW_MS,
-} from '../../../../testnet/network/faults.ts';
+import { halves, MAX_DELAY_MS, MAX_SKEW_MS } from '../../../../testnet/network/faults.ts';
 import { MAX_KBIT_PER_SECOND } from '../../../daemon/rpc/schema/dev.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { listNames } from '../../../platform/util/list-names.ts';
@@ -46,6 +40,22 @@ function silentLines(silent: readonly string[]): string[] {
     : [`No response (the change applies on resume or start): ${silent.join(' ')}`];
 }
 
+/** Says where a cut leaves the nodes that the testnet did not start. */
+function guestLines(guests: readonly string[], place: string): string[] {
+  if (guests.length === 0) return [];
+  return [`Guests, which this testnet did not start, ${place}:`, ...guests.map((peerId) => `  ${peerId}`)];
+}
+
+/** Finds the guests, and the nodes that have a miner's seat. Call it before a cut, which may disconnect a guest. */
+async function surveyPeers(testnet: Testnet): Promise<{ host: string; guests: string[]; miners: string[] }> {
+  const { nodes, guests } = await testnetStatus(testnet);
+  return {
+    host: nodes[0]!.name,
+    guests: guests.map(({ peerId }) => peerId),
+    miners: nodes.flatMap(({ name, roles }) => (roles.includes('miner') ? name : [])),
+  };
+}
+
 export async function cut(args: {
   dir: string | undefined;
   sets: readonly string[];
@@ -60,12 +70,14 @@ export async function cut(args: {
     );
   }
   const testnet = findTestnet(args.dir);
+  const { host, guests, miners } = await surveyPeers(testnet);
   const named = args.halves
-    ? halves(testnet.manifest)
+    ? halves(testnet.manifest, miners)
     : args.sets.map((set) => set.split(',').filter((name) => name !== ''));
   const imposed = await withNetwork(testnet, ({ faults }) => faults.partition(named, args));
-  printResult(args.json, { ...imposed, oneWay: args.oneWay }, () => [
+  printResult(args.json, { ...imposed, oneWay: args.oneWay, guests }, () => [
     imposed.sets.map((set) => set.join(' ')).join(args.oneWay ? '  >|  ' : '  |  '),
+    ...guestLines(guests, `are on ${host}'s side`),
     ...silentLines(imposed.silent),
     'To undo: wattmesh testnet heal',
   ]);
@@ -77,14 +89,17 @@ export async function connect(args: {
   json: boolean;
 }): Promise<void> {
   const links = args.links.map((link) => link.split(',').filter((name) => name !== ''));
-  const imposed = await withNetwork(findTestnet(args.dir), ({ faults }) => faults.connect(links));
+  const testnet = findTestnet(args.dir);
+  const { host, guests } = await surveyPeers(testnet);
+  const imposed = await withNetwork(testnet, ({ faults }) => faults.connect(links));
 
   const { sets, silent } = imposed;
-  printResult(args.json, { links, ...imposed }, () => [
+  printResult(args.json, { links, ...imposed, guests }, () => [
     `only these links remain: ${links.map((link) => link.join('-')).join(' ')}`,
     ...(sets.length > 1
       ? [`They split the network: ${sets.map((set) => listNames(set)).join('  |  ')}`]
       : []),
+    ...guestLines(guests, `reach only ${host}`),
     ...silentLines(silent),
     'To undo: wattmesh testnet heal',
   ]);
@@ -212,22 +227,4 @@ export async function corrupt(args: OnNode & { seed: string; bytes: number }): P
     ...flips.map(({ file, offset }) => `flipped a bit in ${file} at offset ${offset}`),
     `check for corruption: wattmesh chain verify --node ${name}`,
   ]);
-}
-
-export async function add(args: { dir: string | undefined; json: boolean }): Promise<void> {
-  const { testnet, node } = await addNode(findTestnet(args.dir));
-  const { name } = node;
-  // The first node is one of the newcomer's seeds.
-  const host = testnet.manifest.nodes[0]!.name;
-  const side = (await joinSide(testnet, name, host)) ? ` ${host}'s side of the partition` : '';
-
-  const rpc = await withNetwork(testnet, ({ faults }) => faults.start(name));
-  printResult(args.json, { name, rpc }, () => [`${name} has joined${side}; JSON-RPC: ${rpc}`]);
-}
-
-export async function rm({ json, ...args }: OnNode): Promise<void> {
-  const { testnet, name } = findNode(args);
-  await removeNode(testnet, name);
-  forgetFaults(testnet.dir, name);
-  printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
 }

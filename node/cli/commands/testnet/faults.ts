@@ -156,15 +156,32 @@ function membershipCommands(y: Argv): Argv {
   return y
     .command(
       'add',
-      'Add a non-member full node with a new identity',
-      (options) => withJson(options).example('$0 testnet add', 'Then: wattmesh status --node x01'),
-      async (args) => (await load()).add(args),
+      'Add a full node, optionally as a member or a miner',
+      (options) =>
+        withJson(options)
+          .option('member', {
+            type: 'boolean',
+            default: false,
+            describe: 'Give it a simulated home, register it and have it admitted',
+          })
+          .option('miner', {
+            type: 'boolean',
+            default: false,
+            describe: "Also decree a miner's seat for it; implies --member",
+          })
+          .option('wait-seconds', {
+            type: 'number',
+            describe: 'Limit of each wait for the chain (default: 300)',
+          })
+          .example('$0 testnet add', 'Then: wattmesh status --node x01')
+          .example('$0 testnet add --member', 'Then: wattmesh member status --node x01'),
+      async (args) => (await import('./member-actions.ts')).add(args),
     )
     .command(
       'rm <name>',
       'Remove a node and delete its data',
       (options) => onNode(options).example('$0 testnet rm x01', 'After: wattmesh testnet add'),
-      async (args) => (await load()).rm(args),
+      async (args) => (await import('./member-actions.ts')).rm(args),
     );
 }
 

@@ -28,6 +28,7 @@ interface ReportArguments {
   url: string | undefined;
   dir: string | undefined;
   steps: number | undefined;
+  all: boolean | undefined;
   out: string | undefined;
   waitSeconds: number | undefined;
   community: string | undefined;
@@ -153,6 +154,7 @@ export async function report(args: ReportArguments): Promise<void> {
       url: target.url,
       community: copy?.plan ?? target.community,
       feeder: copy?.feeder,
+      all: args.all,
       steps,
       dir,
       waitMs: waitSeconds && 1000 * waitSeconds,

@@ -15,7 +15,12 @@ export function reportCommand(y: Argv): Argv {
         })
         .option('steps', {
           type: 'number',
-          describe: 'Number of steps to wait for (default: those of testnet folder, or of the preset)',
+          describe: 'Number of steps to wait for (default: those of testnet up or folder, or of the preset)',
+        })
+        .option('all', {
+          type: 'boolean',
+          conflicts: 'steps',
+          describe: 'Report all steps that are final, without waiting',
         })
         .option('out', {
           type: 'string',
@@ -44,6 +49,7 @@ export function reportCommand(y: Argv): Argv {
         .option('verbose', VERBOSE_OPTION)
         .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
         .example('$0 testnet report --steps 6', 'Report the first six steps of the local testnet')
+        .example('$0 testnet report --all', 'Report everything that is final so far')
         .example('$0 testnet report --url http://n01:8645 --out ./run1', 'Report a testnet in containers'),
     async (args) => (await import('./report-actions.ts')).report(args),
   );

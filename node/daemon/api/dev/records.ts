@@ -30,6 +30,7 @@ import {
 } from '../../testnet-support/journal.ts';
 import { listAttacks, listStopped } from '../../testnet-support/stop-marks.ts';
 import { readProcessState } from '../../testnet-support/survey.ts';
+import { findAccount } from '../queries.ts';
 
 type HomeModel = NonNullable<ReturnType<typeof readHomeModel>>;
 
@@ -61,14 +62,20 @@ function withholdPrivate(model: HomeModel): {
  * Describes the testnet as far as the caller may see it. Folders of earlier releases hold the whole community file, so
  * it is filtered again here.
  */
-function describeTestnet({ dataDir, config }: NodeAccess, hasToken: boolean): Result<'lab_getTestnet'> {
+function describeTestnet(access: NodeAccess, hasToken: boolean): Result<'lab_getTestnet'> {
+  const { dataDir, config } = access;
   const { manifest, urls, steps = null } = readDescription(dataDir, config.lab);
   const plan = manifest.community;
   const ownTariffs = plan?.file.members.filter(({ tariff }) => tariff !== undefined) ?? [];
   const copy = hasToken ? copyForTestnet : copyForPublic;
 
+  // The chain may have admitted a home after `testnet add` had ended.
+  const nodes = manifest.nodes.map((node) =>
+    node.joined ? { ...node, member: findAccount(access, node.name) ?? node.member } : node,
+  );
+
   return {
-    manifest: { ...manifest, ...(plan && { community: copy(plan) }) },
+    manifest: { ...manifest, nodes, ...(plan && { community: copy(plan) }) },
     urls: [...urls],
     stopped: config.lab === null ? [] : listStopped(resolve(dataDir, config.lab), manifest.nodes),
     steps,

@@ -1,10 +1,7 @@
-/** Sources and destinations of a member's energy in one month. */
-import { resolve } from 'node:path';
 import type { Span } from '../../../chain/accounting/corrections.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
-import { readHomes } from '../../../inputs/community/home-flows.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { genesisOf } from '../../access/node-access.ts';
@@ -12,6 +9,7 @@ import { readSolarLog, solarWh } from '../../roles/member/solar-log.ts';
 import type { HomeEnergy } from '../../rpc/home/document.ts';
 import { findFirstHeightOfStep } from '../history/branch.ts';
 import { readOutcomes } from '../history/outcomes.ts';
+import { readSimulatedHomes } from '../simulated-homes.ts';
 import type { Subject } from './months.ts';
 
 interface MeteredStep {
@@ -45,31 +43,30 @@ async function readSteps({ queries, view, member }: Subject, node: HeaderNode): 
 }
 
 /** The panels' output in these steps, from a local testnet's record or the home's reports; null: unknown. */
-function readPvOutputWh(
+async function readPvOutputWh(
   { queries: { access }, member }: Subject,
   steps: readonly MeteredStep[],
-): number | null {
-  const { config, dataDir } = access;
-  if (config.lab !== null) {
-    const homeOf = readHomes(resolve(dataDir, config.lab));
+): Promise<number | null> {
+  const homeOf = await readSimulatedHomes(access);
+  if (homeOf !== null) {
     const outputs = steps.flatMap(({ step }) => homeOf(accountName(member), step)?.pvWh ?? []);
     return outputs.length === steps.length ? sum(outputs) : null;
   }
 
   if (steps.length === 0) return null;
   const startMs = (step: number): number => calendarMs(genesisOf(access), step);
-  const samples = readSolarLog(dataFolder(dataDir).solar);
+  const samples = readSolarLog(dataFolder(access.dataDir).solar);
   return solarWh(samples, startMs(steps[0]!.step), startMs(steps.at(-1)!.step + 1));
 }
 
 /** Computes how much of its panels' output the home kept, or says why that is unknown. */
-function computeOwnSolarUse(
+async function computeOwnSolarUse(
   subject: Subject,
   steps: readonly MeteredStep[],
   exportWh: number,
-): HomeEnergy['sunWh'] {
+): Promise<HomeEnergy['sunWh']> {
   if (subject.view.state.member(subject.member).pvWp === 0) return 'no-panels';
-  const pvWh = readPvOutputWh(subject, steps);
+  const pvWh = await readPvOutputWh(subject, steps);
   // More export than output: the reports are wrong, or a battery sold energy that it had bought.
   return pvWh === null || pvWh < exportWh ? 'unmeasured' : pvWh - exportWh;
 }
@@ -101,7 +98,7 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
       fromGridWh: Math.max(0, total('importWh') - total('receivedWh')),
       toNeighboursWh: total('suppliedWh'),
       toGridWh: total('exportWh') - total('suppliedWh'),
-      sunWh: computeOwnSolarUse(subject, steps, total('exportWh')),
+      sunWh: await computeOwnSolarUse(subject, steps, total('exportWh')),
     };
   };
 }

@@ -70,6 +70,9 @@ function dayStep() {
       .describe('null, like PV and battery, except for simulated homes of a local testnet'),
     pvWh: z.int().nullable(),
     batteryWh: z.int().nullable().describe('discharged; negative: charged'),
+    unknownHomes: uint32()
+      .optional()
+      .describe('settled homes that load, PV, battery and own use leave out; absent: none, or all'),
     tiers: z
       .strictObject({
         ownWh: uint()

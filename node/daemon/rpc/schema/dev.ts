@@ -11,7 +11,10 @@ export const MAX_KBIT_PER_SECOND = 10_000_000;
 function linkRule() {
   return z.strictObject({
     name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/),
-    peers: z.array(text(100)).max(MAX_PEERS).describe('peer ids; * matches every peer'),
+    peers: z
+      .array(text(100))
+      .max(MAX_PEERS)
+      .describe('peer ids; * matches every peer, and a list of only !ID entries matches all others'),
     drop: z.boolean().default(false).describe('the link is closed and refused in both directions'),
     swallow: z
       .boolean()

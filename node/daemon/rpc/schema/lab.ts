@@ -63,6 +63,15 @@ function labBranch() {
 function labNetwork() {
   return z.strictObject({
     nodes: z.array(labNode()),
+    guests: z
+      .array(
+        z.strictObject({
+          peerId: text(100),
+          nodes: z.array(nodeName()).describe('those that it is connected to'),
+        }),
+      )
+      .optional()
+      .describe('connected peers that the testnet did not start; absent up to release 0.6.0'),
     groups: z.array(z.array(nodeName())).describe('nodes that reach each other; several during a split'),
     branches: z.array(labBranch()).describe('those that nodes follow, then the dropped ones'),
     finalHeight: uint32().describe('the highest of any node'),
@@ -71,6 +80,7 @@ function labNetwork() {
 }
 
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
+export type LabGuest = NonNullable<LabNetwork['guests']>[number];
 export type LabBranch = z.infer<ReturnType<typeof labBranch>>;
 export type LabNetwork = z.infer<ReturnType<typeof labNetwork>>;
 

@@ -72,11 +72,14 @@ function wantedOf(genesis: Genesis, settled: SettledStep, loads: BaselineStep): 
   };
 }
 
-/** Energy left in the batteries after a run; omitted if unknown for any member. */
+/** Energy left in the batteries after a run: of the homes with a stand-alone run, or else omitted if any is unknown. */
 export function storedAfter(
   last: SettledStep | undefined,
 ): Pick<KpiReferences, 'storedWh' | 'standAloneStoredWh'> {
-  const homes = last?.lines.map(({ member }) => last.flows[member]) ?? [];
+  const all = last?.lines.map(({ member }) => last.flows[member]) ?? [];
+  const compared = all.filter((home) => home?.standAlone !== undefined);
+  const homes = compared.length > 0 ? compared : all;
+
   const total = (key: keyof KpiReferences, charges: (number | undefined)[]) =>
     charges.every((wh) => wh !== undefined) ? { [key]: sum(charges) } : {};
   return {

@@ -22,7 +22,7 @@ export function findMemberClimate(file: CommunityFile, { location }: MemberSecti
 }
 
 /** The climate alone, for a node without a household. */
-export const describeSite = ({ months }: LocalClimate): TypicalHome => ({
+export const describeSite = ({ months }: { months: TypicalHome['climate'] }): TypicalHome => ({
   climate: months,
   levels: AVERAGE,
   arrays: [],

@@ -10,10 +10,14 @@ export type NameOf = (id: string) => string;
 export function createNamer(input: Exclude<ReportInput, { kind: 'compare' }>): NameOf {
   const given = new Map(input.summary.savings?.members.map(({ id, name }) => [id, name]));
 
-  // Node n01 is member 0. A node that was added later has another kind of name, and no member.
-  const homes = (input.kind === 'run' ? (input.summary.nodes ?? []) : [])
+  const { nodes = [], coverage = undefined } = input.kind === 'run' ? input.summary : {};
+
+  // Where a summary records no names, n01 is member 0.
+  const numbered = nodes
     .filter(({ name }) => /^n\d+$/.test(name))
-    .map(({ name }) => ({ node: name, member: accountName(Number(name.slice(1)) - 1), peerId: null }));
+    .map(({ name }) => [accountName(Number(name.slice(1)) - 1), name] as const);
+  const names = coverage ? Object.entries(coverage.names) : numbered;
+  const homes = names.map(([member, node]) => ({ node, member, peerId: null }));
 
   return (id) => {
     const name = given.get(id) ?? id;

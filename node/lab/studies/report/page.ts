@@ -7,6 +7,7 @@ import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
+import { describeMemberChanges, describeOmissions } from '../../../outputs/reports/chain/coverage.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { describeController, tabulateController } from '../../../outputs/reports/controller.ts';
 import { needsMoreSeeds, tabulateEffect } from '../../../outputs/reports/effect.ts';
@@ -287,9 +288,11 @@ function leadHtml(input: RunInput): string {
     ),
     ...describeShortfalls(listShortfalls(summary)),
     ...explainSeedLosses(summary),
+    ...describeOmissions(summary).map((text) => `Left out: ${text}`),
   ];
 
   const results = [
+    ...describeMemberChanges(summary),
     describeEnergy(summary).join(' ').replace('They', 'The homes'),
     ...describeController(summary.controller),
     ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),

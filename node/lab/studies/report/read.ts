@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
+import type { Coverage } from '../../../outputs/reports/chain/coverage.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { parseChartData, parseCsv } from '../../../outputs/reports/html/chain.ts';
@@ -40,6 +41,7 @@ export interface RunSummary {
   priceForecasts?: ChartData['forecasts'];
   blocksPerMiner?: ChartData['blocksPerMiner'];
   nodes?: { name: string }[];
+  coverage?: Coverage;
   checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
   blocks: number;

@@ -3,6 +3,7 @@
 import { inferMetering } from '../../../chain/accounting/member-step.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
+import { hasHousehold } from '../../../chain/protocol/households.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import { configuredHome } from '../../../daemon/roles/member/configured-home.ts';
@@ -68,8 +69,24 @@ function viewBefore(
   };
 }
 
-/** The households' agents, configured as on their nodes, by member. */
+/** By member: its first settled step, if its flows are known in all of its steps. */
+function findKnownHomes(steps: readonly SettledStep[]): Map<number, number> {
+  const firstSteps = new Map<number, number>();
+  const unknown = new Set<number>();
+  for (const { step, lines, flows } of steps) {
+    for (const { member } of lines) {
+      if (!firstSteps.has(member)) firstSteps.set(member, step);
+      if (flows[member] === undefined) unknown.add(member);
+    }
+  }
+
+  for (const member of unknown) firstSteps.delete(member);
+  return firstSteps;
+}
+
+/** The households' agents, configured as on their nodes, by member; only for homes whose flows are known. */
 function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
+  const firstSteps = findKnownHomes(steps);
   const { genesis, nodes, publishedPrices } = run;
   const policies = [...new Set(steps.map((settled) => policyOfStep(genesis, settled)))];
   const history = nodes.find(({ model }) => model?.start)?.model?.start?.history;
@@ -79,7 +96,7 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
 
   const homes = nodes.flatMap(({ config, model }) => {
     const { member: account, household } = config;
-    if (account === null || household === null) return [];
+    if (account === null || household === null || !firstSteps.has(account)) return [];
 
     const member = genesis.members[account]!;
     const home = configuredHome(member, { config, model });
@@ -92,7 +109,7 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
       neighbourhood: member.neighbourhood,
       connectionW: member.connectionW,
       forecast: createHomeForecast({ genesis, home, outlook, hasNoLoad: equipment.hasNoLoad }),
-      past: household.knowsPast ? pastOf({ config, genesis, member, model }, 0) : [],
+      past: household.knowsPast ? pastOf({ config, genesis, member, model }, firstSteps.get(account)!) : [],
       pricing: PRICING[household.pricing],
       sizing: household.sizing,
       trading: household.batteryTrading ? { reserveWh: household.batteryReserveWh } : null,
@@ -111,17 +128,14 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
   return { outlook, community, homes: new Map(homes) };
 }
 
-/** By step and member. Null unless every home's flows are known in every step from the first on. */
+/** By step and member. Null unless every step from the first on was settled. */
 async function replayAlone(
   data: ChainData,
   run: FinishedRun,
   steps: readonly SettledStep[],
 ): Promise<StandAloneFlow[][] | null> {
-  const isMinerOnly = (member: number) =>
-    run.nodes.some(({ config }) => config.member === member && !config.household);
-  const isKnown = ({ step, lines, flows }: SettledStep, i: number) =>
-    step === i && lines.every(({ member }) => flows[member] !== undefined || isMinerOnly(member));
-  if (steps.length === 0 || !steps.every(isKnown)) return null;
+  if (steps.length === 0 || steps.some(({ step }, i) => step !== i)) return null;
+  const isSoleHome = run.genesis.members.filter(hasHousehold).length === 1;
 
   const { outlook, community, homes } = createHomes(run, steps);
   const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
@@ -131,7 +145,7 @@ async function replayAlone(
     const view = viewBefore(run.genesis, steps[step]!, clearings);
     outlook.observe(view);
     community.observe([]);
-    for (const home of homes.values()) home.decide(step, view);
+    for (const { member } of steps[step]!.lines) homes.get(member)?.decide(step, view);
   };
   decide(0);
 
@@ -156,8 +170,7 @@ async function replayAlone(
       const alone = home.deliver(step, { loadWh: loadWh - flexibleWh, pvWh: pvWh + curtailedWh });
 
       // These homes behaved as they would alone, and their meters are more exact than a replay.
-      const isUnchanged =
-        (home.isPassive || homes.size === 1) && inferMetering(line, []).metering === 'exact';
+      const isUnchanged = (home.isPassive || isSoleHome) && inferMetering(line, []).metering === 'exact';
       const netWh = line.importWh - line.exportWh;
       const uncontrolledWh = home.isPassive ? netWh : alone.uncontrolledWh;
       flows[line.member] = isUnchanged ? { ...alone, netWh, uncontrolledWh, storedWh, loadWh, pvWh } : alone;
@@ -168,7 +181,7 @@ async function replayAlone(
   return byStep;
 }
 
-/** If any home's flows are unknown, every stand-alone cost is based on the metered flows. */
+/** The stand-alone cost of a home whose flows are unknown in some step is based on its metered flows. */
 export async function withBaseline(data: ChainData, run: FinishedRun): Promise<FlowsOf> {
   const { genesis, flowsOf, plan } = run;
   const steps = pricedSteps(data, run);

@@ -12,6 +12,8 @@ import type { SavingsReport } from './types.ts';
 const emptyDay = () => new Array<number>(24).fill(0);
 
 const emptyMember = () => ({
+  /** In some step, import and export stand in for load and PV. */
+  hasUnknownFlows: false,
   loadWh: 0,
   pvWh: 0,
   curtailedWh: 0,
@@ -76,6 +78,7 @@ export function createEnergyTally(genesis: Genesis) {
         member.standAloneImportWh += Math.max(0, line.standAlone?.netWh ?? netWh);
 
         const home = settled.flows[line.member];
+        member.hasUnknownFlows ||= home === undefined;
         member.curtailedWh += (home?.standAlone?.exogenous.pvWh ?? line.pvWh) - line.pvWh;
 
         energy.importWh += Math.max(0, netWh);

@@ -26,8 +26,8 @@ export function createSchemeTally(
   netWhOf: (line: SettledStep['lines'][number], settled: SettledStep) => number,
 ) {
   const tally = createIncentiveTally(spec);
-  // Members that only mine come last, and do not make a single home a community.
-  const homes = genesis.members.filter(hasHousehold);
+  // Members that only mine do not make a single home a community. Only homes that joined come after them.
+  const homes = genesis.members.slice(0, genesis.members.findLastIndex(hasHousehold) + 1);
 
   return {
     result: tally.result,

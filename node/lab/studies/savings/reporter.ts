@@ -71,7 +71,9 @@ function rowOf(accounts: readonly Account[]): SavingsRow {
     suppliedWh: wh((account) => account.suppliedWh),
     selfSufficiency: sufficiency(wh((account) => account.importWh - account.receivedWh)),
     standAloneSelfSufficiency: sufficiency(wh((account) => account.standAloneImportWh)),
-    isLoadKnown: !accounts.some((account) => account.isNetMetered && account.pvWh > 0),
+    isLoadKnown: !accounts.some(
+      (account) => account.hasUnknownFlows || (account.isNetMetered && account.pvWh > 0),
+    ),
   };
 }
 

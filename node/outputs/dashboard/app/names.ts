@@ -9,7 +9,7 @@ const NO_HOMES: readonly HomeNames[] = [];
 
 /** The names of a testnet's homes; empty outside a testnet, and until they have loaded. */
 export function useHomes(): readonly HomeNames[] {
-  return useRpc('prosumer_listNames', {}, { fresh: 'never' }).data?.items ?? NO_HOMES;
+  return useRpc('prosumer_listNames', {}, { fresh: 'step' }).data?.items ?? NO_HOMES;
 }
 
 /** Returns the function that gives the display name of an account, node or peer: `n03 (p-0002)` on a testnet. */

@@ -13,6 +13,8 @@ export const isSeveralDays = (day: Day): boolean => day.at(-1)!.calendarMs - day
 export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS }) {
   const known = DAY_VIEWS[view].filter(({ value }) => day.some((row) => value(row) !== null));
   if (known.length === 0) return <p className="quiet">{text.notYet}</p>;
+
+  const unknownHomes = Math.max(...day.map((row) => row.unknownHomes ?? 0));
   return (
     <Chart
       caption={view === 'sources' ? text.sourcesCaption : text.homesCaption}
@@ -31,6 +33,7 @@ export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS
           </span>
         ))}
       </p>
+      {unknownHomes > 0 && <p className="quiet">{text.unknownHomes(unknownHomes)}</p>}
     </Chart>
   );
 }

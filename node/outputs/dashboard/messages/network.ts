@@ -93,5 +93,10 @@ export const network = {
   links: 'Connections',
   roles: 'Roles',
   tip: 'Tip',
+  guest: 'guest',
+  guests: 'Guests',
+  connectedTo: 'Connected to',
+  guestsHint: (host: string) =>
+    `The testnet did not start these nodes. A partition puts them on ${host}'s side.`,
   states: { up: 'up', silent: 'unresponsive', paused: 'paused', down: 'down' },
 } as const;

@@ -1,6 +1,6 @@
 /** `blockchain_stats.csv`: the columns of the Prosumers project, then ours with their units. */
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
-import type { ChainData } from './collect.ts';
+import type { BlockSeen, ChainData } from './collect.ts';
 import { hourOf, type StepCalendar } from './csv.ts';
 
 export const BLOCKCHAIN_COLUMNS = [
@@ -25,6 +25,14 @@ export interface MinerPower {
   member: string;
   /** Null: unknown. */
   hashPower: number | null;
+  /** Those that gave or took its seat, oldest first. Without any, it always had one. */
+  decrees?: readonly { height: number; hasSeat: boolean }[];
+}
+
+/** A removed miner may still find a block until its removal is final. */
+function competesFor({ member, decrees = [] }: MinerPower, block: BlockSeen): boolean {
+  const last = decrees.findLast(({ height }) => height < block.height);
+  return member === block.author || (last?.hasSeat ?? !decrees[0]?.hasSeat);
 }
 
 const BETWEEN_MEMBERS = ['P2P', 'AUCTION'];
@@ -69,10 +77,11 @@ export function blockchainParts(
         const startMs = calendar.startMs + step * calendar.stepMs;
         const between = data.blocks.filter((entry) => entry.height > previous && entry.height <= height);
         previous = height;
+        const rivals = miners.filter((miner) => competesFor(miner, block));
         return {
           hour: hourOf(startMs, calendar),
-          all_competitors: JSON.stringify(miners.map((miner) => miner.member)),
-          all_powers: JSON.stringify(miners.map((miner) => miner.hashPower)),
+          all_competitors: JSON.stringify(rivals.map((miner) => miner.member)),
+          all_powers: JSON.stringify(rivals.map((miner) => miner.hashPower)),
           winner_miner: block.author,
           winner_power: miners.find((miner) => miner.member === block.author)?.hashPower ?? null,
           num_pending_transactions: between.reduce((sum, entry) => sum + entry.transactions, 0),

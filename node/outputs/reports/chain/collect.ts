@@ -41,6 +41,13 @@ interface ScheduledPolicy {
   policy: Policy;
 }
 
+export interface MemberChange {
+  member: string;
+  kind: 'joined' | 'left';
+  /** The first step that is billed, or no longer billed. */
+  step: number;
+}
+
 export interface ChainData {
   /** The node that the data was read from. */
   url: string;
@@ -59,6 +66,10 @@ export interface ChainData {
   policies?: ScheduledPolicy[];
   /** Those imposed in the blocks that were read. */
   sanctions?: Sanction[];
+  /** Admissions and departures within the steps; absent for a part of a chain, like the next field. */
+  memberChanges?: MemberChange[];
+  /** How many steps the blocks settle or close as empty, including those beyond the range. */
+  closedSteps?: number;
   prosumers: Prosumer[];
   /** The node returned the receipts of every block. */
   complete: boolean;
@@ -113,6 +124,21 @@ function enactedPolicies(blocks: readonly Block[]): ScheduledPolicy[] {
     }
   }
   return enacted;
+}
+
+function listMemberChanges(blocks: readonly Block[]): MemberChange[] {
+  const actions = blocks.flatMap(({ receipts }) => receipts?.actions ?? []);
+  return actions.flatMap(({ kind, member, fromStep: step }) =>
+    kind === 'admit' || kind === 'left' ? { member, kind: kind === 'admit' ? 'joined' : kind, step } : [],
+  );
+}
+
+/** The number of steps up to the last one that these receipts settle or close as empty. */
+export function countClosedSteps({
+  settlements,
+  emptyRanges,
+}: Pick<Receipts, 'settlements' | 'emptyRanges'>): number {
+  return Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
 }
 
 /** All members, page by page. */
@@ -222,7 +248,12 @@ export async function collectFrom(
 ): Promise<ChainData> {
   const blocks = await readBlocks(source.call, 1, range.height);
   const data = { ...withBlocks(await startData(source), blocks), policies: enactedPolicies(blocks) };
-  return filterSteps(data, (step) => step < range.steps);
+  const memberChanges = listMemberChanges(blocks).filter(({ step }) => step < range.steps);
+  return {
+    ...filterSteps(data, (step) => step < range.steps),
+    memberChanges,
+    closedSteps: countClosedSteps(data),
+  };
 }
 
 export interface NodeAddress {

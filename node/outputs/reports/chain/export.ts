@@ -15,6 +15,7 @@ import { type AtomicFile, openAtomicFile } from '../../../platform/files/atomic-
 import { BLOCKCHAIN_HEADER, blockchainParts, type MinerPower } from './blockchain-csv.ts';
 import { listProsumers } from './collect.ts';
 import { PROSUMER_HEADER, prosumerParts, type StepCalendar } from './csv.ts';
+import { askSeats } from './seats.ts';
 import { firstWholeStep, streamChain } from './stream.ts';
 import { formatChainTrades, TRADES_HEADER } from './trades-csv.ts';
 
@@ -67,7 +68,10 @@ async function askMiners(call: RpcCall, first: number, last: number): Promise<Mi
     for (const { author } of (await call('chain_getHeaders', { from, limit, order: 'asc' })).items)
       authors.add(author);
   }
-  return [...authors].sort().map((member) => ({ member, hashPower: null }));
+  return askSeats(
+    call,
+    [...authors].sort().map((member) => ({ member, hashPower: null })),
+  );
 }
 
 /** Writes the files from the stored blocks up to the final one; hash powers are unknown here and left out. */

@@ -24,6 +24,7 @@ import { terminalWidth } from '../terminal/paragraph.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
+import type { Coverage } from './coverage.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
 import type { ChainVerdict, NodeVerdict } from './verdict.ts';
@@ -78,6 +79,8 @@ export interface Summary {
   controller?: ControllerReport;
   /** Present if the community file has a feeder. */
   feeder?: FeederReport | undefined;
+  /** Present for a testnet, after release 0.6.0. */
+  coverage?: Coverage;
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
   tiers: Record<TradeKind, TierSummary>;
@@ -250,7 +253,7 @@ export function minedText({
 }: Pick<Summary, 'blocks' | 'blocksMined' | 'blocksStale'>): string {
   const later = blocksMined - blocks - blocksStale;
   if (later < 0)
-    return `${blocks} final; the counts of mined and stale blocks omit miners that stopped or restarted`;
+    return `${blocks} final; the counts of mined and stale blocks omit guests, and miners that stopped or restarted`;
   return `${blocksMined} mined = ${blocks} final + ${blocksStale} stale + ${later} not yet final`;
 }
 

@@ -275,7 +275,7 @@ function drawBlocks({ blocks, areBlocksRaced, title }: ChartData): ReportChart {
     : '';
   const columns = ['step', 'miner', 'hash power', 'transactions', 'leading zeros'];
   const rows = blocks.map(({ step, winner, powers, pending, leadingZerosHex }) =>
-    [step, winner, powers[winner] ?? '-', pending, leadingZerosHex].map(String),
+    [step, winner, powers[winner] || '-', pending, leadingZerosHex].map(String),
   );
   const heading = areBlocksRaced ? 'Mining race for the first day' : 'Settlement blocks';
   return drawChart('11-blocks', heading, `${title}: one block per step.${note}`, {
@@ -293,9 +293,14 @@ function drawMining(data: ChartData): ReportChart[] {
   const totals = blocks.map(({ powers }) => sum(Object.values(powers)));
   const wins = miners.map((miner) => blocks.filter(({ winner }) => winner === miner).length);
   const shares = (miner: string) => blocks.map(({ powers }, i) => (powers[miner] ?? 0) / (totals[i] || 1));
-  const dots = miners.map((name, i): Series => {
-    const power = sum(shares(name)) / blocks.length;
-    return { name, shape: 'dots', colour: colourAt(i), points: [{ x: power, y: wins[i]! / blocks.length }] };
+
+  // A power of 0 is unknown, as that of a guest. The others are compared among themselves.
+  const isKnown = (miner: string) => sum(totals) === 0 || sum(shares(miner)) > 0;
+  const known = miners.filter(isKnown);
+  const knownWins = blocks.filter(({ winner }) => known.includes(winner)).length || 1;
+  const dots = known.map((name, i): Series => {
+    const point = { x: sum(shares(name)) / blocks.length, y: wins[miners.indexOf(name)]! / knownWins };
+    return { name, shape: 'dots', colour: colourAt(i), points: [point] };
   });
   const diagonal = [0, ...dots.map(({ points }) => points[0]!.x)]
     .sort((a, b) => a - b)
@@ -306,7 +311,7 @@ function drawMining(data: ChartData): ReportChart[] {
       '12-hash-power',
       'Hash power shares',
       "Each miner's share of the total declared hash power.",
-      categoryChart('area', x, 'share', Object.fromEntries(miners.map((name) => [name, shares(name)]))),
+      categoryChart('area', x, 'share', Object.fromEntries(known.map((name) => [name, shares(name)]))),
     ),
     drawChart(
       '13-blocks-by-miner',

@@ -156,16 +156,24 @@ export function drawBatteries(data: ChartData): ReportChart[] {
 }
 
 export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: ChartData): ReportChart[] {
-  const powers = blocks[0]?.powers;
-  if (powers === undefined) return [];
+  if (blocks.length === 0) return [];
 
-  const miners = Object.keys({ ...powers, ...blocksPerMiner }).sort();
+  // A miner may have had its seat for only some of the steps.
+  const shares: Record<string, number> = {};
+  for (const { powers } of blocks) {
+    const whole = sum(Object.values(powers)) || 1;
+    for (const [miner, power] of Object.entries(powers)) shares[miner] = (shares[miner] ?? 0) + power / whole;
+  }
+
+  const miners = Object.keys({ ...shares, ...blocksPerMiner }).sort();
   const found = miners.map((miner) =>
     blocksPerMiner ? (blocksPerMiner[miner] ?? 0) : blocks.filter(({ winner }) => winner === miner).length,
   );
   const total = sum(found);
-  const power = sum(Object.values(powers));
-  const expected = miners.map((miner) => (powers[miner] ? (total * powers[miner]) / power : null));
+  const ofKnownPower = sum(found.filter((_, i) => shares[miners[i]!]));
+  const expected = miners.map((miner) =>
+    shares[miner] ? (ofKnownPower * shares[miner]) / blocks.length : null,
+  );
   const series = [
     ...plot('found', found, { shape: 'bar', colour: colourAt(0) }),
     ...plot('expected from hash power', expected, { shape: 'dots', colour: COLOURS.reference }),

@@ -1,12 +1,14 @@
 import type { LinkPolicy, LinkShape } from '../interface.ts';
 
 export const ANY_PEER = '*';
+/** Put before a peer id. A rule that lists only such ids matches all other peers. */
+export const EXCEPT = '!';
 
 /** Faults to inject into the links to a set of peers. */
 export interface LinkRule {
   /** Must be unique among the rules. */
   name: string;
-  /** Peer ids; `*` matches every peer. */
+  /** Peer ids; `*` matches every peer. See also `EXCEPT`. */
   peers: readonly string[];
   /** The link is closed and refused in both directions. */
   drop: boolean;
@@ -53,6 +55,11 @@ function combine(rules: readonly LinkRule[]): Effect {
   };
 }
 
+function matches({ peers }: LinkRule, peerId: string): boolean {
+  const isInverted = peers.length > 0 && peers.every((peer) => peer.startsWith(EXCEPT));
+  return isInverted ? !peers.includes(EXCEPT + peerId) : peers.includes(peerId) || peers.includes(ANY_PEER);
+}
+
 /** Builds the link policy for a list of rules; without rules nothing is denied or shaped. */
 export function buildLinkPolicy(rules: readonly LinkRule[]): LinkPolicy {
   if (rules.length === 0) return { denies: () => false };
@@ -60,7 +67,7 @@ export function buildLinkPolicy(rules: readonly LinkRule[]): LinkPolicy {
   const effectOf = (peerId: string): Effect | null => {
     const known = effects.get(peerId);
     if (known !== undefined) return known;
-    const mine = rules.filter(({ peers }) => peers.includes(peerId) || peers.includes(ANY_PEER));
+    const mine = rules.filter((rule) => matches(rule, peerId));
     const effect = mine.length === 0 ? null : combine(mine);
     effects.set(peerId, effect);
     return effect;

@@ -8,7 +8,7 @@ import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useLive } from '../../rpc/live.ts';
-import { useMembers } from '../../rpc/members.ts';
+import { type Member, useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
 import { useTrades } from '../../rpc/trades.ts';
@@ -24,7 +24,7 @@ export function NodesAtWork() {
   const step = useRpc('market_getStep', {});
   return (
     <Await query={members}>
-      {(all) => <Await query={step}>{(now) => <Ring ids={all.map(({ id }) => id)} step={now} />}</Await>}
+      {(all) => <Await query={step}>{(now) => <Ring members={all} step={now} />}</Await>}
     </Await>
   );
 }
@@ -41,13 +41,30 @@ function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined)
   return { className: `node ${condition} ${tone}`, state };
 }
 
-function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getStep'> }) {
+/** A member id is longer than a node's name, so it is set on two lines. */
+function DotLabel({ name }: { name: string }) {
+  if (!name.startsWith('p-')) return <text y={4}>{name}</text>;
+  return (
+    <text style={{ fontSize: 9 }}>
+      <tspan x={0} y={-3}>
+        p-
+      </tspan>
+      <tspan x={0} y={7}>
+        {name.slice(2)}
+      </tspan>
+    </text>
+  );
+}
+
+function Ring({ members, step }: { members: readonly Member[]; step: Result<'market_getStep'> }) {
+  // A miner that has left keeps its seat.
+  const ids = members.flatMap(({ id, status, miner }) => (status === 'left' && !miner ? [] : id));
   const trades = useTrades(step).data ?? [];
   const peers = useRpc('net_peers', {}, { fresh: 'step' }).data;
   const hasEnded = useEnding() !== undefined;
   const displayName = useDisplayName();
   const shortName = useShortName();
-  const miners = useRpc('community_getKpis', {}).data?.blocksPerMiner.map(({ member }) => member) ?? [];
+  const miners = members.flatMap(({ id, miner }) => (miner ? id : []));
   const testnet = useTestnet().data;
   const block = useLive().blocks.findLast(({ orphaned }) => !orphaned);
 
@@ -84,7 +101,7 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
             <g key={id} transform={`translate(${places.get(id)})`} className={className}>
               {id === block?.author && <circle className="newest" r={dotRadius + 3.5} />}
               <circle r={dotRadius} />
-              {ids.length <= MAX_LABELLED && <text y={4}>{shortName(id).replace(/^p-0*(?=\d)/, '')}</text>}
+              {ids.length <= MAX_LABELLED && <DotLabel name={shortName(id)} />}
               <title>{displayName(id) + state}</title>
             </g>
           );

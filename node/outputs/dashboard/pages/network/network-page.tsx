@@ -9,6 +9,7 @@ import { useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { SeedsPanel } from '../seeds/seeds.tsx';
 import { DETAILS_PACE } from './details-pace.ts';
+import { GuestPanel } from './guests.tsx';
 import { Health } from './health.tsx';
 import { Miners } from './miners.tsx';
 import { NetworkPictures } from './pictures.tsx';
@@ -50,6 +51,7 @@ export default function NetworkPage() {
             <NodeTable nodes={testnet.nodes} />
           </Panel>
         )}
+        {testnet && <GuestPanel network={testnet} />}
         {!hasEnded && (
           <Panel title={text.peers} wide>
             <Peers />

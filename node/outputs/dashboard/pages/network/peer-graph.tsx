@@ -8,6 +8,7 @@ import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { type Edge, traceSpread, unique } from './edges.ts';
 import { layOutGraph, type Place } from './graph-layout.ts';
+import { nameGuests } from './guests.tsx';
 import { type Condition, chooseTone, readCondition } from './marks.tsx';
 
 const text = messages.network;
@@ -38,8 +39,15 @@ interface Graph {
   readonly blocks: readonly { hash: string; miner: string; holders: ReadonlySet<string> }[];
 }
 
-export function TestnetGraph({ network: { nodes, groups, branches } }: { network: LabNetwork }) {
-  const names = new Map(nodes.map(({ peerId, name }) => [peerId, name]));
+export function TestnetGraph({ network }: { network: LabNetwork }) {
+  const { nodes, branches } = network;
+  const guests = nameGuests(network);
+  const groups = network.groups.map((group) => [
+    ...group,
+    ...guests.flatMap((guest) => (group.includes(guest.nodes[0]!) ? guest.name : [])),
+  ]);
+
+  const names = new Map([...nodes, ...guests].map(({ peerId, name }) => [peerId, name]));
   const edges = nodes.flatMap(({ name, peers }) =>
     peers.map(({ peerId, mesh }) => ({ a: name, b: names.get(peerId) ?? '', mesh })),
   );
@@ -52,13 +60,18 @@ export function TestnetGraph({ network: { nodes, groups, branches } }: { network
     return miner === undefined ? [] : [{ hash: tip!.hash, miner: miner.name, holders }];
   });
 
-  const drawn = nodes.map((node) => ({
-    name: node.name,
-    condition: readCondition(node),
-    height: node.height,
-    branch: followed.findIndex((branch) => branch.nodes.includes(node.name)),
-    isMiner: node.roles.includes('miner'),
-  }));
+  const drawn = nodes.map(
+    (node): GraphNode => ({
+      name: node.name,
+      condition: readCondition(node),
+      height: node.height,
+      branch: followed.findIndex((branch) => branch.nodes.includes(node.name)),
+      isMiner: node.roles.includes('miner'),
+    }),
+  );
+  for (const { name } of guests)
+    drawn.push({ name, condition: 'up', height: null, branch: -1, isMiner: false });
+
   return <Picture graph={{ nodes: drawn, edges: unique(inGroup), groups, blocks }} note={text.spread} />;
 }
 

@@ -1,0 +1,127 @@
+/** Implements `testnet add` and `testnet rm`; loaded on demand. */
+
+import { ignoreCodes } from '../../../../testnet/checks/patient-call.ts';
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
+import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
+import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
+import { forgetFaults, joinSide } from '../../../../testnet/network/faults.ts';
+import {
+  type Joining,
+  joinAsMember,
+  joinAsMiner,
+  requireRegulator,
+} from '../../../../testnet/network/join.ts';
+import { askTips } from '../../../../testnet/network/observer.ts';
+import { listRunning } from '../../../../testnet/network/parts.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { callOf } from '../../../daemon/rpc/client-pool.ts';
+import type { ManifestNode } from '../../../inputs/community/manifest.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { checkCount } from '../../options.ts';
+import { printLine, printNote, printResult, printWarning } from '../../output.ts';
+import { withNetwork } from './actions.ts';
+
+interface AddArguments {
+  dir: string | undefined;
+  member: boolean;
+  miner: boolean;
+  waitSeconds: number | undefined;
+  json: boolean;
+}
+
+const DEFAULT_WAIT_SECONDS = 300;
+
+/** Runs the transactions of a joining home, and prints their commands. */
+function join(
+  given: Pick<Joining, 'testnet' | 'name' | 'regulator' | 'limitMs'>,
+  { dir, miner, json }: AddArguments,
+) {
+  const commands: string[] = [];
+  const onCommand = (words: string, node: string): void => {
+    const command = `wattmesh ${words} --node ${node}${dir === undefined ? '' : ` --dir ${shellWord(dir)}`}`;
+    commands.push(command);
+    (json ? printNote : printLine)(`Sent: ${command}`);
+  };
+
+  return withInterrupt(async (signal) => {
+    const joining: Joining = {
+      ...given,
+      signal,
+      onCommand,
+      onWait: (awaited) => printNote(`Waiting for ${awaited}`),
+    };
+    const member = await joinAsMember(joining);
+    if (miner) await joinAsMiner(joining, member);
+    return { member, miner, commands };
+  });
+}
+
+export async function add(args: AddArguments): Promise<void> {
+  const limitMs = 1000 * (checkCount(args.waitSeconds, '--wait-seconds') ?? DEFAULT_WAIT_SECONDS);
+  const found = findTestnet(args.dir);
+  const regulator = args.member || args.miner ? await requireRegulator(found, args) : null;
+
+  const { testnet, node } = await addNode(found, { hasHome: regulator !== null });
+  const { name } = node;
+  // The first node is one of the newcomer's seeds.
+  const host = testnet.manifest.nodes[0]!.name;
+  const side = (await joinSide(testnet, name, host)) ? ` ${host}'s side of the partition` : '';
+
+  const rpc = await withNetwork(testnet, ({ faults }) => faults.start(name));
+  const started = `${name} has joined${side}; JSON-RPC: ${rpc}`;
+  if (regulator === null) return printResult(args.json, { name, rpc }, () => [started]);
+
+  (args.json ? printNote : printLine)(started);
+  const joined = await join({ testnet, name, regulator, limitMs }, args);
+
+  const { pvWp, batteryWh } = node.home!;
+  const panels = pvWp === 0 ? 'no panels' : `${pvWp / 1000} kWp of panels`;
+  const battery = batteryWh === 0 ? 'no battery' : `a ${batteryWh / 1000} kWh battery`;
+  printResult(args.json, { name, rpc, ...joined }, () => [
+    `${name} is member ${joined.member}${args.miner ? ' and a miner' : ''}, with ${panels} and ${battery}.`,
+  ]);
+}
+
+/** Says what a node's member keeps on the chain without it. With no other full node running, the manifest decides. */
+async function listRemains(testnet: Testnet, { member, roles }: ManifestNode): Promise<string[]> {
+  if (member === null) return [];
+
+  const id = accountName(member);
+  const [tip] = await askTips(listRunning(testnet).filter(({ isLight }) => !isLight));
+  const known =
+    tip &&
+    (await callOf(tip)('prosumer_get', { id }).catch(
+      ignoreCodes('PROSUMER_NOT_FOUND', 'NODE_UNREACHABLE', 'RPC_TIMEOUT'),
+    ));
+  const { miner = roles.includes('miner'), status = 'active' } = known ?? {};
+
+  const regulator = testnet.manifest.nodes.find((node) => node.roles.includes('regulator'));
+  const replace = regulator
+    ? `; to pass it on: wattmesh regulator miner replace ${id} MEMBER --node ${regulator.name}`
+    : '';
+  const isBilled = status !== 'left' && roles.includes('prosumer');
+  return [
+    ...(isBilled ? [`${id} stays a member, and its readings are now estimated`] : []),
+    ...(miner
+      ? [`the miner's seat of ${id} stays, and counts towards the quorum of finality${replace}`]
+      : []),
+  ];
+}
+
+export async function rm({
+  json,
+  ...args
+}: {
+  dir: string | undefined;
+  name: string;
+  json: boolean;
+}): Promise<void> {
+  const testnet = findTestnet(args.dir);
+  const node = requireNode(testnet, args.name);
+  const rest = await removeNode(testnet, node.name);
+  forgetFaults(testnet.dir, node.name);
+
+  printResult(json, { removed: node.name }, () => [`Removed ${node.name} and its data`]);
+  for (const text of await listRemains(rest, node)) printWarning(text);
+}

@@ -1,0 +1,49 @@
+/** What a testnet's report leaves out, and who joined or left. */
+
+import { listNames } from '../../../platform/util/list-names.ts';
+import type { MemberChange } from './collect.ts';
+
+export interface Coverage {
+  /** The number of final steps after those of the report. */
+  laterSteps: number;
+  /** The peer ids of connected nodes that the testnet did not start. */
+  guests: string[];
+  /** Members without a node of the testnet. Their bills are checked, but not their meters and agents. */
+  uncheckedMembers: string[];
+  /** Members whose load and solar output are unknown in some step. */
+  unknownHomes: string[];
+  memberChanges: MemberChange[];
+  /** By member id: the name of its node. */
+  names: Record<string, string>;
+}
+
+interface Covered {
+  steps: number;
+  coverage?: Coverage | undefined;
+}
+
+export function describeMemberChanges({ coverage }: Covered): string[] {
+  if (!coverage?.memberChanges.length) return [];
+
+  const changes = coverage.memberChanges.map(
+    ({ member, kind, step }) => `${coverage.names[member] ?? member} ${kind} at step ${step}`,
+  );
+  return [`${listNames(changes)}.`];
+}
+
+/** One sentence for each kind of omission, to follow "Left out". */
+export function describeOmissions({ steps, coverage }: Covered): string[] {
+  if (coverage === undefined) return [];
+
+  const { laterSteps, guests, uncheckedMembers, unknownHomes, names } = coverage;
+  const list = (members: string[]): string => listNames(members.map((member) => names[member] ?? member));
+  const later =
+    laterSteps === 1 ? `Step ${steps}, which is` : `Steps ${steps} to ${steps + laterSteps - 1}, which are`;
+
+  return [
+    laterSteps > 0 && `${later} final too. For all steps, add --all.`,
+    ...guests.map((peerId) => `Guest node ${peerId}.`),
+    uncheckedMembers.length > 0 && `Meter and agent of ${list(uncheckedMembers)}; bills are checked.`,
+    unknownHomes.length > 0 && `Use and solar output of ${list(unknownHomes)}; savings are as metered.`,
+  ].filter((line) => line !== false);
+}
