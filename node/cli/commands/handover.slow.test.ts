@@ -156,7 +156,7 @@ it.each([
   await runTyped(`start ${flags}`);
 
   const words = expected.split(' ').map((word) => word.replace(/\.\/.*/, (path) => resolve(path)));
-  expect(process.argv.slice(2)).toEqual(['start', ...words]);
+  expect(process.argv.slice(2)).toEqual(['start', '--narrate', ...words]);
   expect(load.mock.calls).toEqual([[process.argv[1]]]);
 });
 

@@ -36,6 +36,8 @@ export interface StartOptions {
   settings?: readonly string[];
   /** Progress of a node that waits for its admission, its checkpoint or a long sync. */
   onWaiting?: (message: string) => void;
+  /** Receives the node's addresses, and news of its admission, mining and warnings, as text for people. */
+  narrate?: ((message: string) => void) | undefined;
   /** Called before the node first opens its ports. From then on, ending the process without `stop` leaves traces. */
   onOpening?: (node: NodeControl) => void;
   /** Once it is aborted, `stop` imitates a kill: the node handles nothing more, and its connections are reset. */

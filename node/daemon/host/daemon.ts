@@ -1,10 +1,10 @@
 /**
  * Entry point of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
- * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process. A launcher passes `--testnet DIR`
+ * [--narrate] [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process. A launcher passes `--testnet DIR`
  * instead, for a single-process testnet.
  */
-import { readRunningFile } from '../../inputs/config/running-file.ts';
 import '../../platform/util/polyfill.ts';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { waitUntilRecorded } from '../../platform/files/launch-gate.ts';
@@ -16,6 +16,7 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { locateAsset, locateProgram } from '../../platform/util/program-url.ts';
 import { escapeControls } from '../../platform/util/terminal-text.ts';
 import type { NodeControl } from './assembly.ts';
+import { addressToFolder } from './narration.ts';
 import { startNode } from './node.ts';
 import { serveSlots } from './single-process.ts';
 import { handleHangUp, ignoreOutputErrors } from './terminal.ts';
@@ -28,12 +29,9 @@ const FREE_SPACE =
 
 const printNote = (text: string): void => void process.stderr.write(escapeControls(text));
 
-function printAddresses(dataDir: string): void {
-  const running = readRunningFile(dataDir);
-  if (running === null) return;
-
-  printNote(`rpc  ${running.url}\n`);
-  for (const address of running.p2p) printNote(`p2p  ${address}\n`);
+/** Prints a message about one node. In a process with several, it begins with the name of that node's folder. */
+function printAbout(dataDir: string, isAlone: boolean, message: string): void {
+  printNote(`${isAlone ? '' : `${basename(dataDir)}: `}${addressToFolder(message, dataDir)}\n`);
 }
 
 function describeError(thrown: unknown): string {
@@ -43,8 +41,9 @@ function describeError(thrown: unknown): string {
     : `error: ${(error as Error).message}\n  this is a bug in wattmesh: please report it with node.log\n`;
 }
 
-function report(thrown: unknown): void {
-  printNote(describeError(thrown));
+function report(thrown: unknown, dataDir?: string): void {
+  const text = describeError(thrown);
+  printNote(dataDir === undefined ? text : addressToFolder(text, dataDir));
   if (process.env.WATTMESH_DEBUG && !(asPathError(thrown) instanceof WattmeshError)) console.error(thrown);
 }
 
@@ -53,6 +52,7 @@ const OPTIONS = {
   testnet: { type: 'string' },
   strategy: { type: 'string' },
   set: { type: 'string', multiple: true },
+  narrate: { type: 'boolean' },
   'die-with-parent': { type: 'boolean' },
 } as const;
 
@@ -141,17 +141,19 @@ export async function main(): Promise<void> {
         strategyFile: values.strategy,
         settings: values.set ?? [],
         onFatal(error) {
-          report(error);
+          report(error, dataDir);
           void stopNode(dataDir, EXIT.failed);
         },
-        onWaiting: (message) => printNote(`${message}\n`),
+        onWaiting: (message) => printNote(`${addressToFolder(message, dataDir)}\n`),
+        narrate: values.narrate
+          ? (message) => printAbout(dataDir, dataDirs.length === 1, message)
+          : undefined,
         onOpening: (node) => nodes.set(dataDir, node),
         onShutdown: () => void stopNode(dataDir, EXIT.ok),
       });
-      if (process.stderr.isTTY) printAddresses(dataDir);
     }
   } catch (error) {
-    report(error);
+    report(error, dataDirs.length === 1 ? dataDirs[0] : undefined);
     process.exit(EXIT.failed);
   }
 }

@@ -400,6 +400,7 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
     log,
     history: node.journal?.history,
     pagesDir: options.pagesDir ?? null,
+    narrate: options.narrate,
   });
   stack.push({ name: 'rpc', stop: served.stop });
   const genesisWait = describeGenesisWait(access);

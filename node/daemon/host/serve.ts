@@ -27,6 +27,7 @@ import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import type { HistoryWatch } from '../testnet-support/history.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
+import { createNarrator, describeAddresses } from './narration.ts';
 
 export interface Served {
   url: string;
@@ -42,6 +43,7 @@ interface ServeOptions {
   pagesDir: string | null;
   /** Only a testnet's node has one. */
   history?: HistoryWatch | undefined;
+  narrate?: ((message: string) => void) | undefined;
 }
 
 /** Null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
@@ -84,6 +86,16 @@ function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile
   writeFileAtomic(folder.running, `${JSON.stringify({ ...running, folder: identity })}\n`);
 }
 
+/** Tells commands, the log and the terminal where the node listens. */
+function announce(given: ServeOptions, url: string): void {
+  const { network, startedMs } = given.access;
+  const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
+
+  writeRunningFile(given, running);
+  given.log.info({ url, p2p: running.p2p }, 'node is up');
+  for (const line of describeAddresses(running)) given.narrate?.(line);
+}
+
 /** A supplier's tariff comes from the settings or, as in a testnet, from the home model. */
 async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAccess): Promise<boolean> {
   if (household?.tariffFile !== undefined) return true;
@@ -95,13 +107,18 @@ async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAcces
 
 /** Errors: those of `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
-  const { access, folder, log } = given;
-  const { config, startedMs, network } = access;
+  const { access, folder, log, narrate } = given;
+  const { config } = access;
   const genesis = genesisOf(access);
   const isLight = config.roles.includes('light');
 
   const hostWarnings: Warning[] = [];
-  const monitor = await startWarningMonitor(access, log, hostWarnings);
+  const monitor = await startWarningMonitor(
+    access,
+    log,
+    hostWarnings,
+    narrate && createNarrator(access, narrate),
+  );
   const unrecorded = withWarnings(createHandlers(access), monitor);
   const handlers = given.history?.recordAnswers(unrecorded) ?? unrecorded;
   const document = createHomeDocumentReader(access, () => monitor.report().warnings);
@@ -155,9 +172,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   );
   const stopSolar = recordSolar(given);
 
-  const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
-  writeRunningFile(given, running);
-  log.info({ url, p2p: running.p2p }, 'node is up');
+  announce(given, url);
 
   const totals = createTotalsUpdater(access, log);
   void totals.update();

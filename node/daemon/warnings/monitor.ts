@@ -160,6 +160,7 @@ export async function startWarningMonitor(
   access: NodeAccess,
   log: Logger,
   hostWarnings: readonly Warning[] = [],
+  onReport?: (report: WarningReport) => void,
 ): Promise<WarningMonitor> {
   const { config, dataDir, metering } = access;
   const genesis = genesisOf(access);
@@ -182,6 +183,7 @@ export async function startWarningMonitor(
     );
     current.warnings = [...explainSplit(access.dev?.links() ?? [], current.warnings), ...hostWarnings];
     logTransitions(current);
+    onReport?.(current);
     return config.review ? reviewReport(current) : current;
   };
 

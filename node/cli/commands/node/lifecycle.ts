@@ -193,7 +193,7 @@ export function startCommand(y: Argv): Argv {
         `node in ${dataDir}; status: wattmesh status --data-dir ${shellWord(dataDir)}; press Ctrl-C to stop`,
       );
       // The daemon is a separate program that parses process.argv as if it had been invoked directly.
-      process.argv = [process.execPath, script, 'start', '--data-dir', dataDir];
+      process.argv = [process.execPath, script, 'start', '--narrate', '--data-dir', dataDir];
       for (const other of args.dataDirs?.slice(1) ?? []) process.argv.push('--data-dir', resolve(other));
       if (args.strategy !== undefined) process.argv.push('--strategy', resolve(args.strategy));
       const settings = [...(args.set ?? [])];

@@ -105,6 +105,7 @@ it('a miner on standby counts only once it has a seat', async () => {
     hashesTotal: 0,
   });
   expect(await standby.refuse('mining_start')).toBe('MINING_DISABLED');
+  expect((await standby.fail('mining_start', {})).data.hint).toContain('wattmesh regulator miner add');
 });
 
 it("meters_* read the named meter, by default the member's", async () => {

@@ -144,5 +144,5 @@ export function createNode(changes: Changes = {}) {
   const { call, fail } = callersOf(access);
   const refuse = async (method: HandlerName, params?: unknown): Promise<string> =>
     (await fail(method, params)).data.reason;
-  return { access, sent, call, refuse };
+  return { access, sent, call, fail, refuse };
 }

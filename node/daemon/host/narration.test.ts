@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { addressToFolder, createNarrator } from './narration.ts';
+
+const SILENT = { code: 'METER_SILENT', message: 'silent for 2 steps', remedy: 'check the device' };
+
+function watchNode(log = {}) {
+  const node = { config: { member: null, log }, miner: {}, core: { mining: () => true, author: () => null } };
+  const printed: string[] = [];
+  const narrate = createNarrator(node, (line) => printed.push(line));
+
+  const report = (...warnings) => {
+    narrate({ warnings, notices: [] });
+    return printed.splice(0);
+  };
+  return { node, report };
+}
+
+it('tells of the admission and of mining once each', () => {
+  const { node, report } = watchNode();
+  expect(report()).toEqual([]);
+
+  node.config.member = 12;
+  expect(report()).toEqual(['admitted as p-0012']);
+
+  node.core.author = () => 12;
+  expect([report(), report()]).toEqual([['mining started'], []]);
+
+  node.core.mining = () => false;
+  expect(report()).toEqual(['mining stopped']);
+});
+
+it('tells when a warning begins and ends, unless the log does', () => {
+  const { report } = watchNode();
+  expect(report(SILENT)).toEqual(['warning: silent for 2 steps (METER_SILENT)\n  check the device']);
+  expect(report({ ...SILENT, message: 'silent for 3 steps' })).toEqual([]);
+  expect(report()).toEqual(['warning cleared (METER_SILENT)']);
+
+  expect(watchNode({ stderr: true }).report(SILENT)).toEqual([]);
+});
+
+it("gives the node's folder to its own commands only", () => {
+  expect(addressToFolder('wattmesh meters list; wattmesh regulator admit ID', '/home')).toBe(
+    'wattmesh meters list --data-dir /home; wattmesh regulator admit ID',
+  );
+});
