@@ -19,7 +19,8 @@ export function createReorgedTransactions(): ReorgedTransactions {
     recordReadmission(transaction, admission) {
       if (!('violation' in admission)) return;
       const why = `its block was orphaned and it cannot re-enter the mempool: ${admission.violation.message}`;
-      const notice: Notice = { type: 'dropped', transaction, violation: violation('TX_EXPIRED', why) };
+      const orphaned = { ...violation('TX_EXPIRED', why), readmissionCode: admission.violation.code };
+      const notice: Notice = { type: 'dropped', transaction, violation: orphaned };
       dropped.set(transactionIdHex(transaction), notice);
     },
     recordInclusion: (transaction) => void dropped.delete(transactionIdHex(transaction)),

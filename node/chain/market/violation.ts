@@ -5,6 +5,8 @@ export interface Violation {
   code: ErrorCode;
   /** The actual and the expected value. */
   message: string;
+  /** Of a transaction whose block was orphaned: why it cannot enter the mempool again. */
+  readmissionCode?: ErrorCode;
 }
 
 export function violation(code: ErrorCode, message: string): Violation {

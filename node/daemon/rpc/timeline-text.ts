@@ -78,8 +78,8 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
   }
 
   if (dropped !== null) {
-    // Only the message survives a restart, and the open steps that it names are outdated.
-    const isLate = status === 'dropped' && /window.* closed/.test(dropped.message);
+    // The open steps that the message names are outdated.
+    const isLate = status === 'dropped' && dropped.windowClosed === true;
     const cause = isLate ? "its step's deadline had passed on the winning branch" : dropped.message;
     const lines = [
       `${cause} (${dropped.code})`,

@@ -45,7 +45,7 @@ function markByCode(column: Column, own: readonly Column[], codes: ReadonlySet<s
   if (code === undefined) return column;
 
   const role = code.startsWith('1') ? 'import' : 'export';
-  const metered = { ...column, role, reason: 'its OBIS code says so' } as const;
+  const metered = { ...column, role, reason: 'its OBIS code says so', statedBy: 'code' } as const;
   const isOnly = own.filter(({ name }) => findCode(name) === code).length === 1;
   if (code.endsWith('G.01')) return isOnly ? { ...metered, owner: '' } : metered;
 

@@ -19,8 +19,6 @@ import type { Channel } from './series.ts';
 /** The columns that add up to each channel; none if the meter lacks it. */
 export type ChannelColumns = Record<Channel, readonly Column[]>;
 
-export const CHOSEN = 'it was chosen';
-
 /** Whether columns of one direction are tariffs, phases or routes of one meter. */
 export function areParts({ file }: ReadContext, columns: readonly Column[]): boolean {
   const allNamed = columns.every(({ name }) => namesPart(name));
@@ -49,7 +47,7 @@ function prefer(
 /** Chooses among several columns for one channel: the parts to add, or the best one. Undefined if ambiguous. */
 function summands(inquiry: ReadContext, all: readonly Column[]): readonly Column[] | undefined {
   const { file } = inquiry;
-  if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
+  if (file.layout.summed || all.length < 2 || all.every(({ statedBy }) => statedBy === 'user')) return all;
   // Faulty values cannot be compared, so only a register or power column counts as redundant beside them.
   if (
     all.some(
@@ -114,7 +112,7 @@ function checkExport(
   [feed, second]: readonly Column[],
 ): void {
   const isGuessed =
-    file.layout.name === 'table' && feed !== draw && feed?.reason !== CHOSEN && !file.isAllocated;
+    file.layout.name === 'table' && feed !== draw && feed?.statedBy !== 'user' && !file.isAllocated;
   if (!draw || !feed || second || !isGuessed || !isPartOf(file, feed, draw)) return;
 
   throw new ChoiceError(
@@ -127,7 +125,7 @@ function checkExport(
 
 /** The channels of one meter. Throws ChoiceError. */
 export function channelsOf(inquiry: ReadContext, all: readonly Column[]): ChannelColumns {
-  const isWhole = (column: Column) => !namesSubflow(column.name) || column.reason === CHOSEN;
+  const isWhole = (column: Column) => !namesSubflow(column.name) || column.statedBy === 'user';
   const hasWhole = all.some((column) => isDraw(column) && isWhole(column));
   const columns = withDirections(
     inquiry,

@@ -231,7 +231,7 @@ function checkConsumption(inquiry: ReadContext, column: Column): Column {
   const { file, direction, wanted } = inquiry;
   if (column.role !== 'consumption' || column.isSigned || !isSolar(file, column)) return column;
   const role = direction ?? wanted;
-  if (role !== undefined) return { ...column, role, reason: 'it was chosen' };
+  if (role !== undefined) return { ...column, role, reason: 'it was chosen', statedBy: 'user' };
   throw new ChoiceError(
     file.headerLine,
     `"${column.name}" is named as consumption, but follows the sun like generation`,

@@ -1,7 +1,6 @@
 /** Signs that readings which suit a study would bill the wrong shared energy. */
 import { listOf } from '../tables/table.ts';
 import { readAllocation } from './allocation.ts';
-import { CHOSEN } from './channels.ts';
 import { ChoiceError } from './choices.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesOwnUse, namesRest, namesSharing } from './headings.ts';
@@ -26,7 +25,7 @@ function followsOwnUse(file: ProfileFile, column: Column, others: readonly Colum
 }
 
 function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {
-  const isStated = file.layout.roles || column.reason.startsWith('its OBIS code');
+  const isStated = file.layout.roles || column.statedBy === 'code';
   if (isStated || !namesRest(column.name) || (channel !== 'import' && channel !== 'export')) return undefined;
 
   const others = file.columns.filter(({ index, meter }) => index !== column.index && meter === column.meter);
@@ -63,7 +62,7 @@ export function findDoubt(
     );
     return { error, isProven: (received ?? supplied) === undefined && !isZero(column!) };
   }
-  if (second || options.column !== undefined || column!.reason === CHOSEN) return undefined;
+  if (second || options.column !== undefined || column!.statedBy === 'user') return undefined;
   if (column!.energyRole === undefined) return doubtRest(file, column!, channel);
 
   const error = new ChoiceError(

@@ -24,6 +24,8 @@ export interface Column {
   readonly role: Role;
   /** The evidence for the role, as a clause for the user. */
   readonly reason: string;
+  /** Set if the role is certain, because the user chose it or an OBIS code states it. */
+  readonly statedBy?: 'user' | 'code';
   /** Whether the role was inferred from the values alone. */
   readonly isInferred?: boolean;
   /** Its role if it holds energy, although a word in its name suggests money. */

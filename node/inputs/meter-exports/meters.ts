@@ -3,7 +3,7 @@
 import { groupBy } from '../../platform/util/maps.ts';
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
-import { areParts, CHOSEN, type ChannelColumns, channelsOf } from './channels.ts';
+import { areParts, type ChannelColumns, channelsOf } from './channels.ts';
 import { ChoiceError } from './choices.ts';
 import {
   isDraw,
@@ -76,7 +76,7 @@ function candidates(inquiry: ReadContext, selection: Selection): readonly Column
     [selection[`${role}Column`] ?? []]
       .flat()
       .flatMap((name) => columnsNamed(file, name, `${role}Column`))
-      .map((column): Column => ({ ...column, role, reason: CHOSEN, owner: '' })),
+      .map((column): Column => ({ ...column, role, reason: 'it was chosen', statedBy: 'user', owner: '' })),
   );
   const twice = chosen.find((column, i) => chosen.findIndex(({ index }) => index === column.index) < i);
   if (twice !== undefined)
@@ -192,7 +192,7 @@ function byOwner(inquiry: ReadContext, all: readonly Column[]): Map<string, Colu
 
 function directed({ direction }: ReadContext, columns: readonly Column[]): readonly Column[] {
   return columns.map((column) => {
-    if (isPerKwp(column.unit) && column.reason !== CHOSEN) return { ...column, role: 'pv' };
+    if (isPerKwp(column.unit) && column.statedBy !== 'user') return { ...column, role: 'pv' };
     const isOpen = isUnnamed(column) || column.role === 'other';
     return direction !== undefined && isOpen
       ? { ...column, role: direction, reason: 'its direction was chosen' }

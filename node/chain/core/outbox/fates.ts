@@ -16,6 +16,7 @@ import { type Entry, type OutboxMachine, removeEntry, updateEntry } from './mach
 import { seesInclusion } from './offers.ts';
 import { repeatOffers } from './repeats.ts';
 
+/** A stored entry is recognised by this message, so it must not change. */
 const SLOT_TAKEN = violation('TX_DUPLICATE', 'another transaction took its slot');
 
 function isOnMain(chain: Chain, { height, idHex }: BlockPosition): boolean {

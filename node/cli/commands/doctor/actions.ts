@@ -17,6 +17,7 @@ import {
   checkSignatures,
   checkTimer,
   type Finding,
+  isWritable,
   type Place,
 } from './checks.ts';
 import { checkWarnings } from './warnings.ts';
@@ -36,13 +37,12 @@ function runningUrl(dataDir: string): string | null {
 export async function findAll(place: Place): Promise<Finding[]> {
   const folder = checkFolder(place);
   const url = runningUrl(place.dataDir);
-  const isWritable = !folder.detail.includes('not writable');
   return [
     checkNode(process.versions.node),
     checkSignatures(),
     await checkHashes(),
     folder,
-    ...(isWritable ? [checkDisk(place)] : []),
+    ...(isWritable(place.dataDir) ? [checkDisk(place)] : []),
     await checkTimer(),
     checkMemory(),
     ...(await checkConfig(place, url !== null)),

@@ -100,12 +100,20 @@ function existing(path: string): string {
   return at;
 }
 
-export function checkFolder({ dataDir }: Place, platform = process.platform): Finding {
-  const place = existing(dataDir);
+/** Whether this user may write to the folder, or create it. */
+export function isWritable(dataDir: string): boolean {
   try {
     // Write and execute (search) permission.
-    accessSync(place, 0b011);
+    accessSync(existing(dataDir), 0b011);
+    return true;
   } catch {
+    return false;
+  }
+}
+
+export function checkFolder({ dataDir }: Place, platform = process.platform): Finding {
+  const place = existing(dataDir);
+  if (!isWritable(dataDir)) {
     return finding(
       'folder',
       'bad',

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import { run, serve } from '../../../cli/testing/served-chain.ts';
+import { openDroppedFile } from '../../store/chain/dropped-file.ts';
+import { createHistory } from '../../store/chain/history.ts';
 import { createFixture, type Fixture, VERSIONS } from '../testing/access.ts';
 
 describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (version) => {
@@ -107,6 +109,28 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
     });
 
     expect((await fixture.fail('tx_getTimeline', { id })).data.reason).toBe('TX_NOT_FOUND');
+  });
+
+  it.each([
+    [{ message: 'any words', readmissionCode: 'TX_WINDOW_CLOSED' }, true],
+    [{ message: 'any words', readmissionCode: 'TX_DUPLICATE' }, undefined],
+    // As release 0.6.0 stored it.
+    [
+      {
+        message: 'its block was orphaned and it cannot re-enter the mempool: the window of step 3 has closed',
+      },
+      true,
+    ],
+  ])('know an orphaned transaction after a restart from %j', async (stored, windowClosed) => {
+    const folder = mkdtempSync(join(tmpdir(), 'wattmesh-timeline-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const id = 'ab'.repeat(32);
+    const open = () => openDroppedFile(join(folder, 'dropped.jsonl'), { warn: expect.unreachable });
+    open().add(id, { code: 'TX_EXPIRED', ...stored });
+
+    const transactionStatus = () => createHistory(open()).status(fixture.core, id);
+    const { status, dropped } = await fixture.as({ transactionStatus }).call('tx_getTimeline', { id });
+    expect([status, dropped.windowClosed]).toEqual(['dropped', windowClosed]);
   });
 
   it("come from another testnet node, and say whether its block is on the asked node's chain", async () => {

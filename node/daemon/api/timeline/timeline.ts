@@ -12,6 +12,8 @@ import {
 } from '../transactions.ts';
 import { describeBlock, followTrade } from './trade.ts';
 
+const LATE_CODES = ['TX_EXPIRED', 'TX_WINDOW_CLOSED'];
+
 type Timeline = Result<'tx_getTimeline'>;
 
 /** Reads what this node knows of a transaction; null if nothing. */
@@ -54,10 +56,18 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
   }
 
   if (last.status === 'dropped') {
-    const { code, message } = last.violation;
+    const { code, message, readmissionCode } = last.violation;
     // The core also reports an orphaned transaction as expired, although a block did include it in time.
-    const isExpired = code === 'TX_EXPIRED' && !reorg && !message.includes('orphaned');
-    const dropped = { code, message, ...(mayStillTakeEffect(access, id) && { mayTakeEffect: true }) };
+    const isExpired = code === 'TX_EXPIRED' && !reorg && readmissionCode === undefined;
+    const isLate =
+      readmissionCode === undefined ? LATE_CODES.includes(code) : readmissionCode === 'TX_WINDOW_CLOSED';
+
+    const dropped = {
+      code,
+      message,
+      ...(isLate && { windowClosed: true }),
+      ...(mayStillTakeEffect(access, id) && { mayTakeEffect: true }),
+    };
     return { ...known, status: isExpired ? 'expired' : 'dropped', dropped };
   }
 

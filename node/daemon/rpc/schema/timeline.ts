@@ -81,6 +81,7 @@ export function timeline() {
       .strictObject({
         code: text(60),
         message: text(),
+        windowClosed: z.boolean().optional().describe('it was dropped because its window has closed'),
         mayTakeEffect: z
           .boolean()
           .optional()

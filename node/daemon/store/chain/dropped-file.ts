@@ -7,10 +7,8 @@ import type { Logger } from '../../../platform/log/logger.ts';
 /** Number of newest entries kept. The file grows to twice this before it is trimmed. */
 const MAX_KEPT = 4096;
 
-interface Dropped {
+interface Dropped extends Violation {
   readonly id: string;
-  readonly code: string;
-  readonly message: string;
 }
 
 export interface DroppedFile {
@@ -19,12 +17,21 @@ export interface DroppedFile {
   add(idHex: string, violation: Violation): void;
 }
 
+/** Releases up to 0.6.0 stored only these words of an orphaned transaction. */
+function inferReadmissionCode(message: string): Violation['readmissionCode'] {
+  if (!message.startsWith('its block was orphaned')) return undefined;
+  return /window.* closed/.test(message) ? 'TX_WINDOW_CLOSED' : 'TX_EXPIRED';
+}
+
 /** Returns null for a line truncated by a crash. */
 function parse(line: string): Dropped | null {
   try {
-    const { id, code, message } = JSON.parse(line) as Partial<Dropped>;
+    const { id, code, message, readmissionCode: stored } = JSON.parse(line) as Partial<Dropped>;
     const isWhole = [id, code, message].every((text) => typeof text === 'string');
-    return isWhole ? { id: id!, code: code!, message: message! } : null;
+    if (!isWhole) return null;
+
+    const readmissionCode = typeof stored === 'string' ? stored : inferReadmissionCode(message!);
+    return { id: id!, code: code!, message: message!, ...(readmissionCode && { readmissionCode }) };
   } catch {
     return null;
   }
@@ -57,8 +64,8 @@ export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): Droppe
   let lines = before.length;
   return {
     before,
-    add(id, { code, message }) {
-      write(() => appendFileAtomic(path, lineOf({ id, code, message })));
+    add(id, violation) {
+      write(() => appendFileAtomic(path, lineOf({ id, ...violation })));
       if (++lines >= 2 * MAX_KEPT) lines = trim().length;
     },
   };

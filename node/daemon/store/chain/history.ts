@@ -5,7 +5,6 @@ import type { Core } from '../../../chain/core/node.ts';
 import { explainDrop, type OutboxEntry } from '../../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
-import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 import type { DroppedFile } from './dropped-file.ts';
 
@@ -27,8 +26,8 @@ export function createHistory(file: DroppedFile | null = null): History {
   const arrivals: ArrivalRecord[] = [];
   const statuses = createLru<string, TransactionStatus>(MAX_TRANSACTIONS);
 
-  for (const { id, code, message } of file?.before ?? []) {
-    statuses.set(id, { status: 'dropped', violation: { code: code as ErrorCode, message } });
+  for (const { id, ...violation } of file?.before ?? []) {
+    statuses.set(id, { status: 'dropped', violation });
   }
 
   const noteArrival = (core: Core, nowMs: number): void => {

@@ -15,7 +15,7 @@ const RESOLUTIONS = new Map(
   Object.entries({ PT15M: QUARTER_MS, PT30M: HOUR_MS / 2, PT60M: HOUR_MS, PT1H: HOUR_MS }),
 );
 const LONGEST_DAY_MS = 25 * HOUR_MS;
-export const OTHER_AUCTION = 'the file lacks the coupled day-ahead auction, so another auction is used';
+const OTHER_AUCTION = 'the file lacks the coupled day-ahead auction, so another auction is used';
 const UNNAMED = 'an unnamed zone';
 
 const invalid = (problem: string): TableError =>
@@ -113,7 +113,10 @@ function unitOf(series: XmlNode, given: PriceUnit | undefined): PriceUnit {
 }
 
 /** The prices of one zone. Throws TableError, with the platform's reason for a response without data. */
-export function entsoePrices(document: XmlNode, options: PriceReadOptions): PriceFileContent {
+export function entsoePrices(
+  document: XmlNode,
+  options: PriceReadOptions,
+): PriceFileContent & { isOtherAuction?: true } {
   const [refusal] = children(document, 'Acknowledgement_MarketDocument');
   if (refusal !== undefined)
     throw invalid(`the platform answered: ${textOf(refusal, 'Reason', 'text') ?? 'no data'}`);
@@ -143,7 +146,8 @@ export function entsoePrices(document: XmlNode, options: PriceReadOptions): Pric
   const notes: string[] = [];
   if (chosen.length < all.length)
     notes.push(`skipped ${all.length - chosen.length} series of other zones, auctions or currencies`);
-  if (!isDayAhead(first) || !isCoupled(first)) notes.push(OTHER_AUCTION);
+  const isOtherAuction = !isDayAhead(first) || !isCoupled(first);
+  if (isOtherAuction) notes.push(OTHER_AUCTION);
   return {
     format: 'ENTSO-E A44 (XML)',
     column: null,
@@ -151,6 +155,7 @@ export function entsoePrices(document: XmlNode, options: PriceReadOptions): Pric
     unit: unitOf(first, options.priceUnit),
     timeZone: null,
     notes,
+    ...(isOtherAuction && { isOtherAuction }),
     prices: ordered(mergeSeries(prices)),
   };
 }

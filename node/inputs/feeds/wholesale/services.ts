@@ -1,7 +1,7 @@
 /** Request and reply formats of the day-ahead price services. */
 import { TableError } from '../../tables/table.ts';
 import { energyChartsPrices, type PriceReply } from './energy-charts.ts';
-import { entsoePrices, OTHER_AUCTION } from './entsoe.ts';
+import { entsoePrices } from './entsoe.ts';
 import { parseXml } from './xml.ts';
 import type { ZoneCodes } from './zones.ts';
 
@@ -51,9 +51,9 @@ export function entsoeService(
       return `${endpoint}?${query}&securityToken=${encodedToken}`;
     },
     parse(text) {
-      const { prices, notes } = entsoePrices(parseXml(text), { price: zone.eic });
+      const { prices, isOtherAuction } = entsoePrices(parseXml(text), { price: zone.eic });
       // Local auctions publish earlier, at other prices.
-      if (notes.includes(OTHER_AUCTION)) {
+      if (isOtherAuction) {
         throw new TableError(0, 'the coupled day-ahead auction is missing', 'wait for its publication');
       }
       return { prices, licence: null };
