@@ -2,6 +2,7 @@
 
 import type { CoreEvent } from '../../node/chain/core/events.ts';
 import { createCore } from '../../node/chain/core/node.ts';
+import { rethrowBugs } from '../../node/chain/core/rethrow-bugs.ts';
 import { accountSigner } from '../../node/chain/market/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
 import { encode } from '../../node/chain/protocol/codec.ts';
@@ -69,7 +70,7 @@ export async function createAccess(world: World): Promise<NodeAccess> {
   });
   const now = { wallMs: world.genesis.timestampMs, monoMs: 0 };
   const step = async (event: CoreEvent) => {
-    const effects = core.step(event, { ...now });
+    const effects = rethrowBugs(core.step(event, { ...now }));
     for (const effect of effects) {
       if (effect.type === 'persist') await store.persist(effect.batch);
       if (effect.type === 'notify') history.onNotice(core, effect.notice, now.wallMs);

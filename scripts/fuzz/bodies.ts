@@ -139,9 +139,14 @@ function payloadOf(reader: Reader, kind: TransactionKind, sequence: number): Pay
 
 const isDecree = (kind: TransactionKind): boolean => kind === 'policy' || kind === 'upgrade';
 
-/** A body for a past, current or future step relative to the clock. */
-export function bodyFrom(reader: Reader, rules: ChainRules, clockMs: number): TransactionBody {
-  const kind = reader.oneIn(24) ? reader.pick(TRANSACTION_KINDS) : reader.pick(LIKELY);
+/** A body for a past, current or future step relative to the clock. One in `anyKindIn` has any kind. */
+export function bodyFrom(
+  reader: Reader,
+  rules: ChainRules,
+  clockMs: number,
+  anyKindIn = 24,
+): TransactionBody {
+  const kind = reader.oneIn(anyKindIn) ? reader.pick(TRANSACTION_KINDS) : reader.pick(LIKELY);
   const now = Math.max(0, stepAt(rules.genesis, clockMs));
   const near = kind === 'reading' ? [now - 1, now - 2, now] : [now + 1, now + 2, now + 3, now];
   const step = reader.edge32(near.map((value) => Math.max(0, value)));

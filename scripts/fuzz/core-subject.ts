@@ -1,6 +1,8 @@
 /** A core under test, with its clock and the invariants checked after every event. */
+
 import type { CoreEvent, Effect } from '../../node/chain/core/events.ts';
 import { type Core, createCore } from '../../node/chain/core/node.ts';
+import { rethrowBugs } from '../../node/chain/core/rethrow-bugs.ts';
 import { accountSigner } from '../../node/chain/market/testing/helpers.ts';
 import { BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
 import { decode } from '../../node/chain/protocol/codec.ts';
@@ -69,7 +71,7 @@ export function createSubject(world: World): Subject {
 export function step(subject: Subject, event: CoreEvent): Effect[] {
   const { core, clock } = subject;
   const before = core.chain.tip();
-  const effects = core.step(event, { ...clock });
+  const effects = rethrowBugs(core.step(event, { ...clock }));
   const last = effects.at(-1);
   invariant(last?.type === 'wake' && last.atMonoMs >= clock.monoMs, 'a step does not end with the next wake');
   const verdicts = effects.filter((effect) => effect.type === 'verdict');
@@ -153,7 +155,7 @@ function note(subject: Subject, effect: Effect): void {
       return;
     case 'penalise':
       invariant(effect.points > 0 && effect.points <= 100, `${effect.points} points`);
-      outcomes.add(effect.reason.split(':')[0]!.toLowerCase());
+      outcomes.add(effect.code.toLowerCase());
       return;
     case 'publish': {
       invariant(effect.bytes.length <= MAX_ANSWER_BYTES, 'a message over the limit');

@@ -46,8 +46,8 @@ const ORACLES = 3;
 
 const made = new Map<number, Promise<World>>();
 
-/** The trunk of version 6 upgrades in its first block; its step 0 still has version 5. */
-export function theWorld(version: 5 | 6 = 5): Promise<World> {
+/** The trunk of version 6 upgrades in its first block; its step 0 still has version 5. That of 7 begins with it. */
+export function theWorld(version: 5 | 6 | 7 = 5): Promise<World> {
   return getOrInsert(made, version, () => makeWorld(version));
 }
 
@@ -87,7 +87,7 @@ async function makeWorld(version: number): Promise<World> {
   await installHasher();
   const { hashInto } = await loadBatchHasher();
   const searcher = createSearcher(hashInto);
-  const { rules: tested, genesisNode, genesisState } = createTestChain();
+  const { rules: tested, genesisNode, genesisState } = createTestChain(version === 7 ? { version } : {});
   const rules = { ...tested, verifier: loadVerifier().verifier };
   const genesisBlock = createGenesisBlock(rules.genesis, genesisState);
   const trunk: Mined[] = [];

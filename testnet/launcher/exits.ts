@@ -45,6 +45,12 @@ function findPrintedError(folder: string, sinceMs: number): Exit | null {
   return what === undefined ? null : { cause: 'error', text: `exited: ${what}` };
 }
 
+/** A light node that fails leaves its process to the others in it. Null for a node that is only starting. */
+export function findFailure(dir: string, name: string): Exit | null {
+  const started = readNodeProcess(dir, name);
+  return started && findLoggedError(processFolder(dir, name), started.startedMs);
+}
+
 /** Call it for a node, or the meters, without a process. Null if there is no record of a start. */
 export function explainExit(dir: string, name: string): Exit | null {
   const folder = processFolder(dir, name);

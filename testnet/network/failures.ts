@@ -2,7 +2,7 @@
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readBugs } from '../../node/platform/log/bug-record.ts';
 import type { NodeFailures } from '../checks/bugs.ts';
-import { explainExit } from '../launcher/exits.ts';
+import { explainExit, findFailure } from '../launcher/exits.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { listExited } from './injector.ts';
 
@@ -13,15 +13,13 @@ export function readFailures(testnet: Testnet): NodeFailures[] {
   return manifest.nodes.map(({ name }) => ({
     name,
     bugs: readBugs(nodeFolder(dir, name)),
-    exit: exited.includes(name) ? explainExit(dir, name)?.text : undefined,
+    exit: (exited.includes(name) ? explainExit(dir, name) : null)?.text,
   }));
 }
 
-/** Lists the nodes that a bug has stopped. */
-export function listCrashed(testnet: Testnet): string[] {
-  const { dir, manifest } = testnet;
-
+/** Lists the nodes that a bug has stopped, including those whose process runs on for other nodes. */
+export function listCrashed({ dir, manifest }: Testnet): string[] {
   // A run asks this at every poll, and a missing file is the cheapest answer.
-  if (manifest.nodes.every(({ name }) => readBugs(nodeFolder(dir, name)).length === 0)) return [];
-  return listExited(testnet).filter((name) => explainExit(dir, name)?.cause === 'bug');
+  const suspects = manifest.nodes.filter(({ name }) => readBugs(nodeFolder(dir, name)).length > 0);
+  return suspects.map(({ name }) => name).filter((name) => findFailure(dir, name)?.cause === 'bug');
 }

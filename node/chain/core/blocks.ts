@@ -6,20 +6,16 @@ import { violation } from '../market/violation.ts';
 import { announce, BlockAnnouncement, reconstructBlock } from '../protocol/announcement.ts';
 import { blockId, decode, transactionIdHex, transactionsRoot } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
+import { reportBlock } from './arrivals.ts';
+import { attempt } from './attempt.ts';
 import { withVerifiedSignature } from './block-tree.ts';
 import { endsBelowDeepFork } from './deep-fork/search.ts';
 import { ifReadable } from './header-archive.ts';
 import type { HeaderResult } from './headers.ts';
-import {
-  advance,
-  emit,
-  type GossipVerdict,
-  type IncompleteAnnouncement,
-  type Machine,
-  penalise,
-} from './machine.ts';
+import { advance, emit, type IncompleteAnnouncement, type Machine, penalise } from './machine.ts';
 import { PENALTY } from './penalties.ts';
 import { checkSharedKey } from './shared-key.ts';
+import { ACCEPT, type Arrival, DEFERRED, ignore, type Judgement, reject } from './verdicts.ts';
 
 /** Adds an announced block, and tells gossip whether to relay it. */
 export function onBlockGossip(
@@ -28,11 +24,33 @@ export function onBlockGossip(
 ): void {
   const { messageId, from } = message;
   const announcement = decode(BlockAnnouncement, message.bytes);
-  const verdict = announcement === null ? 'reject' : addBlock(machine, announcement, from);
+  if (announcement === null) return emitVerdict(machine, message, reject('malformed'));
 
-  if (verdict === 'incomplete') keepIncomplete(machine, { announcement: announcement!, messageId, from });
-  else emit(machine, { type: 'verdict', messageId, from, verdict });
-  if (announcement !== null) advance(machine);
+  const judgement = receiveBlock(machine, announcement, { peer: from, via: 'gossip' });
+  if (judgement.verdict === 'defer') keepIncomplete(machine, { announcement, messageId, from });
+  else emitVerdict(machine, message, judgement);
+  advance(machine);
+}
+
+function emitVerdict(
+  machine: Machine,
+  { messageId, from }: { messageId: string; from: string },
+  judgement: Judgement,
+): void {
+  emit(machine, { type: 'verdict', topic: 'block', messageId, from, ...judgement });
+}
+
+function receiveBlock(
+  machine: Machine,
+  announcement: BlockAnnouncement,
+  source: Pick<Arrival, 'peer' | 'via'>,
+): Judgement | typeof DEFERRED {
+  const judgement = addBlock(machine, announcement, source.peer);
+
+  // Sync always fetches a header before its block.
+  const isRequested = source.via === 'sync' && judgement.reason === 'known-header';
+  reportBlock(machine, announcement.signedHeader, source, isRequested ? ACCEPT : judgement);
+  return judgement;
 }
 
 /**
@@ -43,7 +61,7 @@ function addBlock(
   machine: Machine,
   announcement: BlockAnnouncement,
   from: string,
-): GossipVerdict | 'incomplete' {
+): Judgement | typeof DEFERRED {
   const { chain, sync, futureBlocks } = machine;
   const { signedHeader } = announcement;
   const { parent: parentId, author } = signedHeader.header.body;
@@ -54,47 +72,59 @@ function addBlock(
   switch (result.outcome) {
     case 'orphan':
       sync.askHeaders(from);
-      return 'ignore';
+      return ignore('orphan');
     case 'later':
       futureBlocks.push({ announcement, from, dueWallMs: result.dueMs });
       if (futureBlocks.length > machine.limits.futureBlocks) futureBlocks.shift();
-      return 'ignore';
+      return ignore('future');
     case 'deep':
     case 'stale':
-      return 'ignore';
+    case 'check-failed':
+      return ignore(result.outcome);
     case 'invalid':
       // Blocks are relayed before execution, so the sender may not know yet that the parent is invalid.
-      if (result.violation.code === 'BLOCK_PARENT_INVALID') return 'ignore';
+      if (result.violation.code === 'BLOCK_PARENT_INVALID') return ignore(result.violation.code);
       penalise(machine, from, PENALTY.fatal, result.violation);
-      return 'reject';
+      return reject(result.violation.code);
     default: {
       // A main-chain block is already executed: its body is on disk or pruned.
       const isOld = chain.mainChainAt(result.node.height) === result.node;
-      if (isOld || chain.block(result.node.idHex) !== undefined) return 'ignore';
+      if (isOld || chain.block(result.node.idHex) !== undefined) return ignore('known');
 
       // Relay one block per author and parent. Further ones are only stored, since others may build on them.
       const shouldRelay = result.outcome === 'added' && !hasSibling;
-      const block = reconstructBlock(announcement, machine.mempool.find);
+      const block = attempt(machine, 'check a block', () =>
+        assembleBlock(announcement, machine.mempool.find),
+      );
+      if (block === undefined) return ignore('check-failed');
       if (block === null) {
         sync.recordAnnouncement(from, result.node);
-        return shouldRelay ? 'incomplete' : 'ignore';
+        return shouldRelay ? DEFERRED : ignore('incomplete');
       }
 
       const refused = chain.addBody(result.node, block);
       if (refused) {
         penalise(machine, from, PENALTY.major, refused);
-        return 'reject';
+        return reject(refused.code);
       }
 
       validateIncomplete(machine, result.node, block);
-      return shouldRelay ? 'accept' : 'ignore';
+      if (shouldRelay) return ACCEPT;
+      return ignore(result.outcome === 'added' ? 'second-block' : 'known-header');
     }
   }
 }
 
+/** Reconstructs a block and caches its root, so that a peer's transactions are hashed before the chain changes. */
+function assembleBlock(announcement: BlockAnnouncement, find: Machine['mempool']['find']): Block | null {
+  const block = reconstructBlock(announcement, find);
+  if (block !== null) transactionsRoot(block.transactions);
+  return block;
+}
+
 function addHeader(machine: Machine, signed: SignedHeader): HeaderResult {
   const { chain, producer, now } = machine;
-  const result = chain.addHeader(signed, now.wallMs);
+  const result = chain.addHeader(signed, now.wallMs, machine);
   if (result.outcome === 'added' && producer?.restoreGuard(result.node)) checkSharedKey(machine, result.node);
   return result;
 }
@@ -105,9 +135,23 @@ function keepIncomplete(machine: Machine, incomplete: IncompleteAnnouncement): v
   incompleteBlocks.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
   if (incompleteBlocks.size <= limits.incompleteBlocks) return;
 
-  const [idHex, { messageId, from }] = incompleteBlocks.entries().next().value!;
+  const [idHex, oldest] = incompleteBlocks.entries().next().value!;
   incompleteBlocks.delete(idHex);
-  emit(machine, { type: 'verdict', messageId, from, verdict: 'ignore' });
+  concludeIncomplete(machine, oldest, ignore('incomplete'));
+}
+
+function concludeIncomplete(
+  machine: Machine,
+  incomplete: IncompleteAnnouncement,
+  judgement: Judgement,
+): void {
+  reportBlock(
+    machine,
+    incomplete.announcement.signedHeader,
+    { peer: incomplete.from, via: 'gossip' },
+    judgement,
+  );
+  emitVerdict(machine, incomplete, judgement);
 }
 
 /** Validates a held announcement against the body, so that one listing other transactions is not relayed. */
@@ -116,9 +160,13 @@ function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }
   if (incomplete === undefined) return;
   machine.incompleteBlocks.delete(node.idHex);
 
-  const { announcement, messageId, from } = incomplete;
+  const { announcement, from } = incomplete;
   const byId = new Map(transactions.map((transaction) => [transactionIdHex(transaction), transaction]));
-  const reconstructed = reconstructBlock(announcement, (idHex) => byId.get(idHex));
+  const reconstructed = attempt(machine, 'check a block', () =>
+    assembleBlock(announcement, (idHex) => byId.get(idHex)),
+  );
+  if (reconstructed === undefined) return concludeIncomplete(machine, incomplete, ignore('check-failed'));
+
   const matchesBody =
     reconstructed !== null &&
     equalBytes(transactionsRoot(reconstructed.transactions), node.signed.header.body.transactionsRoot);
@@ -131,7 +179,7 @@ function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }
       violation('PEER_BLOCKS', 'block transactions differ from the announcement'),
     );
   }
-  emit(machine, { type: 'verdict', messageId, from, verdict: matchesBody ? 'accept' : 'reject' });
+  concludeIncomplete(machine, incomplete, matchesBody ? ACCEPT : reject('PEER_BLOCKS'));
 }
 
 /** Adds the blocks that sync requested, and penalises a peer that sent others. */
@@ -145,7 +193,9 @@ export function onBlocksAnswer(
     return penalise(machine, peer, PENALTY.major, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
   }
 
-  for (const block of blocks) if (!repairBlock(machine, block)) addBlock(machine, announce(block), peer);
+  for (const block of blocks) {
+    if (!repairBlock(machine, block)) receiveBlock(machine, announce(block), { peer, via: 'sync' });
+  }
   advance(machine);
 }
 
@@ -225,6 +275,6 @@ export function retryFutureBlocks(machine: Machine): void {
   if (due.length === 0) return;
 
   machine.futureBlocks = machine.futureBlocks.filter((entry) => entry.dueWallMs > wallMs);
-  for (const { announcement, from } of due) addBlock(machine, announcement, from);
+  for (const { announcement, from } of due) receiveBlock(machine, announcement, { peer: from, via: 'retry' });
   advance(machine);
 }

@@ -12,6 +12,7 @@ import { violation } from '../market/violation.ts';
 import { blockId, transactionsRoot } from '../protocol/codec.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Block, Miner, SignedHeader } from '../protocol/types.ts';
+import type { EffectSink } from './attempt.ts';
 import {
   type BlockTree,
   type ChainStart,
@@ -95,7 +96,8 @@ export interface Chain {
   version(): number;
   /** Headers above the executed part of the best branch whose bodies are missing, lowest first. */
   missingBodies(limit: number): HeaderNode[];
-  addHeader(signed: SignedHeader, nowMs: number): HeaderResult;
+  /** For a peer's header, give the `sink` that takes an error of its check. */
+  addHeader(signed: SignedHeader, nowMs: number, sink?: EffectSink): HeaderResult;
   /** Validates a header against a parent outside the tree. Returns null if it is valid. */
   checkChild(parent: HeaderNode, signed: SignedHeader, nowMs: number): HeaderRefusal | null;
   /** Executes a block outside the tree. */
@@ -191,7 +193,8 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     evictBelow: (root) => evictBelow(tree, root),
     sideBlocks: () => [...tree.nodes.values()].filter((node) => !isOnMain(tree, node)),
     sizes: () => measureTree(tree),
-    addHeader: (signed, nowMs) => ifReadable(() => addHeader(data, signed, nowMs)) ?? { outcome: 'stale' },
+    addHeader: (signed, nowMs, sink) =>
+      ifReadable(() => addHeader(data, signed, nowMs, sink)) ?? { outcome: 'stale' },
     checkChild: (parent, signed, nowMs) => checkChild(data, parent, { signed, nowMs }),
     executeOn: (parentState, child) => executeOn(data, parentState, child),
     pinWitness: (headers) => pinWitness(tree, headers),

@@ -7,8 +7,10 @@ import type { LightProtocol } from '../protocol/follow-wire.ts';
 import type { Receipts } from '../protocol/receipts.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import type { Protocol, Topic } from '../protocol/wire.ts';
+import type { Caught } from './attempt.ts';
 import type { ClientRequest, ClientWrite, OutboxChanges } from './outbox/entry.ts';
 import type { OwnBlock } from './own-conflicts.ts';
+import type { Arrival, Judgement } from './verdicts.ts';
 
 export interface Now {
   /** Wall clock, ms since 1970: for timestamps. */
@@ -153,9 +155,12 @@ export type Effect =
   /** The stored main chain differs from this core's: restart the node. */
   | { type: 'restart' }
   | { type: 'publish'; topic: Topic; bytes: Uint8Array }
-  | { type: 'verdict'; messageId: string; from: string; verdict: 'accept' | 'ignore' | 'reject' }
+  | ({ type: 'verdict'; topic: Topic; messageId: string; from: string } & Judgement)
+  /** Only after `Core.reportArrivals`. */
+  | { type: 'received'; arrival: Arrival }
+  | Caught
   /** A peer is banned at 100 points. */
-  | { type: 'penalise'; peer: string; points: number; reason: string }
+  | { type: 'penalise'; peer: string; points: number; code: Violation['code']; reason: string }
   | { type: 'persist'; batch: PersistBatch }
   /** Outbox entries keep changing, so encode them at once. */
   | ({ type: 'saveOutbox' } & OutboxChanges)

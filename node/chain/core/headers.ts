@@ -8,6 +8,7 @@ import { blockId } from '../protocol/codec.ts';
 import { PROTOCOL_VERSION, type SignedHeader } from '../protocol/types.ts';
 import { rulesOfVersion } from '../protocol/versions.ts';
 import { MAX_HEADERS } from '../protocol/wire.ts';
+import { attempt, type EffectSink } from './attempt.ts';
 import {
   addNode,
   type BlockTree,
@@ -31,6 +32,7 @@ export type HeaderResult =
   | { outcome: 'orphan' }
   /** Not checked: its branch holds the final block, but is too deep or too long for memory (`deep-fork/`). */
   | { outcome: 'deep' }
+  | { outcome: 'check-failed' }
   | HeaderRefusal;
 
 /** Two valid headers of one miner on one parent: the payload of an `evidence` transaction. */
@@ -49,7 +51,12 @@ interface HeaderContext {
 
 const PARENT_INVALID = violation('BLOCK_PARENT_INVALID', 'invalid ancestor');
 
-export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: number): HeaderResult {
+export function addHeader(
+  context: HeaderContext,
+  signed: SignedHeader,
+  nowMs: number,
+  sink?: EffectSink,
+): HeaderResult {
   const { tree } = context;
   const id = blockId(signed.header);
   const { height, parent: parentId } = signed.header.body;
@@ -65,7 +72,9 @@ export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: n
   // Memory must not grow with the length of an outage, so a deep fork is executed onto the disk instead.
   if (exceedsMemory(context, parent)) return { outcome: 'deep' };
 
-  const refusal = checkChild(context, parent, { signed, nowMs });
+  const check = () => checkChild(context, parent, { signed, nowMs });
+  const refusal = sink === undefined ? check() : attempt(sink, 'check a header', check);
+  if (refusal === undefined) return { outcome: 'check-failed' };
   if (refusal !== null) return refusal;
 
   const { author } = signed.header.body;

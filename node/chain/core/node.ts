@@ -10,6 +10,7 @@ import { violation } from '../market/violation.ts';
 import { decode, transactionIdHex } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { Status } from '../protocol/wire.ts';
+import { attempt, attemptCheck } from './attempt.ts';
 import type { ChainStart } from './block-tree.ts';
 import { onBlockGossip, onBlocksAnswer, onDamaged, onHeadersAnswer, retryFutureBlocks } from './blocks.ts';
 import { type Chain, createChain } from './chain.ts';
@@ -82,7 +83,10 @@ export interface Core {
     /** Whether the peer has pruned the next block that this node needs. */
     hasPruned(peer: string): boolean;
   };
+  /** If it throws, the core may be inconsistent, and must get no further event. */
   step(event: CoreEvent, now: Now): Effect[];
+  /** From now on, each block and transaction from a peer gives a `received` effect. */
+  reportArrivals(): void;
   /** Market clock of the next block. */
   clockMs(): number;
   /** Blocks with a timestamp from `fromMs` on are not pruned; null: `keepBlocks` alone decides. Light nodes lack it. */
@@ -129,6 +133,9 @@ export function createCore(options: CoreOptions): Core {
       authors: machine.omissions.totals(),
     }),
     sizes: () => measureCollections(machine),
+    reportArrivals() {
+      machine.reportsArrivals = true;
+    },
     step(event, now) {
       machine.now = now;
       machine.startedMonoMs ??= now.monoMs;
@@ -191,6 +198,7 @@ function createMachine(options: CoreOptions): Machine {
     stats: createStats(),
     now: { wallMs: 0, monoMs: 0 },
     effects: [],
+    reportsArrivals: false,
     mining: options.mining && producer !== null,
     minesOnce: false,
     awaitsLostBlocks: options.isDamaged ?? false,
@@ -267,7 +275,7 @@ function handle(machine: Machine, event: CoreEvent): void {
       return onSubmit(machine, event.requestId, event.transaction);
     case 'upgradeFile': {
       const { requestId, transaction } = event;
-      const refused = setUpgradeFile(machine, transaction);
+      const refused = attemptCheck(machine, () => setUpgradeFile(machine, transaction));
       return emit(machine, {
         type: 'submitted',
         requestId,
@@ -288,7 +296,10 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
   const status = protocol === 'status' ? decode(Status, bytes) : null;
   if (status !== null) sync.onStatus(from, status, now.monoMs);
 
-  const answer = answerRequest(chain, event);
+  const answer = attempt(machine, `answer a ${protocol} request`, () => answerRequest(chain, event));
+  if (answer === undefined)
+    return emit(machine, { type: 'respond', requestId: event.requestId, bytes: null });
+
   if (answer.type === 'respond' && answer.bytes === null) {
     penalise(machine, from, PENALTY.minor, violation('PEER_MALFORMED', `malformed ${protocol} request`));
   }

@@ -16,6 +16,7 @@ import { NEGOTIATION, topicsOf } from '../roles/member/live-member.ts';
 import { encodeOffer } from '../store/chain/genesis-offer.ts';
 import { accessOf, admissionOf } from './admission.ts';
 import { type LiveNode, wallMs } from './assembly.ts';
+import { callListener } from './listeners.ts';
 
 /** The light nodes of a process share their genesis document. */
 const offers = new WeakMap<GenesisDocument, Uint8Array | null>();
@@ -50,7 +51,7 @@ function routeIntents(
     if (hasAgent && ownTopics.includes(topic)) return node.member.onIntent(message);
 
     const intent = check(topic, bytes);
-    report(messageId, from, typeof intent === 'string' ? intent : 'accept');
+    report(messageId, from, typeof intent === 'string' ? intent : 'accept', { topic });
   };
 }
 
@@ -68,7 +69,7 @@ function createHandlers(node: LiveNode, onIntent: NetworkHandlers['onMessage']):
     },
     onMessage(message) {
       const { topic, messageId, from, bytes } = message;
-      node.journal?.history.onGossip(topic, bytes);
+      callListener(node.assembly.log, 'journal', () => node.journal?.history.onGossip(topic, bytes));
       if (!TOPICS.includes(topic as Topic)) onIntent(message);
       else node.runtime().dispatch({ type: 'gossip', topic: topic as Topic, messageId, from, bytes });
     },

@@ -8,6 +8,7 @@ import { reportTip } from '../../platform/time/launcher-link.ts';
 import { describeReorganisation } from '../api/chain.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
+import { callListener } from './listeners.ts';
 
 /** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
 function noteTip({ journal, chain: { core } }: LiveNode): void {
@@ -51,7 +52,7 @@ function noteDrop(
 export function onNotice(node: LiveNode, notice: Notice): void {
   const { log } = node.assembly;
   const { core } = node.chain;
-  node.history.onNotice(core, notice, chainClock.wallMs());
+  callListener(log, 'history', () => node.history.onNotice(core, notice, chainClock.wallMs()));
 
   if (notice.type === 'dropped') {
     noteDrop(node, notice);
@@ -84,6 +85,17 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     return;
   }
 
+  callListener(log, 'journal', () => recordTip(node, notice));
+  callListener(log, 'billing hold', () => holdBilledMonths(node.assembly, node.chain));
+  callListener(log, 'light nodes', () => node.side.onTip());
+  node.onTip(notice);
+  node.member.onTip(notice);
+}
+
+function recordTip(node: LiveNode, notice: Extract<Notice, { type: 'tip' }>): void {
+  const { log } = node.assembly;
+  const { core } = node.chain;
+
   node.journal?.onTip();
   if (notice.disconnected.length > 0)
     node.journal?.note({ event: 'reorganised', reorg: describeReorganisation(node.history.reorgs()[0]!) });
@@ -105,8 +117,9 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     notice.disconnected.length > 0 ? 'chain reorganised' : 'block connected',
   );
 
-  holdBilledMonths(node.assembly, node.chain);
-  node.side.onTip();
-  node.onTip(notice);
-  node.member.onTip(notice);
+  if (!log.isLevelEnabled('debug')) return;
+  for (const { node: header, block } of notice.connected) {
+    for (const id of block.transactions.map(transactionIdHex))
+      log.debug({ id, height: header.height }, 'transaction included');
+  }
 }

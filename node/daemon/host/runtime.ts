@@ -6,25 +6,25 @@ import { awaitsWaiver } from '../../chain/core/mining.ts';
 import type { Core } from '../../chain/core/node.ts';
 import type { ClientRequest, ClientWrite } from '../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../chain/market/violation.ts';
-import { encode, encodeOnce } from '../../chain/protocol/codec.ts';
-import { Block, HeaderBody, type Transaction } from '../../chain/protocol/types.ts';
-import { BlocksAnswer, MAX_ANSWER_BYTES, type Protocol } from '../../chain/protocol/wire.ts';
+import { HeaderBody, type Transaction } from '../../chain/protocol/types.ts';
+import { MAX_ANSWER_BYTES, type Protocol } from '../../chain/protocol/wire.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { isHeightHeld } from '../../platform/time/launcher-link.ts';
 import { markBug } from '../../platform/util/bugs.ts';
-import type { WattmeshError } from '../../platform/util/errors.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import { stateAfter } from '../store/chain/rebuild-state.ts';
 import { type OutboxEffect, performOutboxEffect } from '../store/outbox/attach.ts';
 import type { OutboxStore } from '../store/outbox/outbox-store.ts';
+import { callListener, tellListeners } from './listeners.ts';
+import { readBlocks } from './read-blocks.ts';
 
 /** Maximum size of a peer's response, including framing. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
-const SSZ_OFFSET_BYTES = 4;
 /** On a jumping clock a block would take no time to arrive, and miners would never fork. This is the mean for a hop. */
 const LINK_DELAY_MS = 80;
 /** A testnet's clock may stand, so a light node's client waits at most this much real time for the peers' verdict. */
@@ -46,7 +46,7 @@ export interface RuntimeParts {
   onRepaired(height: number): void;
   /** The store's main chain differs from the core's, so the node must restart. */
   onRestart(): void;
-  /** A write failed, so data that the core assumes durable is not. */
+  /** The core or one of its writes failed, and it takes no further event. Called at most once. */
   onFatal(error: unknown): void;
 }
 
@@ -73,12 +73,14 @@ export interface Runtime {
 /** The runtime's mutable state: pending submissions, requests and writes. */
 interface RuntimeState {
   readonly parts: RuntimeParts;
-  readonly submissions: Map<number, (result: { idHex: string; violation: Violation | null }) => void>;
+  readonly submissions: Map<number, PromiseWithResolvers<Awaited<ReturnType<Runtime['submit']>>>>;
   readonly requests: Map<number, (bytes: Uint8Array | null) => void>;
   nextId: number;
   cancelWake: (() => void) | null;
   writes: Promise<void>;
   isStopped: boolean;
+  /** What submitters are told after a fatal error. */
+  failure: WattmeshError | null;
   /** The core's latest job, for a miner that had to pause. */
   job: Extract<Effect, { type: 'mine' }> | null;
   /** That job waits for a testnet's launcher to allow its height. */
@@ -96,10 +98,12 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     cancelWake: null,
     writes: Promise.resolve(),
     isStopped: false,
+    failure: null,
     job: null,
     isJobHeld: false,
     deferredRequests: [],
   };
+  if (parts.log.isLevelEnabled('debug')) parts.core.reportArrivals();
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   const ignorePaces = chainClock.onPace(() => {
     const { job, isJobHeld } = runtime;
@@ -129,6 +133,8 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     relay: (transaction) => submit(runtime, { type: 'submit', transaction, isRelayed: true }),
     setUpgradeFile: (transaction) => submit(runtime, { type: 'upgradeFile', transaction }),
     answer({ from, protocol, bytes }) {
+      if (runtime.isStopped) return Promise.resolve(null);
+
       const requestId = runtime.nextId++;
       return new Promise((resolve) => {
         runtime.requests.set(requestId, resolve);
@@ -155,6 +161,8 @@ function submit(
       }
     | { type: 'saveRequest'; request: ClientRequest },
 ): ReturnType<Runtime['submit']> {
+  if (runtime.failure !== null) return Promise.reject(runtime.failure);
+
   const requestId = runtime.nextId++;
   const hasClient = event.type === 'submit' && event.client !== undefined;
   const timer =
@@ -162,24 +170,46 @@ function submit(
       ? setTimeout(dispatch, PACED_VERDICT_WAIT_MS, runtime, { type: 'verdictOverdue', requestId }).unref()
       : undefined;
 
-  return new Promise((resolve) => {
-    runtime.submissions.set(requestId, ({ idHex, violation }) => {
-      clearTimeout(timer);
-      resolve({ idHex, violation });
-    });
-    dispatch(runtime, { ...event, requestId });
+  const submission = Promise.withResolvers<Awaited<ReturnType<Runtime['submit']>>>();
+  runtime.submissions.set(requestId, submission);
+  dispatch(runtime, { ...event, requestId });
+
+  return submission.promise.then(({ idHex, violation }) => {
+    clearTimeout(timer);
+    if (event.type === 'submit' && !event.isRelayed)
+      runtime.parts.log.debug({ id: idHex, refusal: violation?.code }, 'transaction submitted');
+    return { idHex, violation };
   });
 }
 
+/** The one boundary for the core's errors, whatever the event's source. */
 function dispatch(runtime: RuntimeState, event: CoreEvent): void {
   if (runtime.isStopped || ignoreIfDiskFull(runtime, event)) return;
   if (event.type === 'mined' && event.jobId === runtime.job?.jobId) runtime.job = null;
   const now = { wallMs: runtime.parts.wallMs?.() ?? chainClock.wallMs(), monoMs: chainClock.monoMs() };
-  for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
+
+  try {
+    for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
+  } catch (error) {
+    halt(runtime, error);
+  }
+}
+
+/** The core may have moved while its effects were lost. Only a start from the store makes the two agree again. */
+function halt(runtime: RuntimeState, error: unknown): void {
+  if (runtime.failure !== null) return;
+
+  runtime.isStopped = true;
+  runtime.failure = new WattmeshError({
+    code: 'RPC_INTERNAL',
+    message: 'the node is stopping after an error, and may or may not have saved the transaction',
+    remedy: "read the node's log, start it again, and look for the transaction before you repeat it",
+  });
+  for (const { reject } of runtime.submissions.values()) reject(runtime.failure);
+  runtime.parts.onFatal(error);
 }
 
 function perform(runtime: RuntimeState, effect: Effect): void {
-  const { network, miner } = runtime.parts;
   switch (effect.type) {
     case 'wake':
       return setWake(runtime, effect.atMonoMs);
@@ -197,10 +227,6 @@ function perform(runtime: RuntimeState, effect: Effect): void {
       return runtime.parts.onRestart();
     case 'publish':
       return void publish(runtime, effect);
-    case 'verdict':
-      return network.report(effect.messageId, effect.from, effect.verdict);
-    case 'penalise':
-      return network.penalise(effect.peer, effect.points, effect.reason);
     case 'persist':
     case 'repaired':
       return write(runtime, effect);
@@ -211,13 +237,13 @@ function perform(runtime: RuntimeState, effect: Effect): void {
       return mine(runtime, effect);
     case 'stopMining':
       runtime.job = null;
-      return miner?.cancel();
+      return runtime.parts.miner?.cancel();
     case 'submitted':
-      runtime.submissions.get(effect.requestId)?.(effect);
+      runtime.submissions.get(effect.requestId)?.resolve(effect);
       runtime.submissions.delete(effect.requestId);
       return;
-    case 'notify':
-      return runtime.parts.onNotice(effect.notice);
+    default:
+      return tellListeners(runtime.parts, effect);
   }
 }
 
@@ -251,13 +277,14 @@ export function causesWrites(event: CoreEvent): boolean {
 
 function ignoreIfDiskFull({ parts }: RuntimeState, event: CoreEvent): boolean {
   if (parts.store.waiting() === null || !causesWrites(event)) return false;
-  if (event.type === 'gossip') parts.network.report(event.messageId, event.from, 'ignore');
+  if (event.type === 'gossip')
+    parts.network.report(event.messageId, event.from, 'ignore', { topic: event.topic, reason: 'disk-full' });
   return true;
 }
 
 /** Writes in order. Any failure except a full disk is fatal, because the core assumes the write is durable. */
 function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
-  const { store, onRepaired, onFatal, log } = runtime.parts;
+  const { store, onRepaired, log } = runtime.parts;
 
   // Start immediately: the store orders the writes, and a read of the block then waits for this one.
   const perform = async (): Promise<void> => {
@@ -267,12 +294,12 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
     } else {
       const { height, id } = effect.node;
       await store.rewrite({ height, id, block: effect.block });
-      onRepaired(height);
+      callListener(log, 'repair', () => onRepaired(height));
     }
   };
 
   const done = perform().catch((error: unknown) => {
-    if (!runtime.isStopped || store.waiting() === null) return onFatal(error);
+    if (!runtime.isStopped || store.waiting() === null) return halt(runtime, error);
     log.warn({ err: error }, 'unwritten blocks will be refetched from peers');
   });
   runtime.writes = runtime.writes.then(() => done);
@@ -285,7 +312,7 @@ function serveOutbox(runtime: RuntimeState, effect: OutboxEffect): void {
 
   const done = performOutboxEffect({ outbox: outbox!, store }, effect, onError)
     .then((event) => dispatch(runtime, event))
-    .catch(runtime.parts.onFatal);
+    .catch((error: unknown) => halt(runtime, error));
   runtime.writes = runtime.writes.then(() => done);
 }
 
@@ -391,23 +418,4 @@ async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'p
   } catch (error) {
     log.warn({ topic: effect.topic, err: error }, 'a message cannot be published');
   }
-}
-
-/** Encodes the longest prefix of the requested blocks that fits in one response. */
-async function readBlocks(
-  store: ChainStore,
-  wanted: Extract<Effect, { type: 'respondBlocks' }>['blocks'],
-): Promise<Uint8Array> {
-  const blocks: Block[] = [];
-  let bytes = 0;
-  for (const entry of wanted) {
-    const block = 'block' in entry ? entry.block : await store.block(entry.height, entry.id);
-    if (block === null) break;
-
-    bytes += encodeOnce(Block, block).length + SSZ_OFFSET_BYTES;
-    if (blocks.length > 0 && bytes > MAX_ANSWER_BYTES) break;
-    blocks.push(block);
-  }
-
-  return encode(BlocksAnswer, blocks);
 }

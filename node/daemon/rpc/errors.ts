@@ -61,6 +61,8 @@ export function invalidParams(message: string, details: Record<string, unknown> 
 }
 
 const RULE_REMEDIES: Partial<Record<ErrorCode, string>> = {
+  LIGHT_DISABLED: 'wait until this node is in sync, or submit it to a full node',
+  RPC_INTERNAL: "this is a bug in wattmesh: please report it with the node's log",
   TX_WINDOW_CLOSED: 'submit a transaction for an open step',
   TX_WINDOW_NOT_OPEN: 'wait until its step opens, or submit a transaction for an open step',
   ORDER_CREDIT:

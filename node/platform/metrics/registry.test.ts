@@ -17,6 +17,16 @@ it('exports process metrics under their standard and their prefixed names', asyn
   }
 });
 
+it('gives a counter several labels', async () => {
+  const text = await createMetrics().render({
+    ...values,
+    wattmesh_gossip_messages_total: { 'tx,ignore,MEMPOOL_FULL': 3 },
+  });
+  expect(text).toContain(
+    'wattmesh_gossip_messages_total{topic="tx",verdict="ignore",reason="MEMPOOL_FULL"} 3\n',
+  );
+});
+
 it('sets labelled gauges and unknown values at every scrape', async () => {
   const metrics = createMetrics();
   for (const active of [1, 0]) {

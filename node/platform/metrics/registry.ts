@@ -4,7 +4,8 @@ import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 interface MetricDefinition {
   readonly kind: 'gauge' | 'counter';
   readonly help: string;
-  readonly label?: string;
+  /** The values of several labels are joined by commas. */
+  readonly label?: string | readonly string[];
 }
 
 /** Name -> kind and meaning. Base units; totals end in `_total`. */
@@ -60,6 +61,21 @@ export const METRICS = {
   },
   wattmesh_peers: { kind: 'gauge', help: 'Connected peers' },
   wattmesh_mesh_peers: { kind: 'gauge', help: 'Peers in the gossip mesh of blocks' },
+  wattmesh_gossip_messages_total: {
+    kind: 'counter',
+    help: 'Gossip messages received, by topic, verdict and reason',
+    label: ['topic', 'verdict', 'reason'],
+  },
+  wattmesh_peer_penalties_total: {
+    kind: 'counter',
+    help: 'Penalties given to peers, by reason',
+    label: 'reason',
+  },
+  wattmesh_peer_requests_failed_total: {
+    kind: 'counter',
+    help: 'Requests to peers that got no response, by protocol and reason',
+    label: ['protocol', 'reason'],
+  },
   wattmesh_peers_received_bytes_total: {
     kind: 'counter',
     help: 'Bytes received from peers since the start, encryption included',
@@ -76,12 +92,16 @@ export const METRICS = {
 type MetricName = keyof typeof METRICS;
 /** A number for each metric, or for a labelled metric a number per label value. */
 export type MetricValues = {
-  [Name in MetricName]: (typeof METRICS)[Name] extends { label: string } ? Record<string, number> : number;
+  [Name in MetricName]: (typeof METRICS)[Name] extends { label: unknown } ? Record<string, number> : number;
 };
 
 export interface Metrics {
   /** Renders these values in the Prometheus text format. */
   render(values: MetricValues): Promise<string>;
+}
+
+function nameLabels(names: readonly string[], joined: string): Record<string, string> {
+  return Object.fromEntries(joined.split(',').map((value, i) => [names[i]!, value]));
 }
 
 export function createMetrics(): Metrics {
@@ -90,22 +110,23 @@ export function createMetrics(): Metrics {
   collectDefaultMetrics({ register: registry });
   collectDefaultMetrics({ register: registry, prefix: 'wattmesh_' });
   const series = Object.entries<MetricDefinition>(METRICS).map(([name, { kind, help, label }]) => {
-    const options = { name, help, registers: [registry], labelNames: label === undefined ? [] : [label] };
+    const labelNames = [label ?? []].flat();
+    const options = { name, help, registers: [registry], labelNames };
     return {
       name: name as MetricName,
-      label,
+      labelNames,
       metric: kind === 'gauge' ? new Gauge(options) : new Counter(options),
     };
   });
   return {
     async render(values) {
-      for (const { name, label, metric } of series) {
+      for (const { name, labelNames, metric } of series) {
         const set = (labels: Record<string, string>, to: number) =>
           metric instanceof Gauge ? metric.set(labels, to) : metric.inc(labels, to);
         const value = values[name];
         metric.reset();
         if (typeof value === 'number') set({}, value);
-        else for (const [of, count] of Object.entries(value)) set({ [label!]: of }, count);
+        else for (const [of, count] of Object.entries(value)) set(nameLabels(labelNames, of), count);
       }
       return registry.metrics();
     },

@@ -1,6 +1,8 @@
 import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
 import type { SeedStatus } from './addresses/dial-results.ts';
 
+import type { NetworkCounts } from './counts.ts';
+
 /** The host's validation result for a gossip message: forward, drop silently, or drop and penalise the sender. */
 export type GossipVerdict = 'accept' | 'ignore' | 'reject';
 
@@ -123,7 +125,13 @@ export interface Network {
    * Errors: `P2P_UNKNOWN_TOPIC`, `P2P_MESSAGE_TOO_LARGE`, `P2P_NOT_RUNNING`.
    */
   publish(topic: string, bytes: Uint8Array): Promise<{ recipients: number; duplicate: boolean }>;
-  report(messageId: string, from: string, verdict: GossipVerdict): void;
+  /** A verdict is counted under `labels`, which must come from a fixed set. */
+  report(
+    messageId: string,
+    from: string,
+    verdict: GossipVerdict,
+    labels?: { topic: string; reason?: string },
+  ): void;
   /**
    * Sends one request and reads one response. Errors: `P2P_UNKNOWN_PROTOCOL`,
    * `P2P_NOT_CONNECTED`, `P2P_REQUEST_TOO_LARGE`, `P2P_REQUEST_TIMEOUT`, `P2P_REQUEST_REFUSED`,
@@ -131,8 +139,13 @@ export interface Network {
    * `P2P_NOT_RUNNING`.
    */
   request(peerId: string, protocol: string, bytes: Uint8Array, options: RequestOptions): Promise<Uint8Array>;
-  /** Adds penalty points (they decay by one every 6 s); at 100 the peer is banned for `banMs` and disconnected. */
-  penalise(peerId: string, points: number, reason: string): void;
+  /**
+   * Adds penalty points (they decay by one every 6 s); at 100 the peer is banned for `banMs` and disconnected. The
+   * penalty is counted under `code`, by default `bad-frame`.
+   */
+  penalise(peerId: string, points: number, reason: string, code?: string): void;
+  /** Absent in a simulation. */
+  readonly counts?: NetworkCounts;
   peers(): PeerInfo[];
   meshPeers(topic: string): string[];
   bans(): Ban[];

@@ -64,6 +64,28 @@ describe('gossip', () => {
     else expect(score).toBe(0);
   });
 
+  it('counts verdicts, penalties and failed requests, and marks the bug of a handler', async () => {
+    const planted = new TypeError('planted');
+    const b = await cluster.node({ verdict: (text) => text, onRequest: () => Promise.reject(planted) });
+    const a = await cluster.node({ seeds: [b.address()] });
+    await until('meshed', () => inMesh(a, 'tx', 1)() && inMesh(b, 'tx', 1)());
+
+    const limits = { timeoutMs: 20_000, maxResponseBytes: 100 };
+    await expect(a.network.request(b.network.peerId, 'echo', bytesOf('x'), limits)).rejects.toThrow(
+      'refused',
+    );
+    expect(a.network.counts.failedRequests).toEqual({ 'echo,P2P_REQUEST_REFUSED': 1 });
+    expect(b.logs.filter(({ fields }) => fields.bug)).toMatchObject([{ fields: { err: planted } }]);
+
+    for (const verdict of ['accept', 'ignore', 'reject']) await a.network.publish('tx', bytesOf(verdict));
+    await until('all arrived', () => b.received.length === 3);
+    expect(b.network.counts).toEqual({
+      verdicts: { 'tx,accept,new': 1, 'tx,ignore,unusable': 1, 'tx,reject,invalid': 1 },
+      penalties: { 'rejected-message': 1 },
+      failedRequests: {},
+    });
+  });
+
   it('bans the sender of rejected messages in both directions, and reports why', async () => {
     const b = await cluster.node({ verdict: () => 'reject' });
     const a = await cluster.node({ seeds: [b.address()] });

@@ -5,6 +5,7 @@ import { WattmeshError } from '../util/errors.ts';
 import type { AddressBook } from './addresses/address-book.ts';
 import { createAddressBook } from './addresses/address-book.ts';
 import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from './addresses/address-frame.ts';
+import { count, createCounts, type NetworkCounts } from './counts.ts';
 import { diagnoseNetwork } from './diagnosis.ts';
 import { createDialer, type Dialer } from './dialling/dialer.ts';
 import { reach } from './dialling/reach.ts';
@@ -34,6 +35,7 @@ import { createPenalties } from './penalties.ts';
 import { createRequests, type Requests } from './requests/requests.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, resolveSettings } from './settings.ts';
+import { isEndedLink } from './transport/stream-errors.ts';
 import { createWire } from './transport/wire.ts';
 import type { PortMapping } from './upnp/port-mapping.ts';
 
@@ -51,6 +53,7 @@ interface Parts {
   requests: Requests;
   book: AddressBook;
   stopping: AbortController;
+  counts: NetworkCounts;
 }
 
 /** Only development nodes load the fault injector. */
@@ -123,17 +126,8 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const host = guardHandlers(handlers, settings, () => dialer.wake());
   const relays = relay?.createClient({ settings, node, book, admission, stopping: stopping.signal }) ?? null;
   const liveness = watchLiveness(node, ({ remotePeer }) => links.reviewSilence(remotePeer.toString()));
-  const links: Links = createLinks({
-    settings,
-    names,
-    node,
-    gate,
-    admission,
-    book,
-    penalties,
-    liveness,
-    ...host,
-  });
+  const shared = { settings, names, node, gate, admission, book, liveness, counts: createCounts() };
+  const links: Links = createLinks({ ...shared, penalties, ...host });
   const requests = await createRequests({
     settings,
     names,
@@ -142,28 +136,15 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     links,
     stopping: stopping.signal,
   });
-  const parts: Parts = {
-    settings,
-    handlers,
-    names,
-    node,
-    gate,
-    admission,
-    relays,
-    portMapping: await loadPortMapping(settings),
-    links,
-    liveness,
-    requests,
-    book,
-    stopping,
-  };
+  const portMapping = await loadPortMapping(settings);
+  const parts: Parts = { ...shared, handlers, relays, portMapping, links, requests, stopping };
   const dialer = createDialer({
     ...parts,
     stopping: stopping.signal,
     ask: (id, timeoutMs) =>
       request(parts, id, PEERS_PROTOCOL, new Uint8Array(0), { timeoutMs, ...PEERS_PROTOCOL }),
   });
-  const messages = createMessages({ settings, names, node, links, onMessage: host.onMessage });
+  const messages = createMessages({ ...shared, links, onMessage: host.onMessage });
   await serveProtocols(parts);
 
   return exposeNetwork(parts, {
@@ -196,8 +177,20 @@ function exposeNetwork(parts: Parts, { dialer, messages, bans, traffic, heal }: 
     meshPeers: messages.meshPeers,
     async request(id, protocol, bytes, requestOptions) {
       links.noteRequest(id);
-      return request(parts, id, getProtocolLimits(settings, protocol), bytes, requestOptions);
+      const limits = getProtocolLimits(settings, protocol);
+
+      try {
+        return await request(parts, id, limits, bytes, requestOptions);
+      } catch (error) {
+        count(
+          parts.counts.failedRequests,
+          protocol,
+          error instanceof WattmeshError ? error.code : 'P2P_STREAM_FAILED',
+        );
+        throw error;
+      }
     },
+    counts: parts.counts,
     penalise: links.penalise,
     peers: () =>
       links.describePeers().map((peer) => ({ ...peer, connectedAtMs: toWallMs(peer.connectedAtMs) })),
@@ -256,7 +249,8 @@ function guardHandlers(handlers: NetworkHandlers, settings: Settings, wake: () =
       try {
         callback(value);
       } catch (error) {
-        settings.log('error', 'handler failed', { handler: what, ...markBug(error) });
+        if (isEndedLink(error)) settings.log('debug', 'a link has closed', { handler: what, err: error });
+        else settings.log('error', 'handler failed', { handler: what, ...markBug(error) });
       }
     };
   return {

@@ -20,6 +20,7 @@ import { toHex } from '../../../node/platform/util/bytes.ts';
 import { createRng } from '../../../node/platform/util/rng.ts';
 import { transactionFrom } from '../bodies.ts';
 import { createSubject, type Subject, step } from '../core-subject.ts';
+import { runAmongHostilePeers } from '../hostile-run.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { mutate } from '../mutate.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
@@ -253,10 +254,11 @@ function checkRecovery(subject: Subject, world: World, known: boolean): void {
 
 async function openCore(): Promise<OpenTarget> {
   const world = await theWorld();
+  const latest = await theWorld(7);
   const samples = samplesOf(world);
   return {
     seeds: randomInputs(3, 32, 400),
-    run(input) {
+    async run(input) {
       const reader = createReader(input);
       const subject = createSubject(world);
       for (const peer of PEERS) {
@@ -268,7 +270,10 @@ async function openCore(): Promise<OpenTarget> {
         step(subject, eventFrom({ reader, world, samples, subject }, count));
       }
       checkRecovery(subject, world, input.length % 2 === 0);
-      return [...subject.outcomes].join(' ') || 'nothing';
+
+      const choices = createReader(input);
+      const hostile = await runAmongHostilePeers(choices, choices.oneIn(4) ? world : latest);
+      return [...subject.outcomes, ...hostile].join(' ') || 'nothing';
     },
   };
 }
@@ -277,7 +282,7 @@ export const coreTargets: readonly Target[] = [
   {
     name: 'core-step',
     about:
-      'core.step on any gossip, requests and answers: right effects, bounded memory, then recovery with one honest peer',
+      'core.step on any gossip, requests and answers: right effects, bounded memory, then recovery with one honest peer; no hostile peer or client makes a full or light core or its outbox throw',
     maxBytes: 2048,
     briefRuns: 80,
     mustReach: [
@@ -289,6 +294,9 @@ export const coreTargets: readonly Target[] = [
       'request-refused',
       'request-answered',
       'published',
+      ...['full', 'light'].flatMap((kind) =>
+        ['tip', 'penalised', 'offered', 'acknowledged', 'refused'].map((outcome) => `${kind}-${outcome}`),
+      ),
     ],
     open: openCore,
   },

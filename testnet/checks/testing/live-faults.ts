@@ -71,9 +71,9 @@ export const EDITS: [path: string, from: string, to: string][] = [
     if (process.env.PLANT === 'no-outbox') require('node:fs').rmSync(folder.outbox, { recursive: true, force: true });`,
   ],
   [
-    'node/daemon/host/runtime.ts',
-    'effect.from, effect.verdict);',
-    "effect.from, process.env.PLANT === 'no-relay' ? 'ignore' : effect.verdict);",
+    'node/daemon/host/listeners.ts',
+    'effect.from, effect.verdict,',
+    "effect.from, process.env.PLANT === 'no-relay' ? 'ignore' : effect.verdict,",
   ],
   [
     'node/chain/core/transactions.ts',

@@ -1,6 +1,7 @@
 /** Examines peers that may be on a deep fork, one at a time (docs/adr/0039-deep-forks.md). */
 import type { Violation } from '../../market/violation.ts';
 import type { Protocol } from '../../protocol/wire.ts';
+import type { EffectSink } from '../attempt.ts';
 import type { Chain } from '../chain.ts';
 import type { Effect, Now } from '../events.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
@@ -18,6 +19,8 @@ export interface Source {
   readonly peer: string;
   wallMs(): number;
   penalise(points: number, broken: Violation): void;
+  /** The event that is being handled. */
+  readonly sink: EffectSink;
 }
 
 /** How the examination of a peer ended. `failed`: the peer claimed a better branch and did not deliver it. */
@@ -118,9 +121,10 @@ function createSource(chain: Chain, peer: string, step: Step): Source {
   return {
     chain,
     peer,
+    sink: step,
     wallMs: () => step.now.wallMs,
     penalise(points, { code, message }) {
-      step.effects.push({ type: 'penalise', peer, points, reason: `${code}: ${message}` });
+      step.effects.push({ type: 'penalise', peer, points, code, reason: `${code}: ${message}` });
     },
   };
 }

@@ -14,6 +14,8 @@ import {
   MAX_BLOCKS,
   MAX_HEADERS,
 } from '../../protocol/wire.ts';
+import { reportBlock } from '../arrivals.ts';
+import { attempt } from '../attempt.ts';
 import { withVerifiedSignature } from '../block-tree.ts';
 import type { PersistBatch } from '../events.ts';
 import { ifReadable } from '../header-archive.ts';
@@ -21,6 +23,7 @@ import { emit, type Machine } from '../machine.ts';
 import { PENALTY } from '../penalties.ts';
 import { persist } from '../persist.ts';
 import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
+import { ACCEPT, reject } from '../verdicts.ts';
 import {
   type CompetingBranch,
   compareWithMain,
@@ -137,7 +140,13 @@ function executeAndStage(
     const node = nodes[i]!;
     const block = withVerifiedSignature(node, given);
     const child = { node, block, isKnown: machine.mempool.isKnown };
-    const execution = source.chain.executeOn(download.last.state, child);
+    const execution = attempt(machine, 'execute a block of a deep fork', () =>
+      source.chain.executeOn(download.last.state, child),
+    );
+    if (execution === undefined) return false;
+
+    const judgement = isViolation(execution) ? reject(execution.code) : ACCEPT;
+    reportBlock(machine, node.signed, { peer: source.peer, via: 'sync' }, judgement);
     if (isViolation(execution)) {
       // A peer serves only blocks that it has executed.
       source.penalise(PENALTY.fatal, execution);

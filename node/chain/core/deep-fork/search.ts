@@ -6,6 +6,7 @@ import { violation } from '../../market/violation.ts';
 import { type AnyType, decode, encode } from '../../protocol/codec.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS, type Protocol, Status } from '../../protocol/wire.ts';
+import { attempt } from '../attempt.ts';
 import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
 import { PENALTY } from '../penalties.ts';
@@ -48,7 +49,7 @@ export function* requestFromPeer<T>(
   bytes: Uint8Array,
   type: AnyType<T>,
 ): Task<T | null> {
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  for (let tries = 0; tries < ATTEMPTS; tries++) {
     const answer = yield { type: 'request', protocol, bytes };
     if (answer === null) continue;
 
@@ -93,7 +94,8 @@ function linkHeaders(source: Source, rival: CompetingBranch, headers: readonly S
     // The peer does not have the requested block, or has since switched to another branch.
     if (!equalBytes(signed.header.body.parent, rival.top.id)) break;
 
-    const refusal = ifReadable(() => extendBranch(source.chain, rival, signed, source.wallMs()));
+    const extend = () => extendBranch(source.chain, rival, signed, source.wallMs());
+    const refusal = attempt(source.sink, 'check a header', () => ifReadable(extend));
     if (refusal?.outcome === 'invalid') source.penalise(PENALTY.fatal, refusal.violation);
     if (refusal !== null) break;
     nodes.push(rival.top);

@@ -8,7 +8,7 @@ import { type BlockFacts, type ProvenTransaction, ReceiptFacts } from '../../pro
 import { verifyBranch } from '../../protocol/proof.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import type { HeaderBody, SignedHeader } from '../../protocol/types.ts';
+import { type HeaderBody, MAX_TRANSACTIONS, type SignedHeader } from '../../protocol/types.ts';
 import { transactionGindex } from './answer.ts';
 import { isSignedBy } from './scope.ts';
 
@@ -18,7 +18,13 @@ export function checkOwnTransactions(
   own: readonly ProvenTransaction[],
   account: number,
 ): Violation | null {
+  // A repeated proof would count a transaction twice, and make an honest second peer seem to omit one.
+  if (new Set(own.map(({ index }) => index)).size < own.length)
+    return violation('PEER_PROOF', 'a transaction is proven twice');
+
   for (const { index, transaction, branch } of own) {
+    if (index >= MAX_TRANSACTIONS) return violation('PEER_PROOF', `no block has a transaction ${index}`);
+
     const proof = { leaf: transactionId(transaction), gindex: transactionGindex(index), branch };
     const isProven = verifyBranch({ ...proof, root: transactionsRoot });
     if (!isProven) return violation('PEER_PROOF', 'invalid transaction inclusion proof');

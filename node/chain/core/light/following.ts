@@ -15,11 +15,14 @@ import {
 } from '../../protocol/follow-wire.ts';
 import { readState } from '../../protocol/state-parts.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
+import { reportBlock } from '../arrivals.ts';
+import { attempt } from '../attempt.ts';
 import { endsBelowDeepFork } from '../deep-fork/search.ts';
 import { buildLocator, chooseRequestStart } from '../locator.ts';
 import { PENALTY } from '../penalties.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import { claimsFarAbove } from '../sync-status.ts';
+import { ACCEPT, ignore, type Judgement, reject } from '../verdicts.ts';
 import { buildProvenExecution, checkFacts, checkOwnTransactions } from './check.ts';
 import { avoidPeer, hasPruned, listBestPeers, readSyncStatus } from './full-peers.ts';
 import {
@@ -159,7 +162,9 @@ function applyAnswer(machine: LightMachine, asked: PendingFollow, answer: Follow
   // Back off unless the whole response is processed, so that unusable data is not requested again at once.
   peer.restUntilMs = monoMs + IDLE_POLL_MS;
   for (const [i, signed] of answer.headers.entries()) {
-    if (!importBlock(machine, asked, { signed, facts: answer.facts[i]! })) return;
+    const judgement = importBlock(machine, asked, { signed, facts: answer.facts[i]! });
+    reportBlock(machine, signed, { peer: asked.peer, via: 'follow' }, judgement);
+    if (judgement.reason !== 'new' && judgement.reason !== 'known') return;
   }
 
   // The state leaves out the members that the request named, which another answer may have replaced since.
@@ -181,25 +186,28 @@ function applyAnswer(machine: LightMachine, asked: PendingFollow, answer: Follow
   if (!isStuck) peer.restUntilMs = monoMs;
 }
 
-/** Adds a header with its facts; false stops processing of this response. */
+/** Adds a header with its facts. */
 function importBlock(
   machine: LightMachine,
   { peer, account }: PendingFollow,
   { signed, facts }: { signed: SignedHeader; facts: BlockFacts },
-): boolean {
+): Judgement {
   const { chain, now } = machine;
-  const wrong = checkFacts(signed, facts, account);
+  const wrong = attempt(machine, 'check a proof', () => checkFacts(signed, facts, account));
+  if (wrong === undefined) return ignore('check-failed');
   if (wrong !== null) {
     penalise(machine, peer, PENALTY.fatal, wrong);
-    return false;
+    return reject(wrong.code);
   }
 
-  if (isAvoided(machine, signed)) return false;
-  const result = chain.addHeader(signed, now.wallMs);
-  if (result.outcome === 'known') return true;
+  if (isAvoided(machine, signed)) return ignore('stale');
+  const result = chain.addHeader(signed, now.wallMs, machine);
   if (result.outcome === 'later') machine.peers.get(peer)!.isDeferred = true;
   if (result.outcome === 'deep') machine.deepForks.examine(peer);
-  if (result.outcome === 'invalid') penalise(machine, peer, PENALTY.fatal, result.violation);
+  if (result.outcome === 'invalid') {
+    penalise(machine, peer, PENALTY.fatal, result.violation);
+    return reject(result.violation.code);
+  }
   if (result.outcome === 'orphan') {
     penalise(
       machine,
@@ -208,7 +216,7 @@ function importBlock(
       violation('PEER_HEADERS', 'the headers do not follow the locator'),
     );
   }
-  if (result.outcome !== 'added') return false;
+  if (result.outcome !== 'added') return ignore(result.outcome === 'later' ? 'future' : result.outcome);
 
   const { node } = result;
   const unknown = new Proxy({} as LightBlock['execution']['state'], {
@@ -228,7 +236,7 @@ function importBlock(
     hasState: false,
     reportedBy: { peer, account },
   });
-  return true;
+  return ACCEPT;
 }
 
 function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
@@ -240,7 +248,9 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
 
   const { version, stateRoot } = known.node.signed.header.body;
   const scope = scopeAfter(genesis, known.node, account);
-  const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
+  const given = { version, stateRoot, members: machine.members };
+  const parts = attempt(machine, 'check a proof', () => readState(facts, scope, given));
+  if (parts === undefined) return false;
   if (parts === null) {
     penalise(machine, peer, PENALTY.fatal, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
@@ -273,7 +283,10 @@ function crossCheck(
   { peer, account }: PendingFollow,
   { node, own }: { node: HeaderNode; own: readonly ProvenTransaction[] },
 ): boolean {
-  const wrong = checkOwnTransactions(node.signed.header.body, own, account);
+  const wrong = attempt(machine, 'check a proof', () =>
+    checkOwnTransactions(node.signed.header.body, own, account),
+  );
+  if (wrong === undefined) return false;
   if (wrong !== null) {
     penalise(machine, peer, PENALTY.fatal, wrong);
     return false;

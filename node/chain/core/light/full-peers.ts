@@ -4,6 +4,7 @@ import { equalBytes } from '../../../platform/util/bytes.ts';
 import { type HeaderNode, linkHeader } from '../../consensus/header-chain.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS, Status } from '../../protocol/wire.ts';
+import { attempt } from '../attempt.ts';
 import { encodeOwnStatus } from '../sync-messages.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import {
@@ -133,7 +134,8 @@ function onProof(machine: LightMachine, peer: FullPeer, best: HeaderNode, bytes:
   for (const signed of headers) {
     if (top === undefined || !equalBytes(signed.header.body.parent, top.id)) break;
 
-    const refusal = chain.checkChild(top, signed, now.wallMs);
+    const parent = top;
+    const refusal = attempt(machine, 'check a header', () => chain.checkChild(parent, signed, now.wallMs));
     peer.isDeferred = refusal?.outcome === 'later';
     if (refusal !== null) break;
     top = linkHeader(top, signed);

@@ -101,6 +101,7 @@ export interface LightMachine {
   stalledSinceMs: number | null;
   now: Now;
   effects: Effect[];
+  reportsArrivals: boolean;
   nextRequestId: number;
   nextBatch: number;
   /** `nextBatch` when old blocks were last dropped. */
@@ -114,7 +115,13 @@ export function emit(machine: LightMachine, effect: Effect): void {
 }
 
 export function penalise(machine: LightMachine, peer: string, points: number, broken: Violation): void {
-  emit(machine, { type: 'penalise', peer, points, reason: `${broken.code}: ${broken.message}` });
+  emit(machine, {
+    type: 'penalise',
+    peer,
+    points,
+    code: broken.code,
+    reason: `${broken.code}: ${broken.message}`,
+  });
 }
 
 export function clockMs({ chain }: LightMachine): number {

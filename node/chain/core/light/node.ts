@@ -13,6 +13,7 @@ import type { BlockFacts, StateFacts } from '../../protocol/follow-wire.ts';
 import type { KnownMembers } from '../../protocol/state-parts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
+import { attempt } from '../attempt.ts';
 import { type Chain, createChain } from '../chain.ts';
 import { createDeepForks } from '../deep-fork/downloads.ts';
 import type { AbandonedBranch, CoreEvent } from '../events.ts';
@@ -96,6 +97,9 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       blocks: machine.blocks.size,
       pendingRequests: machine.asked.size,
     }),
+    reportArrivals() {
+      machine.reportsArrivals = true;
+    },
     step(event, now) {
       machine.now = now;
       machine.effects = [];
@@ -164,6 +168,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     stalledSinceMs: null,
     now: { wallMs: 0, monoMs: 0 },
     effects: [],
+    reportsArrivals: false,
     nextRequestId: 1,
     nextBatch: 1,
     trimmedAtBatch: 1,
@@ -285,7 +290,8 @@ function updatePool(
       mempool.release(transaction);
       const { state } = chain.execution(chain.tip());
       const at = { state, clockMs: clockMs(machine), nowMs: now.wallMs };
-      left.recordReadmission(transaction, mempool.add(transaction, at));
+      const admission = attempt(machine, 'check a transaction', () => mempool.add(transaction, at));
+      if (admission !== undefined) left.recordReadmission(transaction, admission);
     }
   }
 

@@ -160,7 +160,13 @@ export function onOfferAnswer(machine: OutboxMachine, requestId: number, bytes: 
   const verdicts = bytes === null ? null : readVerdicts(bytes, transactions.length);
   if (bytes !== null && verdicts === null) {
     const reason = 'PEER_MALFORMED: malformed submit response';
-    machine.effects.push({ type: 'penalise', peer: queue.peer, points: PENALTY.major, reason });
+    machine.effects.push({
+      type: 'penalise',
+      peer: queue.peer,
+      points: PENALTY.major,
+      code: 'PEER_MALFORMED',
+      reason,
+    });
   }
 
   let isRetried = false;

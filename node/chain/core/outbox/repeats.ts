@@ -9,6 +9,7 @@ import type { Violation } from '../../market/violation.ts';
 import { kindOf, transactionIdHex } from '../../protocol/codec.ts';
 import { isDecree } from '../../protocol/kinds.ts';
 import type { Transaction } from '../../protocol/types.ts';
+import { attemptCheck } from '../attempt.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import { type PendingTransaction, TRANSIENT_VIOLATIONS } from '../mempool.ts';
 import { buildAdmissionContext, canOffer, isUrgent, type OutboxMachine, stepCore } from './machine.ts';
@@ -33,8 +34,8 @@ function hadRoom({ core: { chain }, isLight }: OutboxMachine): boolean {
 }
 
 /** The rule for which miners would drop a transaction; null if there is none, or on a light node. */
-function findLastingViolation({ options }: OutboxMachine, { body }: Transaction): Violation | null {
-  const broken = options.checkNext?.(body) ?? null;
+function findLastingViolation(machine: OutboxMachine, { body }: Transaction): Violation | null {
+  const broken = attemptCheck(machine, () => machine.options.checkNext?.(body) ?? null);
   return broken === null || TRANSIENT_VIOLATIONS.has(broken.code) ? null : broken;
 }
 
@@ -75,7 +76,8 @@ export function repeatOffers(machine: OutboxMachine): void {
 function checkFirstOffer(machine: OutboxMachine, transaction: Transaction): Violation | null {
   if (isUrgent(transaction) || isDecree(kindOf(transaction.body))) return null;
 
-  const unfit = machine.core.mempool.check(transaction, buildAdmissionContext(machine));
+  const at = buildAdmissionContext(machine);
+  const unfit = attemptCheck(machine, () => machine.core.mempool.check(transaction, at));
   if (unfit !== null) return unfit;
 
   // A duplicate may be this very transaction, in a block.

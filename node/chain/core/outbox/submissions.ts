@@ -4,6 +4,7 @@ import { buildCancel } from '../../market/rules/orders.ts';
 import { type Violation, violation } from '../../market/violation.ts';
 import { kindOf, slotKey, transactionIdHex } from '../../protocol/codec.ts';
 import type { Transaction } from '../../protocol/types.ts';
+import { attemptCheck } from '../attempt.ts';
 import type { CoreEvent } from '../events.ts';
 import { findWindow, SLOT_INCLUDED, SLOT_PENDING } from '../mempool.ts';
 import {
@@ -51,7 +52,9 @@ export function onSubmit(
   if (known?.status === 'waiting') return answer(machine, requestId, idHex, null);
 
   const at = buildAdmissionContext(machine);
-  const refusal = checkSubmission(machine, transaction, core.mempool.check(transaction, at));
+  const refusal = attemptCheck(machine, () =>
+    checkSubmission(machine, transaction, core.mempool.check(transaction, at)),
+  );
   if (refusal !== null) return answer(machine, requestId, idHex, refusal);
 
   const accepted = {

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createVictim, rules } from '../../../chain/core/testing/victim.ts';
 import { accountSigner, meterSigner, testVerifier } from '../../../chain/market/testing/helpers.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { decode, encode, kindOf } from '../../../chain/protocol/codec.ts';
@@ -13,7 +14,6 @@ import type { Transaction } from '../../../chain/protocol/types.ts';
 import type { Intent } from '../../../home/agent/negotiation/messages.ts';
 import { PRICING } from '../../../home/agent/pricing.ts';
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
-import { createVictim, rules } from '../../../lab/simulation/engine/testing/victim.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
 import { createLiveMember, type LiveMember, NEGOTIATION, topicsOf } from './live-member.ts';
@@ -240,7 +240,7 @@ describe('a member in the daemon', () => {
     expect(world.submitted).toEqual([]);
     const error = expect.objectContaining({ code: 'AGENT_FAILED', cause: new Error('no price') });
     expect(world.log.error.mock.calls).toEqual([
-      [{ code: 'AGENT_FAILED', remedy: expect.any(String), err: error }, 'the agent failed'],
+      [{ code: 'AGENT_FAILED', remedy: expect.any(String), err: error, bug: true }, 'the agent failed'],
     ]);
     expect(world.member.shown.agentFailures()).toBe(1);
     expect(vi.getTimerCount()).toBe(0);

@@ -15,8 +15,8 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
 import { chainClock } from '../../../platform/time/clock.ts';
 import { pacedSteps, reportNegotiation } from '../../../platform/time/launcher-link.ts';
-import { markBug } from '../../../platform/util/bugs.ts';
-import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { isBug, markBug } from '../../../platform/util/bugs.ts';
+import { hasCode, type WattmeshError } from '../../../platform/util/errors.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
 import type { Metering } from '../metering/metering.ts';
@@ -102,6 +102,16 @@ function reportAgentFailure({ log, core, recorder }: LiveMemberOptions, error: W
 
   const step = Math.max(0, stepAt(core.chain.rules.genesis, core.clockMs()));
   recorder?.onRefused({ kind: 'order', step, code: error.code });
+}
+
+/** Neither a bug nor a state that peers have yet to prove may stop the node. An unusable file does, with its remedy. */
+function guardListener(log: Logger, listen: () => void): void {
+  try {
+    listen();
+  } catch (err) {
+    if (!isBug(err) && !hasCode(err, 'LIGHT_DISABLED')) throw err;
+    log.error({ listener: 'member', ...markBug(err) }, 'a listener failed');
+  }
 }
 
 function submitAll({ submit, log, recorder }: LiveMemberOptions, transactions: readonly Transaction[]): void {
@@ -281,13 +291,13 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
       // Deferred, because the effects of the current event are still being performed.
       setImmediate(() => {
         if (isStopped) return;
-        submit(services.onTip(notice));
-        fills?.onTip();
+        guardListener(log, () => submit(services.onTip(notice)));
+        guardListener(log, () => fills?.onTip());
         schedule();
       });
     },
     onIntent({ topic, messageId, from, bytes }) {
-      network().report(messageId, from, services.onIntent(topic, bytes));
+      network().report(messageId, from, services.onIntent(topic, bytes), { topic });
       schedule();
     },
     onFrame(peerId, bytes) {

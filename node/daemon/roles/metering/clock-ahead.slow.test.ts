@@ -1,6 +1,7 @@
 /** A clock that was ahead leaves nothing behind once it is corrected. */
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createVictim, rules } from '../../../chain/core/testing/victim.ts';
 import { accountSigner, meterSigner, testVerifier } from '../../../chain/market/testing/helpers.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import {
@@ -15,7 +16,6 @@ import {
   withFolder,
 } from '../../../home/metering/testing/helpers.ts';
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
-import { createVictim, rules } from '../../../lab/simulation/engine/testing/victim.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { temporaryFolder } from '../../rpc/testing/server.ts';
 import { trackRefusals } from '../../warnings/gateway.ts';

@@ -5,7 +5,7 @@ import type { Effect } from '../../../chain/core/events.ts';
 import { createLightCore, type LightCore } from '../../../chain/core/light/node.ts';
 import { isSignedBy } from '../../../chain/core/light/scope.ts';
 import { decode, encode, transactionIdHex } from '../../../chain/protocol/codec.ts';
-import { FollowAnswer } from '../../../chain/protocol/follow-wire.ts';
+import { FollowAnswer, FollowRequest } from '../../../chain/protocol/follow-wire.ts';
 import { proveState, verifyBranch } from '../../../chain/protocol/proof.ts';
 import { State } from '../../../chain/protocol/state.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
@@ -164,6 +164,20 @@ describe('a light node', () => {
       'PEER_PROOF',
     ],
     [
+      'a transaction beyond any block',
+      ({ facts }) => {
+        for (const { own } of facts) for (const proven of own) proven.index += 2 ** 31;
+      },
+      'PEER_PROOF',
+    ],
+    [
+      'a transaction twice',
+      ({ facts }) => {
+        for (const { own } of facts) own.push(...own);
+      },
+      'PEER_PROOF',
+    ],
+    [
       'a header that its author did not sign',
       ({ headers }) => void headers[0]!.signature.fill(7),
       'BLOCK_SIGNATURE',
@@ -172,7 +186,7 @@ describe('a light node', () => {
   ])('bans a peer that reports %s, and follows the others', async (_, lie, code) => {
     const { light, penalties } = await follow(openLight(), { a: lie, b: null, c: null });
     expect(penalties).toEqual([
-      { type: 'penalise', peer: 'a', points: 100, reason: expect.stringMatching(code) },
+      { type: 'penalise', peer: 'a', points: 100, code, reason: expect.stringMatching(code) },
     ]);
     expect(light.chain.tip().idHex).toBe(fixture.core.chain.tip().idHex);
   });
@@ -214,6 +228,22 @@ describe('a light node', () => {
 
     await expect.poll(() => onAnswer).toHaveBeenCalled();
     expect(decode(FollowAnswer, onAnswer.mock.calls[0]![0])).toMatchObject({ headers: [], state: [] });
+  });
+
+  it('is refused the state of an account that the full node does not know', async () => {
+    const { core, access, community } = fixture;
+    const server = createLightServer({ core, store: access.store, log: SILENT, submit: access.submit });
+    const request = { ...FollowRequest.defaultValue(), locator: [core.chain.tip().id], wantsState: 1 };
+    const ask = (account: number) =>
+      server.answer({
+        protocol: 'follow',
+        from: 'light',
+        bytes: encode(FollowRequest, { ...request, account }),
+      });
+
+    const count = community.members.length;
+    expect(decode(FollowAnswer, await ask(count - 1)).state).toHaveLength(1);
+    expect([await ask(count), await ask(2 ** 32 - 2)]).toEqual([null, null]);
   });
 
   it('shares one read of a block with those that ask at the same time, unless it finds nothing', async () => {

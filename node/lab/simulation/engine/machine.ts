@@ -2,6 +2,7 @@
 
 import type { CoreEvent, Effect, Notice } from '../../../chain/core/events.ts';
 import { ifReadable } from '../../../chain/core/header-archive.ts';
+import { rethrowBugs } from '../../../chain/core/rethrow-bugs.ts';
 import { shareDecoded } from '../../../chain/protocol/codec.ts';
 import { causesWrites } from '../../../daemon/host/runtime.ts';
 import { stateAfter } from '../../../daemon/store/chain/rebuild-state.ts';
@@ -234,7 +235,7 @@ function deliver(machine: Machine, event: CoreEvent): void {
 function step(machine: Machine, event: CoreEvent): Effect[] | null {
   const { world, core } = machine;
   try {
-    return core!.step(event, { wallMs: wallMs(machine), monoMs: world.scheduler.nowMs() });
+    return rethrowBugs(core!.step(event, { wallMs: wallMs(machine), monoMs: world.scheduler.nowMs() }));
   } catch (error) {
     world.observer.onThrow(machine, event.type, error);
     crash(machine);

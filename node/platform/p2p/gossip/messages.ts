@@ -1,5 +1,6 @@
 import type { GossipsubMessage } from '@chainsafe/libp2p-gossipsub';
 import { WattmeshError } from '../../util/errors.ts';
+import { count, type NetworkCounts } from '../counts.ts';
 import type { Network, NetworkHandlers } from '../interface.ts';
 import { watchGossipFrames } from '../internals/gossip-frames.ts';
 import type { Names } from '../names.ts';
@@ -22,9 +23,12 @@ export interface MessageParts {
   names: Names;
   node: Node;
   links: Links;
+  counts: NetworkCounts;
   /** Passes a message to the host. Never throws. */
   onMessage: NetworkHandlers['onMessage'];
 }
+
+const DEFAULT_REASONS = { accept: 'new', ignore: 'unusable', reject: 'invalid' } as const;
 
 /** Adapts the gossip router for the host: topic names, size limits and verdicts. */
 export function createMessages(parts: MessageParts): Messages {
@@ -40,11 +44,18 @@ export function createMessages(parts: MessageParts): Messages {
   });
   watchGossipFrames(gossip, links, settings.log, onFrame);
 
-  const report: Messages['report'] = (messageId, from, verdict) => {
+  const report: Messages['report'] = (messageId, from, verdict, labels) => {
+    const topic = labels?.topic ?? 'unknown';
+    const reason = labels?.reason ?? DEFAULT_REASONS[verdict];
+    count(parts.counts.verdicts, topic, verdict, reason);
+    if (verdict !== 'accept')
+      settings.log('debug', 'message not relayed', { topic, peer: from, verdict, reason });
+
     gossip.reportMessageValidationResult(messageId, from, verdict);
     // A block must leave before the host executes it.
     flushWrites();
-    if (verdict === 'reject') links.penalise(from, POINTS.rejectedMessage, 'rejected message');
+    if (verdict === 'reject')
+      links.penalise(from, POINTS.rejectedMessage, 'rejected message', 'rejected-message');
   };
 
   return {
@@ -79,8 +90,12 @@ function receive(parts: MessageParts, report: Messages['report'], detail: Gossip
   const { msgId: messageId, msg } = detail;
   const from = detail.propagationSource.toString();
   const topic = names.name(msg.topic);
-  if (topic === null || !links.admit(from)) report(messageId, from, 'ignore');
-  else if (msg.data.length > settings.maxMessageBytes) report(messageId, from, 'reject');
+
+  // A topic becomes a label, so a peer must not choose it.
+  if (topic === null || !settings.topics.includes(topic)) report(messageId, from, 'ignore');
+  else if (!links.admit(from)) report(messageId, from, 'ignore', { topic, reason: 'peer-denied' });
+  else if (msg.data.length > settings.maxMessageBytes)
+    report(messageId, from, 'reject', { topic, reason: 'oversized' });
   else parts.onMessage({ topic, messageId, from, bytes: msg.data });
 }
 

@@ -2,6 +2,7 @@ import type { Connection, IdentifyResult } from '@libp2p/interface';
 import { getOrInsert } from '../../util/maps.ts';
 import type { AddressBook } from '../addresses/address-book.ts';
 import { parseAddress } from '../addresses/addresses.ts';
+import { count, type NetworkCounts } from '../counts.ts';
 import type { Ban, PeerInfo } from '../interface.ts';
 import type { Admission } from '../membership/admission.ts';
 import { GUEST_PROTOCOL_ID } from '../membership/genesis-protocol.ts';
@@ -64,7 +65,7 @@ export interface Links {
   noteRequest(peerId: string): void;
   isLoopback(peerId: string): boolean;
   describePeers(): PeerInfo[];
-  penalise(peerId: string, points: number, reason: string): void;
+  penalise(peerId: string, points: number, reason: string, code?: string): void;
   /** Closes every connection that the gate denies now. */
   closeDenied(): void;
   cut(peerId: string, reason: string): void;
@@ -73,6 +74,7 @@ export interface Links {
 }
 
 export interface LinkParts {
+  counts: NetworkCounts;
   settings: Settings;
   names: Names;
   node: Node;
@@ -137,7 +139,8 @@ export function createLinks(parts: LinkParts): Links {
     noteRequest: (peerId) => update(peerId, { requestedAtMs: now() }),
     isLoopback: (peerId) => open(peerId).some(isOverLoopback),
     describePeers: () => upPeers().flatMap((id) => describe(parts, id, ensureLink(id), open(id)[0])),
-    penalise(peerId, points, reason) {
+    penalise(peerId, points, reason, code = 'bad-frame') {
+      count(parts.counts.penalties, code);
       const ban = penalties.add(peerId, points, reason);
       log('debug', 'peer penalised', { peerId, points, reason, total: penalties.points(peerId) });
       if (ban !== null) announceBan(parts, ban, cut);

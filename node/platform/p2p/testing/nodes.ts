@@ -82,11 +82,11 @@ async function createTestNode(options: TestOptions): Promise<TestNode> {
     saved: [],
   } as unknown as TestNode;
   const handlers: NetworkHandlers = {
-    onMessage({ messageId, from, bytes }) {
+    onMessage({ topic, messageId, from, bytes }) {
       const text = new TextDecoder().decode(bytes.subarray(0, 64)).replaceAll('\0', '');
       node.received.push(text);
       node.sizes.push(bytes.length);
-      node.network.report(messageId, from, verdict(text));
+      node.network.report(messageId, from, verdict(text), { topic });
     },
     onRequest,
     onPeerUp: (peerId) => void node.ups.push(peerId),

@@ -1,7 +1,7 @@
 /** A quorum completed by a side block binds the node that has the block, so its peers must be able to get it. */
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import { mineBlock, mineHeader } from '../../../chain/consensus/testing/helpers.ts';
-import { decode, encode } from '../../../chain/protocol/codec.ts';
+import { mineBlock, mineHeader } from '../consensus/testing/helpers.ts';
+import { decode, encode } from '../protocol/codec.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -9,7 +9,7 @@ import {
   HeadersRequest,
   type Protocol,
   Status,
-} from '../../../chain/protocol/wire.ts';
+} from '../protocol/wire.ts';
 import { createVictim, headersOf, rules, statusOf, trunk } from './testing/victim.ts';
 
 type Mined = (typeof trunk)[number];

@@ -1,13 +1,13 @@
 /** One node against peers that break the rules: how it scores them, and that its state is unchanged. */
 import { describe, expect, it } from 'vitest';
-import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { mineBlock, mineHeader, signTransaction } from '../../../chain/consensus/testing/helpers.ts';
-import { bid } from '../../../chain/market/testing/helpers.ts';
-import { announce, BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
-import { decode, encode } from '../../../chain/protocol/codec.ts';
-import type { Block, Transaction } from '../../../chain/protocol/types.ts';
-import { BlocksAnswer, BlocksRequest, TransactionBatch } from '../../../chain/protocol/wire.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { mineBlock, mineHeader, signTransaction } from '../consensus/testing/helpers.ts';
+import { bid } from '../market/testing/helpers.ts';
+import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
+import { decode, encode } from '../protocol/codec.ts';
+import type { Block, Transaction } from '../protocol/types.ts';
+import { BlocksAnswer, BlocksRequest, TransactionBatch } from '../protocol/wire.ts';
 import {
   createVictim,
   headersOf,

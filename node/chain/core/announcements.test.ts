@@ -1,11 +1,11 @@
 /** Blocks announced over gossip by their transaction ids. */
 import { describe, expect, it } from 'vitest';
-import { mineBlock, signTransaction } from '../../../chain/consensus/testing/helpers.ts';
-import { bid } from '../../../chain/market/testing/helpers.ts';
-import { announce, BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
-import { decode, encode, transactionId } from '../../../chain/protocol/codec.ts';
-import { BlocksAnswer, BlocksRequest } from '../../../chain/protocol/wire.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
+import { bid } from '../market/testing/helpers.ts';
+import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
+import { decode, encode, transactionId } from '../protocol/codec.ts';
+import { BlocksAnswer, BlocksRequest } from '../protocol/wire.ts';
 import { createVictim, penaltiesOf, rules, trunk } from './testing/victim.ts';
 
 const order = (account: number) => signTransaction(rules, bid({ step: 0, account, energyWh: 1, limit: 1 }));

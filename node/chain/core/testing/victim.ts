@@ -1,24 +1,25 @@
 /** Test helpers: a node without a host, a chain mined by honest peers, and messages from dishonest ones. */
 import { beforeAll, expect } from 'vitest';
-import { createGenesisBlock } from '../../../../chain/consensus/genesis.ts';
-import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { createRng } from '../../../platform/util/rng.ts';
+import { createGenesisBlock } from '../../consensus/genesis.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
 import {
   createTestChain,
   findNonce,
   mineBlock,
   mineHeader,
   signHeader,
-} from '../../../../chain/consensus/testing/helpers.ts';
-import type { CoreEvent, Effect } from '../../../../chain/core/events.ts';
-import { createCore } from '../../../../chain/core/node.ts';
-import { emptyReceipts } from '../../../../chain/market/context.ts';
-import { announce, BlockAnnouncement } from '../../../../chain/protocol/announcement.ts';
-import { encode } from '../../../../chain/protocol/codec.ts';
-import type { StateStore } from '../../../../chain/protocol/state-store.ts';
-import type { Block, SignedHeader, Transaction } from '../../../../chain/protocol/types.ts';
-import { HeadersAnswer, type Protocol, Status, TransactionBatch } from '../../../../chain/protocol/wire.ts';
-import { installHasher } from '../../../../platform/crypto/hasher.ts';
-import { createRng } from '../../../../platform/util/rng.ts';
+} from '../../consensus/testing/helpers.ts';
+import { emptyReceipts } from '../../market/context.ts';
+import { announce, BlockAnnouncement } from '../../protocol/announcement.ts';
+import { encode } from '../../protocol/codec.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Block, SignedHeader, Transaction } from '../../protocol/types.ts';
+import { HeadersAnswer, type Protocol, Status, TransactionBatch } from '../../protocol/wire.ts';
+import type { CoreEvent, Effect } from '../events.ts';
+import { createCore } from '../node.ts';
+import { rethrowBugs } from '../rethrow-bugs.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain();
 
@@ -65,15 +66,15 @@ export function createVictim(replay: Block[] = [], damagedHeights: number[] = []
   const all: Effect[] = [];
   const clock = { wallMs: START_MS, monoMs: 0 };
   const step = (event: CoreEvent): Effect[] => {
-    const effects = core.step(event, { ...clock });
+    const effects = rethrowBugs(core.step(event, { ...clock }));
     all.push(...effects);
     return effects;
   };
   let messages = 0;
   const gossip = (topic: 'tx' | 'block', bytes: Uint8Array, from = 'mallory') => {
     const effects = step({ type: 'gossip', topic, messageId: `m${messages++}`, from, bytes });
-    const [verdict] = effects.flatMap((effect) => (effect.type === 'verdict' ? [effect.verdict] : []));
-    return { verdict, penalties: penaltiesOf(effects), effects };
+    const { verdict, reason } = effects.find((effect) => effect.type === 'verdict') ?? {};
+    return { verdict, reason, penalties: penaltiesOf(effects), effects };
   };
   return {
     core,
@@ -121,7 +122,7 @@ export function createVictim(replay: Block[] = [], damagedHeights: number[] = []
 export const penaltiesOf = (effects: readonly Effect[]) =>
   effects
     .filter((effect): effect is Penalty => effect.type === 'penalise')
-    .map(({ peer, points, reason }) => ({ peer, points, code: reason.split(':')[0] }));
+    .map(({ peer, points, code }) => ({ peer, points, code }));
 
 export const statusOf = (tip: HeaderNode, genesisId = genesisNode.id) =>
   encode(Status, {
