@@ -13,6 +13,7 @@ import type { StartOptions } from '../launcher/launcher.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { dashboardLine, openTestnet, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
+import { listCrashed, readFailures } from '../network/failures.ts';
 import { adoptAddedNodes, ownNetwork, reloadTestnet } from '../network/network.ts';
 import { listAddresses, listRunning, readNodeToken } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
@@ -130,8 +131,10 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
       measureController: options.measureController,
       listStopped: () => listStopped(testnet.dir, testnet.manifest.nodes),
       readToken: (name: string) => readNodeToken(testnet, name),
+      readFailures: () => readFailures(testnet),
     };
-    const finality = await awaitRecovery(run, clock);
+    const crashed = listCrashed(testnet);
+    const finality = await awaitRecovery(run, crashed.length > 0 ? { ...clock, limitMs: 0 } : clock);
     const clockRate = clock.pacer?.meanRate() ?? 1;
     await clock.stand();
     output.frameEnd();
@@ -141,6 +144,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     if (!options.keep) for (const line of await stopMining(reloadTestnet(testnet))) output.line(line);
     const summary = await concludeRun(run, {
       finished,
+      crashed,
       finality,
       usage,
       clockRate,

@@ -15,6 +15,7 @@ import { type NodeView, observe, type TestnetView } from '../launcher/observe.ts
 import type { Testnet } from '../launcher/state.ts';
 import type { ViewFrame } from '../launcher/view.ts';
 import { finalEverywhere, findStepFinal } from '../network/conditions.ts';
+import { listCrashed } from '../network/failures.ts';
 import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
 import { listRunning } from '../network/parts.ts';
 import { askPolicyComplete } from './policy.ts';
@@ -142,7 +143,7 @@ export async function awaitLastStep(
   return checkThat(name, true, `by block ${height}`);
 }
 
-/** Waits for the last step of a run that this process launched, and draws the live view meanwhile. */
+/** Waits for the last step of a run that this process launched, and draws the live view. A crashed node ends the wait. */
 export async function watchUntilFinal(watch: Watch): Promise<Check> {
   const { testnet, addresses, steps, preset, startOptions, output } = watch;
   const nowMs = (): number => startOptions.pacer?.nowMs() ?? performance.now();
@@ -163,7 +164,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
         pollMs: startOptions.singleProcess ? JUMPING_POLL_MS : POLL_MS,
         async givesUp() {
           if (performance.now() >= nextFrameMs) await draw();
-          return nowMs() > untilMs;
+          return nowMs() > untilMs || listCrashed(testnet).length > 0;
         },
       });
     },

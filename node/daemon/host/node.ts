@@ -59,6 +59,7 @@ import {
 import { holdBilledMonths } from './billing-hold.ts';
 import { startFromCheckpoint } from './checkpoint-start.ts';
 import { takeTurns } from './first-blocks.ts';
+import { callListener } from './listeners.ts';
 import { createPeerNetwork } from './network.ts';
 import { onNotice } from './notices.ts';
 import { openOutbox } from './outbox.ts';
@@ -416,11 +417,11 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   const passTurn = takeTurns(node);
 
   node.onTip = (notice) => {
-    passTurn?.();
-    void reporter.onTip();
-    served.onTip(notice);
-    guard.onTip();
-    regulate?.();
+    callListener(log, 'first blocks', () => passTurn?.());
+    callListener(log, 'abandoned branches', () => reporter.onTip());
+    callListener(log, 'rpc', () => served.onTip(notice));
+    callListener(log, 'version guard', () => guard.onTip());
+    callListener(log, 'policy', () => regulate?.());
   };
   return served.url;
 }
