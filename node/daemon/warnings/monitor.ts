@@ -17,6 +17,7 @@ import { pausesWithoutReadings } from '../roles/metering/trading-pause.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NetworkHealth } from '../rpc/schema/node.ts';
 import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
+import { stripWarning } from '../rpc/warning-cause.ts';
 import { abandonedReport } from './abandoned.ts';
 import { checkAdmissions } from './admissions.ts';
 import { authorityWarnings } from './authorities.ts';
@@ -119,7 +120,7 @@ function buildReport(
   ];
 
   const report = {
-    warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
+    warnings,
     notices: [
       ...abandoned.notices,
       ...feeds.filter(isNotice),
@@ -210,13 +211,18 @@ export async function startWarningMonitor(
 }
 
 /** Adds the report to the results that carry it. */
-export function withWarnings(handlers: RpcHandlers, { report, network }: WarningMonitor): RpcHandlers {
+export function withWarnings(handlers: RpcHandlers, monitor: WarningMonitor): RpcHandlers {
+  const report = (): WarningReport => {
+    const current = monitor.report();
+    return { ...current, warnings: current.warnings.map(stripWarning) };
+  };
+
   return {
     ...handlers,
     node_health: async (...call) =>
       reviewHealth({
         ...(await handlers.node_health(...call)),
-        network: network(),
+        network: monitor.network(),
         ...report(),
       }),
     meters_list: async (...call) => ({ ...(await handlers.meters_list(...call)), ...report() }),

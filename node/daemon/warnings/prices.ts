@@ -10,6 +10,7 @@ import type { NodeConfig } from '../../inputs/config/node-config.ts';
 import { cutPricesNotice } from '../../inputs/tariffs/cut-prices.ts';
 import { forbidsSimulation } from '../roles/real-home.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
+import type { CausedWarning } from '../rpc/warning-cause.ts';
 
 type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
 
@@ -26,7 +27,11 @@ const expectsDefaultPrice = (config: PriceConfig, { miners, oracles }: Genesis):
   config.dev === true && miners.length === 1 && oracles.length < 2 && priceSetting(config) === null;
 
 /** `state` is null when the chain state is unavailable; only the genesis is checked then. */
-export function priceWarnings(config: PriceConfig, genesis: Genesis, state: StateStore | null): Warning[] {
+export function priceWarnings(
+  config: PriceConfig,
+  genesis: Genesis,
+  state: StateStore | null,
+): CausedWarning[] {
   if (expectsDefaultPrice(config, genesis)) return [];
 
   const policy = state?.policy() ?? genesis.policy;
@@ -42,6 +47,7 @@ export function priceWarnings(config: PriceConfig, genesis: Genesis, state: Stat
     return [
       {
         code: 'PRICE_DEFAULT',
+        cause: 'too-few-oracles',
         message:
           `every step uses the default wholesale price of ${perMwh(params.defaultWholesaleMicroEurPerKwh)}: ` +
           `a price needs reports from ${needed} oracles and this chain has ${oracles.length}${unused}`,

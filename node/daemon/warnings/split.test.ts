@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { createTestGenesis } from '../../chain/market/testing/helpers.ts';
+import { priceWarnings } from './prices.ts';
 import { explainSplit, trackSplit } from './split.ts';
 
 const stale = {
@@ -6,11 +8,7 @@ const stale = {
   message: 'step 9 uses the wholesale price of step 6, 80 EUR/MWh: no two oracles have agreed since step 7',
   remedy: 'check feeds.dayAhead',
 };
-const fixed = {
-  code: 'PRICE_DEFAULT',
-  message: 'every step uses the default: one oracle',
-  remedy: 'add oracles',
-};
+const [fixed] = priceWarnings({ feeds: { prices: null } }, createTestGenesis({ oracles: 1 }), null);
 
 describe('warnings during a split', () => {
   it('name the split, and not the price feed', () => {

@@ -3,6 +3,7 @@
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
+import type { CausedWarning } from '../rpc/warning-cause.ts';
 
 const REMEDY = 'heal the split: wattmesh testnet heal';
 
@@ -14,12 +15,9 @@ const CAUSES: Partial<Record<Warning['code'], string>> = {
   PRICE_DEFAULT: 'the network is split, and this side has too few oracles',
 };
 
-/** A chain that has too few oracles in all gives PRICE_DEFAULT for every step, split or not. */
-const isPermanent = ({ message }: Warning): boolean => message.startsWith('every step');
-
-function blameSplit(warning: Warning): Warning {
+function blameSplit(warning: CausedWarning): Warning {
   const cause = CAUSES[warning.code];
-  if (cause === undefined || isPermanent(warning)) return warning;
+  if (cause === undefined || warning.cause === 'too-few-oracles') return warning;
 
   const effect = warning.message.split(': ')[0];
   return { code: warning.code, message: `${effect}: ${cause}`, remedy: REMEDY };

@@ -10,6 +10,7 @@ import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
+import type { CausedWarning } from '../../rpc/warning-cause.ts';
 import type { Metering } from './metering.ts';
 
 /** The registers of a reading transaction. */
@@ -44,8 +45,7 @@ const NOT_INCLUDED: Cause = {
 };
 
 /** Whether readings were substituted although the meter reports, as after a split of the network. */
-export const isReadingLate = ({ code, message }: Warning): boolean =>
-  code === 'READING_SUBSTITUTED' && message.endsWith(NOT_INCLUDED.message);
+export const isReadingLate = ({ cause }: CausedWarning): boolean => cause === 'reading-late';
 
 const registersText = (registers: Omit<SubmittedReading, 'step'>): string =>
   `${registers.importRegisterWh} Wh import and ${registers.exportRegisterWh} Wh export`;
@@ -119,7 +119,7 @@ function expulsionWarning({ state, account }: ReadingFacts): Warning {
   };
 }
 
-export function readingWarnings(facts: ReadingFacts): Warning[] {
+export function readingWarnings(facts: ReadingFacts): CausedWarning[] {
   const { state, account } = facts;
   if (!hasHousehold(state.member(account))) return [];
   const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
@@ -139,5 +139,6 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
       : { ...refusal, message: 'the chain refuses its readings' };
   const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;
   const message = `${accountName(account)} was billed on substituted readings for ${steps} (${substitutedWh} Wh): ${cause.message}`;
-  return [...warnings, { code: 'READING_SUBSTITUTED', message, remedy: cause.remedy }];
+  const late = cause === NOT_INCLUDED && ({ cause: 'reading-late' } as const);
+  return [...warnings, { code: 'READING_SUBSTITUTED', message, remedy: cause.remedy, ...late }];
 }
