@@ -55,7 +55,7 @@ function explainSilentNode({ dir, node: { name }, pid, isTestnetUp }: KnownNode)
   if (pid === undefined)
     return { message: `${name} is down`, remedy: `start it: wattmesh testnet start ${named}` };
 
-  return readProcessState(pid) === 'paused'
+  return readProcessState(pid, nodeFolder(dir, name)) === 'paused'
     ? { message: `${name} is paused`, remedy: `resume it: wattmesh testnet resume ${named}` }
     : { message: `${name} is running`, remedy: `read its log: wattmesh testnet logs ${named}` };
 }

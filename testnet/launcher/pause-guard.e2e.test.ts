@@ -2,6 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { markPaused } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
 import { guardPaused } from './pause-guard.ts';
 import { birthOf, type ProcessRecord } from './processes.ts';
 
@@ -30,7 +32,7 @@ describe.skipIf(process.platform !== 'linux')('a paused process (needs /proc)', 
     const [supervisor, node] = [await start(), await start()];
     node.child.kill('SIGSTOP');
     await isPaused(node.record).toBe('T');
-    guardPaused(node.record, supervisor.record);
+    guardPaused(node.record, supervisor.record, markPaused(scratchFile().dir, node.record.pid));
     node.child.stdin!.end();
     const ended = once(node.child, 'exit');
     // It is still paused, so it cannot have seen the end of its input.

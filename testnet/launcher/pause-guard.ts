@@ -4,13 +4,16 @@ import { type ProcessRecord, resumeProcesses } from './processes.ts';
 
 /** Exits when the node resumes or exits, or after resuming the node because the supervisor is gone. */
 const WATCH = `
-const { readFileSync } = require('node:fs');
-const [supervisor, node] = process.argv.slice(1).map(Number);
+const { existsSync, readFileSync } = require('node:fs');
+const { dirname } = require('node:path');
+const [supervisor, node] = process.argv.slice(1, 3).map(Number);
+const markPath = process.argv[3];
 const runs = (pid) => {
   try { process.kill(pid, 0); return true; } catch { return false; }
 };
 const isPaused = () => {
-  if (process.platform !== 'linux') return runs(node);
+  // A mark that was deleted with its folder does not mean that the node has resumed.
+  if (process.platform !== 'linux') return runs(node) && (existsSync(markPath) || !existsSync(dirname(markPath)));
   try {
     const stat = readFileSync('/proc/' + node + '/stat', 'latin1');
     return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T');
@@ -24,9 +27,9 @@ setInterval(() => {
 }, 500);
 `;
 
-/** Guards a newly paused node from a separate, detached process. */
-export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord): void {
-  const args = ['-e', WATCH, String(supervisor.pid), String(node.pid)];
+/** Guards a newly paused node from a separate, detached process. Without /proc, the pause lasts as long as its mark. */
+export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord, markPath: string): void {
+  const args = ['-e', WATCH, String(supervisor.pid), String(node.pid), markPath];
   const child = spawn(process.execPath, args, { detached: true, stdio: 'ignore' });
   // Without its guard, a paused node could be left behind.
   child.on('error', () => resumeProcesses([node]));

@@ -76,9 +76,8 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     if (running === null) return [];
 
     const { url, peerId, pid } = running;
-    return [
-      { name, url, peerId, isLight: roles.includes('light'), paused: readProcessState(pid) === 'paused' },
-    ];
+    const paused = readProcessState(pid, nodeFolder(dir, name)) === 'paused';
+    return [{ name, url, peerId, isLight: roles.includes('light'), paused }];
   });
   const findAddress = (name: string) => addresses.find((address) => address.name === name);
 

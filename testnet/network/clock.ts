@@ -5,6 +5,7 @@ import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faul
 import { listSlots } from '../../node/daemon/testnet-support/slots.ts';
 import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
+import { listNodeFolders } from '../../node/inputs/community/folder.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
 import { faultsPath, type Testnet } from '../launcher/state.ts';
@@ -79,7 +80,7 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     fullNodes: manifest.nodes.filter(({ roles }) => !roles.includes('light')).length,
     spacingMs: presetOf(manifest).params.spacingMs,
     hasFaults: () => existsSync(faultsPath(dir)),
-    isPaused: (pid) => readProcessState(pid) === 'paused',
+    isPaused: (pid) => readProcessState(pid, ...listNodeFolders(dir)) === 'paused',
     limitJumps: pacing.singleProcess ? followLinks(dir) : undefined,
   });
 

@@ -126,7 +126,8 @@ describe('a process', () => {
     onTestFinished(() => forgetSupervisor(dir));
 
     await type('pause n01');
-    expect(guard.mock.calls).toEqual([[readNodeProcess(dir, 'n01'), ownRecord(dir)]]);
+    const markPath = join(nodeFolder(dir, 'n01'), 'stopped');
+    expect(guard.mock.calls).toEqual([[readNodeProcess(dir, 'n01'), ownRecord(dir), markPath]]);
   });
 
   it('that is down refuses what needs a process, and gets its faults at its start', async () => {

@@ -11,7 +11,7 @@ import {
   type RuleName,
   readFaults,
 } from '../../node/daemon/testnet-support/faults-file.ts';
-import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { clearStopMark, listStopped, markPaused } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
@@ -377,10 +377,10 @@ export function pauseNode(testnet: Testnet, name: string): void {
   }
 
   const node = signal(testnet, name, 'SIGSTOP');
-  markStopped(nodeFolder(testnet.dir, name));
+  const markPath = markPaused(nodeFolder(testnet.dir, name), node.pid);
 
   const supervisor = livingSupervisor(testnet.dir);
-  if (supervisor !== null) guardPaused(node, supervisor);
+  if (supervisor !== null) guardPaused(node, supervisor, markPath);
 }
 
 /** Sends SIGCONT and applies the faults set during the pause. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */

@@ -40,6 +40,24 @@ export function markStopped(folder: string): void {
   writeFileSync(join(folder, MARK), '');
 }
 
+/** The stop mark of a paused process holds its pid, so that it says nothing of a later process. Returns its path. */
+export function markPaused(folder: string, pid: number): string {
+  const path = join(folder, MARK);
+  writeFileSync(path, String(pid));
+  return path;
+}
+
+export function isMarkedPaused(folder: string, pid: number): boolean {
+  try {
+    return readFileSync(join(folder, MARK), 'utf8') === String(pid);
+  } catch (error) {
+    // The Finder leaves files of its own among the nodes' folders.
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return false;
+    throw error;
+  }
+}
+
 export function clearStopMark(folder: string): void {
   rmSync(join(folder, MARK), { force: true });
 }

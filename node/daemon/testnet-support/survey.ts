@@ -16,6 +16,7 @@ import type { LabNetwork, LabNode } from '../rpc/schema/lab.ts';
 import { createBlockLog, type Follower } from './block-log.ts';
 import { findBranches } from './branches.ts';
 import { readFaults } from './faults-file.ts';
+import { isMarkedPaused } from './stop-marks.ts';
 import { describeFaults, findGroups, findGuests } from './topology.ts';
 
 /** A node that does not respond within this time is reported as silent. */
@@ -26,8 +27,8 @@ const TIMEOUT_MS = 500;
 const Listed = z.object({ name: z.string(), member: z.int().nullable(), roles: z.array(z.enum(ROLES)) });
 const Listing = z.object({ nodes: z.array(Listed) });
 
-/** Reads a process's state. A zombie is gone; without /proc, a paused process counts as running. */
-export function readProcessState(pid: number): 'running' | 'paused' | 'gone' {
+/** Reads a process's state; a zombie is gone. Without /proc, a pause is known from its mark in one of the nodes' `folders`. */
+export function readProcessState(pid: number, ...folders: string[]): 'running' | 'paused' | 'gone' {
   try {
     process.kill(pid, 0);
   } catch {
@@ -43,7 +44,7 @@ export function readProcessState(pid: number): 'running' | 'paused' | 'gone' {
     if (state === 'Z' && threads <= 1) return 'gone';
     return state === 'T' ? 'paused' : 'running';
   } catch {
-    return 'running';
+    return folders.some((folder) => isMarkedPaused(folder, pid)) ? 'paused' : 'running';
   }
 }
 
@@ -71,8 +72,9 @@ function listNode({ name, member, roles }: z.infer<typeof Listed>, url: string |
 
 /** What is known of a local node without asking it. */
 function readNode(dir: string, listed: z.infer<typeof Listed>): LabNode {
-  const found = readRunningFile(nodeFolder(dir, listed.name));
-  const state = found === null ? 'gone' : readProcessState(found.pid);
+  const folder = nodeFolder(dir, listed.name);
+  const found = readRunningFile(folder);
+  const state = found === null ? 'gone' : readProcessState(found.pid, folder);
   const running = state === 'gone' ? null : found;
 
   return {

@@ -1,4 +1,5 @@
 /** Paths of a testnet folder. Callers pass the manifest's schema, since the whole one is slow to load. */
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ZodType } from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
@@ -11,6 +12,12 @@ export function manifestPath(dir: string): string {
 /** The data folder of one node of the testnet in `dir`. */
 export function nodeFolder(dir: string, name: string): string {
   return join(dir, 'nodes', name);
+}
+
+/** Lists the nodes' folders as they are now; none if the testnet was deleted. */
+export function listNodeFolders(dir: string): string[] {
+  const parent = join(dir, 'nodes');
+  return existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : [];
 }
 
 /** Throws MANIFEST_DAMAGED. */

@@ -156,7 +156,7 @@ async function readStoppedJournal(access: NodeAccess, name: string): Promise<Jou
   const folder = processFolder(resolve(dataDir, config.lab), name);
   const content = await createJournalReader(folder)();
   const pid = readRunningFile(folder)?.pid;
-  const cause = pid !== undefined && readProcessState(pid) === 'paused' ? 'stalled' : 'down';
+  const cause = pid !== undefined && readProcessState(pid, folder) === 'paused' ? 'stalled' : 'down';
 
   const fromMs = content.entries.findLast((entry) => 'atMs' in entry)?.atMs ?? 0;
   return { ...content, entries: [...content.entries, { event: 'disturbed', cause, fromMs, untilMs: null }] };
