@@ -1,7 +1,7 @@
 /** The services that run alongside the core on a member's node: agent, negotiation, meters and oracle. */
 
 import { genesisRoot } from '../../../chain/consensus/genesis.ts';
-import { isProven } from '../../../chain/core/light/proven-state.ts';
+import { ifStored, isProven } from '../../../chain/core/light/proven-state.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { calendarStepAt, openSteps, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
@@ -153,6 +153,9 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
     }
 
     if (account === null || household !== null) return household;
+
+    // A light node learns of its admission from a state that does not prove its account yet. The next one does.
+    if (ifStored(() => stateOf(options.core()).account(account)) === undefined) return null;
 
     household = openHousehold(options, {
       root,
