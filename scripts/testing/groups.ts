@@ -56,6 +56,7 @@ export const GROUPS: Record<string, TestGroup> = {
   },
   nodes: {
     files: e2e(
+      'full-disk',
       'repair',
       'many-homes',
       'apart',

@@ -3,8 +3,8 @@ import { isLackOfSpace } from '../../platform/files/no-space.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { NodeAccess } from './node-access.ts';
 
-/** Says which database waits for space; null if none does. */
-export function describeFullDisk({ store, core, metering }: NodeAccess): string | null {
+/** Says what lacks space; null if nothing does. */
+export function describeFullDisk({ store, core, metering, isDiskFull }: NodeAccess): string | null {
   const chain = store.waiting();
   if (chain !== null) return chain.message;
 
@@ -12,11 +12,14 @@ export function describeFullDisk({ store, core, metering }: NodeAccess): string 
   if (outbox?.code === 'STORE_NO_SPACE') return outbox.message;
 
   const readings = metering?.store.failure();
-  return readings && isLackOfSpace(readings) ? readings.message : null;
+  if (readings && isLackOfSpace(readings)) return readings.message;
+
+  // An idle node has no failed write to learn it from.
+  return isDiskFull?.() ? "the data folder's disk has no space left" : null;
 }
 
 /** Throws STORE_NO_SPACE while the node cannot store blocks. */
-export function requireDiskSpace({ store }: NodeAccess, consequence: string): void {
-  if (store.waiting() === null) return;
+export function requireDiskSpace({ store, isDiskFull }: NodeAccess, consequence: string): void {
+  if (store.waiting() === null && !isDiskFull?.()) return;
   throw rejected({ code: 'STORE_NO_SPACE', message: `this node's disk is full, so ${consequence}` });
 }

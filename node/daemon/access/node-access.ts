@@ -94,6 +94,8 @@ export interface NodeAccess {
   verify(options: { to: number }): Promise<ChainVerification>;
   /** Descriptions of the unmet readiness conditions; empty if ready. */
   unready(): string[];
+  /** Whether the data folder's disk has no free block; absent on a simulated node. */
+  isDiskFull?(): boolean;
   /** What becomes of the checkpoint of a node behind its peers' pruning; null: none is set. */
   rejoinNote?(): string | null;
   /** Null unless the node is catching up. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
+import { isDiskFull } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
@@ -103,6 +104,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     verify: isLight(node.assembly.config)
       ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
       : node.repair.verify,
+    isDiskFull: () => isDiskFull(folder.root),
     unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),

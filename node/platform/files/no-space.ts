@@ -1,4 +1,5 @@
 /** Recognises a full disk, whichever layer reports it. */
+import { statfsSync } from 'node:fs';
 import { WattmeshError } from '../util/errors.ts';
 
 const CODES: readonly unknown[] = ['STORE_NO_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'];
@@ -26,4 +27,16 @@ export function asNoSpaceError(error: unknown, remedy: string): unknown {
     remedy,
     cause: error,
   });
+}
+
+/** Whether a folder's disk has no block left for this user. Writes can still succeed, into a file's last block. */
+export function isDiskFull(dir: string): boolean {
+  try {
+    // Root may use the reserved blocks. Some virtual file systems report no size at all.
+    const { blocks, bfree, bavail } = statfsSync(dir);
+    return blocks > 0 && (process.getuid?.() === 0 ? bfree : bavail) === 0;
+  } catch {
+    // Where the system does not say, the next failed write does.
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 /** Reports unusable paths as errors for the user to fix, wherever they occur. */
 import { WattmeshError } from '../util/errors.ts';
+import { isLackOfSpace } from './no-space.ts';
 
 /** Readable reasons by system error code. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -23,15 +24,19 @@ const REMEDIES: Readonly<Record<string, string>> = {
   EBUSY: 'close it there, then try again',
 };
 
-/** Converts a known system error with a path to FILE_ACCESS; returns any other error unchanged. */
+/** Converts a known system error with a path, or a lack of space, to FILE_ACCESS; returns any other error unchanged. */
 export function asPathError(error: unknown): unknown {
   const { code, path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   const reason = code === undefined ? undefined : REASONS[code];
-  if (path === undefined || reason === undefined || error instanceof WattmeshError) return error;
+  if (reason === undefined || error instanceof WattmeshError) return error;
+
+  // A write to an open file names no path.
+  if (path === undefined && !isLackOfSpace(error)) return error;
+
   const verb = ['open', 'read', 'scandir', 'stat'].includes(syscall ?? '') ? 'opened' : 'written';
   return new WattmeshError({
     code: 'FILE_ACCESS',
-    message: `${path} cannot be ${verb}: ${reason}`,
+    message: `${path ?? 'a file'} cannot be ${verb}: ${reason}`,
     remedy: REMEDIES[code!] ?? 'name a place that this user may use',
     details: { path },
     cause: error,

@@ -39,6 +39,7 @@ it.each([
   [['sync'], true, { core: behind }],
   [['chain'], true, { chain: { safeMode: () => 'deep fork' } }],
   [['storage'], true, { damage: () => [{ repaired: false }] }],
+  [['disk'], false, { isDiskFull: () => true }],
   [['disk'], false, { store: { waiting: () => ({ code: 'DISK_FULL', message: 'full' }) } }],
 ])('node_health fails exactly the checks %j', async (names, isReady, changes) => {
   const { ready, checks } = await createNode(changes).call('node_health');
