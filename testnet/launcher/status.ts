@@ -17,6 +17,7 @@ import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, readState, runningNodes, type Testnet } from './state.ts';
 import { type Colors, noSummaryText } from './view.ts';
+import { isDiskFull } from '../../node/platform/files/no-space.ts';
 
 export interface NodeStatus {
   name: string;
@@ -51,6 +52,8 @@ export interface TestnetStatus {
   faults: string[];
   community: CommunityView | null;
 }
+
+const FULL_DISK = 'the disk is full; running nodes resume once there is space';
 
 function inspectMeters(dir: string): TestnetStatus['meters'] {
   const pid = runningMeters(dir)?.pid ?? null;
@@ -118,7 +121,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     guests: findGuests(linked),
     meters,
     groups: findGroups(linked),
-    faults: [...describeFaults(linked, readFaults(dir)), ...describeUnattended(dir, meters)],
+    faults: [...describeFaults(linked, readFaults(dir)), ...describeUnattended(dir, meters), ...(isDiskFull(dir) ? [FULL_DISK] : [])],
     community: view.community,
   };
 }

@@ -24,6 +24,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
+import { isLackOfSpace, NO_SPACE_REMEDY } from '../../../platform/files/no-space.ts';
 
 /** ok: no problem; note: works with limitations; bad: a node will not work. */
 export type State = 'ok' | 'note' | 'bad';
@@ -179,7 +180,14 @@ export function syncTimes(
 }
 
 export function checkDisk({ dataDir }: Place, times = syncTimes): Finding {
-  const p99 = nearestRankQuantile(times(existing(dataDir), SYNCS), 0.99);
+  let p99: number;
+  try {
+    p99 = nearestRankQuantile(times(existing(dataDir), SYNCS), 0.99);
+  } catch (error) {
+    if (!isLackOfSpace(error)) throw error;
+    return finding('disk', 'bad', 'the disk is full', NO_SPACE_REMEDY);
+  }
+
   return finding(
     'disk',
     p99 <= SLOW_SYNC_MS ? 'ok' : 'note',

@@ -58,6 +58,10 @@ describe('doctor', () => {
   it('checks disk, timer, memory and clock on both sides of their limits', async () => {
     const disk = (ms: number) => checkDisk(place(), () => [1, ms]).state;
     expect([disk(200), disk(200.1)]).toEqual(['ok', 'note']);
+    const fill = () => {
+      throw Object.assign(new Error('full'), { code: 'ENOSPC' });
+    };
+    expect(checkDisk(place(), fill).state).toBe('bad');
     const timer = async (ms: number) => (await checkTimer(async () => ms)).state;
     expect([await timer(100), await timer(100.1)]).toEqual(['ok', 'note']);
     const memory = (bytes: number) => checkMemory(bytes).state;
