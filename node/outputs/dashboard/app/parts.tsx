@@ -1,4 +1,5 @@
 /** Shared UI components. */
+
 import type { UseQueryResult } from '@tanstack/react-query';
 import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
 import { Link } from 'wouter';
@@ -6,6 +7,7 @@ import { findHome } from '../../../chain/protocol/home-names.ts';
 import { cents, communityFormats, euros, kilowattHours } from '../format.ts';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
+import { useEnding } from '../rpc/ended.ts';
 import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
 import { nameOf, useHomes } from './names.ts';
@@ -244,6 +246,7 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
   const { latest, onChange } = given;
   const text = messages.app;
   const [step, setStep] = useDraft(given.step);
+  const hasEnded = useEnding() !== undefined;
   const go = (next: number) => {
     setStep(next);
     onChange(next);
@@ -266,7 +269,7 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
       <button type="button" onClick={() => go(step + 1)} disabled={step >= latest} aria-label={text.next}>
         ▶
       </button>
-      <button type="button" onClick={() => onChange(null)} disabled={step === latest}>
+      <button type="button" onClick={() => onChange(hasEnded ? latest : null)} disabled={step === latest}>
         {text.latest}
       </button>
     </div>

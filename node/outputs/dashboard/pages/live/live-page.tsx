@@ -7,7 +7,7 @@ import { RangeHeading } from '../../app/range.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useEnding } from '../../rpc/ended.ts';
+import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { AllFigures } from './all-figures.tsx';
@@ -23,6 +23,7 @@ type Kpis = Result<'community_getKpis'>;
 
 export function LivePage() {
   const query = usePageQuery();
+  const opening = useOpeningStep();
   const info = useRpc('chain_getInfo', {});
   const kpis = useRpc('community_getKpis', {});
   return (
@@ -47,7 +48,7 @@ export function LivePage() {
           const latest = Math.max(0, delivering);
           // Default to the newest settled step, which has all its energy; the delivering step has only agreed trades.
           const settled = kpis.data && newestSettledStep(kpis.data);
-          const step = stepOf(query, latest) ?? settled ?? latest;
+          const step = stepOf(query, latest) ?? opening ?? settled ?? latest;
           return (
             <div className="grid">
               <Panel title={text.flows} wide>

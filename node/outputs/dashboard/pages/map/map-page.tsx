@@ -7,6 +7,7 @@ import { AccountLink, Await, Panel, StepChoice, Table } from '../../app/parts.ts
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { power } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useOpeningStep } from '../../rpc/ended.ts';
 import { type Member, useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTrades } from '../../rpc/trades.ts';
@@ -23,6 +24,7 @@ export default function MapPage() {
   const contract = useRpc('market_listTrades', { kind: 'P2P', limit: 1 });
   const fill = useRpc('market_listTrades', { kind: 'AUCTION', limit: 1 });
   const query = usePageQuery();
+  const opening = useOpeningStep();
   return (
     <>
       <h1>{text.title}</h1>
@@ -31,7 +33,7 @@ export default function MapPage() {
           const latest = Math.max(0, info.data?.step ?? 0);
           // Default to the newest step with trades between members: there is no surplus at night.
           const traded = [contract, fill].map(({ data }) => data?.items[0]?.step ?? 0);
-          const step = stepOf(query, latest) ?? Math.min(latest, Math.max(...traded));
+          const step = stepOf(query, latest) ?? opening ?? Math.min(latest, Math.max(...traded));
           return (
             <>
               <StepChoice

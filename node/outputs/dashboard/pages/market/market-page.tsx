@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import { AccountLink, Await, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
-import { useEnding } from '../../rpc/ended.ts';
+import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Contracts, Talks } from './contracts.tsx';
 import { MeritOrder } from './merit-order.tsx';
@@ -17,6 +17,7 @@ const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
 
 export default function MarketPage() {
   const query = usePageQuery();
+  const opening = useOpeningStep();
   const book = useRpc('market_getOrderBook', {});
   const ending = useEnding();
   const hasEnded = ending !== undefined;
@@ -27,7 +28,7 @@ export default function MarketPage() {
       <Await query={book}>
         {({ step: nextToClear }) => {
           const latest = run ? run.steps - 1 : nextToClear;
-          const step = stepOf(query, latest) ?? (run ? latest : Math.max(0, latest - 1));
+          const step = stepOf(query, latest) ?? opening ?? (run ? latest : Math.max(0, latest - 1));
           return (
             <>
               <StepChoice
