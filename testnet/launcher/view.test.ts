@@ -147,7 +147,7 @@ describe('the live view', () => {
 
   it('keeps the progress within its bar', () => {
     expect(progressBar(-1, 0)).toContain(`[${'-'.repeat(32)}]`);
-    expect(progressBar(2, 0)).toContain(`[${'#'.repeat(32)}]   100 %`.replace('   ', ' '));
+    expect(progressBar(2, 0)).toBe(`[${'#'.repeat(31)}-]  99 %  finishing`);
     expect(durationText(59_400)).toBe('0:59');
     expect(durationText(-5)).toBe('0:00');
   });

@@ -94,12 +94,17 @@ function communityLines(frame: ViewFrame, colors: Colors): string[] {
   ];
 }
 
+/** The last step may become final later than expected, and the checks follow it. */
+const limitProgress = (progress: number): number => Math.min(0.99, Math.max(0, progress));
+
+const formatTimeLeft = (ms: number): string => (ms < 500 ? 'finishing' : `${durationText(ms)} left`);
+
 /** `[#####-----] 42 %  3:10 left` */
 export function progressBar(progress: number, remainingMs: number): string {
-  const share = Math.min(1, Math.max(0, progress));
-  const done = Math.round(share * BAR_CELLS);
+  const share = limitProgress(progress);
+  const done = Math.floor(share * BAR_CELLS);
   const percent = `${Math.floor(100 * share)} %`.padStart(5);
-  return `[${'#'.repeat(done)}${'-'.repeat(BAR_CELLS - done)}] ${percent}  ${durationText(remainingMs)} left`;
+  return `[${'#'.repeat(done)}${'-'.repeat(BAR_CELLS - done)}] ${percent}  ${formatTimeLeft(remainingMs)}`;
 }
 
 /** The whole frame, one string per line. */
@@ -132,11 +137,11 @@ export function plainLine(frame: ViewFrame): string {
   const isTrading = community.step >= 0 && community.step < frame.steps;
   const isHealthy = nodes.every((node) => node.up !== null);
   return [
-    `${Math.floor(100 * Math.min(1, Math.max(0, frame.progress)))} %`.padStart(5),
+    `${Math.floor(100 * limitProgress(frame.progress))} %`.padStart(5),
     stepText(community, frame.steps),
     ...(isTrading ? [`${formatKwh(community.p2pWh + community.auctionWh)} traded`] : []),
     isHealthy ? `${community.finalHeight} final blocks` : count,
-    `${durationText(frame.remainingMs)} left`,
+    formatTimeLeft(frame.remainingMs),
   ].join('  ');
 }
 

@@ -151,6 +151,8 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
       singleProcess,
       wasLaunched: true,
     });
+    if (finished.ok) output.line('100 %  finished');
+
     keep = options.keep;
     return { summary, dir: testnet.dir };
   } finally {
