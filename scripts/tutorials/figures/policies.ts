@@ -1,7 +1,7 @@
 /** The placebos, the course day and the regulator's objectives in docs/market-figures.md. */
 import { fileURLToPath } from 'node:url';
 import { GENERAL_MEASURES, type Measure } from '../../../node/home/analytics/kpi/measures.ts';
-import { computeChange } from '../../../node/home/analytics/kpi/placebo.ts';
+import { computeChange, judgeEffect } from '../../../node/home/analytics/kpi/placebo.ts';
 import { mean, meanBy } from '../../../node/platform/util/statistics.ts';
 import { sumBy } from '../../../node/platform/util/sums.ts';
 import { NANO_PER_EUR, simulate, WH_PER_KWH } from './runs.ts';
@@ -88,6 +88,7 @@ const demoEffects = defineFigures<Record<'placebo' | 'p2p', Trial[]>>({
   measure: () => runTrials(DEMO, { placebo: POLICIES.placebo, p2p: POLICIES.p2p }),
   passages: {
     ...listPresetRows('demo'),
+    '# Wh per home on its 80 days': ({ placebo }) => [findRange(placebo, 'rush-hours') / 100],
     "raises the demo's trade by # % on average": ({ placebo }) => [mean(listTradeChanges(placebo))],
   },
 });
@@ -130,7 +131,47 @@ const turinEffects = defineFigures<Record<keyof typeof POLICIES, Trial[]>>({
   },
 });
 
-export const effects = { 'demo-effects': demoEffects, 'fifth-day': fifthDay, 'turin-effects': turinEffects };
+function describeRushHours(trials: Trial[]): number[] {
+  const verdicts = trials.map((trial) => judgeEffect({ policy: 'rush-hours', measure: 'rush-hours' }, trial));
+  const keys = ['rushHoursWh', 'gridImportWh', 'peakImportWh', 'savingNanoEur'] as const;
+
+  return [
+    ...['intended', 'adverse'].map((wanted) => verdicts.filter((verdict) => verdict === wanted).length),
+    ...keys.map((key) => computeChangePercent(trials, key)),
+    ...averageSides(trials, 'membersWorseOff'),
+    -Math.min(...trials.map(({ withPolicy }) => withPolicy.leastSavingNanoEur)) / NANO_PER_EUR,
+  ];
+}
+
+const RUSH_CELLS = '# | # | # % | # % | # % | # % | # and # | # |';
+
+const rushHours = defineFigures<Record<'demo' | 'turin' | 'placebo', Trial[]>>({
+  page,
+  command: 'npm run tutorials -- rush-hours',
+  async measure() {
+    const policy = { objective: 'rush-hours' };
+    return {
+      ...(await runTrials({ ...DEMO, seeds: listSeeds(6001, 10) }, { demo: policy })),
+      ...(await runTrials(
+        { ...TURIN, seeds: listSeeds(901, 2) },
+        { turin: policy, placebo: POLICIES.placebo },
+      )),
+    };
+  },
+  passages: {
+    [`40 days of \`demo\` | ${RUSH_CELLS}`]: ({ demo }) => describeRushHours(demo),
+    [`8 days of \`turin-100\` | ${RUSH_CELLS}`]: ({ turin }) => describeRushHours(turin),
+    'peak by # % in August': ({ turin }) => [computeChangePercent(selectDate(turin, AUGUST), 'peakImportWh')],
+    '# Wh on these days of': ({ placebo }) => [findRange(placebo, 'rush-hours') / 100],
+  },
+});
+
+export const effects = {
+  'rush-hours': rushHours,
+  'demo-effects': demoEffects,
+  'fifth-day': fifthDay,
+  'turin-effects': turinEffects,
+};
 
 export const contracts = defineFigures({
   page,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { MEASURES } from './measures.ts';
+import { GENERAL_MEASURES } from './measures.ts';
 import { findPlaceboThreshold, judgeEffect } from './placebo.ts';
 
 const BASE = {
@@ -9,6 +9,7 @@ const BASE = {
   sharedWh: 990,
   gridImportWh: 10,
   localShare: 0.5,
+  rushHoursWh: 5000,
   costNanoEur: 0,
 };
 const compare = (change) => ({ withoutPolicy: BASE, withPolicy: { ...BASE, ...change } });
@@ -23,6 +24,8 @@ it.each([
   ['cost', { costNanoEur: -3_900_000 }, 'unclear'],
   ['cost', { costNanoEur: -4_100_000 }, 'intended'],
   ['local-share', { localShare: 0.4 }, 'adverse'],
+  ['rush-hours', { rushHoursWh: 3800 }, 'unclear'],
+  ['rush-hours', { rushHoursWh: 3799 }, 'intended'],
   ['peak-import', {}, null],
 ])('judges %s with %j as %s', (measure, change, verdict) => {
   expect(judgeEffect({ policy: 'own', measure }, compare(change))).toBe(verdict);
@@ -44,10 +47,10 @@ it.each([
   ['turin-100', 100, 400],
 ])('covers the published placebos of %s, with the threshold for %i homes at %i', (preset, size, homes) => {
   const page = readFileSync(new URL('../../../../docs/market-figures.md', import.meta.url), 'utf8');
-  const readRow = (label) => page.split(`| ${label} |`)[1].split('|', MEASURES.length).map(Number);
+  const readRow = (label) => page.split(`| ${label} |`)[1].split('|', GENERAL_MEASURES.length).map(Number);
   const [largest, published] = [`\`${preset}\`, largest`, `Threshold for ${size} homes`].map(readRow);
 
-  for (const [i, measure] of MEASURES.entries()) {
+  for (const [i, measure] of GENERAL_MEASURES.entries()) {
     expect(100 * findPlaceboThreshold(measure, homes)).toBeCloseTo(published[i], 6);
     expect(published[i]).toBeGreaterThanOrEqual(largest[i]);
   }
