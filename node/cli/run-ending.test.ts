@@ -27,6 +27,8 @@ const RUN = {
     untilMs: Date.UTC(2025, 7, 16, 7),
     loadWh: 127_300,
     pvWh: 89_300,
+    gridExportWh: 7000,
+    netChargedWh: 3000,
   },
   figures: FLOWS,
   outcome: {
@@ -64,18 +66,18 @@ it('sums up a demo in 14 lines of 80 columns, even with unpaid rewards and no cl
 
   expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
   expect(text).toBe(`12 homes traded for 24 hours, from 15 August 2025, 09:00 (seed 91007).
-Energy     They used 127.3 kWh, and their panels made 89.3.
-           They got 26.6 kWh from each other, and 48.0 from the grid.
-Trades     34 negotiated (11.6 kWh) and 39 by auction (12.4 kWh).
-Money      Together they are 2.80 EUR better off than without a community.
+Energy     Their panels made 89.3 kWh, and the grid gave 48.0.
+           They used 127.3, exported 7.0 and stored 3.0. They shared 26.6.
+Trades     73 agreed on forecasts: 11.6 kWh negotiated and 12.4 by auction.
+Money      Counting stored energy, they are 2.80 EUR better off than alone.
            They paid 10.27 EUR. 2 homes lost, at most 0.07 EUR.
-Regulator  An estimate shows no clear effect on trade between homes.
+Regulator  No clear effect on trade: this tariff already rewards sharing.
            It paid 0.10 of 0.25 EUR due in rewards.
 Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.
 Checks     All 28 passed.
 Report     /run/report.html
 Explore    npx wattmesh testnet open
-Try seeds  npx wattmesh simulate objectives --preset demo
+Try next   npx wattmesh testnet run --policy rush-hours
 `);
 });
 
@@ -93,6 +95,7 @@ it.each([
     regulate(30_000, { hasColdStart: true }),
     false,
   ],
+  ['An estimate shows no clear effect on trade between homes.', regulate(20_100, { policy: 'mine' }), true],
   ['Its effect was not measured.', regulate(0, { effect: null }), false],
 ])('says "%s"', (sentence, regulator, advisesSeeds) => {
   const text = print({ regulator });
@@ -104,11 +107,31 @@ it.each([
 it.each([
   ['demo', {}, false],
   ['demo', { policy: 'maximise-p2p' }, true],
+  ['demo', { policy: 'rush-hours' }, false],
   ['turin-100', {}, true],
   ['polito-2025', {}, true],
 ])("for %s with %j, showing the regulator's table is %s", (preset, options, isShown) => {
   const outcome = { ...RUN.outcome, withUnusedEnergy: undefined };
   expect(print({ preset, outcome }, options).includes('objective: traded')).toBe(isShown);
+});
+
+it("blames only the demo's tariff", () => {
+  expect(print({ preset: 'turin-100' })).toMatch(/An estimate shows no clear effect.*Try seeds/s);
+});
+
+it.each([
+  [
+    'gave 48.0 and batteries 2.0. They used 127.3 and exported 12.0.',
+    { gridExportWh: 12_000, netChargedWh: -2000 },
+  ],
+  ['used 127.3, exported 7.0 and stored 3.0.', { loadWh: 127_340, gridExportWh: 7040, netChargedWh: 2920 }],
+  [
+    'stored 1.0. They shared 26.6. Inexact readings or expelled homes leave a gap of 2.0',
+    { netChargedWh: 1000 },
+  ],
+  ['They used 127.3 kWh, and their panels made 89.3.', { gridExportWh: undefined, netChargedWh: undefined }],
+])('states the energy as "%s"', (text, changes) => {
+  expect(print({ overview: { ...RUN.overview, ...changes } }).replace(/\s+/g, ' ')).toContain(text);
 });
 
 const OVERLOAD = { step: 3, kind: 'overload', element: 'line 1', value: 1.2 };

@@ -1,12 +1,12 @@
 /** Ends the output of a simulation or testnet: its summary, and what to open or run next. */
 
 import { homedir } from 'node:os';
-import { OBJECTIVES } from '../chain/market/regulator.ts';
 import { usesSeedLabels } from '../home/analytics/kpi/seed-labels.ts';
+import { BUILT_IN_POLICIES } from '../inputs/community/policy-choice.ts';
 import { pickOptions, type RunOptions, spellFlag } from '../inputs/community/run-option-lists.ts';
 import type { Summary } from '../outputs/reports/chain/summary.ts';
-import { closingLines, formatTopics, type MarketTopics } from '../outputs/reports/closing.ts';
-import { needsMoreSeeds } from '../outputs/reports/effect.ts';
+import { closingLines, formatTopics, type MarketTopics, type Topics } from '../outputs/reports/closing.ts';
+import { isOutweighedByTariff, needsMoreSeeds } from '../outputs/reports/effect.ts';
 import type { RunResult } from '../outputs/reports/run-sentences.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { printLine, printNote } from './output.ts';
@@ -30,6 +30,8 @@ interface Ending {
 }
 
 const COURSE_PRESET = 'turin-100';
+/** The README's first command names it, and gets the short summary. */
+const FIRST_RUN_POLICY = 'rush-hours';
 
 /** Options that change the effect, but that no comparison takes. */
 const NOT_COMPARED = ['prices', 'variant', 'controller', 'strategy', 'miners', 'agents'] as const;
@@ -60,7 +62,7 @@ export function suggestComparison(run: Finished, options: ChosenOptions | null):
   // The comparisons have defaults of their own.
   const given = isSet('community') || isSet('config') ? options : { ...options, preset: run.preset };
 
-  if (OBJECTIVES.includes(policy) && !ONLY_IN_COMPARE.some(isSet)) {
+  if (BUILT_IN_POLICIES.includes(policy) && !ONLY_IN_COMPARE.some(isSet)) {
     return formatCommand('simulate objectives', {
       ...pickOptions(given, 'simulate objectives'),
       steps: isSet('config') ? run.steps : options.steps,
@@ -80,9 +82,20 @@ export function suggestComparison(run: Finished, options: ChosenOptions | null):
   });
 }
 
+function suggestNextRun(run: Finished, options: ChosenOptions | null): Topics {
+  const { regulator, preset } = run;
+  if (regulator === undefined || !needsMoreSeeds(regulator)) return {};
+
+  // More seeds would show no gain either.
+  if (isOutweighedByTariff(regulator, preset))
+    return { 'Try next': [formatCommand('testnet run', { policy: FIRST_RUN_POLICY })] };
+  return { 'Try seeds': [suggestComparison(run, options)] };
+}
+
 /** Whether the user chose the regulator, or runs the course assignment, which is about it. */
 function isAboutRegulator({ preset, customPolicy }: Finished, options: ChosenOptions | null): boolean {
-  const isChosen = (options?.policy ?? options?.baseline ?? customPolicy) !== undefined;
+  const policy = options?.policy === FIRST_RUN_POLICY ? undefined : options?.policy;
+  const isChosen = (policy ?? options?.baseline ?? customPolicy) !== undefined;
   return isChosen || preset === COURSE_PRESET || usesSeedLabels(preset);
 }
 
@@ -97,7 +110,7 @@ export function printEnding(run: Finished, ending: Ending): void {
   const next = {
     Report: report === null ? [] : [shortenPath(report)],
     Explore: explore === undefined ? [] : [explore],
-    'Try seeds': run.regulator && needsMoreSeeds(run.regulator) ? [suggestComparison(run, options)] : [],
+    ...suggestNextRun(run, options),
   };
 
   const hasRegulatorTable = isAboutRegulator(run, options);

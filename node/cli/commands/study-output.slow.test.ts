@@ -141,28 +141,29 @@ it('simulate objectives prints energy in kWh and money in EUR', async () => {
     sharedWh: 1000,
     gridImportWh: 2000,
     communityCostNanoEur: 3e9,
-    leviesNanoEur: 4e6,
-    rewardsNanoEur: 5e6,
+    leviesNanoEur: 4e7,
+    rewardsNanoEur: 5e7,
     participationShare: 0.6,
   };
   const none = Object.fromEntries(Object.entries(means).map(([key, mean]) => [key, { mean }]));
   const row = {
-    objective: 'p2p',
-    kpi: 'sharedWh',
+    objective: 'maximise-p2p',
     intended: 'higher',
     none: 1000,
-    mean: 1500,
-    moved: true,
-    difference: { mean: 500, ci95Low: 400, ci95High: 600 },
+    verdict: 'adverse',
+    difference: { mean: -500, ci95Low: -600, ci95High: -400 },
     figures: { ...none, sharedWh: { mean: 1500 } },
   };
   vi.spyOn(objectives, 'compareObjectives').mockResolvedValue({ seeds: [], none, rows: [row] });
 
   const { lines } = await runTyped('simulate objectives');
 
-  expect(lines[2]).toBe('p2p shared higher 1.00 kWh 1.50 kWh 0.50 kWh 0.40 kWh to 0.60 kWh yes');
-  expect(lines.slice(4)).toEqual(
-    ['none 1.00', 'p2p 1.50'].map((start) => `${start} kWh 2.00 kWh 3.000 EUR 0.004 EUR 0.005 EUR 60.0 %`),
+  expect(lines.slice(3, 5)).toEqual([
+    'maximise-p2p (aims higher): wrong direction',
+    'trade between homes (kWh) 1.00 -0.50 -0.60 to -0.40',
+  ]);
+  expect(lines.slice(-2)).toEqual(
+    ['none 1.00', 'maximise-p2p 1.50'].map((start) => `${start} 2.00 3.00 0.04 0.05 60.00`),
   );
 });
 

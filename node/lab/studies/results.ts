@@ -59,13 +59,23 @@ function listPayments(payments: Payments) {
   return Object.fromEntries(entries) as Record<keyof Payments, string>;
 }
 
-function buildOverview({ genesis, steps }: ResultOptions, kpis: KpiTable, isLoadKnown: boolean): RunOverview {
+function buildOverview(
+  { genesis, steps }: ResultOptions,
+  kpis: KpiTable,
+  {
+    isLoadKnown,
+    netChargedWh,
+    gridExportWh,
+  }: { isLoadKnown: boolean; netChargedWh: number; gridExportWh: number },
+): RunOverview {
   const read = (key: 'loadWh' | 'pvWh') => (isLoadKnown && kpis[key] !== null ? Number(kpis[key]) : null);
   return {
     fromMs: calendarMs(genesis, 0),
     untilMs: calendarMs(genesis, steps),
     loadWh: read('loadWh'),
     pvWh: read('pvWh'),
+    netChargedWh: read('loadWh') === null ? null : netChargedWh,
+    gridExportWh,
   };
 }
 
@@ -79,6 +89,7 @@ export async function createResultTally(options: ResultOptions) {
   const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
   const reporter = await createSavingsReporter(options);
   let unpaidRewardsNanoEur = 0n;
+  let netChargedWh = 0;
   let simulatedExpelledWh = 0;
 
   return {
@@ -87,6 +98,7 @@ export async function createResultTally(options: ResultOptions) {
     add(settled: SettledStep): CommunityStep {
       const step = market.add(settled);
       metered.add(settled, step);
+      netChargedWh += sumBy(step.members, (line) => line.chargedWh - line.dischargedWh);
       simulatedExpelledWh += sumExpelled(settled).importWh;
       addPayments(payments, settled, netPaid);
       unpaidRewardsNanoEur += sumUnpaidRewards(settled);
@@ -116,9 +128,10 @@ export async function createResultTally(options: ResultOptions) {
         ...listPayments(payments),
       };
 
+      const gridExportWh = sumBy(market.totals.exchangeWh, (wh) => Math.max(0, -wh));
       const grid = outcome ? feeder?.finish() : undefined;
       const summary = {
-        overview: buildOverview(options, kpis, savings.total.isLoadKnown),
+        overview: buildOverview(options, kpis, { ...savings.total, netChargedWh, gridExportWh }),
         figures,
         outcome,
         regulator: regulatorReportOf({

@@ -83,12 +83,14 @@ export function closingLines(
     Money: describeMoney(result),
     'Plug-in': [...describeController(result.controller), ...describeStrategy(result.strategy)],
     Feeder: feeder ? summariseFeeder(feeder) : [],
-    Regulator: regulator && !hasRegulatorTable ? summariseRegulator(regulator) : [],
+    Regulator: regulator && !hasRegulatorTable ? summariseRegulator(regulator, result.preset) : [],
     Chain: market.Chain,
     Checks: market.Checks,
     'Left out': describeOmissions(result),
   };
-  const section = hasRegulatorTable ? regulatorLines(regulator, { isBrief: true }) : [];
+  const section = hasRegulatorTable
+    ? regulatorLines(regulator, { isBrief: true, preset: result.preset })
+    : [];
 
   return [
     introduceRun(result),

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import {
-  describeCeiling,
   describeVerdict,
   type EffectSource,
   explainEffect,
@@ -34,14 +33,13 @@ const between = (withoutPolicy: ReturnType<typeof flows>, withPolicy: ReturnType
   effect: { withoutPolicy, withPolicy },
 });
 
-it('shows grid import, local share, cost, losers and the ceiling', () => {
+it('shows grid import, local share, cost and losers', () => {
   expect(tabulateEffect(STUDY)!.rows.map((row) => row.slice(1))).toEqual([
     ['100.0 kWh', '40.0 kWh', '-60.0 %'],
     ['50.0 %', '73.3 %', '+23.3 points'],
     ['5.00', '6.50', '+1.50'],
     ['1', '4', '+3'],
   ]);
-  expect(describeCeiling(STUDY)).toEqual([expect.stringMatching(/^Ceiling: .* 20\.0 kWh/)]);
 });
 
 it.each([
@@ -76,10 +74,6 @@ it('states neither the losers nor the expulsions of an estimate as facts of the 
 
   expect(tabulateEffect(run)!.rows.join()).not.toContain('worse off');
   expect(explainEffect(run)).toEqual([expect.stringMatching(/^The estimate makes sanctions of its own/)]);
-});
-
-it('omits a ceiling of zero', () => {
-  expect(describeCeiling({ ...STUDY, effect: { ...STUDY.effect, leastGridImportWh: 20 } })).toEqual([]);
 });
 
 it('gives no percentage of an import near zero', () => {

@@ -18,7 +18,7 @@ export interface PolicyEffect {
   baseline?: 'full';
   withPolicy: CommunityFlows;
   withoutPolicy: CommunityFlows;
-  /** The ceiling of any effect: the least grid import that the community's stores allow. Absent if not computed. */
+  /** A loose lower bound on any policy's grid import: it may fill the stores during the warm-up. Absent if not computed. */
   leastGridImportWh?: number;
 }
 
@@ -51,7 +51,7 @@ const LEAST_BASE = { wh: 1000, share: 0.02 };
 
 const kwh = (wh: number): string => `${kwhText(wh, { decimals: 1 })} kWh`;
 
-function signed(value: number, decimals: number): string {
+export function signed(value: number, decimals: number): string {
   const text = Math.abs(value).toFixed(decimals);
   return Number(text) === 0 ? text : `${value < 0 ? '-' : '+'}${text}`;
 }
@@ -189,7 +189,7 @@ export function findOwnChange(source: EffectSource): OwnChange | null {
   };
 }
 
-const PLAIN_NAMES: Readonly<Record<Measure, string>> = {
+export const PLAIN_NAMES: Readonly<Record<Measure, string>> = {
   'grid-import': 'grid import',
   'local-share': 'the local share',
   'traded-energy': 'trade between homes',
@@ -199,9 +199,19 @@ const PLAIN_NAMES: Readonly<Record<Measure, string>> = {
   'rush-hours': 'grid use in rush hours',
 };
 
+const missesRushHours = ({ measure, effect }: EffectSource): boolean =>
+  measure === 'rush-hours' && effect?.withPolicy.rushHours === 0;
+
+/** Whether `maximise-p2p` shows nothing on the demo, whose tariff pays far more for a shared kWh than a reward may. */
+export function isOutweighedByTariff(source: EffectSource, preset: string | undefined): boolean {
+  if (preset !== 'demo' || source.policy !== 'maximise-p2p' || source.hasColdStart) return false;
+  return findOwnChange(source)?.verdict === 'unclear';
+}
+
 /** One sentence on whether the policy met its objective; none without a policy. */
-export function describeVerdict(source: EffectSource): string[] {
+export function describeVerdict(source: EffectSource, preset?: string): string[] {
   if (source.failure) return describeFailure(source);
+  if (missesRushHours(source)) return ['No effect to measure: the run covers no rush hour.'];
   if (findContradiction(source) !== null) return ['No clear effect: the estimate does not match this run.'];
 
   const own = findOwnChange(source);
@@ -209,6 +219,9 @@ export function describeVerdict(source: EffectSource): string[] {
 
   if (source.hasColdStart)
     return [`No clear effect: without a warm-up, run for at least ${MIN_DAYS_WITHOUT_WARM_UP} days.`];
+
+  if (isOutweighedByTariff(source, preset))
+    return ['No clear effect on trade: this tariff already rewards sharing.'];
 
   const { measure, change, verdict } = own;
   if (verdict === 'unclear') {
@@ -224,8 +237,8 @@ export function describeVerdict(source: EffectSource): string[] {
 
 /** Whether the effect was measured, but this one run does not show that the policy works. */
 export function needsMoreSeeds(source: EffectSource): boolean {
-  // A cold start distorts every seed.
-  if (source.hasColdStart) return false;
+  // Both hold for every seed.
+  if (source.hasColdStart || missesRushHours(source)) return false;
 
   return source.effect !== null && !source.failure && findOwnChange(source)?.verdict !== 'intended';
 }
@@ -300,16 +313,4 @@ export function explainEffect(source: EffectSource): string[] {
   return contradiction === null
     ? [...explainExpulsions(source, effect), ...explainSurplus(effect.withoutPolicy)]
     : [`No effect is stated: ${contradiction}. Measure it with simulate run --baseline full.`];
-}
-
-/** States the least grid import that any policy could reach, where it is known. */
-export function describeCeiling(source: EffectSource): string[] {
-  const { effect, metered } = source;
-  if (effect?.leastGridImportWh === undefined || hasAlwaysFailed(source)) return [];
-
-  // A ceiling of zero usually rests on energy stored before the run, and says nothing about a policy.
-  const { leastGridImportWh: leastWh, withPolicy } = effect;
-  if (kwh(leastWh) === kwh(0) || leastWh > (metered ?? withPolicy).gridImportWh) return [];
-
-  return [`Ceiling: with perfect foresight, the community's stores allow a grid import of ${kwh(leastWh)}.`];
 }

@@ -53,6 +53,10 @@ export interface RunOverview {
   /** Null unless it is known for every home, like the next field. */
   loadWh: number | null;
   pvWh: number | null;
+  /** What batteries took less what they gave, so with their losses. Earlier releases lack this and the next field. */
+  netChargedWh?: number | null;
+  /** The community's net export, over the steps in which it exports. */
+  gridExportWh?: number;
 }
 
 /** A member's saving, and the value of the energy that its stores gained beyond stand-alone. */

@@ -10,7 +10,6 @@ import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import {
-  describeCeiling,
   describeVerdict,
   type EffectSource,
   explainEffect,
@@ -173,10 +172,10 @@ function describeUnpaidRewards({ payments, rewardsDueNanoEur, currency }: Regula
 }
 
 /** The policy's verdict, its unpaid rewards and its sanctions. */
-export function summariseRegulator(report: RegulatorReport): string[] {
+export function summariseRegulator(report: RegulatorReport, preset?: string): string[] {
   const { sanctions } = report;
   return [
-    ...describeVerdict(report),
+    ...describeVerdict(report, preset),
     ...describeUnpaidRewards(report),
     ...(sanctions ? describeSanctions(sanctions.items, sanctions.steps) : []),
   ];
@@ -187,26 +186,29 @@ export function explainRegulator(report: RegulatorReport): string[] {
   return [...explainEffect(report), ...explainSuspensions(report)];
 }
 
-/** The ceiling and the fund's payments. Empty if there was no policy and the fund moved no money. */
+/** The fund's payments. Empty if there was no policy and the fund moved no money. */
 export function detailRegulator(report: RegulatorReport): string[] {
   const { policy, currency, payments } = report;
   if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return [];
 
   const amount = (key: FundPayment) => smallAmountText(payments[key]);
   const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
-  return [...describeCeiling(report), paid, ...explainPayers(report)];
+  return [paid, ...explainPayers(report)];
 }
 
 const INDENT = '  ';
 
 /** The regulator's section, with the table of its effect; empty if there is nothing to say. */
-export function regulatorLines(report: RegulatorReport | undefined, { isBrief = false } = {}): string[] {
+export function regulatorLines(
+  report: RegulatorReport | undefined,
+  { isBrief = false, preset }: { isBrief?: boolean; preset?: string } = {},
+): string[] {
   if (report === undefined) return [];
 
   const table = tabulateEffect(report);
   const alignRight = (title: string, i: number) => (i === 0 ? title : `>${title}`);
   const lines = [
-    ...summariseRegulator(report),
+    ...summariseRegulator(report, preset),
     ...(table ? tableLines(table.columns.map(alignRight), table.rows, terminalWidth() - INDENT.length) : []),
     ...explainRegulator(report),
     ...(isBrief ? [] : detailRegulator(report)),

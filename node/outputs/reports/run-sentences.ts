@@ -65,26 +65,62 @@ export function introduceRun({ outcome, overview, seed }: RunResult): string {
   return `${countText(outcome.members, 'home')} traded for ${formatDuration(untilMs - fromMs)}, from ${date}, ${time} (seed ${seed}).`;
 }
 
+/** Rounds as `formatKwh` does. */
+const roundWh = (wh: number): number => Math.round(1000 * Number(formatKwh(wh)));
+
+/** The first sentence has the sources and the second the uses, which add up to the same. */
+function describeBalance(
+  flows: Record<`${'pv' | 'import' | 'load' | 'export' | 'netCharged' | 'shared'}Wh`, number>,
+): string[] {
+  const { pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh } = flows;
+
+  // The batteries' figure absorbs the rounding of the others, but never a real gap.
+  const gapWh = roundWh(pvWh + importWh - loadWh - exportWh - netChargedWh);
+  const restWh = roundWh(pvWh) + roundWh(importWh) - roundWh(loadWh) - roundWh(exportWh) - gapWh;
+  const storedWh = netChargedWh === 0 ? 0 : restWh;
+
+  const [made, gave] = [`Their panels made ${formatKwh(pvWh)} kWh`, `the grid gave ${formatKwh(importWh)}`];
+  const [used, exported] = [`They used ${formatKwh(loadWh)}`, `exported ${formatKwh(exportWh)}`];
+  const uses =
+    storedWh > 0 ? `${used}, ${exported} and stored ${formatKwh(storedWh)}` : `${used} and ${exported}`;
+  const gap = `Inexact readings or expelled homes leave a gap of ${formatKwh(Math.abs(gapWh))} kWh.`;
+
+  return [
+    storedWh < 0 ? `${made}, ${gave} and batteries ${formatKwh(-storedWh)}.` : `${made}, and ${gave}.`,
+    `${uses}. They shared ${formatKwh(sharedWh)}.`,
+    ...(gapWh === 0 ? [] : [gap]),
+  ];
+}
+
 export function describeEnergy({ overview, figures }: RunResult): string[] {
   if (!overview || !figures) return [];
 
-  const { loadWh, pvWh } = overview;
-  const sources = `They got ${formatKwh(figures.sharedWh!)} kWh from each other, and ${formatKwh(figures.gridImportWh!)} from the grid.`;
-  if (loadWh === null || pvWh === null) return [sources];
-  return [`They used ${formatKwh(loadWh)} kWh, and their panels made ${formatKwh(pvWh)}.`, sources];
+  const { loadWh, pvWh, netChargedWh, gridExportWh: exportWh } = overview;
+  const [sharedWh, importWh] = [figures.sharedWh!, figures.gridImportWh!];
+  const metered = [
+    `They got ${formatKwh(sharedWh)} kWh from each other, and ${formatKwh(importWh)} from the grid.`,
+    ...(exportWh === undefined ? [] : [`They exported ${formatKwh(exportWh)}.`]),
+  ];
+  if (loadWh === null || pvWh === null) return metered;
+
+  // The summary of an earlier release cannot be balanced.
+  if (netChargedWh == null || exportWh === undefined)
+    return [`They used ${formatKwh(loadWh)} kWh, and their panels made ${formatKwh(pvWh)}.`, ...metered];
+  return describeBalance({ pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh });
 }
 
 type Traded = Pick<TierSummary, 'trades' | 'energyWh'>;
 
 /** The trades between homes. The Prosumers project's rules have only one kind. */
 export function describeTrades(preset: string, { P2P, AUCTION }: { P2P?: Traded; AUCTION: Traded }): string {
-  const describe = (tier: Traded | undefined, how: string) =>
-    tier?.trades
-      ? [`${tier.trades} ${usesSeedLabels(preset) ? 'between homes' : how} (${formatKwh(tier.energyWh)} kWh)`]
-      : [];
+  const trades = (P2P?.trades ?? 0) + AUCTION.trades;
+  if (trades === 0) return 'None between homes.';
 
-  const parts = [...describe(P2P, 'negotiated'), ...describe(AUCTION, 'by auction')];
-  return `${parts.join(' and ') || 'None between homes'}.`;
+  const agreed = `${trades} agreed on forecasts`;
+  const total = `${formatKwh((P2P?.energyWh ?? 0) + AUCTION.energyWh)} kWh`;
+  if (usesSeedLabels(preset)) return `${agreed}: ${total} between homes.`;
+  if (!P2P?.trades) return `${agreed}: ${total} by auction.`;
+  return `${agreed}: ${formatKwh(P2P.energyWh)} kWh negotiated and ${formatKwh(AUCTION.energyWh)} by auction.`;
 }
 
 /** An amount without its sign. */
@@ -108,14 +144,15 @@ export function describeMoney(result: RunResult): string[] {
 
   const { savingsNanoEur, costNanoEur, incentiveNanoEur = '0', basis } = countStores(outcome);
   const direction = savingsNanoEur.startsWith('-') ? 'worse' : 'better';
-  const baseline = basis === 'metered' ? 'at grid prices' : 'without a community';
+  const baseline = basis === 'metered' ? 'at grid prices' : 'alone';
+  const opening = outcome.withUnusedEnergy ? 'Counting stored energy,' : 'Together';
 
   const bills = `${costNanoEur.startsWith('-') ? 'earned' : 'paid'} ${formatSize(costNanoEur, outcome)}`;
   const incentive =
     incentiveNanoEur === '0' ? '' : `, and got an incentive of ${formatSize(incentiveNanoEur, outcome)}`;
 
   return [
-    `Together they are ${formatSize(savingsNanoEur, outcome)} ${direction} off than ${baseline}.`,
+    `${opening} they are ${formatSize(savingsNanoEur, outcome)} ${direction} off than ${baseline}.`,
     `They ${bills}${incentive}. ${describeLosses(outcome)}`,
     ...explainSeedLosses(result),
   ];

@@ -1,9 +1,10 @@
 /** Implements `simulate compare`; loaded on demand. */
 
 import { setFlagsFromString } from 'node:v8';
-import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { currencyOf } from '../../../chain/protocol/locale.ts';
 import { COLD_START_WARNING } from '../../../home/analytics/kpi/placebo.ts';
 import { drawComparison } from '../../../lab/studies/compare/charts.ts';
+import { describeDifference, pairPolicies } from '../../../lab/studies/compare/policies.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
 import {
   type CompareChoice,
@@ -15,6 +16,8 @@ import {
   compareCsv,
   compareDocument,
   compareMarkdown,
+  labelScheme,
+  REUSED_FLOWS_NOTE,
   summaryText,
 } from '../../../lab/studies/compare/table.ts';
 import { planThreads } from '../../../lab/studies/compare/threads.ts';
@@ -22,8 +25,10 @@ import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
 import { drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
+import { findComparisonWidth, formatPairedBlocks } from '../../../outputs/reports/paired.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
+import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
@@ -42,8 +47,8 @@ function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
   return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
 }
 
-async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
-  const input = await loadStudyInput(args, PRINTED);
+async function choiceOf(args: CompareArguments, warn: (text: string) => void): Promise<CompareChoice> {
+  const input = await loadStudyInput(args, { ...PRINTED, warn });
   const rules = [...new Set(args.rules)].map(ruleOf);
   const policies = [...new Set(args.policies)];
   if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
@@ -63,26 +68,52 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
 }
 
 const SHOWN = [
-  ['savingsWithStoresNanoEur', '>savings'],
-  ['gridImportWh', '>grid import kWh'],
-  ['membersWorseOffWithStores', '>worse off'],
+  ['savingsWithStoresNanoEur', '>saving'],
+  ['gridImportWh', '>grid import (kWh)'],
+  ['membersWorseOffWithStores', '>homes that lost'],
+] as const;
+
+/** What tells clearing rules apart. */
+const SHOWN_FOR_RULES = [
   ['meteredLocalShare', '>local share'],
   ['welfareEfficiencyShare', '>welfare'],
   ['tradesGoodForBothShare', '>good trades'],
 ] as const;
 
-function tableOf({ schemes, currency = DEFAULT_LOCALE.currency }: CompareDocument): string[] {
-  const rows = schemes.map(({ name, measures }) => [
-    name,
-    ...SHOWN.map(([key]) => {
-      const { summary, unit } = measures.find((measure) => measure.key === key)!;
+function formatSchemes(document: CompareDocument, columns: typeof SHOWN | typeof SHOWN_FOR_RULES): string[] {
+  const titles = columns.map(([key, title]) =>
+    key.endsWith('NanoEur') ? `${title} (${currencyOf(document)})` : title,
+  );
+  const rows = document.schemes.map((scheme) => [
+    labelScheme(scheme),
+    ...columns.map(([key]) => {
+      const { summary, unit } = scheme.measures.find((measure) => measure.key === key)!;
       return summaryText(summary, unit);
     }),
   ]);
-  return tableLines(
-    ['scheme', ...SHOWN.map(([key, title]) => (key.endsWith('NanoEur') ? `${title} ${currency}` : title))],
-    rows,
-  );
+  return tableLines(['scheme', ...titles], rows, findComparisonWidth());
+}
+
+function formatResults(document: CompareDocument): string[] {
+  const { preset, members, schemes, policyDifferences = [] } = document;
+  const wrap = (text: string) => wrapText(text, findComparisonWidth());
+  const heading = wrap(`Comparison ${preset}: ${members} homes, ${periodText(document)}`);
+  const legend = 'Means over the seeds, with 95 % intervals. Savings count stored energy.';
+
+  if (policyDifferences.length === 0) {
+    const tables = [...formatSchemes(document, SHOWN), '', ...formatSchemes(document, SHOWN_FOR_RULES)];
+    return [...heading, ...tables, ...wrap(REUSED_FLOWS_NOTE), legend];
+  }
+
+  // Baselines have no policy, so they appear only in the files.
+  return [
+    ...heading,
+    ...formatPairedBlocks(policyDifferences.map(describeDifference), currencyOf(document)),
+    'Changes are paired by seed. Each policy is judged by its first row.',
+    '',
+    ...formatSchemes({ ...document, schemes: schemes.filter(({ kind }) => kind === 'rule') }, SHOWN),
+    legend,
+  ];
 }
 
 /** One seed per scheme: the first with errors, or else the first with unpaid rewards. */
@@ -99,7 +130,11 @@ function schemeWarnings(reports: readonly SchemePolicyReport[]): string[] {
 
 /** Throws USAGE, PRESET_UNKNOWN, CONFIG_*, RULE_FILE, RULE_INVARIANT, RULE_FAILED, OUT_FOLDER. */
 export async function compare(args: CompareArguments): Promise<void> {
-  const choice = await choiceOf(args);
+  const inputWarnings: string[] = [];
+  const choice = await choiceOf(args, (text) => {
+    inputWarnings.push(text);
+    PRINTED.warn(text);
+  });
   const folder = makeOutFolder(args.out);
   await installHasher();
   setFlagsFromString(LESS_INLINING);
@@ -117,8 +152,16 @@ export async function compare(args: CompareArguments): Promise<void> {
       planThreads(choice.seeds.length),
     ),
   );
+
+  const warnings = [
+    ...schemeWarnings(customPolicies),
+    ...(comparison.hasColdStart ? [COLD_START_WARNING] : []),
+  ];
+  const measured = compareDocument(choice, comparison);
   const document = {
-    ...compareDocument(choice, comparison),
+    ...measured,
+    policyDifferences: pairPolicies(choice, comparison, currencyOf(measured)),
+    warnings: [...inputWarnings, ...warnings],
     ...(customPolicies.length > 0 && { customPolicies }),
   };
   const charts = [...drawComparison(document), ...drawNotebookCharts(comparison.figures)];
@@ -129,18 +172,15 @@ export async function compare(args: CompareArguments): Promise<void> {
     'figures.json': jsonText(comparison.figures),
     ...Object.fromEntries(charts.map(({ name, svg }) => [`figures/${name}.svg`, svg])),
   });
+
   const print = args.json ? printNote : printLine;
   for (const line of [
-    `Comparison ${document.preset}: ${document.members} members, ${periodText(document)}`,
-    ...tableOf(document),
-    'Savings and members worse off count the energy in stores at both ends of the run.',
-    `For a policy's effect, see "Difference from ${document.reference}" in compare.md, which pairs the seeds.`,
+    ...formatResults(document),
     ...paths.slice(0, 4),
     `${charts.length} figures in ${folder}/figures`,
   ]) {
     print(line);
   }
-  for (const warning of schemeWarnings(customPolicies)) printNote(`warning: ${warning}`);
-  if (comparison.hasColdStart) printNote(`warning: ${COLD_START_WARNING}`);
+  for (const warning of warnings) printNote(`warning: ${warning}`);
   if (args.json) printJson(document);
 }

@@ -47,7 +47,7 @@ export function withCompareOptions(y: Argv) {
     .option('json', { type: 'boolean', default: false, describe: 'Also print compare.json' })
     .example('$0 simulate compare --seeds 30 --out ./compared', 'Compare four rules and seven baselines')
     .example(
-      '$0 simulate compare --rules kda --policies none,maximise-p2p --out ./compared',
+      '$0 simulate compare --rules kda --policies none,rush-hours --out ./compared',
       'Measure the effect of a policy',
     )
     .example('$0 simulate compare --rule ./my-rule.mjs --out ./compared', 'Compare a custom rule');

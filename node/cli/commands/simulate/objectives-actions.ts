@@ -1,8 +1,10 @@
 /** Implements `simulate objectives`; loaded on demand. */
 
+import { OBJECTIVE_MEASURES } from '../../../home/analytics/kpi/measures.ts';
 import { COLD_START_WARNING } from '../../../home/analytics/kpi/placebo.ts';
 import { readConfig } from '../../../inputs/community/configured.ts';
 import { compareObjectives, type ObjectivesDocument } from '../../../lab/studies/objectives/compare.ts';
+import { findComparisonWidth, formatPairedBlocks, VERDICT_TEXTS } from '../../../outputs/reports/paired.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
@@ -37,48 +39,32 @@ export async function objectivesDocument(
   );
 }
 
-const isMoney = (kpi: string): boolean => kpi.endsWith('NanoEur');
-
-function figureText(kpi: string, value: number | null): string {
-  if (value === null) return '-';
-  if (kpi.endsWith('Wh')) return `${(value / 1000).toFixed(2)} kWh`;
-  return isMoney(kpi) ? `${(value / 1e9).toFixed(3)} EUR` : value.toFixed(4);
+function formatEffects({ rows }: ObjectivesDocument): string[] {
+  const blocks = rows.map(({ objective, intended, verdict, none, difference }) => ({
+    title: `${objective} (aims ${intended}): ${VERDICT_TEXTS[verdict]}`,
+    rows: [{ figure: OBJECTIVE_MEASURES[objective]!, before: none, difference }],
+  }));
+  return formatPairedBlocks(blocks, 'EUR');
 }
 
-function tableOf({ rows }: ObjectivesDocument): string[] {
+const SIDE_EFFECTS = [
+  { key: 'sharedWh', title: 'shared (kWh)', divisor: 1000 },
+  { key: 'gridImportWh', title: 'import (kWh)', divisor: 1000 },
+  { key: 'communityCostNanoEur', title: 'cost (EUR)', divisor: 1e9 },
+  { key: 'leviesNanoEur', title: 'levies (EUR)', divisor: 1e9 },
+  { key: 'rewardsNanoEur', title: 'rewards (EUR)', divisor: 1e9 },
+  { key: 'participationShare', title: 'bill no higher (%)', divisor: 0.01 },
+] as const;
+
+/** Each policy's side effects on the other figures, averaged over the seeds. */
+function formatSideEffects({ rows, none }: ObjectivesDocument): string[] {
   return tableLines(
-    ['OBJECTIVE', 'ITS KPI', '>NO POLICY', '>WITH IT', '>DIFFERENCE', '>95 % INTERVAL', 'AS INTENDED'],
-    rows.map(({ objective, kpi, intended, none, mean, difference, moved }) => [
+    ['policy', ...SIDE_EFFECTS.map(({ title }) => `>${title}`)],
+    [{ objective: 'none', figures: none }, ...rows].map(({ objective, figures }) => [
       objective,
-      `${kpi.replace(/NanoEur$|Wh$/, '')} ${intended}`,
-      figureText(kpi, none),
-      figureText(kpi, mean),
-      figureText(kpi, difference.mean),
-      `${figureText(kpi, difference.ci95Low)} to ${figureText(kpi, difference.ci95High)}`,
-      moved ? 'yes' : 'not shown',
+      ...SIDE_EFFECTS.map(({ key, divisor }) => (figures[key].mean! / divisor).toFixed(2)),
     ]),
-  );
-}
-
-/** Each objective's side effects on the other metrics, averaged over the seeds. */
-function sideEffectsOf({ rows, none }: ObjectivesDocument): string[] {
-  const keys = [
-    'sharedWh',
-    'gridImportWh',
-    'communityCostNanoEur',
-    'leviesNanoEur',
-    'rewardsNanoEur',
-  ] as const;
-  const cells = (mean: (key: keyof ObjectivesDocument['none']) => number | null) => [
-    ...keys.map((key) => figureText(key, mean(key))),
-    `${(100 * (mean('participationShare') ?? 0)).toFixed(1)} %`,
-  ];
-  return tableLines(
-    ['POLICY', '>SHARED', '>GRID IMPORT', '>COST', '>LEVIES', '>REWARDS', '>NO WORSE OFF'],
-    [
-      ['none', ...cells((key) => none[key].mean)],
-      ...rows.map(({ objective, figures }) => [objective, ...cells((key) => figures[key].mean)]),
-    ],
+    findComparisonWidth(),
   );
 }
 
@@ -92,10 +78,9 @@ export async function objectives(args: ObjectivesArguments): Promise<void> {
   if (args.json) printJson(document);
   else {
     const { members, seeds } = document;
-    printLine(
-      `${members} members, ${periodText(document)}, ${seeds.length} seeds; each objective against no policy`,
-    );
-    for (const line of [...tableOf(document), '', ...sideEffectsOf(document)]) printLine(line);
+    printLine(`${members} homes, ${periodText(document)}`);
+    printLine(`Each policy against none, paired over ${seeds.length} seeds:`);
+    for (const line of [...formatEffects(document), '', ...formatSideEffects(document)]) printLine(line);
   }
 
   if (document.hasColdStart) printNote(`warning: ${COLD_START_WARNING}`);

@@ -20,7 +20,7 @@ export function withObjectivesOptions(y: Argv) {
       describe: 'Deprecated; has no effect',
     })
     .option('json', JSON_OPTION)
-    .example('$0 simulate objectives', 'Compare five policies on 30 small communities for one day')
+    .example('$0 simulate objectives', 'Compare the built-in policies on 30 small communities for one day')
     .example('$0 simulate objectives --preset turin-100 --steps 168 --seeds 10', 'Compare them for a week');
 }
 

@@ -39,6 +39,14 @@ describe('a row of the experiment', () => {
     expect(row.difference.ci95Low).toBeCloseTo(0.1 - (4.3027 * 0.01) / Math.sqrt(3), 4);
   });
 
+  it.each([
+    ['maximise-p2p', [-0.1, -0.11, -0.09], 'adverse'],
+    ['maximum-chaos', [0.1, 0.11, 0.09], 'adverse'],
+    ['maximise-p2p', [-0.1, 0.05, -0.02], 'unclear'],
+  ])('calls %s with changes of %j %s', (objective, changes, verdict) => {
+    expect(rowOf(objective, { runs: moved(changes), none }).verdict).toBe(verdict);
+  });
+
   it('is not significant when the interval contains 0 or lies on the other side', () => {
     expect(rowOf('maximise-p2p', { runs: moved([0.1, -0.05, 0.02]), none }).moved).toBe(false);
     expect(rowOf('maximise-p2p', { runs: moved([-0.1, -0.1, -0.1]), none }).moved).toBe(false);

@@ -7,6 +7,7 @@ import type { Measure } from './measures.ts';
 import type { CommunityFlows } from './regulation.ts';
 import { RUSH_HOURS_PER_DAY } from './rush-hours.ts';
 import { usesSeedLabels } from './seed-labels.ts';
+import type { Summary } from './statistics.ts';
 
 /** Two runs of the same homes, weather, prices and seed. */
 interface Comparison {
@@ -42,8 +43,8 @@ const SCALES: Readonly<Record<Measure, Scale>> = {
     base: ({ peakImportWh = 0, peakExportWh = 0 }) => Math.max(peakImportWh, peakExportWh),
     better: -1,
   },
-  // MilliEUR per Wh, which is EUR per kWh.
-  cost: { read: (flows) => flows.costNanoEur / 1e6, base: sumNetImportsWh, better: -1 },
+  // The change is in EUR per kWh.
+  cost: { read: (flows) => flows.costNanoEur, base: (flows) => 1e6 * sumNetImportsWh(flows), better: -1 },
   'rush-hours': { read: (flows) => flows.rushHoursWh, base: countHomeDays, better: -1 },
 };
 
@@ -73,6 +74,20 @@ export function hasColdStart(genesis: Genesis, models: readonly HomeModel[], ste
   if (steps >= MIN_DAYS_WITHOUT_WARM_UP * stepsPerDay(genesis)) return false;
 
   return genesis.members.some(({ batteryWh }, member) => batteryWh > 0 && !models[member]?.start);
+}
+
+/** In Wh, nanoEUR or a share of 1; null if the run lacks the measure. */
+export const readMeasure = (measure: Measure, flows: CommunityFlows): number | null =>
+  SCALES[measure].read(flows) ?? null;
+
+/** The sign of the change that a policy intends. */
+export const findAim = (policy: string, measure: Measure): number =>
+  SCALES[measure].better * (policy === 'maximum-chaos' ? -1 : 1);
+
+/** Judges a difference over several seeds by the side of zero on which its whole interval lies. */
+export function judgeInterval({ ci95Low, ci95High }: Summary, aim: number): EffectVerdict {
+  if (ci95Low === null || ci95High === null || (ci95Low <= 0 && ci95High >= 0)) return 'unclear';
+  return Math.sign(ci95Low) === aim ? 'intended' : 'adverse';
 }
 
 /** A measure's change on the scale of its threshold; null if either run lacks the measure. */
@@ -108,7 +123,5 @@ export function judgeEffect(
   const threshold = findPlaceboThreshold(measure, members) * (measure === 'cost' ? currencyScale : 1);
   if (Math.abs(change) <= threshold) return 'unclear';
 
-  const isBetter = Math.sign(change) === SCALES[measure].better;
-  const aimsAtBetter = policy !== 'maximum-chaos';
-  return isBetter === aimsAtBetter ? 'intended' : 'adverse';
+  return Math.sign(change) === findAim(policy, measure) ? 'intended' : 'adverse';
 }

@@ -13,10 +13,12 @@ import type { CommunityStep } from './community-step.ts';
 import { sumExpelled } from './expelled.ts';
 import { type KpiReferences, type KpiTable, kpisOf } from './kpi-table.ts';
 import { createKpiTally } from './kpi-tally.ts';
+import type { Measure } from './measures.ts';
 import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
+import type { CommunityFlows } from './regulation.ts';
 import { communityStepOf, emptyTradeQuality, type SettledStep, type TradeQuality } from './settled-step.ts';
-import type { StoreGain } from './stores.ts';
+import { isWorseOff, type StoreGain } from './stores.ts';
 import { communityStepFromOutcome } from './to-community-step.ts';
 
 /** A scheme's outcome for one community. */
@@ -28,6 +30,20 @@ export interface SchemeResult {
   readonly storeGains?: readonly StoreGain[];
   /** What homes imported after their expulsion, which the KPIs omit. */
   readonly expelledImportWh?: number;
+  /** Only for a run of the chain's rules: its policy's measure, and the flows that give it. */
+  readonly regulation?: { readonly measure: Measure; readonly flows: CommunityFlows };
+}
+
+/** In nanoEUR. */
+export function sumSavingsWithStores({ bills, storeGains = [] }: SchemeResult): number {
+  const savings = bills.map(
+    (bill, i) => bill.savingsNanoEur + (storeGains[i]?.storedDifferenceNanoEur ?? 0n),
+  );
+  return Number(savings.reduce((sum, saving) => sum + saving, 0n));
+}
+
+export function countWorseOffWithStores({ bills, storeGains = [] }: SchemeResult): number {
+  return bills.filter((bill, i) => isWorseOff(bill.savingsNanoEur, storeGains[i])).length;
 }
 
 /** An expelled home adds the same amount to each, so it saves nothing. */

@@ -3,7 +3,7 @@
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { IntervalRow } from '../../../outputs/charts/spec.ts';
 import { drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
-import { type CompareDocument, readable, type SchemeTable } from './table.ts';
+import { type CompareDocument, labelScheme, REUSED_FLOWS_NOTE, readable, type SchemeTable } from './table.ts';
 
 const PLOTTED: readonly { key: string; title: string }[] = [
   { key: 'membersSavingsNanoEur', title: "Members' savings versus stand-alone" },
@@ -21,14 +21,16 @@ const PLOTTED: readonly { key: string; title: string }[] = [
 
 function rowsOf(document: CompareDocument, key: string): { unit: string; rows: IntervalRow[] } {
   let unit = '';
-  const rows = document.schemes.flatMap(({ name, measures }): IntervalRow[] => {
-    const row = measures.find((measure) => measure.key === key)!;
+  const rows = document.schemes.flatMap((scheme): IntervalRow[] => {
+    const row = scheme.measures.find((measure) => measure.key === key)!;
     const { unit: text, divisor } = readable(row.unit, document.currency);
     unit = text;
     const { mean, ci95Low, ci95High } = row.summary;
     if (mean === null) return [];
     const scaled = (value: number | null) => (value === null ? null : value / divisor);
-    return [{ name, low: scaled(ci95Low), middle: scaled(mean), high: scaled(ci95High) }];
+    return [
+      { name: labelScheme(scheme), low: scaled(ci95Low), middle: scaled(mean), high: scaled(ci95High) },
+    ];
   });
   return { unit, rows };
 }
@@ -51,10 +53,15 @@ function drawSpread(document: CompareDocument): ReportChart {
     ].map((key) => quantile(scheme, key));
     const inner =
       quarter == null || threeQuarters == null ? {} : { inner: { low: quarter, high: threeQuarters } };
-    return { name: scheme.name, low: low ?? null, middle: middle ?? null, high: high ?? null, ...inner };
+    return {
+      name: labelScheme(scheme),
+      low: low ?? null,
+      middle: middle ?? null,
+      high: high ?? null,
+      ...inner,
+    };
   });
-  const caption =
-    'Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
+  const caption = `Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median. ${REUSED_FLOWS_NOTE}`;
   return drawChart('compare-savings-spread', title, caption, {
     kind: 'intervals',
     unit: currencyOf(document),
@@ -70,7 +77,7 @@ export function drawComparison(document: CompareDocument): ReportChart[] {
   // A comparison from an earlier release has fewer measures.
   const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
   const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): ReportChart => {
-    const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
+    const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval. ${REUSED_FLOWS_NOTE}`;
     return drawChart(`compare-${kebab(key)}`, title, caption, {
       kind: 'intervals',
       ...rowsOf(document, key),

@@ -5,8 +5,10 @@ import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { SizingName } from '../../../home/agent/sizing.ts';
 import { BASELINES, type BaselineName } from '../../../home/analytics/baselines/baselines.ts';
+import { isMeasure, type Measure, OBJECTIVE_MEASURES } from '../../../home/analytics/kpi/measures.ts';
 import { hasColdStart } from '../../../home/analytics/kpi/placebo.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
+import { tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
 import {
   type SchemeResult,
   schemeOfBaseline,
@@ -107,9 +109,10 @@ interface SeedRun {
   readonly genesis: Genesis;
   readonly steps: SettledStep[];
   readonly priceForecasts: readonly PricePair[];
+  readonly measure: Measure;
 }
 
-function nameOf(rule: string, policy: string): string {
+export function nameScheme(rule: string, policy: string): string {
   return policy === 'none' ? rule : `${rule} + ${policy}`;
 }
 
@@ -118,7 +121,7 @@ export function schemesOf(choice: CompareChoice): Scheme[] {
   const { rules, policies, file } = choice;
   return [
     ...rules.flatMap((rule) =>
-      policies.map((policy): Scheme => ({ name: nameOf(rule, policy), kind: 'rule', policy })),
+      policies.map((policy): Scheme => ({ name: nameScheme(rule, policy), kind: 'rule', policy })),
     ),
     ...(file === null ? [] : [{ name: `file ${file.name}`, kind: 'replica', policy: 'none' } as const]),
     { name: 'pay-as-bid', kind: 'replica', policy: 'none' },
@@ -171,8 +174,11 @@ async function runSeed(
         signal,
       ),
   );
-  if (customPolicy) choice.onPolicyReport?.({ scheme: nameOf(rule, policy), seed, ...customPolicy });
-  return { community, genesis, steps, priceForecasts: predicted.pairs() };
+  if (customPolicy) choice.onPolicyReport?.({ scheme: nameScheme(rule, policy), seed, ...customPolicy });
+
+  const named = customPolicy ? customPolicy.measure : OBJECTIVE_MEASURES[objective];
+  const measure = isMeasure(named) ? named : 'grid-import';
+  return { community, genesis, steps, priceForecasts: predicted.pairs(), measure };
 }
 
 function worseOffOf(seed: string, { steps, genesis }: SeedRun, { bills }: SchemeResult): WorseOff[] {
@@ -212,8 +218,9 @@ export async function compareSeed(
       const isReference = rule === REFERENCE_RULE && policy === 'none';
       const run = isReference ? reference : await runSeed(reference.community, { ...shared, rule, policy });
       const result = schemeOfRun(run.genesis, run.steps, { yardstick, priceForecasts: run.priceForecasts });
-      results.set(nameOf(rule, policy), {
-        result: countStores(result, run),
+      const flows = tallyFlows(run.genesis, run.community.models, run.steps);
+      results.set(nameScheme(rule, policy), {
+        result: { ...countStores(result, run), regulation: { measure: run.measure, flows } },
         worseOff: worseOffOf(seed, run, result),
       });
     }

@@ -6,13 +6,15 @@ import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { SizingName } from '../../../home/agent/sizing.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import { countWorseOffWithStores, sumSavingsWithStores } from '../../../home/analytics/kpi/schemes.ts';
 import { type Summary, summarise, summarisePairs } from '../../../home/analytics/kpi/statistics.ts';
-import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
+import { formatPairedRow, PAIRED_COLUMNS } from '../../../outputs/reports/paired.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { DispatcherName } from '../market/community.ts';
+import { describeDifference, type PolicyDifference } from './policies.ts';
 import {
   type CompareChoice,
   type Comparison,
@@ -32,9 +34,6 @@ interface Measure {
 }
 
 const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
-
-const savingsWithStores = ({ bills, storeGains = [] }: SchemeResult): bigint[] =>
-  bills.map(({ savingsNanoEur }, i) => savingsNanoEur + (storeGains[i]?.storedDifferenceNanoEur ?? 0n));
 
 function defineMeasure(key: FigureKey, of: Measure['of']): Measure {
   const { unit, better } = FIGURES[key];
@@ -57,14 +56,8 @@ const EFFECT_MEASURES = [
   defineMeasure('meteredLocalShare', ({ kpis, expelledImportWh = 0 }) =>
     share(Number(kpis.sharedWh), Number(kpis.importWh) + expelledImportWh),
   ),
-  defineMeasure('savingsWithStoresNanoEur', (result) =>
-    Number(savingsWithStores(result).reduce((sum, saving) => sum + saving, 0n)),
-  ),
-  defineMeasure(
-    'membersWorseOffWithStores',
-    ({ bills, storeGains = [] }) =>
-      bills.filter((bill, i) => isWorseOff(bill.savingsNanoEur, storeGains[i])).length,
-  ),
+  defineMeasure('savingsWithStoresNanoEur', sumSavingsWithStores),
+  defineMeasure('membersWorseOffWithStores', countWorseOffWithStores),
 ];
 
 const MEASURES: readonly Measure[] = [
@@ -129,7 +122,16 @@ export interface CompareDocument {
   grantNanoEur: '0';
   reference: string;
   schemes: SchemeTable[];
+  /** Missing in comparisons of earlier releases, like the next field. */
+  policyDifferences?: PolicyDifference[];
+  warnings?: string[];
 }
+
+export const REUSED_FLOWS_NOTE = `* Reuses the flows of the ${REFERENCE_RULE} run, whose batteries planned for the auction. It does not show what the homes would save without that auction.`;
+
+/** The scheme's name, with the mark of `REUSED_FLOWS_NOTE` where that applies. */
+export const labelScheme = ({ name, kind }: Scheme): string =>
+  kind === 'rule' || name === 'baseline grid-only' ? name : `${name}*`;
 
 function reasonOf({
   marketGainNanoEur,
@@ -282,13 +284,37 @@ export function summaryText({ mean, ci95Low, ci95High }: Summary, unit: string):
   return `${middle} ± ${numberText((ci95High - ci95Low) / 2 / divisor)}`;
 }
 
+const escapeMarkdown = (text: string): string => text.replace(/[\\`*_[\]<>&|]/g, '\\$&');
+
+function formatPolicySections({
+  policyDifferences = [],
+  currency = DEFAULT_LOCALE.currency,
+}: CompareDocument): string[] {
+  return policyDifferences
+    .map(describeDifference)
+    .flatMap(({ title, rows }) => [
+      `## ${escapeMarkdown(title)}`,
+      '',
+      `| paired by seed | ${PAIRED_COLUMNS.join(' | ')} |`,
+      '|---|---:|---:|---:|',
+      ...rows.map((row) => `| ${formatPairedRow(row, currency).join(' | ')} |`),
+      '',
+    ]);
+}
+
 function markdownTable({ schemes, currency }: CompareDocument, of: (row: MeasureRow) => Summary): string[] {
-  const names = schemes.map(({ name }) => name);
+  const names = schemes.map((scheme) => escapeMarkdown(labelScheme(scheme)));
   const rows = schemes[0]!.measures.map(({ key, unit }, i) => {
     const cells = schemes.map(({ measures }) => summaryText(of(measures[i]!), unit));
     return `| ${key} (${readable(unit, currency).unit}) | ${cells.join(' | ')} |`;
   });
-  return [`| measure | ${names.join(' | ')} |`, `|---|${names.map(() => '---:').join('|')}|`, ...rows];
+  return [
+    `| measure | ${names.join(' | ')} |`,
+    `|---|${names.map(() => '---:').join('|')}|`,
+    ...rows,
+    '',
+    escapeMarkdown(REUSED_FLOWS_NOTE),
+  ];
 }
 
 /** Explains missing values: one line per reason, with the affected measures. */
@@ -327,7 +353,7 @@ function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
 /** The comparison as Markdown: one row per measure, one column per scheme. */
 export function compareMarkdown(document: CompareDocument): string {
   const { preset, seeds, members, forecast, sizing, battery, pricing, reference, study } = document;
-  const title = preset.replace(/[\\`*_[\]<>&]/g, '\\$&');
+  const title = escapeMarkdown(preset);
   const range = `${seeds[0]} to ${seeds.at(-1)}`;
   return `${[
     `# ${title}: ${document.schemes.length} schemes on ${seeds.length} communities`,
@@ -337,6 +363,8 @@ export function compareMarkdown(document: CompareDocument): string {
     'Mean over the seeds ± half of its 95 % confidence interval (Student). Cells marked n/a are explained below the table.',
     '"Baseline" schemes trade the metered net loads of the reference run; off-chain rules clear the same orders.',
     '',
+    ...(document.warnings ?? []).flatMap((warning) => [`Warning: ${escapeMarkdown(warning)}`, '']),
+    ...formatPolicySections(document),
     '## Metrics',
     '',
     ...markdownTable(document, ({ summary }) => summary),

@@ -1,7 +1,6 @@
 /** A testnet's community prepared for an economic study: the same homes, weather and prices, with adjustable terms. */
 
 import { AUCTION_RULES } from '../../../chain/market/clearing/auction-rules.ts';
-import { OBJECTIVE_RULES } from '../../../chain/market/policies/objectives.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis, Member } from '../../../chain/protocol/types.ts';
@@ -36,7 +35,6 @@ export type RuleName = keyof typeof AUCTION_RULES;
 export const RULE_NAMES = Object.keys(AUCTION_RULES) as RuleName[];
 export type PricingName = keyof typeof PRICING;
 export const PRICING_NAMES = Object.keys(PRICING) as PricingName[];
-export const POLICY_NAMES = OBJECTIVE_RULES.map(({ name }) => name);
 
 export interface StudiedCommunity {
   readonly preset: Preset;

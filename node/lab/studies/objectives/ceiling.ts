@@ -1,4 +1,4 @@
-/** The ceiling of any policy's effect: the least grid import that a community's stores allow. */
+/** A loose lower bound on the grid import that a community's stores allow. Only `summary.json` has it. */
 
 import { localClock } from '../../../chain/protocol/locale.ts';
 import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';

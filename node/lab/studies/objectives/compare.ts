@@ -1,12 +1,16 @@
 /** Compares each of the regulator's objectives with no policy, over the same seeds. */
 
+import { OBJECTIVES } from '../../../chain/market/regulator.ts';
 import { findPreset } from '../../../chain/protocol/presets/presets.ts';
-import { hasColdStart } from '../../../home/analytics/kpi/placebo.ts';
+import { genesisVersion, rulesOfVersion } from '../../../chain/protocol/versions.ts';
+import { type EffectVerdict, hasColdStart, judgeInterval } from '../../../home/analytics/kpi/placebo.ts';
 import { type Summary, summarise } from '../../../home/analytics/kpi/statistics.ts';
 import { CONFIGURED_PRESET } from '../../../inputs/community/configured.ts';
+import { BUILT_IN_POLICIES } from '../../../inputs/community/policy-choice.ts';
 import { chooseStart, formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
-import { drawStudyCommunity, POLICY_NAMES, type StudyChoice } from '../market/community.ts';
+import { drawStudyCommunity, type StudyChoice } from '../market/community.ts';
 import { type ObjectiveRun, runObjective } from './run.ts';
 import { warmUp } from './warm-up.ts';
 
@@ -19,6 +23,7 @@ export const OWN_KPI = {
   'maximise-renewables': { kpi: 'selfConsumptionShare', intended: 'higher' },
   'maximise-community-profit': { kpi: 'communityCostNanoEur', intended: 'lower' },
   'maximum-chaos': { kpi: 'meteredLocalShare', intended: 'lower' },
+  'rush-hours': { kpi: 'rushHoursWh', intended: 'lower' },
 } as const satisfies Record<string, { kpi: keyof ObjectiveRun; intended: 'higher' | 'lower' }>;
 
 /** Paired differences to no policy: mean over the seeds and its 95 % interval (Student). */
@@ -31,6 +36,8 @@ export interface ObjectiveRow {
   difference: Summary;
   /** The whole interval lies on the intended side of 0. */
   moved: boolean;
+  /** `adverse`: the whole interval lies on the other side. */
+  verdict: EffectVerdict;
   /** All figures. */
   figures: Record<keyof ObjectiveRun, { mean: number; difference: Summary }>;
 }
@@ -71,6 +78,7 @@ const KEYS: readonly (keyof ObjectiveRun)[] = [
   'rewardsNanoEur',
   'tradedWh',
   'meteredLocalShare',
+  'rushHoursWh',
 ];
 
 const meanOf = (runs: readonly ObjectiveRun[], key: keyof ObjectiveRun): number =>
@@ -90,9 +98,9 @@ export function rowOf(
   ) as ObjectiveRow['figures'];
 
   const { mean, difference } = figures[kpi];
-  const { ci95Low, ci95High } = difference;
-  const moved = intended === 'higher' ? (ci95Low ?? 0) > 0 : (ci95High ?? 0) < 0;
-  return { objective, kpi, intended, none: meanOf(none, kpi), mean, difference, moved, figures };
+  const verdict = judgeInterval(difference, intended === 'higher' ? 1 : -1);
+  const moved = verdict === 'intended';
+  return { objective, kpi, intended, none: meanOf(none, kpi), mean, difference, moved, verdict, figures };
 }
 
 /** The communities of the experiment, one per seed: the model, or the homes of a preset. */
@@ -128,7 +136,7 @@ async function runAll(
   // A configuration file alone would select the rules of the Prosumers project.
   const protocol = args.protocol ?? (choice === MODEL ? findPreset(MODEL.preset)!.protocol : undefined);
 
-  const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
+  const runs = new Map<string, ObjectiveRun[]>();
   let members = 0;
   let date = '';
   let isCold = false;
@@ -149,9 +157,12 @@ async function runAll(
     date = formatStartDate(community.genesis);
     const standAlone = members * steps <= MAX_RECORDED_FLOWS ? [] : undefined;
 
-    for (const objective of POLICY_NAMES) {
+    const { announcesIncentives } = rulesOfVersion(genesisVersion(community.genesis));
+    for (const objective of announcesIncentives ? BUILT_IN_POLICIES : OBJECTIVES) {
       community = await warmUp(community, { objective }, signal);
-      runs.get(objective)!.push(await runObjective(community, objective, signal, standAlone));
+      getOrInsert(runs, objective, () => []).push(
+        await runObjective(community, objective, signal, standAlone),
+      );
     }
 
     isCold ||= hasColdStart(community.genesis, community.models, steps);
@@ -185,8 +196,8 @@ export async function compareObjectives(
     none: Object.fromEntries(
       KEYS.map((key) => [key, summarise(none.map((run) => run[key]))]),
     ) as ObjectivesDocument['none'],
-    rows: (Object.keys(OWN_KPI) as (keyof typeof OWN_KPI)[]).map((objective) =>
-      rowOf(objective, { runs: runs.get(objective)!, none }),
-    ),
+    rows: (Object.keys(OWN_KPI) as (keyof typeof OWN_KPI)[])
+      .filter((objective) => runs.has(objective))
+      .map((objective) => rowOf(objective, { runs: runs.get(objective)!, none })),
   };
 }

@@ -26,6 +26,7 @@ export interface ObjectiveRun {
   sharedWh: number;
   tradedWh: number;
   gridImportWh: number;
+  rushHoursWh: number;
   membersSavingsNanoEur: number;
   /** Bought from members / all bought. */
   localShare: number;
@@ -114,11 +115,12 @@ export async function runObjective(
   await runUnderPolicy({ ...community, genesis }, { objective, onStep, onReceipts, standAlone }, signal);
 
   const kpis = kpisOfTotals(totals, {});
-  const { sharedWh, tradedWh = 0, gridImportWh, costNanoEur, localShare } = tally.flows();
+  const { sharedWh, tradedWh = 0, gridImportWh, rushHoursWh = 0, costNanoEur, localShare } = tally.flows();
   return {
     sharedWh,
     tradedWh,
     gridImportWh,
+    rushHoursWh,
     membersSavingsNanoEur: Number(kpis.membersSavingsNanoEur),
     localShare: Number(kpis.localShare),
     meteredLocalShare: localShare ?? 0,

@@ -23,6 +23,7 @@ import {
   drawTiers,
 } from '../../../outputs/reports/html/run-charts.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
+import { formatPairedRow } from '../../../outputs/reports/paired.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
 import {
   detailRegulator,
@@ -37,10 +38,13 @@ import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { drawComparison } from '../compare/charts.ts';
+import { describeDifference } from '../compare/policies.ts';
 import {
   type CompareDocument,
   emptyNotes,
+  labelScheme,
   REASONS,
+  REUSED_FLOWS_NOTE,
   readable,
   type SchemeTable,
   summaryText,
@@ -155,7 +159,13 @@ function compareSentences(document: CompareDocument, data: ChartData): string[] 
   const { preset, seeds, members, schemes, forecast, sizing, pricing } = document;
   return [
     `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${periodText(document)}; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
-    ...schemes.map((scheme) => schemeSentence(scheme, document, data)),
+    ...(document.warnings ?? []).map((warning) => `Warning: ${warning}.`),
+    ...(document.policyDifferences ?? []).map(describeDifference).map(({ title, rows }) => {
+      const [name, before, change, interval] = formatPairedRow(rows[0]!, currencyOf(data));
+      return `${title}. Paired by seed, ${name} changes from ${before} by ${change} (interval: ${interval}).`;
+    }),
+    ...schemes.map((scheme) => schemeSentence({ ...scheme, name: labelScheme(scheme) }, document, data)),
+    REUSED_FLOWS_NOTE,
   ];
 }
 
@@ -165,13 +175,13 @@ const labelKpi = (kpi: string, unit: string, data: ChartData): string =>
 
 function compareTable(document: CompareDocument, data: ChartData): string {
   const { schemes } = document;
-  const columns = ['metric', ...schemes.map(({ name }) => name)];
+  const columns = ['metric', ...schemes.map(labelScheme)];
   const rows = schemes[0]!.measures.map(({ key, unit }) => [
     labelKpi(key, unit, data),
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
   const notes = emptyNotes(document).map((note) => `<li>${escapeMarkup(note)}</li>`);
-  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
+  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>${REUSED_FLOWS_NOTE}</p><p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
 }
 
 function checksTable(input: ReportInput): string {
@@ -293,7 +303,10 @@ function leadHtml(input: RunInput): string {
 
   const results = [
     ...describeMemberChanges(summary),
-    describeEnergy(summary).join(' ').replace('They', 'The homes'),
+    describeEnergy(summary)
+      .join(' ')
+      .replace(/^They/, 'The homes')
+      .replace(/^Their/, "The homes'"),
     ...describeController(summary.controller),
     ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
   ];

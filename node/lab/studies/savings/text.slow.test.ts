@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeGainsOverNetted, savingsSentences, savingsTable } from './text.ts';
+import { describeGainsOverNetted, savingsFiles, savingsSentences, savingsTable } from './text.ts';
 
 const member = (name, savingCents, storedDifferenceWh) => ({
   name,
@@ -44,4 +44,30 @@ it('does not print a small loss as zero', () => {
   const costs = { standAloneCostNanoEur: '0', costNanoEur: '1000000' };
   const row = { ...member('A', -0.1, 0), ...costs, incentiveNanoEur: null, receivedWh: 0, suppliedWh: 0 };
   expect(savingsTable({ members: [row], total: row }).rows[0]).toContain('loss < 0.01');
+});
+
+it('marks a loss within the uncertain value of stored energy in savings.csv', () => {
+  const costs = {
+    standAloneCostNanoEur: '0',
+    costNanoEur: '0',
+    incentiveNanoEur: null,
+    uncontrolledCostNanoEur: '0',
+    ownDevicesGainNanoEur: '0',
+  };
+  const members = [-10, -11, -15, -16].map((cents) => ({
+    ...member('A', cents, 1000),
+    ...costs,
+    storedUncertaintyNanoEur: '50000000',
+  }));
+  const rows = savingsFiles({ members, currency: 'EUR', sharedEnergy: [] })
+    ['savings.csv'].trim()
+    .split(/\r?\n/);
+
+  expect(rows.map((row) => row.split(',').at(-1))).toEqual([
+    'loss',
+    'none',
+    'uncertain',
+    'uncertain',
+    'clear',
+  ]);
 });

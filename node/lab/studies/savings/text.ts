@@ -237,7 +237,15 @@ const SAVINGS_COLUMNS = [
   'netted_cost',
   'gain_over_netted',
   'saving_with_stores',
+  'stored_value_uncertainty',
+  'loss',
 ];
+
+/** The summary counts only the clear losses: an uncertain one is within the doubt about the stored energy's value. */
+function classifyLoss(row: MemberSavings): 'clear' | 'uncertain' | 'none' {
+  if (isWorseOff(row.savingNanoEur, row)) return 'clear';
+  return sumWithStores(row) < 0n ? 'uncertain' : 'none';
+}
 
 /** Contents by file name. */
 export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport): Record<string, string> {
@@ -259,6 +267,8 @@ export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport)
       amount == null ? null : eurText(BigInt(amount)),
     ),
     eurText(sumWithStores(row)),
+    eurText(BigInt(row.storedUncertaintyNanoEur ?? 0)),
+    classifyLoss(row),
   ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
     byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),

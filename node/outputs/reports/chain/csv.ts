@@ -24,6 +24,7 @@ import {
   type Trade,
 } from '../../../chain/protocol/receipts.ts';
 import type { Genesis, Member } from '../../../chain/protocol/types.ts';
+import { sumUnpaidRewards } from '../../../home/analytics/kpi/regulation.ts';
 import { findStatuses, type Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
@@ -97,6 +98,7 @@ export const PROSUMER_COLUMNS = [
   'longitude',
   'status',
   'bid_reference_price',
+  'unpaid_reward_nano_eur',
 ] as const;
 
 /** The calendar of the steps. */
@@ -174,6 +176,11 @@ function findHome({ step, line }: RowSource) {
   return flows?.storedWh === undefined ? undefined : flows;
 }
 
+const locateHome = (prosumer: RowMember | undefined) => ({
+  latitude: prosumer && prosumer.latitudeMicroDeg / 1e6,
+  longitude: prosumer && prosumer.longitudeMicroDeg / 1e6,
+});
+
 /** The keys must be in the order of the columns. Undefined is an empty cell. */
 function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number], CsvCell | undefined> {
   const { line, trades, paid, prosumer, limit, wholesale, bidReference } = source;
@@ -242,10 +249,10 @@ function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number
     off_chain_cost_nano_eur: alone?.offChainNanoEur,
     levy_nano_eur: line.incentives?.levyNanoEur ?? 0,
     shared_reward_nano_eur: line.incentives?.rewardNanoEur ?? 0,
-    latitude: prosumer && prosumer.latitudeMicroDeg / 1e6,
-    longitude: prosumer && prosumer.longitudeMicroDeg / 1e6,
+    ...locateHome(prosumer),
     status: source.status,
     bid_reference_price: bidReference && eurPerKwh(bidReference),
+    unpaid_reward_nano_eur: sumUnpaidRewards({ lines: [line] }),
   };
 }
 
