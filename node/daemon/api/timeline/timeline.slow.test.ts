@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import { run, serve } from '../../../cli/testing/served-chain.ts';
 import { openDroppedFile } from '../../store/chain/dropped-file.ts';
@@ -58,7 +59,9 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
       limitMicroEurPerKwh: 900_000,
     });
     const placed = await cli('market', 'order', 'buy', '--kwh', '0.03', '--max', '0', '--step', String(step));
-    expect(placed.err).toBe('');
+    const { genesis } = fixture.access.core.chain.rules;
+    const isLate = fixture.access.nowMs() >= deliveryStartMs(genesis, step);
+    expect(placed.err).toMatch(isLate ? /^warning: by this node's clock .*\n$/ : /^$/);
     const [, low] = /Follow it: wattmesh chain tx (\w{64}) --rpc /.exec(placed.out);
 
     const pending = await follow(high);
