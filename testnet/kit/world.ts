@@ -154,8 +154,8 @@ async function contract(context: Context, given: unknown): ReturnType<World['con
     .node(drafter)
     .call('dev_draftContract', { ...terms, ...parties, step, ...(pending.length > 0 && { pending }) })
     .catch((error: WattmeshError) => {
-      // The chain's rules know the members by number only.
-      error.message = `${terms.seller} (member ${seller.member}) cannot sell to ${terms.buyer} (member ${buyer.member}): ${error.message}`;
+      // The chain's rules know the members by id only.
+      error.message = `${terms.seller} (${parties.seller}) cannot sell to ${terms.buyer} (${parties.buyer}): ${error.message}`;
       throw error;
     });
   for (const { name } of [seller, buyer]) draft = await net.node(name).call('dev_signContract', draft);
