@@ -109,6 +109,7 @@ export async function getOverview(
       step,
       calendarMs: calendarMs(genesis, step),
       ...(settled ? describeEnergy(settled, homeOf) : UNKNOWN),
+      ...(settled && member !== null && { netImportWh: settled.members[0]!.netImportWh }),
       ...(settled && describeCommunityStep(settled, homeOf)),
     };
   });

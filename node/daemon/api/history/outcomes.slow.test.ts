@@ -206,6 +206,9 @@ it('splits a day into shared and grid energy, and leaves unknown values empty', 
   const own = await call('community_getOverview', { member: 'p-0001' });
   expect(own.outcome.savingNanoEur).toBe(ct(10));
   expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
+
+  const giver = await call('community_getOverview', { member: 'p-0000' });
+  expect([own.day[0].netImportWh, giver.day[0].netImportWh]).toEqual([1000, -4000]);
 });
 
 it("gives the community's contracts by step, without its trades with the grid", async () => {

@@ -64,6 +64,7 @@ function dayStep() {
     calendarMs: ms(),
     sharedWh: uint().nullable().describe('null: not settled'),
     gridWh: z.int().nullable().describe('settled net import that was not shared; negative: export'),
+    netImportWh: z.int().optional().describe('only for one member; negative: it gave the shared energy'),
     loadWh: z
       .int()
       .nullable()

@@ -1,9 +1,12 @@
 /** The testnet's faults, the node's warnings, and the labels of simulated data. */
 import { Link } from 'wouter';
+import { addressCommands } from '../../../platform/util/printed-commands.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { capitalise } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useTestnet } from '../rpc/testnet.ts';
+import { useHomes } from './names.ts';
 import { Notes } from './notes.tsx';
 
 const POLL_MS = 5000;
@@ -11,6 +14,12 @@ const POLL_MS = 5000;
 const LABELS: Readonly<Record<string, string>> = messages.app.dataLabels;
 
 const sentence = (text: string): string => `${capitalise(text)}.`;
+
+/** On a testnet, a command without an address would go to the first node, and not to the one that serves this page. */
+function useRemedyFormat(): (remedy: string) => string {
+  const option = useHomes().length === 0 ? '' : ` --rpc ${shellWord(location.origin)}`;
+  return (remedy) => sentence(addressCommands(remedy, (addressee) => (addressee === 'node' ? option : '')));
+}
 
 export function FaultBanner({ hasLink }: { hasLink: boolean }) {
   const faults = useTestnet().data?.faults ?? [];
@@ -27,6 +36,7 @@ export function FaultBanner({ hasLink }: { hasLink: boolean }) {
 export function NodeWarnings() {
   const { data } = useRpc('node_health', {}, { fresh: { everyMs: POLL_MS } });
   const isTestnet = useTestnet().data !== undefined;
+  const formatRemedy = useRemedyFormat();
 
   // The banner already names a testnet's split.
   const warnings = data?.warnings?.filter(({ code }) => !(isTestnet && code === 'NETWORK_SPLIT'));
@@ -38,24 +48,24 @@ export function NodeWarnings() {
     <>
       {data?.sync?.state === 'catching-up' && (
         <p className="notice">
-          {sentence(data.sync.detail)} {data.sync.remedy !== null && sentence(data.sync.remedy)}
+          {sentence(data.sync.detail)} {data.sync.remedy !== null && formatRemedy(data.sync.remedy)}
         </p>
       )}
       {warnings?.map(({ code, message, remedy }) => (
         <p key={message} className="notice" style={{ overflowWrap: 'anywhere' }}>
-          <strong>{messages.app.warning}</strong> {message} (<code>{code}</code>). {sentence(remedy)}
+          <strong>{messages.app.warning}</strong> {message} (<code>{code}</code>). {formatRemedy(remedy)}
         </p>
       ))}
       {others.map(({ code, message, remedy }) => (
         <p key={code} className="quiet">
-          {sentence(message)} {sentence(remedy)}
+          {sentence(message)} {formatRemedy(remedy)}
         </p>
       ))}
       {folded.length > 0 && (
         <Notes title={capitalise([...new Set(folded.map(({ code }) => LABELS[code]))].join(', '))}>
           {folded.map(({ code, message, remedy }) => (
             <p key={code}>
-              {sentence(message)} {sentence(remedy)}
+              {sentence(message)} {formatRemedy(remedy)}
             </p>
           ))}
         </Notes>

@@ -14,6 +14,17 @@ it('counts contracts only as far as energy was shared, and puts the export below
   expect(stack(row)).toEqual([null, '0 to 300', '300 to 300', '300 to 300', '0 to -70']);
 });
 
+it.each([
+  [-300, -300],
+  [300, 300],
+  [undefined, 300],
+])('draws the shared energy of a net import of %s Wh up to %i', (netImportWh, toWh) => {
+  expect(stackStep(DAY_VIEWS.homes, { sharedWh: 300, gridWh: 0, netImportWh })[0]).toEqual({
+    fromWh: 0,
+    toWh,
+  });
+});
+
 it('draws nothing for a step that is not settled', () => {
   expect(stack({ sharedWh: null, gridWh: null })).toEqual([null, null, null, null, null]);
 });

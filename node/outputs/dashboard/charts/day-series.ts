@@ -29,6 +29,11 @@ function createTier(part: keyof ReturnType<typeof splitDemand>, colour: string):
   };
 }
 
+/** What a home gave to its neighbours lies below zero, like its export. */
+function signShared({ sharedWh, netImportWh = 0 }: Day[number]): number | null {
+  return sharedWh && netImportWh < 0 ? -sharedWh : sharedWh;
+}
+
 const GRID = [createTier('imported', COLOURS.gridImport), createTier('exported', COLOURS.gridExport)];
 
 export const DAY_VIEWS: Record<'sources' | 'homes', readonly DaySeries[]> = {
@@ -39,7 +44,7 @@ export const DAY_VIEWS: Record<'sources' | 'homes', readonly DaySeries[]> = {
     ...GRID,
   ],
   homes: [
-    { name: names.shared, colour: COLOURS.shared, shape: 'bar', value: (row) => row.sharedWh },
+    { name: names.shared, colour: COLOURS.shared, shape: 'bar', value: signShared },
     ...GRID,
     { name: names.load, colour: COLOURS.load, shape: 'line', value: (row) => row.loadWh },
     { name: names.pv, colour: COLOURS.solar, shape: 'line', value: (row) => row.pvWh },

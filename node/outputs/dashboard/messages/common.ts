@@ -137,7 +137,8 @@ export const outcome = {
   sourcesCaption: 'Each bar shows where the energy of one step came from. Surplus is below zero.',
   unknownHomes: (homes: number) =>
     `Use and solar output are unknown for ${homes === 1 ? 'one home' : `${homes} homes`}, of which only metered energy is shown.`,
-  homesCaption: 'Energy per settled step. Below zero: grid export, or a battery that charges.',
+  homesCaption:
+    'Energy per settled step. Below zero: energy given to others or the grid, or a battery that charges.',
   notYet: 'No settled steps to show yet.',
   series: {
     own: 'Own sun and battery',

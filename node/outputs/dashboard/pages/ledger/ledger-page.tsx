@@ -44,14 +44,14 @@ export default function LedgerPage() {
         <Panel title={text.tree} wide>
           <ForkTree />
         </Panel>
+        <Panel title={text.blocks} wide>
+          <Blocks from={query.get('from')} />
+        </Panel>
         {!hasEnded && (
           <Panel title={text.mempool} wide>
             <Mempool />
           </Panel>
         )}
-        <Panel title={text.blocks} wide>
-          <Blocks from={query.get('from')} />
-        </Panel>
         <Panel title={text.reorgs} wide>
           <Reorganisations />
         </Panel>

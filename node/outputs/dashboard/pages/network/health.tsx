@@ -15,7 +15,7 @@ interface Check {
 
 export function Health() {
   const health = useRpc('node_health', {}, DETAILS_PACE);
-  const others = [...useMeterChecks(), useOracleCheck()];
+  const others = [...useMeterChecks(), ...useOracleChecks()];
   return (
     <Await query={health}>
       {({ checks, ready, warnings = [] }) => {
@@ -67,7 +67,7 @@ function useMeterChecks(): Check[] {
 }
 
 /** Checks the observations of the newest cleared step, since the delivering step may not be cleared yet. */
-function useOracleCheck(): Check {
+function useOracleChecks(): Check[] {
   const { data: now } = useRpc('market_getStep', {}, DETAILS_PACE);
   const waits = now !== undefined && now.isObserved === null && now.step > 0;
   const before = useRpc(
@@ -76,9 +76,9 @@ function useOracleCheck(): Check {
     { ...DETAILS_PACE, enabled: waits },
   );
   const step = waits ? before.data : now;
-  if (step === undefined || step.isObserved === null) {
-    return { name: 'oracles', ok: true, detail: text.notCleared };
-  }
+  if (step === undefined) return [];
+  if (step.isObserved === null) return [{ name: 'oracles', ok: true, detail: text.notCleared }];
+
   const detail = step.isObserved ? text.observed(count(step.step)) : text.notObserved(count(step.step));
-  return { name: 'oracles', ok: step.isObserved, detail };
+  return [{ name: 'oracles', ok: step.isObserved, detail }];
 }

@@ -1,5 +1,6 @@
 /** The network: who reaches whom and which branches they follow, then block shares and this node's health. */
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
 import { clock, count, duration, share } from '../../format.ts';
@@ -120,6 +121,15 @@ function ChainFigures() {
   );
 }
 
+function PeerName({ peerId }: { peerId: string }) {
+  const name = useDisplayName()(peerId);
+  return name === peerId ? (
+    <code title={peerId}>{peerId.slice(-10)}</code>
+  ) : (
+    <span title={peerId}>{name}</span>
+  );
+}
+
 function Peers() {
   const peers = useRpc('net_peers', {}, DETAILS_PACE);
   return (
@@ -131,7 +141,7 @@ function Peers() {
           keyOf={({ peerId }) => peerId}
           empty={text.noPeers}
           columns={[
-            { title: text.peer, cell: ({ peerId }) => <code title={peerId}>{peerId.slice(-10)}</code> },
+            { title: text.peer, cell: ({ peerId }) => <PeerName peerId={peerId} /> },
             {
               title: text.address,
               wrap: true,
