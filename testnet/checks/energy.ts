@@ -152,6 +152,6 @@ export function auditFeeder(evidence: MarketEvidence): Findings {
     observed: compared,
     evidence: summary,
     failure: apart.length > agreed.length && summary,
-    skip: 'no undisturbed step has a reading of every home at both ends',
+    skip: `no undisturbed step${changedStep < Infinity ? ' before a home joined or left' : ''} has a reading of every home at both ends`,
   };
 }

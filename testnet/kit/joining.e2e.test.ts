@@ -105,7 +105,7 @@ it('reports on homes that join and leave, and finds a wrong bill of one', { time
 
   await net.partition([['n02', 'x02']]);
   await net.advance({ blocks: 6 });
-  expect((await ask('testnet', 'status', ...dir)).groups).toEqual([
+  expect.soft((await ask('testnet', 'status', ...dir)).groups).toEqual([
     ['n01', 'n03', 'n04', 'x01'],
     ['n02', 'x02'],
   ]);
@@ -114,7 +114,7 @@ it('reports on homes that join and leave, and finds a wrong bill of one', { time
 
   const { fromStep } = await net.node('n04').call('member_leave', {});
   await net.advance({ toStep: fromStep + 1 });
-  expect((await net.check()).checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect.soft((await net.check()).checks.filter(({ ok }) => !ok)).toEqual([]);
 
   // The clock stands from here on, so a report that waited would never end.
   const summary = await ask('testnet', 'report', '--all', ...dir);

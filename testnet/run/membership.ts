@@ -10,6 +10,7 @@ import type { Coverage } from '../../node/outputs/reports/chain/coverage.ts';
 import { askSeats } from '../../node/outputs/reports/chain/seats.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
+import { sumBy } from '../../node/platform/util/sums.ts';
 import { isGuest, type MarketEvidence } from '../checks/causes.ts';
 import { ignoreCodes, mapNodes } from '../checks/patient-call.ts';
 
@@ -58,6 +59,9 @@ export async function askCoverage(
   const unknown = new Set(
     data.settlements.flatMap(({ member, step }) => (flowsOf(member, step) ? [] : member)),
   );
+  const flows = data.settlements.flatMap(({ member, step }) =>
+    unknown.has(member) ? [] : flowsOf(member, step)!,
+  );
   const names = [...manifest.nodes, ...(manifest.removed ?? [])].flatMap(({ name, member }) =>
     member === null ? [] : [[accountName(member), name]],
   );
@@ -67,6 +71,11 @@ export async function askCoverage(
     guests: survey?.guests?.map(({ peerId }) => peerId) ?? [],
     uncheckedMembers: homes.filter((member) => isGuest(evidence, member)),
     unknownHomes: homes.filter((member) => unknown.has(member)),
+    known: {
+      homes: homes.filter((member) => !unknown.has(member)).length,
+      loadWh: sumBy(flows, ({ loadWh }) => loadWh),
+      pvWh: sumBy(flows, ({ pvWh }) => pvWh),
+    },
     memberChanges: data.memberChanges ?? [],
     names: Object.fromEntries(names),
   };

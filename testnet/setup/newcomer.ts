@@ -4,6 +4,7 @@ import { HEATING_TYPES, hasHousehold } from '../../node/chain/protocol/household
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { drawHomes, type Home } from '../../node/inputs/community/community.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
+import { describeRoof } from '../../node/inputs/community/file/homes.ts';
 import { describeSite } from '../../node/inputs/community/file/typical-home.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
@@ -36,13 +37,15 @@ export function drawNewHome(manifest: Manifest, name: string): Home {
 /** A registration gives its place in hundredths of a degree. */
 const roundPlace = (microDeg: number): number => 10_000 * Math.round(microDeg / 10_000);
 
-/** Reads the weather and the public scheme of a community file from a founder's model. */
-function readSiteModel(root: string): Parameters<typeof writeHomeModel>[1] {
+/** Models an average home with the usual roof. A founder's model gives the community file's weather and public scheme. */
+function buildModel(home: Home, root: string): Parameters<typeof writeHomeModel>[1] {
   const { series, climateShiftMs, typical, scheme } = readHomeModel(root, { homeModel: HOME_MODEL_FILE })!;
+  const arrays = [{ ...describeRoof({}, home), share: 1, factor: 1 }];
+
   return {
     scheme,
     ...(climateShiftMs !== undefined && { climateShiftMs }),
-    ...(typical && { typical: describeSite({ months: typical.climate }) }),
+    ...(typical && { typical: { ...describeSite({ months: typical.climate }), arrays } }),
     ...(series && { series: { ...series, loadWh: undefined, pvWh: undefined } }),
   };
 }
@@ -69,7 +72,7 @@ export async function writeNewcomerFolder(
   };
 
   const root = nodeFolder(dir, node.name);
-  const model = manifest.community && readSiteModel(nodeFolder(dir, manifest.nodes[0]!.name));
+  const model = manifest.community && buildModel(node.home!, nodeFolder(dir, manifest.nodes[0]!.name));
   writeNodeFolder(root, { genesis, config, keys: deriveNodeKeys(manifest, node) });
   writeHomeModel(root, model);
 }

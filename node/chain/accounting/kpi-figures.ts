@@ -59,7 +59,7 @@ export const KPI_FIGURES = {
     'cost without batteries',
     "Load minus PV at the aggregator's prices.",
   ),
-  storedWh: neutral('Wh', 'stored energy', 'Energy in the batteries after the last step.'),
+  storedWh: neutral('Wh', 'stored energy', 'Energy in the batteries of the known homes after the last step.'),
   storedValueNanoEur: neutral('nanoEUR', 'stored value', 'The stored energy at the mean feed-in price.'),
   communitySavingsNanoEur: higher(
     'nanoEUR',

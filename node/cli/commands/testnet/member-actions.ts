@@ -16,10 +16,10 @@ import { listRunning } from '../../../../testnet/network/parts.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount } from '../../options.ts';
 import { printLine, printNote, printResult, printWarning } from '../../output.ts';
+import { formatSelection } from '../../selection.ts';
 import { withNetwork } from './actions.ts';
 
 interface AddArguments {
@@ -35,11 +35,11 @@ const DEFAULT_WAIT_SECONDS = 300;
 /** Runs the transactions of a joining home, and prints their commands. */
 function join(
   given: Pick<Joining, 'testnet' | 'name' | 'regulator' | 'limitMs'>,
-  { dir, miner, json }: AddArguments,
+  { miner, json }: AddArguments,
 ) {
   const commands: string[] = [];
   const onCommand = (words: string, node: string): void => {
-    const command = `wattmesh ${words} --node ${node}${dir === undefined ? '' : ` --dir ${shellWord(dir)}`}`;
+    const command = `wattmesh ${words} --node ${node}${formatSelection('testnet')}`;
     commands.push(command);
     (json ? printNote : printLine)(`Sent: ${command}`);
   };

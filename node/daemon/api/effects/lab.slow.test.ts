@@ -26,7 +26,7 @@ async function createLab({ journal = [], config, ...changes } = {}) {
   writeLines(join(folder, 'manifest.json'), [manifest]);
   writeLines(join(dataDir, 'journal.jsonl'), journal);
 
-  const settings = { dev: true, lab: '../..', oracle: null, feeds: { seed: '1' }, ...config };
+  const settings = { dev: true, lab: '../..', oracle: null, metering: null, feeds: { seed: '1' }, ...config };
   return { folder, dataDir, ...createNode({ ...changes, dataDir, config: settings }) };
 }
 
@@ -218,7 +218,7 @@ describe('records', () => {
     });
   });
 
-  it('give the overview load, PV and battery only if they cover every home', async () => {
+  it('give the overview load, PV and battery of the known homes, and count the others', async () => {
     const { call, folder } = await createLab();
     const lines = [0, 1].map((step) => ({
       step,
@@ -228,7 +228,7 @@ describe('records', () => {
     const read = async (member) => (await call('community_getOverview', { member, toStep: 1, steps: 1 })).day;
 
     expect(await read('1')).toMatchObject([{ loadWh: 1800, pvWh: 500, batteryWh: -200 }]);
-    expect(await read()).toMatchObject([{ loadWh: null, pvWh: null, batteryWh: null }]);
+    expect(await read()).toMatchObject([{ loadWh: 1800, pvWh: 500, unknownHomes: 3 }]);
   });
 });
 

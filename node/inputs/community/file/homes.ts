@@ -65,7 +65,7 @@ export function describeBuilding({ home = {} }: MemberSection) {
   return { residents, areaM2, heating, yearBuilt };
 }
 
-export function describeRoof({ pv = {} }: MemberSection, { latitudeMicroDeg }: Place) {
+export function describeRoof({ pv = {} }: Pick<MemberSection, 'pv'>, { latitudeMicroDeg }: Place) {
   return { tiltDeg: pv.tilt ?? 40, azimuthDeg: pv.azimuth ?? (latitudeMicroDeg < 0 ? 0 : 180) };
 }
 

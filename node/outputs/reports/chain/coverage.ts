@@ -1,6 +1,8 @@
 /** What a testnet's report leaves out, and who joined or left. */
 
 import { listNames } from '../../../platform/util/list-names.ts';
+import { countText } from '../../../platform/util/text.ts';
+import { kwhText } from '../format.ts';
 import type { MemberChange } from './collect.ts';
 
 export interface Coverage {
@@ -12,6 +14,8 @@ export interface Coverage {
   uncheckedMembers: string[];
   /** Members whose load and solar output are unknown in some step. */
   unknownHomes: string[];
+  /** The totals of the other homes. */
+  known: { homes: number; loadWh: number; pvWh: number };
   memberChanges: MemberChange[];
   /** By member id: the name of its node. */
   names: Record<string, string>;
@@ -31,19 +35,25 @@ export function describeMemberChanges({ coverage }: Covered): string[] {
   return [`${listNames(changes)}.`];
 }
 
-/** One sentence for each kind of omission, to follow "Left out". */
+/** One entry for each kind of omission, to follow "Left out". */
 export function describeOmissions({ steps, coverage }: Covered): string[] {
   if (coverage === undefined) return [];
 
-  const { laterSteps, guests, uncheckedMembers, unknownHomes, names } = coverage;
+  const { laterSteps, guests, uncheckedMembers, unknownHomes, known, names } = coverage;
   const list = (members: string[]): string => listNames(members.map((member) => names[member] ?? member));
   const later =
     laterSteps === 1 ? `Step ${steps}, which is` : `Steps ${steps} to ${steps + laterSteps - 1}, which are`;
+  const [used, made] = [known.loadWh, known.pvWh].map((wh) => kwhText(wh, { decimals: 1 }));
+  const others =
+    known.homes === 0
+      ? ''
+      : `\nThe other ${countText(known.homes, 'home')} used ${used} kWh and made ${made}.`;
 
   return [
     laterSteps > 0 && `${later} final too. For all steps, add --all.`,
     ...guests.map((peerId) => `Guest node ${peerId}.`),
     uncheckedMembers.length > 0 && `Meter and agent of ${list(uncheckedMembers)}; bills are checked.`,
-    unknownHomes.length > 0 && `Use and solar output of ${list(unknownHomes)}; savings are as metered.`,
+    unknownHomes.length > 0 &&
+      `Use and solar output of ${list(unknownHomes)}; savings are as metered.${others}`,
   ].filter((line) => line !== false);
 }
