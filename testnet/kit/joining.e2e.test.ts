@@ -143,6 +143,12 @@ it('reports on homes that join and leave, and finds a wrong bill of one', { time
 
   expect((await wattmesh('testnet', 'rm', 'x02', ...dir)).err).toContain("the miner's seat of p-0005 stays");
   const { outcome, coverage } = await ask('testnet', 'report', '--all', ...dir);
-  expect(coverage).toMatchObject({ uncheckedMembers: ['p-0005'] });
+  expect(coverage).toMatchObject({
+    uncheckedMembers: ['p-0005'],
+    unknownHomes: expect.arrayContaining(['p-0005']),
+  });
   expect(outcome).toMatchObject({ members: 6, basis: 'own-home' });
+  expect(readCsv(net, 'savings.csv').flatMap((row) => (row.pv_kwh === '' ? row.member : []))).toEqual(
+    coverage.unknownHomes,
+  );
 });

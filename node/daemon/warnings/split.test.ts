@@ -11,6 +11,10 @@ const stale = {
 const [fixed] = priceWarnings({ feeds: { prices: null } }, createTestGenesis({ oracles: 1 }), null);
 
 describe('warnings during a split', () => {
+  it('are not raised by the rule that keeps out guests', () => {
+    expect(explainSplit([{ name: 'guests', drop: true, peers: ['!a'] }], [stale])).toEqual([stale]);
+  });
+
   it('name the split, and not the price feed', () => {
     const remedy = 'heal the split: wattmesh testnet heal';
     expect(explainSplit([{ name: 'partition', drop: true, peers: ['a', 'b'] }], [stale, fixed])).toEqual([

@@ -25,8 +25,8 @@ function blameSplit(warning: CausedWarning): Warning {
 
 /** While `rules` cut links, puts a warning about the split first, and names it as the cause of its effects. */
 export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warning[]): Warning[] {
-  // A line or ring drops most links, and splits nothing.
-  const splitting = rules.filter(({ name }) => !name.startsWith('topology'));
+  // A line or ring drops most links, and splits nothing. Nor does the rule that keeps out guests.
+  const splitting = rules.filter(({ name }) => !name.startsWith('topology') && name !== 'guests');
   const cutOff = new Set(splitting.flatMap(({ drop, swallow, peers }) => (drop || swallow ? peers : [])));
   if (cutOff.size === 0) return [...warnings];
 

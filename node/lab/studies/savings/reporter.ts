@@ -159,6 +159,11 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
     id: accountName(account.member),
     name: file?.members[account.member]?.name ?? accountName(account.member),
     ...rowOf([account]),
+    ...(account.hasUnknownFlows && {
+      hasUnknownFlows: true,
+      selfSufficiency: null,
+      standAloneSelfSufficiency: null,
+    }),
     nettedCostNanoEur: String(netted.memberCostNanoEur(account.member)),
     equipment: equipmentOf(options, account.member),
     supplierPrices: suppliers.of(account.member),

@@ -40,6 +40,8 @@ export interface SavingsRow {
 export interface MemberSavings extends SavingsRow {
   id: string;
   name: string;
+  /** Its home has no record of some step, so its load and PV are unknown. */
+  hasUnknownFlows?: true;
   /** The member's part of the report's netted cost, at the pool price. Missing in the results of earlier releases. */
   nettedCostNanoEur?: string;
   equipment: Equipment;

@@ -188,6 +188,7 @@ function stepOf(step: number, readings: readonly Reading[]): ChartStep {
     tiers: { ownWh: sum(ownUseWh), p2pWh: sum((reading) => bought(reading, ['P2P'])) },
     balance: balanceOf(readings.map(({ row }) => row)),
     storedWh: summariseColumn(readings, 'battery_level_wh', describeStores),
+    capacityWh: sum(({ row }) => (row.battery_level_wh ? numberOf(row.battery_capacity_wh) : 0)),
     pvMeanWh: summariseColumn(readings, 'pv_generation_wh', mean),
     loadMeanWh: summariseColumn(readings, 'load_wh', mean),
   };

@@ -25,6 +25,8 @@ export interface ChartStep {
   bonusNanoEur: number | null;
   penaltyNanoEur: number | null;
   storedWh: { mean: number; deviation: number; total?: number } | null;
+  /** Of the batteries that `storedWh` counts; absent: those of all members. */
+  capacityWh?: number;
   pvMeanWh: number | null;
   loadMeanWh: number | null;
   /** The optional fields are missing in a figures.json of release 0.1.0. */

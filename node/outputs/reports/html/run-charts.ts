@@ -143,7 +143,7 @@ export function drawBatteries(data: ChartData): ReportChart[] {
     ...plot('stored', stored, { shape: 'stack', colour: COLOURS.battery }),
     ...plot(
       'capacity',
-      stored.map(() => capacityWh / KWH),
+      means((step) => step.capacityWh ?? capacityWh, KWH),
       { colour: COLOURS.reference, dashed: true },
     ),
   ];
