@@ -162,3 +162,18 @@ it('outlives a hang-up under nohup, and stops cleanly on a full disk', { timeout
   process.kill(node.pid, 'SIGTERM');
   expect(await node.exit).toEqual([0, null]);
 });
+
+/** Runs a node in a terminal, without `--die-with-parent`, and closes the terminal when its own input ends. */
+const IN_TERMINAL = `
+import os, pty, sys
+pid, terminal = pty.fork()
+if pid == 0: os.execv(sys.argv[1], sys.argv[1:-1])
+sys.stdin.read()
+os.close(terminal)
+sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))`;
+
+it('exits with 0 when its terminal is closed', async () => {
+  const node = await start('full', ['python3', '-c', IN_TERMINAL]);
+  started.at(-1).child.stdin.end();
+  expect(await node.exit).toEqual([0, null]);
+});

@@ -1,5 +1,7 @@
 /** What the daemon does when its terminal or its output goes away. */
+import { closeSync } from 'node:fs';
 import { basename } from 'node:path';
+import { isatty } from 'node:tty';
 
 const HANG_UP =
   'stopping after a hang-up (SIGHUP); to keep a node running after logging out, see docs/guides/deployment.md';
@@ -11,12 +13,22 @@ export function ignoreOutputErrors(): void {
     stream.removeAllListeners('error').on('error', () => {});
 }
 
-/** Node.js undoes what `nohup` does to the signal, but bash and zsh name the command that they ran in `_`. */
+/** Node.js undoes what `nohup` does to the signal, but bash names the command that it ran in `_`. */
 function isUnderNohup(): boolean {
   return basename(process.env._ ?? '') === 'nohup';
 }
 
+/** At exit Node.js restores each open terminal's settings, and aborts if that terminal has hung up. */
+function closeLostTerminalAtExit(): void {
+  const terminals = [0, 1, 2].filter((fd) => isatty(fd));
+  process.on('exit', () => {
+    for (const fd of terminals) if (!isatty(fd)) closeSync(fd);
+  });
+}
+
 export function handleHangUp(note: (message: string) => void, stop: () => void): void {
+  closeLostTerminalAtExit();
+
   process.on('SIGHUP', () => {
     if (isUnderNohup()) return note('ignoring a hang-up (SIGHUP): the node runs under nohup');
 
