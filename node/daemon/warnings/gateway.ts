@@ -125,7 +125,8 @@ export function meteringWarnings(metering: Metering): MeterWarning[] {
 
   // The node itself leaves the broker after a reading that it cannot store, to get it again.
   const hasLeft = failed.length > 0 && cause === null;
-  if (metering.isConnected() || hasLeft) return [...failed, ...logins, ...withheld];
+  const isFirstAttempt = cause === null && !metering.hasDropped();
+  if (metering.isConnected() || isFirstAttempt || hasLeft) return [...failed, ...logins, ...withheld];
 
   return [
     {

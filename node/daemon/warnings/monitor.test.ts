@@ -113,7 +113,8 @@ it('warns while the broker is down', () =>
       const login = { username: 'n01', passwordFile: 'password', protocolVersion: 4 };
       const metering = await start('node', { broker: broker.url, ...login });
       const { warnings, logged } = await monitorOf({ dataDir, metering }, 'METER');
-      await expect.poll(warnings).toEqual([]);
+      await expect.poll(metering.isConnected).toBe(true);
+      expect([warnings(), logged()]).toEqual([[], []]);
       running.delete(broker);
       await broker.stop();
       await expect

@@ -33,6 +33,7 @@ export interface ExternalOptions {
 export interface External {
   readonly url: string;
   isUp(): boolean;
+  hasDropped: Connection['hasDropped'];
   lastError: Connection['lastError'];
   /** Subscribes to the topics of an alias that the gateway has gained. */
   addAlias(alias: string): void;
@@ -279,6 +280,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
   return {
     url,
     isUp: connection.isUp,
+    hasDropped: connection.hasDropped,
     lastError: connection.lastError,
     addAlias(alias) {
       homes.set(homeTopic(alias), alias);

@@ -270,7 +270,9 @@ describe('a failing disk', () => {
       isFull = true;
       const refused = [2, 3].map((n) => store.add(readingOf(n), ARRIVAL));
       for (const add of refused) await expect(add).rejects.toMatchObject({ code: 'METER_STORE_FAILED' });
+      const counters = store.counters();
       await expect(store.add(readingOf(4), ARRIVAL)).rejects.toMatchObject({ code: 'METER_STORE_FAILED' });
+      expect(store.counters()).toEqual(counters);
       expect(store.latest('m1')).toMatchObject({ sequence: 1 });
       expect(isLackOfSpace(store.failure())).toBe(true);
       // The attempts to reopen it leave the database closed.

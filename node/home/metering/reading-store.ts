@@ -237,7 +237,9 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
   };
 
   return {
-    add: (reading, arrival) => explain(addReading(holder.parts, reading, arrival)),
+    // A reading that is certain to fail must not be counted as stored.
+    add: (reading, arrival) =>
+      holder.failure ? Promise.reject(holder.failure) : addReading(holder.parts, reading, arrival),
     tracking: (meterId) => stateOf(meterId).tracking,
     track(meterId, tracking) {
       const { unsavedTracking, group } = holder.parts;

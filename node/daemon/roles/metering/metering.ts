@@ -44,6 +44,8 @@ export interface Metering {
   isConnected(): boolean;
   /** Why the latest attempt to reach an external broker failed; null: none did. */
   connectionError(): string | null;
+  /** Whether a connection to an external broker has failed or ended since the start. */
+  hasDropped(): boolean;
   /** Devices that the embedded broker keeps refusing. */
   refusedLogins(): RefusedLogin[];
   /** Where a meter publishes in vain; absent with an external broker, which delivers only the expected topics. */
@@ -317,6 +319,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     mainMeterId: metering.mainMeter?.id,
     url: transport.url,
     isConnected: () => ('isUp' in transport ? transport.isUp() : true),
+    hasDropped: () => 'hasDropped' in transport && transport.hasDropped(),
     connectionError: () => ('lastError' in transport ? transport.lastError() : null),
     refusedLogins: () => ('refusedLogins' in transport ? transport.refusedLogins() : []),
     ...('findUnusedTopic' in transport && { findUnusedTopic: transport.findUnusedTopic }),
