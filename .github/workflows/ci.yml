@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         runner: [macos-latest, ubuntu-24.04-arm]
-        command: [npm run testnet, npm test]
+        command: [npm run testnet -- --policy rush-hours, npm test]
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
     steps:

@@ -95,7 +95,7 @@ export const GROUPS: Record<string, TestGroup> = {
   releases: { files: ['testnet/compatibility/*.e2e'], workers: 1 },
 
   // With `releases`, these three are in the gate.
-  main: { files: e2e('demo') },
+  main: { files: e2e('demo', 'first-run') },
   edges: {
     files: [
       ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),

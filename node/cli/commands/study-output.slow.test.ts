@@ -204,5 +204,5 @@ it('simulate compare saves its four files, and prints a row for each scheme', as
     'figures',
     'figures.json',
   ]);
-  for (const { name } of document.schemes) expect(err).toContain(`\n${name}  `);
+  for (const { name } of document.schemes) expect(err).toMatch(new RegExp(`\n${name}\\*?  `));
 });
