@@ -94,7 +94,7 @@ export async function requestFill(
 
   const { name, maxResponseBytes } = FILL_PROTOCOL;
   const response = await network.request(peer, name, request, { timeoutMs: TIMEOUT_MS, maxResponseBytes });
-  return response.length === 0 ? null : Number(Buffer.from(response).readBigInt64LE());
+  return response.length === maxResponseBytes ? Number(Buffer.from(response).readBigInt64LE()) : null;
 }
 
 /** A full node's response has no proof, so it never moves more energy than the member's own orders would. */
