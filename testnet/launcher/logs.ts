@@ -2,7 +2,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
+import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { outputPath } from './launcher.ts';
 import {
   createLineReader,
@@ -26,6 +29,18 @@ export interface LogsOptions {
   signal: AbortSignal;
 }
 
+/** Maps peer ids to node names. An added node has keys of its own, so it is known only while it runs. */
+function namePeers({ dir, manifest }: Testnet): Map<unknown, string> {
+  const names = new Map<unknown, string>();
+  for (const node of manifest.nodes) {
+    const known =
+      readRunningFile(processFolder(dir, node.name)) ??
+      (node.member === null ? null : identityFromSeed(keySeedsOf(manifest, node).peer));
+    if (known !== null) names.set(known.peerId, node.name);
+  }
+  return names;
+}
+
 /** Calls `print` for each line, oldest first; with `follow` until the signal. */
 export async function readLogs(
   testnet: Testnet,
@@ -43,10 +58,14 @@ export async function readLogs(
     }));
   });
 
+  const peerNames = namePeers(testnet);
   const collect = (): LogLine[] => {
     const lines = readers.flatMap((source) =>
       source.reader.read().map((text) => {
         const line = parseLogLine(source.name, text);
+        const peerName = peerNames.get(line.fields.peer ?? line.fields.peerId);
+        if (peerName !== undefined) line.fields = { ...line.fields, peerName };
+
         // A non-JSON line sorts after the line that preceded it.
         source.lastMs = line.timeMs || source.lastMs;
         return { line, sortMs: source.lastMs };
