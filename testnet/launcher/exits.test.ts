@@ -47,7 +47,16 @@ it("shows a stopped testnet's failures, and not its orderly stops", () => {
     { ...down, name: 'n01', exit: { cause: 'shutdown', text: 'stopped' } },
     { ...down, name: 'n02', exit: { cause: 'bug', text: 'exited on a bug: no tip' } },
   ];
-  const status = { dir: '/net', preset: 'demo', seed: '1', nodes, meters: null, faults: [], community: null };
+  const status = {
+    dir: '/net',
+    preset: 'demo',
+    seed: '1',
+    nodes,
+    meters: null,
+    guests: [],
+    faults: [],
+    community: null,
+  };
 
   expect(statusLines(status, pc.createColors(false)).slice(4)).toEqual([
     'n02 exited on a bug: no tip',

@@ -9,15 +9,15 @@ import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { terminalWidth } from '../../node/outputs/reports/terminal/paragraph.ts';
 import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
+import { isDiskFull } from '../../node/platform/files/no-space.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { type Exit, explainExit } from './exits.ts';
+import { type Exit, explainExit, findFailure } from './exits.ts';
 import { listHomes } from './locate.ts';
 import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, readState, runningNodes, type Testnet } from './state.ts';
 import { type Colors, noSummaryText } from './view.ts';
-import { isDiskFull } from '../../node/platform/files/no-space.ts';
 
 export interface NodeStatus {
   name: string;
@@ -26,7 +26,7 @@ export interface NodeStatus {
   state: 'up' | 'silent' | 'down';
   /** Silent because its process is paused. */
   paused: boolean;
-  /** Why a node is down; null if it is not, or has never started. */
+  /** Why a node has stopped; null if it runs, or has never started. */
   exit: Exit | null;
   pid: number | null;
   rpc: string | null;
@@ -94,7 +94,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
       roles: seat === undefined ? [...roles] : applySeat(roles, seat !== null),
       state: process === undefined ? 'down' : up === null ? 'silent' : 'up',
       paused: findAddress(name)?.paused ?? false,
-      exit: process === undefined ? explainExit(dir, name) : null,
+      exit: process === undefined ? explainExit(dir, name) : up === null ? findFailure(dir, name) : null,
       pid: process?.pid ?? null,
       rpc: findAddress(name)?.url ?? null,
       view: up,
@@ -121,7 +121,11 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     guests: findGuests(linked),
     meters,
     groups: findGroups(linked),
-    faults: [...describeFaults(linked, readFaults(dir)), ...describeUnattended(dir, meters), ...(isDiskFull(dir) ? [FULL_DISK] : [])],
+    faults: [
+      ...describeFaults(linked, readFaults(dir)),
+      ...describeUnattended(dir, meters),
+      ...(isDiskFull(dir) ? [FULL_DISK] : []),
+    ],
     community: view.community,
   };
 }

@@ -1,9 +1,11 @@
 /** Reads from a local testnet's folders what a node that has exited can no longer tell over RPC. */
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readBugs } from '../../node/platform/log/bug-record.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import type { NodeFailures } from '../checks/bugs.ts';
 import { explainExit, findFailure } from '../launcher/exits.ts';
-import type { Testnet } from '../launcher/state.ts';
+import { readNodeProcess, type Testnet } from '../launcher/state.ts';
 import { listExited } from './injector.ts';
 
 export function readFailures(testnet: Testnet): NodeFailures[] {
@@ -22,4 +24,24 @@ export function listCrashed({ dir, manifest }: Testnet): string[] {
   // A run asks this at every poll, and a missing file is the cheapest answer.
   const suspects = manifest.nodes.filter(({ name }) => readBugs(nodeFolder(dir, name)).length > 0);
   return suspects.map(({ name }) => name).filter((name) => findFailure(dir, name)?.cause === 'bug');
+}
+
+/** Replaces an error about a missing node with its cause, if a node that was started since `sinceMs` has failed. */
+export function blameFailure({ dir, manifest }: Testnet, sinceMs: number, error: unknown): unknown {
+  if (!hasCode(error, 'NODE_UNREACHABLE', 'TESTNET_NOT_READY', 'RPC_TIMEOUT', 'RPC_INTERNAL')) return error;
+
+  for (const { name } of manifest.nodes) {
+    const failure = (readNodeProcess(dir, name)?.startedMs ?? 0) >= sinceMs && findFailure(dir, name);
+    if (!failure) continue;
+
+    const { log } = dataFolder(nodeFolder(dir, name));
+    return new WattmeshError({
+      code: 'NODE_CRASHED',
+      message: `node ${name} ${failure.text}`,
+      remedy: `read its log: ${log}`,
+      details: { node: name, log },
+      cause: error,
+    });
+  }
+  return error;
 }

@@ -9,6 +9,7 @@ import { createSingleProcess } from '../launcher/single-process.ts';
 import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
 import { bringUp, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { type Pacing, startClock } from './clock.ts';
+import { blameFailure } from './failures.ts';
 import { createInjector, type FaultEvent, type Injector } from './injector.ts';
 import type { NetworkParts } from './parts.ts';
 import { startWatch, type Watch } from './verdict.ts';
@@ -112,7 +113,10 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     }),
     async launch(opened) {
       wasLaunched = true;
-      const nodes = await bringUp(opened, parts.start);
+      const sinceMs = Date.now();
+      const nodes = await bringUp(opened, parts.start).catch((error: unknown) => {
+        throw blameFailure(testnet, sinceMs, error);
+      });
       if (parts.start.bound && !signal.aborted) requests ??= serveStartRequests(network);
       return nodes;
     },

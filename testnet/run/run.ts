@@ -13,7 +13,7 @@ import type { StartOptions } from '../launcher/launcher.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { dashboardLine, openTestnet, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
-import { listCrashed, readFailures } from '../network/failures.ts';
+import { blameFailure, listCrashed, readFailures } from '../network/failures.ts';
 import { adoptAddedNodes, ownNetwork, reloadTestnet } from '../network/network.ts';
 import { listAddresses, listRunning, readNodeToken } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
@@ -110,6 +110,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
   });
   const { clock, start: startOptions } = network;
 
+  const sinceMs = Date.now();
   let keep = false;
   try {
     const nodes = await network.launch(opened);
@@ -155,6 +156,8 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
 
     keep = options.keep;
     return { summary, dir: testnet.dir };
+  } catch (error) {
+    throw blameFailure(testnet, sinceMs, error);
   } finally {
     output.frameEnd();
     if (!keep) output.line(describeStop((await network.close())!));

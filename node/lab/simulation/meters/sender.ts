@@ -5,6 +5,11 @@ import type { PublisherOptions } from '../../../home/metering/publisher.ts';
 import { METERS_CONNECTED_FILE } from '../../../inputs/community/folder.ts';
 import type { ConnectedHome, MeterPort, SimulateMetersArguments } from './interface.ts';
 
+/** JSON would drop an error's message. One of several addresses has only a code. */
+function describeErrors(_key: string, value: unknown): unknown {
+  return value instanceof Error ? value.message || (value as NodeJS.ErrnoException).code : value;
+}
+
 const CONNECTED_POLL_MS = 50;
 
 interface SenderOptions extends Pick<PublisherOptions, 'maxRetryMs'> {
@@ -39,7 +44,7 @@ export async function createSender(
     nowMs: Date.now,
     log: {
       info: () => {},
-      warn: (fields, message) => note(`${meterId}: ${message} ${JSON.stringify(fields)}`),
+      warn: (fields, message) => note(`${meterId}: ${message} ${JSON.stringify(fields, describeErrors)}`),
     },
   });
 

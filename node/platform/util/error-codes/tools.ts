@@ -26,7 +26,7 @@ export const TOOLS_ERRORS = {
   KPI_INPUT_INVALID: ['failure', 'A KPI input is out of range or inconsistent.'],
   LESSON_NOT_FOUND: ['notFound', 'Unknown lesson; see `wattmesh lesson list`.'],
   MANIFEST_DAMAGED: ['failure', 'The testnet manifest is corrupt.'],
-  NODE_CRASHED: ['failure', 'A node exited during startup; see its log.'],
+  NODE_CRASHED: ['failure', 'A node exited during startup or a run; see its log.'],
   NODE_EMPTY: ['failure', 'The node has no stored data to corrupt.'],
   NODE_FAILED: ['failure', 'The node exited with an error; run `wattmesh doctor`.'],
   NODE_LAST: ['failure', 'The last node cannot be removed; use `wattmesh testnet down`.'],
