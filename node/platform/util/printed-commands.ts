@@ -65,7 +65,7 @@ const NEEDS_NO_ADDRESS = / --(?:rpc|url|dir|data-dirs?|help)(?![\w-])/;
 
 /** A second signature, a checkpoint to trust, new keys and a new testnet are not for the user's node. */
 const FOR_ANOTHER_NODE =
-  /^wattmesh (?:\w+ (?:co)?sign .|chain checkpoint --|init --join|testnet (?:run|up) --)/;
+  /^wattmesh (?:\w+ (?:co)?sign .|chain checkpoint --|init --join|testnet (?:run|up|chaos .+) --)/;
 
 /** So does a command whose clause says where to run it: "on each miner", "its founder must run". */
 const ELSEWHERE =

@@ -149,6 +149,12 @@ describe('chaos', () => {
     expect(await type(`chaos storm ${words}`)).toMatchObject({ code, err: expect.stringContaining(cause) });
   });
 
+  it('tells how to repeat a failure on a new testnet of the same size', async () => {
+    endWith({ checks: [FAILED] });
+    const { err } = await type('chaos split-5-5 --miners 4 --dir DIR');
+    expect(err).toMatch(/chaos split-5-5 --seed 9 --real-time --miners 4$/m);
+  });
+
   it.each([
     ['split-5-5 --single-process', '--single-process is only for the scenario storm'],
     ['split-5-5 --paced --real-time', 'different clocks'],
