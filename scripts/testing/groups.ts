@@ -95,7 +95,8 @@ export const GROUPS: Record<string, TestGroup> = {
   releases: { files: ['testnet/compatibility/*.e2e'], workers: 1 },
 
   // With `releases`, these three are in the gate.
-  main: { files: e2e('demo', 'first-run') },
+  // Both use the default seed, whose keys may run only once on a machine.
+  main: { files: e2e('demo', 'first-run'), workers: 1 },
   edges: {
     files: [
       ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
