@@ -70,6 +70,19 @@ it.each([
   },
 );
 
+it.each([
+  [30, 2],
+  [29, 1],
+])('with --all and block %i final on every node, reports %i steps at once', async (finalHeight, steps) => {
+  const net = scriptTestnet();
+  net.nodes.n04.finalHeight = finalHeight;
+
+  expect(await report(net, { all: true, steps: 9, waitMs: undefined })).toMatchObject([
+    { steps, isPartial: false },
+    { finished: { ok: true }, restartLimitMs: 0 },
+  ]);
+});
+
 it('fails if its node does not answer in time', async () => {
   const net = scriptTestnet();
   net.nodes.n01.isSilent = true;

@@ -11,6 +11,7 @@ import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
+import { smallAmountText } from '../../node/outputs/reports/format.ts';
 import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
@@ -43,6 +44,7 @@ export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
   signal: AbortSignal;
 }
 
+const CENT_NANO_EUR = 10_000_000n;
 const POLL_MS = 2000;
 const ANSWER_LIMIT_MS = 30_000;
 const FIRST_NODE_LIMIT_MS = 900_000;
@@ -157,6 +159,14 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
   return options.measureEffect(manifest, run.steps);
 }
 
+/** The final steps may end at any hour, and levies that the fund has not yet returned then look like losses. */
+function explainFund({ outcome }: Summary): string[] {
+  if (!outcome || BigInt(outcome.fundChangeNanoEur) < CENT_NANO_EUR) return [];
+
+  const amount = `${smallAmountText(outcome.fundChangeNanoEur)} ${outcome.locale.currency}`;
+  return [`note: the saving does not count ${amount} that the fund has not paid out yet`];
+}
+
 /** Checks a testnet that keeps running, and writes its result files. Throws NODE_UNREACHABLE, LAB_DISABLED. */
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
@@ -202,7 +212,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   });
 
   const restartLimitMs = final ? 0 : Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
-  return concludeRun(run, {
+  const summary = await concludeRun(run, {
     finished,
     finality,
     usage: null,
@@ -210,4 +220,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     wasLaunched: false,
     restartLimitMs,
   });
+
+  if (final) for (const line of explainFund(summary)) output.line(line);
+  return summary;
 }

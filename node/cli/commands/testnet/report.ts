@@ -19,8 +19,7 @@ export function reportCommand(y: Argv): Argv {
         })
         .option('all', {
           type: 'boolean',
-          conflicts: 'steps',
-          describe: 'Report all steps that are final, without waiting',
+          describe: 'Report all steps that are final, without waiting; overrides --steps',
         })
         .option('out', {
           type: 'string',

@@ -68,9 +68,10 @@ export async function top(args: TopOptions & Parameters<typeof findNode>[0]): Pr
   if (args.json) return printJson(await readTop(client));
 
   const colors = colorsOf(process.stdout);
-  const homes = await listHomeNames(client);
   const render = async (): Promise<string[]> => {
     const [data, health] = await Promise.all([readTop(client), client.call('node_health')]);
+    const homes = await listHomeNames(client);
+
     // The screen leaves the last column free.
     return topLines({ ...data, homes, health }, colors, terminalWidth() - 1);
   };

@@ -14,10 +14,11 @@ export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS
   const known = DAY_VIEWS[view].filter(({ value }) => day.some((row) => value(row) !== null));
   if (known.length === 0) return <p className="quiet">{text.notYet}</p>;
 
+  const caption = view === 'sources' ? text.sourcesCaption : text.homesCaption;
   const unknownHomes = Math.max(...day.map((row) => row.unknownHomes ?? 0));
   return (
     <Chart
-      caption={view === 'sources' ? text.sourcesCaption : text.homesCaption}
+      caption={unknownHomes === 0 ? caption : `${caption} ${text.unknownHomes(unknownHomes)}`}
       rows={day.filter(({ gridWh }) => gridWh !== null)}
       columns={[
         { title: messages.member.begin, cell: (row) => calendar(row.calendarMs) },
@@ -33,7 +34,6 @@ export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS
           </span>
         ))}
       </p>
-      {unknownHomes > 0 && <p className="quiet">{text.unknownHomes(unknownHomes)}</p>}
     </Chart>
   );
 }
