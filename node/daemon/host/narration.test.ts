@@ -2,14 +2,16 @@ import { expect, it } from 'vitest';
 import { addressToFolder, createNarrator } from './narration.ts';
 
 const SILENT = { code: 'METER_SILENT', message: 'silent for 2 steps', remedy: 'check the device' };
+const PAUSED = { code: 'TRADING_PAUSED', message: 'trading is paused', remedy: '' };
 
 function watchNode(log = {}) {
   const node = { config: { member: null, log }, miner: {}, core: { mining: () => true, author: () => null } };
   const printed: string[] = [];
   const narrate = createNarrator(node, (line) => printed.push(line));
 
-  const report = (...warnings) => {
-    narrate({ warnings, notices: [] });
+  const report = (...entries) => {
+    const notices = entries.filter(({ code }) => code === PAUSED.code);
+    narrate({ warnings: entries.filter((entry) => !notices.includes(entry)), notices });
     return printed.splice(0);
   };
   return { node, report };
@@ -36,6 +38,11 @@ it('tells when a warning begins and ends, unless the log does', () => {
   expect(report()).toEqual(['warning cleared (METER_SILENT)']);
 
   expect(watchNode({ stderr: true }).report(SILENT)).toEqual([]);
+});
+
+it('tells once that trading is paused', () => {
+  const { report } = watchNode();
+  expect([report(PAUSED), report(PAUSED)]).toEqual([['trading is paused'], []]);
 });
 
 it("gives the node's folder to its own commands only", () => {

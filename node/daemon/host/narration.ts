@@ -20,6 +20,8 @@ interface Standing {
   member: number | null;
   isMining: boolean;
   warnings: readonly Warning[];
+  /** Why trading is paused. A silent meter causes this notice some steps before its warning. */
+  pause?: string | undefined;
 }
 
 function describeChanges(before: Standing, now: Standing): string[] {
@@ -27,6 +29,7 @@ function describeChanges(before: Standing, now: Standing): string[] {
   if (now.member !== null && now.member !== before.member)
     lines.push(`admitted as ${accountName(now.member)}`);
   if (now.isMining !== before.isMining) lines.push(now.isMining ? 'mining started' : 'mining stopped');
+  if (now.pause !== undefined && before.pause === undefined) lines.push(now.pause);
 
   // A message changes with every step, so a warning is known by its code and remedy.
   for (const { code, message, remedy } of now.warnings) {
@@ -47,13 +50,14 @@ export function createNarrator(
 ): (report: WarningReport) => void {
   let before: Standing = { member: access.config.member, isMining: false, warnings: [] };
 
-  return ({ warnings }) => {
+  return ({ warnings, notices }) => {
     const { config, core, miner } = access;
     const now = {
       member: config.member,
       isMining: miner !== null && core.mining() && core.author() !== null,
       // With this setting, the log already writes them to the terminal.
       warnings: config.log.stderr ? [] : warnings,
+      pause: notices.find(({ code }) => code === 'TRADING_PAUSED')?.message,
     };
 
     for (const line of describeChanges(before, now)) print(line);

@@ -1,5 +1,7 @@
 /** The peer graph: a testnet's nodes, grouped by who reaches whom and coloured by branch, or else this node's peers. */
+import { findHome } from '../../../../chain/protocol/home-names.ts';
 import type { LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
+import { useHomes } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { Chart } from '../../charts/chart.tsx';
 import { useSize } from '../../charts/size.ts';
@@ -76,6 +78,7 @@ export function TestnetGraph({ network }: { network: LabNetwork }) {
 }
 
 export function OwnPeers() {
+  const homes = useHomes();
   const self = useRpc('node_info', {}, { fresh: 'never' }).data?.name ?? text.thisNode;
   const peers = useRpc('net_peers', {}, { fresh: { everyMs: POLL_MS } });
   return (
@@ -84,7 +87,7 @@ export function OwnPeers() {
         const edges = unique(
           rows.map(({ peerId, meshTopics }) => ({
             a: self,
-            b: peerId.slice(-5),
+            b: findHome(homes, peerId)?.node ?? peerId.slice(-5),
             mesh: meshTopics.length > 0,
           })),
         );
