@@ -39,7 +39,7 @@ export function readSteps(markdown: string): Step[] {
       });
     } else if (info === 'sh background') {
       // npx would not pass on the signal that ends the command.
-      const script = `${text.replace(/^npx /, '').trimEnd()} > background.log 2>&1 &\n`;
+      const script = `${text.replace(/^npx /, '').trimEnd()} >> background.log 2>&1 &\n`;
       steps.push({ kind: 'run', script, repeats: false });
     } else if (info === 'sh' || info === 'sh repeat') {
       steps.push({ kind: 'run', script: text, repeats: info !== 'sh' });

@@ -81,6 +81,13 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, animations: 'disabled' });
     }),
 
+  'joined.png': ({ dir }, path) =>
+    inBrowser(1280, 686, async (page) => {
+      await openPage(page, readRunningFile(join(dir, 'mine'))!.url, 'live');
+      await page.locator('svg.day').waitFor();
+      await page.screenshot({ path, animations: 'disabled' });
+    }),
+
   'founded.png': ({ dir }, path) =>
     inBrowser(1280, 795, async (page) => {
       await openPage(page, readRunningFile(join(dir, 'rehearsal/home1'))!.url, 'network');
