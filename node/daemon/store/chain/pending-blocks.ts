@@ -22,12 +22,16 @@ export function createPendingBlocks(store: Partial<RetryControl>): PendingBlocks
     readers.clear();
   }
 
+  function awaitChange(): Promise<void> {
+    // A listener tells the store that its node runs. A starting node may write a checkpoint, but has no readers.
+    if (!isListening) store.onWaiting?.(wakeReaders);
+    isListening = true;
+
+    return new Promise<void>((wake) => readers.add(wake));
+  }
+
   return {
     async track(blocks, written) {
-      // Only a running node persists blocks, and a listener tells the store that its node runs.
-      if (!isListening) store.onWaiting?.(wakeReaders);
-      isListening = true;
-
       for (const stored of blocks) pending.set(stored.node.idHex, { stored, written });
       try {
         await written;
@@ -40,7 +44,7 @@ export function createPendingBlocks(store: Partial<RetryControl>): PendingBlocks
     },
     async awaitWrite(id) {
       const idHex = toHex(id);
-      while (pending.has(idHex) && !store.waiting?.()) await new Promise<void>((wake) => readers.add(wake));
+      while (pending.has(idHex) && !store.waiting?.()) await awaitChange();
       return pending.get(idHex)?.stored;
     },
   };
