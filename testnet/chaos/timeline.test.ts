@@ -54,10 +54,10 @@ it('does not take an old answer for a node that is behind', () => {
   expect(listStates('a1 a5 a9 a13', 'a1 a1@0 a1@0 a13')[1]).toBe('tip 0-3');
 });
 
-it('finds when finality stalled and resumed, but takes no short pause after the faults for a stall', () => {
-  const finals = [0, 0, 0, 0, 1, 1, 2, 2, 2, 5, 5, 5, 6, 6, 6, 6, 6, 6];
+it('finds when finality stalled and resumed, but takes no passing pause after the faults for a stall', () => {
+  const finals = [0, 0, 0, 0, 1, 1, 2, 2, 2, 5, 5, 5, 5, 5, 6, 6, 6, 6, 6, 6];
   expect(build([finals.map(() => 'a20').join(' ')], finals).stalls).toEqual([
     { fromMs: 6000, untilMs: 9000, hasEnded: true },
-    { fromMs: 12_000, untilMs: 17_000, hasEnded: false },
+    { fromMs: 14_000, untilMs: 19_000, hasEnded: false },
   ]);
 });

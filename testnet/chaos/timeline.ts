@@ -98,7 +98,7 @@ function listStalls(
   // A new chain's wait for its first final block is no stall.
   const rises = heights.filter(({ final }, i) => final > (heights[i - 1]?.final ?? 0));
 
-  // Finality also waits for unlucky miners, so a pause before or after the faults must last twice as long.
+  // Finality also waits for unlucky miners, so away from the faults only a long pause without an end counts.
   const isAmidFaults = ({ fromMs, untilMs }: Period): boolean =>
     faults.length > 0 && untilMs > faults[0]!.atMs && fromMs < faults.at(-1)!.atMs;
 
@@ -108,6 +108,7 @@ function listStalls(
       untilMs: rises[i + 1]?.atMs ?? endMs,
       hasEnded: i + 1 < rises.length,
     }))
+    .filter((pause) => isAmidFaults(pause) || !pause.hasEnded)
     .filter((pause) => pause.untilMs - pause.fromMs > (isAmidFaults(pause) ? 1 : 2) * leastMs);
 }
 
