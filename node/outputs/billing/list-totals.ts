@@ -12,7 +12,7 @@ interface PaymentList {
 }
 
 const TOTAL =
-  '(?:grand |sub ?|sous |zwischen|end)?(?:total[es]?|totaal|sum|summe|somma|(?:ins)?gesamt(?:betrag|summe)?)';
+  '(?:grand |sub ?|sous |zwischen|ei?nd|ins)?(?:total[eist]?|totaal|sum|summen?|somma|gesamt)(?:betrag|bedrag|summe|ergebnis)?';
 const TOTAL_WORD = new RegExp(`\\b${TOTAL}\\b`);
 const TOTAL_LABEL = new RegExp(`^${TOTAL}$`);
 

@@ -120,6 +120,9 @@ describe.each(SHEET_FORMATS)('merged cells in .%s', (format) => {
 
   it.each([
     ['Flat,20,a|^,16,b|^,36,Total', [20, 16]],
+    ['Flat,20,a|^,16,b|^,36,Totalbetrag', [20, 16]],
+    ['Flat,20,a|^,16,b|^,36,Gesamtergebnis', [20, 16]],
+    ['Flat,20,a|^,16,b|^,36,Totaalbedrag', [20, 16]],
     ['Shop,5,c|Flat,20,a|^,16,b|^,36,Zwischensumme|Loft,1,d|Total,42', [5, 20, 16, 1]],
     ['Shop,5,c|Flat,20,a|^,20,Subtotal|^,16,b|^,16,Subtotal|^,41,Grand total', [5, 20, 16]],
     ['Flat,20,a|^,16,b|^,36,Total of April', [20, 16], 'line 4 is taken for a total'],
