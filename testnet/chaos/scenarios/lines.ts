@@ -3,8 +3,8 @@ import { presetOf } from '../../../node/inputs/community/configured.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { ignoreSilence } from '../../checks/patient-call.ts';
 import { type ChaosContext, draw, listFull, type Scenario } from '../scenario.ts';
-import { healToOneTip } from './links.ts';
 import { SPARE_NODE, TWO_FULL_NODES } from '../sizes.ts';
+import { healToOneTip } from './links.ts';
 import { restartWith } from './steps.ts';
 
 export const BACK_IN_SYNC_MS = 20_000;
