@@ -16,6 +16,7 @@ import {
   compareCsv,
   compareDocument,
   compareMarkdown,
+  GRID_ONLY_NOTE,
   labelScheme,
   REUSED_FLOWS_NOTE,
   summaryText,
@@ -102,7 +103,7 @@ function formatResults(document: CompareDocument): string[] {
 
   if (policyDifferences.length === 0) {
     const tables = [...formatSchemes(document, SHOWN), '', ...formatSchemes(document, SHOWN_FOR_RULES)];
-    return [...heading, ...tables, ...wrap(REUSED_FLOWS_NOTE), legend];
+    return [...heading, ...tables, ...wrap(REUSED_FLOWS_NOTE), ...wrap(GRID_ONLY_NOTE), legend];
   }
 
   // Baselines have no policy, so they appear only in the files.

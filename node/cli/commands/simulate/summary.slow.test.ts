@@ -45,4 +45,6 @@ it("fits a comparison of rules into 80 columns, and marks the schemes that reuse
   expect(out.split('\n').filter((line) => line.length > 80 && !line.includes(process.cwd()))).toEqual([]);
   expect(out).toMatch(/^baseline optimum\* .*^\* Reuses /ms);
   expect(out).toMatch(/^baseline grid-only /m);
+  for (const text of [out, readFileSync('out/compare.md', 'utf8')])
+    expect(text).toMatch(/^Grid import and local share are physical flows/m);
 });

@@ -129,6 +129,9 @@ export interface CompareDocument {
 
 export const REUSED_FLOWS_NOTE = `* Reuses the flows of the ${REFERENCE_RULE} run, whose batteries planned for the auction. It does not show what the homes would save without that auction.`;
 
+export const GRID_ONLY_NOTE =
+  'Grid import and local share are physical flows. Under grid-only, surplus still reaches the neighbours, but they buy it from the grid.';
+
 /** The scheme's name, with the mark of `REUSED_FLOWS_NOTE` where that applies. */
 export const labelScheme = ({ name, kind }: Scheme): string =>
   kind === 'rule' || name === 'baseline grid-only' ? name : `${name}*`;
@@ -314,6 +317,8 @@ function markdownTable({ schemes, currency }: CompareDocument, of: (row: Measure
     ...rows,
     '',
     escapeMarkdown(REUSED_FLOWS_NOTE),
+    '',
+    GRID_ONLY_NOTE,
   ];
 }
 

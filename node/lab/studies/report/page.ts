@@ -42,6 +42,7 @@ import { describeDifference } from '../compare/policies.ts';
 import {
   type CompareDocument,
   emptyNotes,
+  GRID_ONLY_NOTE,
   labelScheme,
   REASONS,
   REUSED_FLOWS_NOTE,
@@ -181,7 +182,7 @@ function compareTable(document: CompareDocument, data: ChartData): string {
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
   const notes = emptyNotes(document).map((note) => `<li>${escapeMarkup(note)}</li>`);
-  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>${REUSED_FLOWS_NOTE}</p><p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
+  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>${REUSED_FLOWS_NOTE}</p><p>${GRID_ONLY_NOTE}</p><p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
 }
 
 function checksTable(input: ReportInput): string {
