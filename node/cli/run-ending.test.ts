@@ -81,6 +81,16 @@ Try next   npx wattmesh testnet run --policy rush-hours
 `);
 });
 
+it("fits a demo's report that leaves out later steps into the same space", () => {
+  const regulator = regulate(20_100, { rewardsDueNanoEur: '250000000' });
+  const known = { homes: 12, loadWh: 127_300, pvWh: 89_300 };
+  const lists = { guests: [], uncheckedMembers: [], unknownHomes: [], memberChanges: [] };
+  const text = print({ regulator, coverage: { ...lists, known, laterSteps: 1000, names: {} } }, null);
+
+  expect(text).toContain('Left out   Steps 24 to 1023, which are final too. For all steps, add --all.\n');
+  expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
+});
+
 it.each([
   ['It raised trade between homes by an estimated 50.0 %.', regulate(30_000), false],
   ['It raised trade between homes by 50.0 %.', regulate(30_000, { metered: undefined }), false],
