@@ -101,10 +101,15 @@ export async function getOverview(
     if (all.some(({ step }) => step >= toStep)) break;
   }
 
-  const homeOf = await readSimulatedHomes(access);
+  const simulated = await readSimulatedHomes(access);
   const day = Array.from({ length: toStep - fromStep + 1 }, (_, i) => {
     const step = fromStep + i;
     const settled = latest.get(step);
+
+    // A caller that did not ask for a partial sum would take it for the whole community's.
+    const isWhole = settled?.members.every((own) => simulated?.(accountName(own.member), step));
+    const homeOf = isWhole || params.partial ? simulated : null;
+
     return {
       step,
       calendarMs: calendarMs(genesis, step),

@@ -218,7 +218,7 @@ describe('records', () => {
     });
   });
 
-  it('give the overview load, PV and battery of the known homes, and count the others', async () => {
+  it('give the overview load, PV and battery of only some homes on request', async () => {
     const { call, folder } = await createLab();
     const lines = [0, 1].map((step) => ({
       step,
@@ -228,7 +228,12 @@ describe('records', () => {
     const read = async (member) => (await call('community_getOverview', { member, toStep: 1, steps: 1 })).day;
 
     expect(await read('1')).toMatchObject([{ loadWh: 1800, pvWh: 500, batteryWh: -200 }]);
-    expect(await read()).toMatchObject([{ loadWh: 1800, pvWh: 500, unknownHomes: 3 }]);
+    expect(await read()).toMatchObject([
+      { loadWh: null, pvWh: null, batteryWh: null, tiers: { ownWh: null } },
+    ]);
+
+    const { day } = await call('community_getOverview', { toStep: 1, steps: 1, partial: true });
+    expect(day).toMatchObject([{ loadWh: 1800, pvWh: 500, unknownHomes: 3 }]);
   });
 });
 

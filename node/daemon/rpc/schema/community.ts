@@ -73,7 +73,7 @@ function dayStep() {
     batteryWh: z.int().nullable().describe('discharged; negative: charged'),
     unknownHomes: uint32()
       .optional()
-      .describe('settled homes that load, PV, battery and own use leave out; absent: none, or all'),
+      .describe('only with `partial`: the settled homes that its sums leave out; absent: none, or all'),
     tiers: z
       .strictObject({
         ownWh: uint()
@@ -101,6 +101,12 @@ export const communityMethods = {
           .describe('default: the community; a light node answers only for its own member'),
         toStep: uint32().optional().describe('the last step of `day`'),
         steps: z.int().min(1).max(MAX_LIMIT).optional().describe('the length of `day`'),
+        partial: z
+          .boolean()
+          .optional()
+          .describe(
+            'if some homes are unknown, sum load, PV, battery and own use of the others instead of giving null',
+          ),
       }),
     result: () =>
       z.strictObject({

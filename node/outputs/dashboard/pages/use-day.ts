@@ -5,5 +5,6 @@ import { useRpc } from '../rpc/queries.ts';
 export function useDay(subject: { member?: string }) {
   const range = useRange();
   const steps = range && { toStep: range.toStep, steps: range.length };
-  return useRpc('community_getOverview', { ...subject, ...steps }, { fresh: 'step', enabled: !!range });
+  const params = { ...subject, ...steps, partial: true };
+  return useRpc('community_getOverview', params, { fresh: 'step', enabled: !!range });
 }
