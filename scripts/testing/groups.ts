@@ -70,7 +70,7 @@ export const GROUPS: Record<string, TestGroup> = {
     workers: 3,
   },
   kit: {
-    files: ['testnet/kit/*.e2e', ...e2e('scenarios', 'api-examples', 'from-source', 'orphans')],
+    files: ['testnet/kit/*.e2e', ...e2e('scenarios', 'api-examples', 'from-source', 'orphans', 'owner')],
     workers: 3,
   },
   outputs: { files: e2e('course', 'simulate*', 'figures', 'home', 'report', 'client*'), workers: 3 },
