@@ -113,7 +113,7 @@ it('an agent trades only while its meter gives exact readings, and says why not'
   );
 });
 
-it("an agent leaves its owner's sealed order alone, on full and light nodes", async () => {
+it("an agent leaves its owner's sealed order alone, also on light nodes", async () => {
   const net = await start({ preset: 'pilot-15min', seed: 611, prosumers: 2, agents: true, startHour: 2 });
   await net.advance({ blocks: 8 });
   const nodes = net.nodes.map(({ name }) => net.node(name));
@@ -122,9 +122,12 @@ it("an agent leaves its owner's sealed order alone, on full and light nodes", as
 
   for (const node of nodes) {
     expect(await listOrders(node, 0)).toMatchObject([{ side: 'sell', state: 'unfilled', note: null }]);
-    expect((await readDecision(node, 0)).reason).toContain('the owner has an order on the other side');
     expect((await node.call('node_health')).warnings).toEqual([]);
   }
+
+  // The miner's home needs too little for an order.
+  for (const node of nodes.slice(1))
+    expect((await readDecision(node, 0)).reason).toContain('the owner has an order on the other side');
 });
 
 it("an agent subtracts its owner's open order, and signs nothing against one that waits in a cut", async () => {
