@@ -20,11 +20,11 @@ import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { isLackOfSpace, NO_SPACE_REMEDY } from '../../../platform/files/no-space.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
-import { isLackOfSpace, NO_SPACE_REMEDY } from '../../../platform/files/no-space.ts';
 
 /** ok: no problem; note: works with limitations; bad: a node will not work. */
 export type State = 'ok' | 'note' | 'bad';
