@@ -5,7 +5,7 @@ import { findDateColumn, findSummaryLabel } from '../../tables/layout.ts';
 import { isNumeric } from '../../tables/numbers.ts';
 import { type Cell, type Grid, type Row, textAt } from '../../tables/table.ts';
 import { isDated, parseTimeCell } from '../../tables/timestamps.ts';
-import { findMeterNumber } from '../headings.ts';
+import { findMeterNumber, meterNamedIn } from '../headings.ts';
 
 interface Block {
   /** The rows between the previous block's data and this one's. */
@@ -17,7 +17,9 @@ const SAMPLE_ROWS = 40;
 const DATE_IN_TEXT = /\d{4}[-/.]\d\d?[-/.]\d|\d[-/.]\d\d?[-/.]\d{4}/;
 /** Labels of a summary that begin nobody's name. */
 const CLEAR_SUMMARY = /^(?:grand |sub)?(?:total[es]?|totaal|summe|gesamt|average|avg|m(?:in|ax)imum)\b|^sum$/;
-const FIGURE_IN_TEXT = /[:=]\s*-?\d{1,5}\b|\d[.,]\d|\d ?[km]?wh?\b/i;
+/** A figure after a colon, or one that directly follows the label, as in "Max 3.5". A flat's number is none. */
+const FIGURE_IN_TEXT = /[:=]\s*-?\d+(?:[.,]\d| ?[km]?wh?\b)|^\S+(?:[:=] ?-?\d{1,5}$| \d+[.,]\d+$)/i;
+const POWER_OR_ENERGY = /\d[\d.,]* ?[km]?wh?\b/i;
 
 const isClock = (cell: Cell | undefined): boolean => parseTimeCell(cell) !== null && !isDated(cell);
 const isDayHeading = ({ cells }: Row): boolean => cells.length === 1 && isDated(cells[0]);
@@ -38,14 +40,22 @@ export function carryDays(grid: Grid): Grid {
   return { ...grid, rows };
 }
 
+function statesFigure(text: string): boolean {
+  // Eight digits are a meter's number.
+  if (isNumeric(text)) return !/^\d{8,}$/.test(text);
+  if (FIGURE_IN_TEXT.test(text)) return true;
+
+  // "Max power 11 kW" is a summary, and "Max Huber 11 kW" a title.
+  const rest = text.replace(POWER_OR_ENERGY, '').replace(/^\S+/, '');
+  return POWER_OR_ENERGY.test(text) && meterNamedIn(rest) === '';
+}
+
 /** Whether a row summarises the block above. Without a figure, "Max" or "Basement flat" is the next block's title. */
 function endsBlock(row: Row, dateColumn: number): boolean {
   const label = findSummaryLabel(row, dateColumn);
   if (label === undefined) return false;
 
-  // Eight digits are a meter's number.
-  const isFigure = (text: string) => (isNumeric(text) && !/^\d{8,}$/.test(text)) || FIGURE_IN_TEXT.test(text);
-  return CLEAR_SUMMARY.test(label) || row.cells.map(String).some(isFigure);
+  return CLEAR_SUMMARY.test(label) || row.cells.map(String).some(statesFigure);
 }
 
 function splitBlocks({ rows }: Grid, dateColumn: number): Block[] {

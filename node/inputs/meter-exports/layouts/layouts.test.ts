@@ -158,18 +158,23 @@ describe('blocks', () => {
     ],
   ])('reads %s', (_, blocks, summary) => expect(read(blocks.join('\n'))).toMatchObject(summary));
 
-  it.each(['Flat B', 'Basement flat', 'Max', 'Gesamtschule'])(
-    'keeps the title %s below a summary',
-    (name) => {
-      const blocks = ['Flat A', name].map(
-        (title, i) => `${block(`${title} IT999E0000000${i}\nt,Wh`, 'load')}\nMax,9`,
-      );
-      expect(read(blocks.join('\n')).meters).toMatchObject([
-        { id: 'IT999E00000000' },
-        { id: 'IT999E00000001' },
-      ]);
-    },
-  );
+  it.each([
+    'Flat B',
+    'Basement flat',
+    'Max',
+    'Gesamtschule',
+    'Basement flat 1.8.0',
+    'Max Huber 11 kW',
+    'Max Huber no: 12',
+  ])('keeps the title %s below a summary', (name) => {
+    const blocks = ['Flat A', name].map(
+      (title, i) => `${block(`${title} IT999E0000000${i}\nt,Wh`, 'load')}\nMax,9\nMax power 2 kW\nMean: 3`,
+    );
+    expect(read(blocks.join('\n')).meters).toMatchObject([
+      { id: 'IT999E00000000' },
+      { id: 'IT999E00000001' },
+    ]);
+  });
 });
 
 it("reads EDC's allocation as IN less OUT, and refuses its report by pairs", () => {

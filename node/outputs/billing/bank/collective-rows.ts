@@ -65,15 +65,17 @@ export function warnOfUnsignedParts(table: BankTable, entries: readonly ReadRow[
     const next = entries[i + 1];
     if (next === undefined || !mayBePart(next)) return [];
 
-    // Money in after money out is ordinary, so it takes two signs.
+    // Money in after money out is ordinary, so a warning needs two clues.
     const addends = listAddends(entries, i, mayBePart);
-    const signs = [
+    const second = entries[i + 2];
+    const holdsTwo = second !== undefined && mayBePart(second) && next.cents + second.cents <= -total.cents;
+    const clues = [
       sharesMergedDate(table, total, next),
       mentionsTotal(total.row) || COLLECTIVE.test(wordsOf(total.row.cells.join(' '))),
       addends.length > 0,
-      addends.length > 1,
+      holdsTwo,
     ];
-    if (signs.filter(Boolean).length < 2) return [];
+    if (clues.filter(Boolean).length < 2) return [];
 
     return `the amounts without a sign from line ${next.row.line} are read as money in. If they are the details of line ${total.row.line}, remove them and undo their bookings`;
   });
