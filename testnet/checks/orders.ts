@@ -36,6 +36,35 @@ function findRefusal(evidence: MarketEvidence, decision: Decision): string | nul
   return refusals.find((each) => each.step === step && fulfils(each.kind, kind))?.code ?? null;
 }
 
+/** Only another trade of the member in the same step can cause these. */
+const CONFLICTS = ['ORDER_BOTH_SIDES', 'TX_DUPLICATE'];
+const MIN_WITHHELD_STEPS = 3;
+
+/** Finds the agents that withheld everything, although their members had no write or trade to give way to. */
+function listWithholding(evidence: MarketEvidence): Charge[] {
+  const { data, steps } = evidence;
+  const contracts = data.trades.filter(({ kind }) => kind === 'P2P');
+  const traders = new Set([
+    ...data.orders.map(({ account }) => account),
+    ...contracts.flatMap(({ seller, buyer }) => [seller, buyer]),
+  ]);
+
+  return listActivities(evidence).flatMap(({ node, activity: { decided, history, refused } }) => {
+    if (node.member === null || decided.length > 0 || history?.writes.length) return [];
+    const member = accountName(node.member);
+    if (traders.has(member)) return [];
+
+    // One home may lack credit or capacity, but a market in which all do is broken.
+    const withheld = refused
+      .filter(({ kind, step }) => kind === 'withheld' && step < steps)
+      .filter(({ code }) => traders.size === 0 || CONFLICTS.includes(code))
+      .filter(({ step }) => findExcuse(evidence, { kind: 'order', step, parties: [member] }) === null);
+    if (new Set(withheld.map(({ step }) => step)).size < MIN_WITHHELD_STEPS) return [];
+
+    return { node: node.name, text: `${node.name}'s agent withheld every trade (${withheld[0]!.code})` };
+  });
+}
+
 export function auditOrders(evidence: MarketEvidence): Findings {
   const { manifest, data, steps } = evidence;
   const homes = listActivities(evidence).filter(({ node }) => node.member !== null);
@@ -58,7 +87,7 @@ export function auditOrders(evidence: MarketEvidence): Findings {
   const reached = decided.length - absent.length;
 
   const excuses = new Map<Decision, Excuse>();
-  const failures: Charge[] = [];
+  const failures = listWithholding(evidence);
   for (const decision of absent) {
     const refusal = findRefusal(evidence, decision);
     // A market in which everything is refused is broken, whatever the reason.

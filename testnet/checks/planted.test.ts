@@ -520,3 +520,30 @@ it('does not pass "no final transaction is lost" if none was final before the fa
     'no final transaction is lost',
   ]);
 });
+
+describe('what an agent withheld', () => {
+  const withhold =
+    (code) =>
+    ({ nodes, data }) => {
+      nodes[1].activity.decided = [];
+      nodes[1].activity.refused = [0, 1, 2, 3].map((step) => ({ kind: 'withheld', step, code }));
+      data.orders = data.orders.filter(({ account }) => account !== 'p-0001');
+      data.trades = [];
+      for (const { activity } of nodes)
+        activity.decided = activity.decided.filter(({ kind }) => kind === 'order');
+    };
+  const idle = set(({ nodes }) => nodes.map(({ activity }) => activity), { decided: [] });
+  const orderByHand = ({ data }) => data.orders.push({ ...data.orders[0], account: 'p-0001' });
+  const loseContract = ({ nodes }) =>
+    nodes[1].activity.decided.push({ kind: 'contract', step: 2, energyWh: 7 });
+
+  it.each([
+    ['for its owner', 'passed', [withhold('ORDER_BOTH_SIDES'), orderByHand]],
+    ['for lack of credit', 'passed', [withhold('ORDER_CREDIT')]],
+    ['for a trade that does not exist', 'failed', [withhold('ORDER_BOTH_SIDES')]],
+    ['in a market without any trade', 'failed', [withhold('ORDER_CREDIT'), idle, dropOrders]],
+    ['beside a lost contract', 'failed', [withhold('ORDER_CREDIT'), loseContract]],
+  ])('%s has %s', (_, status, plants) => {
+    expect(judge(...plants).get(ORDERS).status).toBe(status);
+  });
+});

@@ -40,7 +40,14 @@ export type JournalEntry =
   | { event: 'talked'; talks: Talk[] }
   | {
       event: 'refused';
-      refusal: { id?: string; kind: TransactionKind; step: number; code: string; parties?: string[] };
+      /** `withheld`: the agent did not sign a trade. It explains the loss of no other. */
+      refusal: {
+        id?: string;
+        kind: TransactionKind | 'withheld';
+        step: number;
+        code: string;
+        parties?: string[];
+      };
     }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
   | {

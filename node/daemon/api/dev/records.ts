@@ -202,7 +202,9 @@ function readActivity(
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
     refused: entries
       .flatMap((entry) => (entry.event === 'refused' ? entry.refusal : []))
-      .filter((each) => isServed(each) || (isDecree(each.kind) && each.step >= endStep)),
+      .filter(
+        (each) => isServed(each) || (each.kind !== 'withheld' && isDecree(each.kind) && each.step >= endStep),
+      ),
     pausedSteps: [
       ...new Set(entries.flatMap((entry) => (entry.event === 'paused' && isServed(entry) ? entry.step : []))),
     ],

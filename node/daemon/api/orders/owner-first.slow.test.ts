@@ -23,7 +23,7 @@ async function openHome(isSealed, given = {}) {
     access.sealed = createSealedOrders({ genesis, file, salt: (length) => new Uint8Array(length) });
 
   const recorded = [];
-  const recorder = { onRefused: ({ code }) => recorded.push(code) };
+  const recorder = { onRefused: ({ kind, code }) => kind === 'withheld' && recorded.push(code) };
   const owner = watchOwnerWrites({ core: () => access.core, sealed: access.sealed, recorder }, 3);
   const { connectionW, creditLimitNanoEur } = genesis.members[3];
 

@@ -41,7 +41,7 @@ export interface AgentRecorder {
   onTalks(decisions: readonly NegotiationDecision[], openStep: number): void;
   /** At each tip at which the agent is paused. */
   onPaused(): void;
-  onRefused(refusal: { kind: TransactionKind; step: number; code: string }): void;
+  onRefused(refusal: { kind: TransactionKind | 'withheld'; step: number; code: string }): void;
 }
 
 export interface MemberServicesOptions {

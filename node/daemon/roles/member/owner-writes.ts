@@ -126,7 +126,7 @@ export function watchOwnerWrites(options: Options, account: number): OwnerWrites
       if (broken === null) return null;
 
       options.onRefused?.(broken, body.step);
-      options.recorder?.onRefused({ kind: kindOf(body), step: body.step, code: broken.code });
+      options.recorder?.onRefused({ kind: 'withheld', step: body.step, code: broken.code });
       return `it does not fit beside the member's other trades (${broken.code})`;
     },
   };
