@@ -65,6 +65,15 @@ describe.each([
     expect(check(bid({ ...OWN, energyWh: limitWh - 1000 }), [purchase(1)])).toBe('ORDER_ENERGY');
   });
 
+  it('is not subtracted once cancelled, but keeps its side until a block has the cancellation', async () => {
+    const { buy, call, mine, check, owner } = await openHome(isSealed);
+    const { id } = await buy();
+    await mine(blocks);
+    await call('market_cancelOrder', { id });
+
+    expect([owner.sumOrderedWh(0), check(sale(10))]).toEqual([0, 'ORDER_BOTH_SIDES']);
+  });
+
   it('keeps its credit from a trade in another step', async () => {
     const { buy, mine, check, dearest } = await openHome(isSealed);
     const later = bid({ ...OWN, step: 1, energyWh: 1000, limit: 0.6 * dearest });

@@ -48,6 +48,13 @@ function readWaiting({ core, sealed }: Options, account: number, step: number): 
   return orders;
 }
 
+/** The sequences of the orders whose cancellation waits for a block. That of a sealed order waits until its reveal. */
+function listCancelled({ core }: Options, account: number, step: number): number[] {
+  return (core().outbox?.listWaiting() ?? []).flatMap(({ transaction: { body } }) =>
+    kindOf(body) === 'cancel' && body.step === step && body.account === account ? body.sequence : [],
+  );
+}
+
 /** Adds the contracts that the agent has signed, which a node may not see before their block. Known ones change nothing. */
 export function applySigned(context: BlockContext, signed: readonly ContractTerms[], account: number): void {
   const { first } = openSteps(context.genesis, context.clockMs);
@@ -114,6 +121,7 @@ export function watchOwnerWrites(options: Options, account: number): OwnerWrites
         ...getOrInsert(mined.byStep, step, read),
       ]);
       orders.delete(AGENT_SEQUENCE);
+      for (const sequence of listCancelled(options, account, step)) orders.delete(sequence);
 
       let sumWh = 0;
       for (const order of orders.values())
