@@ -6,7 +6,7 @@ import type { Member } from '../../node/chain/protocol/types.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { MinerPower } from '../../node/outputs/reports/chain/blockchain-csv.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
-import type { Coverage } from '../../node/outputs/reports/chain/coverage.ts';
+import { type Coverage, listChanges } from '../../node/outputs/reports/chain/coverage.ts';
 import { askSeats } from '../../node/outputs/reports/chain/seats.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
@@ -76,7 +76,7 @@ export async function askCoverage(
       loadWh: sumBy(flows, ({ loadWh }) => loadWh),
       pvWh: sumBy(flows, ({ pvWh }) => pvWh),
     },
-    memberChanges: data.memberChanges ?? [],
+    memberChanges: listChanges(data, evidence.steps),
     names: Object.fromEntries(names),
   };
 }

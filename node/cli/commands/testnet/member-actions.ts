@@ -100,9 +100,9 @@ async function listRemains(testnet: Testnet, { member, roles }: ManifestNode): P
   const replace = regulator
     ? `; to pass it on: wattmesh regulator miner replace ${id} MEMBER --node ${regulator.name}`
     : '';
-  const isBilled = status !== 'left' && roles.includes('prosumer');
+  const isMember = status !== 'left' && status !== 'expelled' && roles.includes('prosumer');
   return [
-    ...(isBilled ? [`${id} stays a member, and its readings are now estimated`] : []),
+    ...(isMember ? [`${id} stays a member, and its readings are now estimated`] : []),
     ...(miner
       ? [`the miner's seat of ${id} stays, and counts towards the quorum of finality${replace}`]
       : []),

@@ -3,7 +3,7 @@
 import { listNames } from '../../../platform/util/list-names.ts';
 import { countText } from '../../../platform/util/text.ts';
 import { kwhText } from '../format.ts';
-import type { MemberChange } from './collect.ts';
+import type { ChainData, MemberChange } from './collect.ts';
 
 export interface Coverage {
   /** The number of final steps after those of the report. */
@@ -16,7 +16,7 @@ export interface Coverage {
   unknownHomes: string[];
   /** The totals of the other homes. */
   known: { homes: number; loadWh: number; pvWh: number };
-  memberChanges: MemberChange[];
+  memberChanges: (MemberChange | { member: string; kind: 'expelled'; step: number })[];
   /** By member id: the name of its node. */
   names: Record<string, string>;
 }
@@ -26,11 +26,26 @@ interface Covered {
   coverage?: Coverage | undefined;
 }
 
+/** Adds the expulsions that took effect within the steps. The checks and the policy estimate treat them as sanctions. */
+export function listChanges(
+  { memberChanges = [], sanctions = [], prosumers }: ChainData,
+  steps: number,
+): Coverage['memberChanges'] {
+  // An appeal may have postponed a decreed expulsion.
+  const expelled = new Set(prosumers.flatMap(({ id, status }) => (status === 'expelled' ? id : [])));
+  const expulsions = sanctions
+    .filter(({ member, kind, fromStep }) => kind === 'expulsion' && fromStep < steps && expelled.has(member))
+    .map(({ member, fromStep }) => ({ member, kind: 'expelled' as const, step: fromStep }));
+
+  return [...memberChanges, ...expulsions].sort((a, b) => a.step - b.step);
+}
+
 export function describeMemberChanges({ coverage }: Covered): string[] {
   if (!coverage?.memberChanges.length) return [];
 
   const changes = coverage.memberChanges.map(
-    ({ member, kind, step }) => `${coverage.names[member] ?? member} ${kind} at step ${step}`,
+    ({ member, kind, step }) =>
+      `${coverage.names[member] ?? member} ${kind === 'expelled' ? 'was expelled' : kind} at step ${step}`,
   );
   return [`${listNames(changes)}.`];
 }

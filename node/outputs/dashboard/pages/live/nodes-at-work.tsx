@@ -57,8 +57,10 @@ function DotLabel({ name }: { name: string }) {
 }
 
 function Ring({ members, step }: { members: readonly Member[]; step: Result<'market_getStep'> }) {
-  // A miner that has left keeps its seat.
-  const ids = members.flatMap(({ id, status, miner }) => (status === 'left' && !miner ? [] : id));
+  // A miner that has left or was expelled keeps its seat.
+  const ids = members.flatMap(({ id, status, miner }) =>
+    ['left', 'expelled'].includes(status) && !miner ? [] : id,
+  );
   const trades = useTrades(step).data ?? [];
   const peers = useRpc('net_peers', {}, { fresh: 'step' }).data;
   const hasEnded = useEnding() !== undefined;
