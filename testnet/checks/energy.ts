@@ -143,10 +143,12 @@ export function auditFeeder(evidence: MarketEvidence): Findings {
   const apart = whole.filter((step) => isOutside.get(step) !== false && isSound(step) && isSound(step - 1));
 
   const compared = agreed.length + apart.length;
-  const summary =
+  const counts =
     apart.length === 0
       ? `steps compared: ${compared}`
       : `missing or outside tolerance in step ${apart.join(' ')}, of ${compared} compared`;
+  const summary =
+    changedStep < Infinity ? `${counts}; none from step ${changedStep}, when a home joined or left` : counts;
 
   return {
     observed: compared,

@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { describeFaults, findGuests } from '../../node/daemon/testnet-support/topology.ts';
 import { isMemberIn } from './causes.ts';
+import { auditFeeder } from './energy.ts';
 import { checkFinality } from './finality.ts';
 import { auditLosses } from './history.ts';
 import { prepareEvidence } from './judge.ts';
@@ -61,4 +62,14 @@ it('names guests, and a partition that the connections do not show', () => {
   expect(describeFaults(nodes, { links: { n01: cutFrom('n02'), n02: cutFrom('n01') }, skewsMs: {} })).toEqual(
     ['partition in force: n01; n02'],
   );
+});
+
+it('a feeder check that passes says where it stopped', () => {
+  const evidence = record(({ data }) => {
+    data.memberChanges = [{ member: 'p-0005', kind: 'joined', step: 3 }];
+  });
+  expect(auditFeeder(evidence)).toMatchObject({
+    failure: false,
+    evidence: expect.stringContaining('none from step 3, when a home joined or left'),
+  });
 });
