@@ -343,3 +343,17 @@ it('rebuilds the agent when the equipment changes, and only then', () => {
   expect([null, agent]).not.toContain(member.services.agent);
   seen.mockRestore();
 });
+
+it('logs a bug in a tick once, and ticks again after the next tip', async () => {
+  const world = await decided(live());
+  const tick = vi.spyOn(world.member.services, 'tick').mockImplementationOnce(() => {
+    throw new TypeError('planted');
+  });
+  await vi.advanceTimersToNextTimerAsync();
+  expect([tick.mock.calls.length, vi.getTimerCount()]).toEqual([1, 0]);
+  expect(world.log.error.mock.calls).toMatchObject([[{ bug: true }, 'a listener failed']]);
+
+  world.member.onTip(world.tip());
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(world.submitted.map(({ body }) => kindOf(body))).toEqual(['order']);
+});

@@ -105,12 +105,14 @@ function reportAgentFailure({ log, core, recorder }: LiveMemberOptions, error: W
 }
 
 /** Neither a bug nor a state that peers have yet to prove may stop the node. An unusable file does, with its remedy. */
-function guardListener(log: Logger, listen: () => void): void {
+function guardListener(log: Logger, listen: () => void): boolean {
   try {
     listen();
+    return true;
   } catch (err) {
     if (!isBug(err) && !hasCode(err, 'LIGHT_DISABLED')) throw err;
     log.error({ listener: 'member', ...markBug(err) }, 'a listener failed');
+    return false;
   }
 }
 
@@ -278,9 +280,9 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     const nextMs = isStopped ? null : services.nextTickMs();
     if (nextMs === null) return;
 
+    // A tick that failed may still be due, so only the next tip or message sets the timer again.
     cancelTick = chainClock.after(nextMs - nowMs(), () => {
-      submit(services.tick());
-      schedule();
+      if (guardListener(log, () => submit(services.tick()))) schedule();
     });
   };
 
