@@ -101,3 +101,8 @@ it.each(['', '[{"context":', '{}'])('does not take the damaged file %j for an em
   writeFileSync(join(folder, 'bugs.json'), text);
   expect(readBugs(folder)).toMatchObject([{ context: 'bugs.json cannot be read' }]);
 });
+
+it('takes an aborted signal for no bug, unlike other DOM exceptions', () => {
+  expect(markBug(AbortSignal.abort().reason).bug).toBeUndefined();
+  expect(markBug(new DOMException('planted', 'DataCloneError')).bug).toBe(true);
+});

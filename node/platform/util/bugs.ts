@@ -12,6 +12,9 @@ export function isBug(error: unknown): boolean {
     return wrapsOwnCode ? isBug(error.cause) : error.code === 'MINER_INVALID_NONCE';
   }
 
+  // The reason of an aborted signal has a numeric code.
+  if (error instanceof DOMException && error.name === 'AbortError') return false;
+
   const { code, syscall } = (error ?? {}) as { code?: unknown; syscall?: unknown };
   return syscall === undefined && !EXPECTED_CODES.test(String(code));
 }
