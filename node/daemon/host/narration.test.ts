@@ -50,3 +50,22 @@ it("gives the node's folder to its own commands only", () => {
     'wattmesh meters list --data-dir /home; wattmesh regulator admit ID',
   );
 });
+
+it('clears a stall neither for a new remedy nor while the node catches up', () => {
+  const status = { isBehind: false };
+  const access = { config: { member: null, log: {} }, core: { sync: { status: () => status } }, miner: null };
+  const lines = [];
+  const narrate = createNarrator(access, (line) => lines.push(line.split('\n  ').at(-1)));
+
+  for (const [isBehind, ...remedies] of [
+    [false, 'start'],
+    [false, 'heal'],
+    [true],
+    [false, 'wait'],
+    [false],
+  ]) {
+    status.isBehind = isBehind;
+    narrate({ warnings: remedies.map((remedy) => ({ code: 'FINALITY_STALLED', remedy })), notices: [] });
+  }
+  expect(lines).toEqual(['start', 'heal', 'wait', 'warning cleared (FINALITY_STALLED)']);
+});

@@ -43,6 +43,15 @@ function describeChanges(before: Standing, now: Standing): string[] {
   return lines;
 }
 
+/** A node that catches up, as after a split, does not judge finality. Its stall has not cleared by that. */
+function keepStall({ core }: NodeAccess, before: Standing, warnings: readonly Warning[]): readonly Warning[] {
+  const stall = before.warnings.find(({ code }) => code === 'FINALITY_STALLED');
+  if (stall === undefined) return warnings;
+
+  const { isBehind, state } = core.sync.status();
+  return isBehind || state === 'catching-up' ? [...warnings, stall] : warnings;
+}
+
 /** Returns a listener for the warning monitor's reports, which prints what has changed since the last one. */
 export function createNarrator(
   access: NodeAccess,
@@ -56,7 +65,7 @@ export function createNarrator(
       member: config.member,
       isMining: miner !== null && core.mining() && core.author() !== null,
       // With this setting, the log already writes them to the terminal.
-      warnings: config.log.stderr ? [] : warnings,
+      warnings: config.log.stderr ? [] : keepStall(access, before, warnings),
       pause: notices.find(({ code }) => code === 'TRADING_PAUSED')?.message,
     };
 
