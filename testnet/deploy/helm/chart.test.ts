@@ -89,7 +89,7 @@ describe('the Helm chart', () => {
 
   it('offers every built-in policy', () => {
     const { policy } = JSON.parse(read('values.schema.json')).properties.community.properties;
-    expect(policy.enum).toEqual(['', ...OBJECTIVES]);
+    expect(policy.enum).toEqual(['', ...OBJECTIVES, 'rush-hours']);
   });
 
   it('has values that its schema accepts, and no unknown ones', () => {
