@@ -242,7 +242,7 @@ describe('top', () => {
     };
 
     const { out, lines } = await ask('top --once', {
-      community_getKpis: { outcome },
+      community_getKpis: { outcome, figures: { meteredLocalShare: 0.311 } },
       net_peers: [{}, {}],
       chain_getBlocks: {
         items: [

@@ -151,6 +151,7 @@ async function live(home: ReturnType<typeof createMeteredHome> | null): Promise<
   const executions = new Map<string, ReturnType<typeof mineBlock>['execution']>();
   const core = {
     clockMs: () => marketClockMs(node),
+    mempool: { list: () => [] },
     chain: {
       tip: () => node,
       execution: ({ idHex }: HeaderNode) => executions.get(idHex) ?? { state },
