@@ -5,6 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mqtt from 'mqtt';
+import { pino } from 'pino';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ARRIVAL, openStore, readingOf } from '../../../home/metering/testing/helpers.ts';
 import { createMosquitto, MOSQUITTO } from '../../../home/metering/testing/mosquitto.ts';
@@ -39,7 +40,7 @@ async function startNode(settings: object, { dataDir = dir, peer = 'aa' } = {}) 
     meterKey: null,
     nowMs: Date.now,
     speed: 1,
-    log: { info() {}, warn: (...entry) => void warnings.push(JSON.stringify(entry)) },
+    log: pino({ level: 'warn', base: null }, { write: (line) => void warnings.push(line) }),
   }))!;
   let stopped: Promise<void> | undefined;
   const stop = () => (stopped ??= metering.stop());
