@@ -76,26 +76,37 @@ async function wrongChain(arena: Arena): Promise<AttackResult> {
   return { sent: 1, sinceMs, culprit: null, outcome: closed ? 'refused' : 'ignored', disconnectedAfterMs };
 }
 
-/** Address poisoning advertises unreachable peers to keep the target dialling. */
 /** Number of links among honest nodes at which none needs more peers. */
 const WELL_LINKED = 40;
+const POISONING_ATTEMPTS = 10;
 
+/** Address poisoning advertises unreachable peers to keep the target dialling. */
 async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
   const portBase = await reserveDeadPorts();
   let sent = 0;
-  const culprit = await arena.create({
-    answer(protocol) {
-      if (protocol === 'peers') sent++;
-      return answerWithFakeAddresses(arena, protocol, portBase);
-    },
-  });
-
-  const sinceMs = performance.now();
-  await culprit.connect();
+  const connectAndWait = async (): Promise<HostilePeer> => {
+    const peer = await arena.create({
+      answer(protocol) {
+        if (protocol === 'peers') sent++;
+        return answerWithFakeAddresses(arena, protocol, portBase);
+      },
+    });
+    await peer.connect();
+    await waitFor(6000, () => sent > 0, arena.signal);
+    return peer;
+  };
 
   // A node with enough peers requests addresses from one of them per minute, so the attack may see no request.
   const isWellLinked = (await arena.view.honestLinks()).size >= WELL_LINKED;
-  await waitFor(isWellLinked ? 6000 : 60_000, () => sent > 0, arena.signal);
+  const sinceMs = performance.now();
+  let culprit = await connectAndWait();
+
+  // Any other asks a random peer at doubling intervals, which begin again when a peer comes or goes.
+  for (let attempt = 1; attempt < POISONING_ATTEMPTS && sent === 0 && !isWellLinked; attempt++) {
+    await culprit.stop();
+    culprit = await connectAndWait();
+  }
+
   const fault = sent === 0 && !isWellLinked ? 'the target sent no request' : null;
   return { sent, sinceMs, culprit, fault, detail: `${sent} lists of ${MAX_ADVERTISED_ADDRESSES} addresses` };
 }
