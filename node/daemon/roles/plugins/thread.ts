@@ -3,7 +3,7 @@
  * long is replaced. This guards against mistakes only: the file runs with the rights of the node.
  */
 
-import { statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
@@ -118,7 +118,8 @@ export function loadPlugin(options: PluginOptions) {
   const workerUrl = options.workerUrl ?? locateProgram('strategy-worker');
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) throw fileError('file not found');
 
-  const url = pathToFileURL(path).href;
+  // An error's line is found by this URL in its stack, where links are resolved.
+  const url = pathToFileURL(realpathSync(path)).href;
   const start = () => startThread(url, workerUrl, options);
   let thread: Thread | null = start();
   const timeouts = new Map<string, number>();

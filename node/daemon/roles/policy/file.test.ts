@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -27,8 +27,8 @@ beforeEach(() => {
   return () => patient.mockRestore();
 });
 
-function load(source: string, seed = '1') {
-  const path = join(dir, 'my policy.mjs');
+function load(source: string, seed = '1', folder = dir) {
+  const path = join(folder, 'my policy.mjs');
   writeFileSync(path, source);
   const file = loadPolicyFile(path, seed, { workerUrl: bundle.workerUrl });
   onTestFinished(file.close);
@@ -40,6 +40,14 @@ it('awaits the result and seeds Math.random', () => {
     load('export default { decide: async () => Math.random() }', seed).decide(VIEW);
   expect(draw('1')).toBe(draw('1'));
   expect(draw('1')).not.toBe(draw('2'));
+});
+
+it('names the line of an exception in a linked folder', () => {
+  const link = join(dir, 'link');
+  symlinkSync(mkdtempSync(join(dir, 'real-')), link, 'junction');
+
+  const file = load('export default { decide() {\nthrow new Error("no") } }', '1', link);
+  expect(() => file.decide(VIEW)).toThrow('no (line 2)');
 });
 
 it('names a missing function and the line of an exception', () => {
