@@ -1,4 +1,4 @@
-/** What promtool cannot know about the alert rules. `.ci/run alerts` tests their behaviour. */
+/** What promtool cannot know about the alert rules. `.ci/run outputs` tests their behaviour. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';

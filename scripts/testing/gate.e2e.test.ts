@@ -11,6 +11,7 @@ GATE=(first) SHARDS=(even odd)
 stage_first() { true; }
 stage_even() { true; }
 stage_odd() { true; }
+stage_commands() { true; }
 stage_fail() { false; true; }
 stage_hang() {
   echo loop.test.ts >"$CI_RUNNING_TESTS"
@@ -42,6 +43,7 @@ it.each([
   [[], 2, ['first ok', 'even ok']],
   [['--all'], 0, ['first ok', 'even ok', 'odd ok']],
   [['odd'], 0, ['odd ok']],
+  [['edges', 'odd'], 0, ['commands ok', 'odd ok']],
 ])('with %j at turn %i, gives %j', (argv, turn, rows) => {
   expect(runGate(argv, { turn })).toMatchObject({ status: 0, rows });
 });

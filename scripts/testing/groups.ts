@@ -29,6 +29,7 @@ export const GROUPS: Record<string, TestGroup> = {
       'node/platform/storage/level-damage.slow',
       'node/daemon/host/corruption.slow',
       'node/lab/simulation/engine/power-cut.slow',
+      'node/platform/storage/*.e2e',
     ],
   },
   billing: {
@@ -43,13 +44,12 @@ export const GROUPS: Record<string, TestGroup> = {
       'node/cli/commands/meters/simulate.slow',
       'node/home/**/*.slow',
       'node/daemon/roles/metering/*.slow',
-      'scripts/{bench,fuzz,mining,mutants}/*.slow',
     ],
   },
-  devices: {
-    files: ['node/{home,daemon/roles}/**/*.e2e', 'scripts/fuzz/*.e2e', 'node/platform/**/*.e2e'],
-    workers: 4,
-  },
+  meters: { files: ['node/{home,daemon/roles}/**/*.e2e'], workers: 4 },
+  p2p: { files: ['node/platform/p2p/**/*.e2e'], workers: 4 },
+  mining: { files: ['node/platform/miner/*.e2e'] },
+  scripts: { files: ['scripts/{bench,fuzz,mining,mutants}/*.slow', 'scripts/fuzz/*.e2e'] },
   members: {
     files: e2e('join', 'members-only', 'negotiation', 'warnings', 'lessons', 'long-absence', 'sealed'),
     workers: 4,
@@ -86,7 +86,7 @@ export const GROUPS: Record<string, TestGroup> = {
   'real-time': { files: e2e('remote-report', 'real-input'), workers: 1 },
   operations: { files: ['testnet/operations/walk-through.e2e'] },
   routers: { files: ['testnet/operations/behind-routers.e2e'] },
-  lines: { files: ['testnet/operations/{silent-faults,twins}.e2e'] },
+  connections: { files: ['testnet/operations/{silent-faults,twins}.e2e'] },
 
   // These sign with the keys of the release fixtures, which only one process on a machine may hold.
   upgrade: { files: ['testnet/compatibility/upgrade.e2e'] },
@@ -96,8 +96,8 @@ export const GROUPS: Record<string, TestGroup> = {
 
   // With `releases`, these three are in the gate.
   // Both use the default seed, whose keys may run only once on a machine.
-  main: { files: e2e('demo', 'first-run'), workers: 1 },
-  edges: {
+  'first-run': { files: e2e('demo', 'first-run'), workers: 1 },
+  commands: {
     files: [
       ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
       'testnet/{launcher,network,checks}/*.e2e',
