@@ -4,7 +4,7 @@
  * The measure always counts these five hours, so choose another one if you move the levies.
  */
 function chooseRates(hour) {
-  if (hour >= 6 && hour < 9) return { importLevyPerKwh: 0.09 };
+  if (hour >= 6 && hour < 9) return { importLevyPerKwh: 0.07 };
   if (hour >= 14 && hour < 16) return { exportLevyPerKwh: 0.06 };
   return {};
 }

@@ -151,7 +151,7 @@ const rushHours = defineFigures<Record<'demo' | 'turin' | 'placebo', Trial[]>>({
   async measure() {
     const policy = { objective: 'rush-hours' };
     return {
-      ...(await runTrials({ ...DEMO, seeds: listSeeds(6001, 10) }, { demo: policy })),
+      ...(await runTrials({ ...DEMO, seeds: listSeeds(8201, 10) }, { demo: policy })),
       ...(await runTrials(
         { ...TURIN, seeds: listSeeds(901, 2) },
         { turin: policy, placebo: POLICIES.placebo },

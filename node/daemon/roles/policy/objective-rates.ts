@@ -151,7 +151,7 @@ export function objectiveRates(
   };
 }
 
-const RUSH_LEVY_MICRO_EUR_PER_KWH = { import: 90_000, export: 60_000 };
+const RUSH_LEVY_MICRO_EUR_PER_KWH = { import: 70_000, export: 60_000 };
 
 /** The rates of `rush-hours`, which prices what a flat tariff does not: when the grid is used. It needs no forecast. */
 export function chooseRushRates(localHour: number, currencyScale: number): IncentiveRates {

@@ -41,7 +41,7 @@ describe('rush-hours', () => {
     expect(payloadOf(body, 'announce').entries).toEqual([
       { ...NO_RATES, step: 53, exportLevyMicroEurPerKwh: 60_000 },
       { ...NO_RATES, step: 54, exportLevyMicroEurPerKwh: 60_000 },
-      { ...NO_RATES, step: 69, importLevyMicroEurPerKwh: 90_000 },
+      { ...NO_RATES, step: 69, importLevyMicroEurPerKwh: 70_000 },
     ]);
   });
 
@@ -51,12 +51,12 @@ describe('rush-hours', () => {
     state.setPendingPolicies([{ fromStep: 23, policy: { ...state.policy(), objective: 1 } }]);
     mine(-2, decrees(-2));
 
-    const levied = state.announced().filter((rates) => rates.importLevyMicroEurPerKwh === 90_000);
+    const levied = state.announced().filter((rates) => rates.importLevyMicroEurPerKwh === 70_000);
     expect(levied.map(({ step }) => step)).toEqual([21, 22]);
   });
 
   it('scales with the currency', () => {
-    expect(chooseRushRates(6, 100).importLevyMicroEurPerKwh).toBe(9_000_000);
+    expect(chooseRushRates(6, 100).importLevyMicroEurPerKwh).toBe(7_000_000);
   });
 
   it('warns a node that has the setting, but no regulator key', () => {
