@@ -57,6 +57,11 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
     detail: `stuck ${at}: ${why}`,
     remedy,
   });
+  // A miner without peers still extends its own branch.
+  const cutOff = (why: string, remedy: string): SyncExplanation => ({
+    ...stuck(why, remedy),
+    detail: `cut off ${at}: ${why}`,
+  });
   const inSync: SyncExplanation = { state: 'in-sync', cause: null, detail: `in sync ${at}`, remedy: null };
 
   const diskFull = access.store.waiting();
@@ -88,9 +93,9 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
 
   if (!isBehind && !hasFellowMiners(access)) return inSync;
   if (cause === 'no-peers')
-    return stuck('no full node among the peers', 'check the internet connection and p2p.seeds');
+    return cutOff('no full node among the peers', 'check the internet connection and p2p.seeds');
   if (cause === 'silent-peers') {
-    return stuck(
+    return cutOff(
       'no full node among the peers answers',
       "check this computer's internet connection, and that its peers are running; it reconnects by itself",
     );

@@ -57,7 +57,7 @@ it.each([
   [[], { chain: soleMiner, network: { meshPeers: () => [] }, core: syncWith({ cause: 'silent-peers' }) }],
   [[], { chain: soleMiner, network: { peers: () => [] }, core: syncWith({ cause: 'no-peers' }) }],
   [['45 of 50'], { chain: soleMiner, core: behind }],
-  [['stuck'], { core: syncWith({ cause: 'no-peers' }) }],
+  [['cut off at block 45'], { core: syncWith({ cause: 'no-peers' }) }],
   [[], { store: { isLight: true }, network: { meshPeers: () => [] } }],
   [['no full node'], { store: { isLight: true }, core: syncWith({ cause: 'no-peers' }) }],
   [['no state'], { store: { isLight: true }, chain: { execution: () => ({ state: {} }) } }],
