@@ -106,8 +106,10 @@ it.each(['light', 'full'])('takes a %s node through a full disk', { timeout: LIM
     remedy: expect.stringContaining('keep the node running'),
   });
 
-  const verify = () => call('chain_verify').catch((error) => error);
-  await until('a block waits for space', async () => (await verify()).code === 'STORE_NO_SPACE');
+  await until('a block waits for space', async () => {
+    const { checks } = await call('node_health');
+    return checks.some(({ detail }) => /\/(chain|headers) has no space left/.test(detail));
+  });
   const refusal = { code: 'STORE_NO_SPACE', remedy: expect.stringContaining('free at least') };
   await expect(order(node)).rejects.toMatchObject(refusal);
   expect(await call('node_health')).toMatchObject({
@@ -118,6 +120,7 @@ it.each(['light', 'full'])('takes a %s node through a full disk', { timeout: LIM
   // The node still answers reads, and takes no blocks that it would have to hold in memory.
   const height = await readHeight(node);
   expect((await call('market_listOrders')).items).toContainEqual(expect.objectContaining({ id }));
+  expect(await call('chain_verify', { to: 1 })).toMatchObject({ ok: true });
   if (name === 'light') await untilMined(nodes.full, 4);
   expect(await readHeight(node)).toBe(height);
 
@@ -125,7 +128,7 @@ it.each(['light', 'full'])('takes a %s node through a full disk', { timeout: LIM
   await untilReady(node);
   await untilMined(node, 2);
   expect(await order(node)).toMatchObject({ status: 'pending' });
-  expect(await verify()).toMatchObject({ ok: true });
+  expect(await call('chain_verify')).toMatchObject({ ok: true });
   expect(readLog(node).filter(({ droppedLines }) => droppedLines > 0)).toHaveLength(1);
   expect(existsSync(join(node.folder.root, 'bugs.json'))).toBe(false);
 });

@@ -5,11 +5,13 @@ import type { Core } from '../../../chain/core/node.ts';
 import { emptyReceipts } from '../../../chain/market/context.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { blockKey, receiptsKey } from '../../../platform/storage/layout.ts';
+import { storeError } from '../../../platform/storage/store-errors.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
-import { createFixture, type Fixture } from '../../api/testing/access.ts';
+import { callersOf, createFixture, type Fixture } from '../../api/testing/access.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
 import { createRepair } from './repair.ts';
+import { unreadableHeader, verifyChain } from './verify-chain.ts';
 
 let fixture: Fixture;
 let core: Core;
@@ -87,6 +89,34 @@ describe('repair', () => {
     );
     expect((await repair.verify({ to: 8 })).firstFailure).toMatchObject({ height: 5, rule: 'BLOCK_WORK' });
     expect(repair.damage()).toEqual([]);
+  });
+});
+
+describe('verification on a full disk', () => {
+  const noSpace = storeError(new Error('no space left on device'), 'chain');
+  const fillDisk = (changes = {}) =>
+    callersOf({
+      ...fixture.access,
+      store: { ...store, waiting: () => noSpace },
+      isDiskFull: () => true,
+      ...changes,
+    });
+
+  it('checks the blocks that can be read', async () => {
+    expect(await fillDisk().call('chain_verify', { to: 5 })).toMatchObject({
+      ok: true,
+      hash: nodeAt(5).idHex,
+    });
+  });
+
+  it.each(['block', 'receipts'])('does not take a closed store for a damaged record (%s)', async (what) => {
+    const closed = { ...store, [what]: () => Promise.reject(noSpace) };
+    await expect(verifyChain(core.chain, closed, { to: 5, shouldRepair: false })).rejects.toBe(noSpace);
+  });
+
+  it('does not take it for a damaged header', async () => {
+    const verify = async () => ({ ok: false, firstFailure: unreadableHeader(1) });
+    expect((await fillDisk({ verify }).fail('chain_verify', {})).data.reason).toBe('STORE_NO_SPACE');
   });
 });
 

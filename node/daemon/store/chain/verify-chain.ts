@@ -27,6 +27,11 @@ export interface ChainVerification {
 /** Blocks executed between yields to the event loop. */
 const BLOCKS_PER_TURN = 8;
 
+/** A store that could not reopen on a full disk fails every read, which says nothing of its records. */
+function isRecordFault(error: unknown): error is WattmeshError {
+  return error instanceof WattmeshError && error.code !== 'STORE_NO_SPACE';
+}
+
 /** The genesis state, or the state after the last pruned block. */
 async function loadReplayStart(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
@@ -38,7 +43,7 @@ async function loadReplayStart(chain: Chain, store: ChainStore): Promise<Milesto
     const isRight = state !== null && equalBytes(state.root(), node.signed.header.body.stateRoot);
     return isRight ? { state, node } : 'its post-state is not on disk';
   } catch (error) {
-    if (!(error instanceof WattmeshError)) throw error;
+    if (!isRecordFault(error)) throw error;
     return error.message;
   }
 }
@@ -144,7 +149,7 @@ async function readBlock(
     const block = await store.block(node.height, node.id);
     return block ?? { rule: 'BLOCK_RECORD_MISSING', message: 'the block is not on disk' };
   } catch (error) {
-    if (!(error instanceof WattmeshError)) throw error;
+    if (!isRecordFault(error)) throw error;
     return { rule: error.code, message: error.message };
   }
 }
@@ -162,7 +167,7 @@ async function checkReceipts(
     else if (!equalBytes(encode(Receipts, stored), encode(Receipts, computed)))
       problem = 'the receipts do not match';
   } catch (error) {
-    if (!(error instanceof WattmeshError)) throw error;
+    if (!isRecordFault(error)) throw error;
     problem = error.message;
   }
 
