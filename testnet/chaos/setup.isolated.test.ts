@@ -64,6 +64,16 @@ it('refuses a plan with an unknown node before it writes anything', async () => 
 });
 
 it.each([
+  [{ seed: '10000000000000000000', miners: 3 }, 'line 2: seed: expected a whole number of up to 19 digits'],
+  [{ miners: 1025 }, 'line 3: miners'],
+  [{ miners: 3, prosumers: 65_537 }, 'line 4: prosumers'],
+  [{ miners: 3, testnetSeed: '10000000000000000000' }, 'line 4: testnetSeed'],
+])('refuses a new testnet for a plan with %j before it writes anything', async (network, cause) => {
+  await expect(replay(network)).rejects.toThrow(cause);
+  expect(openTestnet).not.toHaveBeenCalled();
+});
+
+it.each([
   {},
   { miners: 3 },
   { miners: 14 },

@@ -11,7 +11,7 @@ import { listRunning } from '../network/parts.ts';
 import { planTestnet } from '../setup/description.ts';
 import type { Scenario, StormOptions } from './scenario.ts';
 import { chooseProsumers, readIntactManifest } from './storm/network.ts';
-import { checkNodes, type Plan } from './storm/plan.ts';
+import { checkNewTestnet, checkNodes, type Plan } from './storm/plan.ts';
 
 export interface ChaosOptions extends StormOptions {
   /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
@@ -71,6 +71,8 @@ function adoptTestnet(testnet: Testnet, options: ChaosOptions): Setup {
 
 async function createTestnet(scenario: Scenario, options: ChaosOptions, print: Print): Promise<Setup> {
   const { dir, plan, writes = true } = options;
+  if (plan) checkNewTestnet(plan, options);
+
   const clock = chooseClock(scenario, options);
   const description = {
     preset: plan?.preset,

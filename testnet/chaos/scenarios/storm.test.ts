@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -121,7 +121,7 @@ describe('a plan', () => {
     ['{ "do": "wait" }', 'line 4: actions: expected either seconds or steps'],
     ['{ "do": "kill" }', 'line 4: node'],
     ['{ "do": "heal",\n"node": "n01" }', 'line 5: actions: Unrecognized key: "node"'],
-    ['"heal"', 'after line 3: actions: expected an action'],
+    ['"heal"', 'line 4: actions: expected an action'],
     ['{ "do": ', 'line 4: not JSON'],
     ['{ "do": "kill", "node": "n09" },', 'line 4: it names n09'],
   ])('is refused with %j', (action, cause) => {
@@ -129,19 +129,28 @@ describe('a plan', () => {
     expect(() => checkNodes(readPlan(path), ['n01'])).toThrow(cause);
   });
 
-  it('takes only seeds that are exact and fit a testnet', () => {
-    for (const seed of ['7', '"7"', '"9999999999999999999"']) {
+  it('takes only seeds that are exact and have up to 20 digits', () => {
+    for (const seed of ['7', '"7"', '"99999999999999999999"']) {
       writePlan('', seed);
       expect(readPlan(path).seed).toBe(seed.replaceAll('"', ''));
     }
-    for (const seed of ['"10000000000000000000"', '9007199254740993', '-1', '1.5', 'null']) {
+    for (const seed of ['"100000000000000000000"', '9007199254740993', '-1', '1.5', 'null']) {
       writePlan('', seed);
       expect(() => readPlan(path)).toThrow('line 2: seed: expected a whole number');
     }
   });
 
-  it('is refused above 8 MiB', () => {
-    writePlan(' '.repeat(8 * 1024 * 1024));
+  it('is read no further than its first wrong action', () => {
+    writePlan('{ "do": "explode" },\n{ not JSON }');
+    expect(() => readPlan(path)).toThrow('line 4: do: expected an action');
+  });
+
+  it('may have 64 MiB, as in 0.6.0, and no more', () => {
+    const limit = 64 * 1024 * 1024;
+    writePlan(`/*${' '.repeat(limit - 200)}*/ { "do": "heal" }`);
+    expect(readPlan(path).actions).toEqual([{ do: 'wait', steps: 2 }, { do: 'heal' }]);
+
+    truncateSync(path, limit + 1);
     expect(() => readPlan(path)).toThrow(/cannot run the plan: .* is too large/);
   });
 });

@@ -2,21 +2,22 @@
 import { realpathSync, statSync } from 'node:fs';
 import * as z from 'zod';
 import { MAX_MEMBERS, MAX_MINERS } from '../../../node/chain/protocol/types.ts';
-import { JsonTextError, readJsonText } from '../../../node/inputs/config/json-text.ts';
+import { type Excerpt, readExcerpt, readItems, readOutline } from '../../../node/inputs/config/json-lists.ts';
+import { JsonTextError } from '../../../node/inputs/config/json-text.ts';
 import { readTextFile } from '../../../node/platform/files/read-file.ts';
 import { hasCode, WattmeshError } from '../../../node/platform/util/errors.ts';
 import { listNames } from '../../../node/platform/util/list-names.ts';
 import { Offset, Slowness, Width } from '../../kit/handle.ts';
 
 export const PLAN_FILE = 'plan.json';
-/** Enough for a storm of a day. */
-export const MAX_PLAN_BYTES = 8 * 1024 * 1024;
+export const MAX_PLAN_BYTES = 64 * 1024 * 1024;
 
 const CORRECT_IT = 'correct the file; docs/guides/testing.md lists its keys and actions';
 const SEED_RULE = 'expected a whole number of up to 19 digits, in quotes if it has more than 15';
 const Seed = z
-  .union([z.string().regex(/^\d{1,19}$/, SEED_RULE), z.int(SEED_RULE).min(0, SEED_RULE)], SEED_RULE)
+  .union([z.string().regex(/^\d{1,20}$/, SEED_RULE), z.int(SEED_RULE).min(0, SEED_RULE)], SEED_RULE)
   .transform(String);
+const TestnetSeed = z.string().max(19, SEED_RULE);
 
 const node = z.string();
 const trade = {
@@ -66,11 +67,11 @@ export type Action = z.infer<typeof Action>;
 
 const Plan = z.strictObject({
   seed: Seed,
-  miners: z.int().min(1).max(MAX_MINERS),
+  miners: z.int().min(1),
   /** The number of light nodes. Absent: the preset's homes. */
-  prosumers: z.int().min(0).max(MAX_MEMBERS).optional(),
+  prosumers: z.int().min(0).optional(),
   /** These three describe a testnet that the storm did not create. */
-  testnetSeed: Seed.optional(),
+  testnetSeed: Seed.pipe(TestnetSeed).optional(),
   preset: z.string().optional(),
   fromFile: z.boolean().optional(),
   clock: z.enum(['real-time', 'paced', 'single-process']),
@@ -78,11 +79,19 @@ const Plan = z.strictObject({
 });
 export type Plan = z.infer<typeof Plan>;
 
-/** A plan's file, and the line of each key by its path, such as `actions.3.side`. */
+/** A running testnet takes none of these from the plan, so only a new one limits them. */
+const NewTestnet = z.object({
+  seed: TestnetSeed,
+  miners: z.int().max(MAX_MINERS).optional(),
+  prosumers: z.int().max(MAX_MEMBERS).optional(),
+});
+
+/** A plan's file, and the lines of its top-level keys and of its actions. */
 interface Source {
   path: string;
   realPath: string;
   lines: ReadonlyMap<string, number>;
+  actionLines: readonly number[];
 }
 
 export type StoredPlan = Plan & { source: Source };
@@ -95,30 +104,43 @@ function refusePlan(problem: string, remedy: string): WattmeshError {
   return new WattmeshError({ code: 'SCENARIO_FILE', message: `cannot run the plan: ${problem}`, remedy });
 }
 
-/** Names the file, and the line of a key. For a missing key, that is the line of its action. */
-function locateKey({ path, lines }: Source, keys: readonly PropertyKey[]): string {
-  const [field, index] = keys;
-  const entries = [...lines];
+/** Names the line of the first wrong key. For a missing key, that is the line of its action. */
+function refuseKey(
+  { path, lines }: Pick<Source, 'path' | 'lines'>,
+  { issues }: z.ZodError,
+  actionLine?: number,
+): WattmeshError {
+  const issue = issues[0]!;
+  const key = issue.code === 'unrecognized_keys' ? issue.keys[0] : issue.path[0];
+  const line = lines.get(String(key)) ?? actionLine;
 
-  const sibling = entries.find(([key]) => key.startsWith(`${keys.slice(0, 2).join('.')}.`));
-  const line = lines.get(keys.slice(0, 3).join('.')) ?? sibling?.[1];
-  if (line !== undefined) return `${path}: line ${line}`;
-  if (field !== 'actions' || typeof index !== 'number') return path;
-
-  // Only keys have lines, and this action has none.
-  return `${path}: after line ${lines.get(`actions.${index - 1}.do`) ?? lines.get('actions')}`;
+  const place = line === undefined ? path : `${path}: line ${line}`;
+  const field = issue.path[0]?.toString() ?? (actionLine === undefined ? [] : 'actions');
+  return refusePlan([place, field, issue.message].flat().join(': '), CORRECT_IT);
 }
 
-function parsePlanFile(path: string): ReturnType<typeof readJsonText> {
-  try {
-    return readJsonText(readTextFile(path, MAX_PLAN_BYTES));
-  } catch (error) {
-    if (error instanceof JsonTextError)
-      throw refusePlan(`${path}: line ${error.line}: not JSON: ${error.message}`, CORRECT_IT);
-    if (hasCode(error, 'FILE_TOO_LARGE'))
-      throw refusePlan((error as Error).message, 'delete actions, or split them over several plans');
-    throw error;
+function parseAction(path: string, item: Excerpt & { value: unknown }): Action {
+  const parsed = Action.safeParse(item.value);
+  if (parsed.success) return parsed.data;
+
+  throw refuseKey({ path, lines: readExcerpt(item).lines }, parsed.error, item.line);
+}
+
+/** A plan may have a million actions, so they come last, and the first wrong one ends the reading. */
+function parsePlanFile(path: string): StoredPlan {
+  const { value, lines, lists } = readOutline(readTextFile(path, MAX_PLAN_BYTES));
+  const outline = Plan.safeParse(value);
+  if (!outline.success) throw refuseKey({ path, lines }, outline.error);
+
+  // A valid outline has no other list.
+  const actions: Action[] = [];
+  const actionLines: number[] = [];
+  for (const item of readItems(lists[0]!)) {
+    actions.push(parseAction(path, item));
+    actionLines.push(item.line);
   }
+
+  return { ...outline.data, actions, source: { path, realPath: realpathSync(path), lines, actionLines } };
 }
 
 /** Reads and validates a stored plan. Throws SCENARIO_FILE. */
@@ -129,15 +151,28 @@ export function readPlan(path: string): StoredPlan {
       `give the ${PLAN_FILE} that a storm wrote into its testnet's folder`,
     );
 
-  const { value, lines } = parsePlanFile(path);
-  const source = { path, realPath: realpathSync(path), lines };
-  const parsed = Plan.safeParse(value);
-  if (parsed.success) return { ...parsed.data, source };
+  try {
+    return parsePlanFile(path);
+  } catch (error) {
+    if (error instanceof JsonTextError)
+      throw refusePlan(`${path}: line ${error.line}: not JSON: ${error.message}`, CORRECT_IT);
+    if (hasCode(error, 'FILE_TOO_LARGE'))
+      throw refusePlan((error as Error).message, 'delete actions, or split them over several plans');
+    throw error;
+  }
+}
 
-  const issue = parsed.error.issues[0]!;
-  const keys = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path;
-  const field = issue.path.filter((key) => typeof key === 'string').slice(-1);
-  throw refusePlan([locateKey(source, keys), ...field, issue.message].join(': '), CORRECT_IT);
+/** Throws SCENARIO_FILE unless a new testnet can have the plan's seed, and its size where no flag replaces that. */
+export function checkNewTestnet(
+  { seed, testnetSeed, miners, prosumers, source }: StoredPlan,
+  flags: { miners?: number | undefined; prosumers?: number | undefined },
+): void {
+  const { error } = NewTestnet.safeParse({
+    seed: testnetSeed ?? String(BigInt(seed)),
+    ...(flags.miners === undefined && { miners }),
+    ...(flags.prosumers === undefined && { prosumers }),
+  });
+  if (error) throw refuseKey(source, error);
 }
 
 /** One action per line, so that deleting lines shortens it. */
@@ -162,7 +197,7 @@ export function checkNodes({ actions, source }: StoredPlan, names: readonly stri
     if (unknown === undefined) continue;
 
     throw refusePlan(
-      `${locateKey(source, ['actions', i])}: it names ${unknown}, which does not run in this testnet`,
+      `${source.path}: line ${source.actionLines[i]}: it names ${unknown}, which does not run in this testnet`,
       `delete its actions, or choose among: ${listNames(names, 12)}`,
     );
   }
