@@ -98,8 +98,8 @@ it.each(HOMES.map((home, member) => ({ ...home, member })))('has the rows of the
 });
 
 it('has the trades in its diagram, and the prices and totals in its text', () => {
-  const node = (account: number) => HOMES[account]?.name.toLowerCase() ?? 'aggregator';
-  const labels: Record<string, string> = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: 'the rest' };
+  const node = (account: number) => HOMES[account]?.name.toLowerCase() ?? 'grid';
+  const labels: Record<string, string> = { P2P: 'negotiated', AUCTION: 'auction', GRID_BUY: 'the rest' };
   const { nettedBoughtWh, poolMicroEurPerKwh } = lines[1]!.sharing!;
   const arrows = trades.map(
     ({ kind, seller, buyer, energyWh, priceMicroEurPerKwh }) =>

@@ -6,7 +6,7 @@
  *
  * `book`: an order book as columns; row i of every array is one order. `count` rows; `side[i]` 0 bid, 1 ask;
  *   `energyWh[i]`; `limitMicroEurPerKwh[i]`; `zone[i]` neighbourhood; `rank[i]` breaks ties, distinct.
- * `terms`: `gridBuyMicroEurPerKwh` and `gridSellMicroEurPerKwh`, what the aggregator asks and pays;
+ * `terms`: `gridBuyMicroEurPerKwh` and `gridSellMicroEurPerKwh`, what the grid asks and pays;
  *   `tariff.feeMicroEurPerKwh[zone]`, the network fee of one leg (a trade across zones pays both); `owner[i]`, the member.
  * Returns `{ fills }`, whole numbers only: `sellerIndex`, `buyerIndex` (rows), `energyWh` (at least 1),
  *   `sellerPriceMicroEurPerKwh` (at least the ask's limit), `buyerPriceMicroEurPerKwh` (at most the bid's limit, at least

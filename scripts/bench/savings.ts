@@ -117,7 +117,7 @@ function rowsOf(days: readonly Tally[], months: readonly Tally[], roundTrips: re
     ['No worse off than stand-alone, one day', '>= 95 %', notWorse(days, 'savedNanoEur')],
     ['The same on metered flows', '>= 95 %', notWorse(days, 'meteredNanoEur')],
     [`No worse off than stand-alone, ${DAYS} days`, '100 %', notWorse(months, 'savedNanoEur')],
-    ['Bought and resold by the aggregator', '0 Wh', `${total('resoldWh')} Wh`],
+    ['Bought and resold by the grid', '0 Wh', `${total('resoldWh')} Wh`],
     ['Sold ahead and really exported', '>= 85 %', percent(total('exportedWh'), total('soldWh'))],
     ['Shared energy agreed ahead', '>= 50 %', percent(total('agreedWh'), total('sharedWh'))],
     ['Steps with trade, by seed', '>= 18 of 24', days.map(({ totals }) => totals.tradingSteps).join(' ')],

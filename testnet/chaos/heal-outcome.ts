@@ -1,5 +1,6 @@
 /** The outcome of healing a split, as data and as text. */
 import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
+import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 
 /** Blocks keep coming, so a node this far below the tip has caught up. */
@@ -103,12 +104,16 @@ function describeSide({ nodes, won, keptHeight, droppedBlocks }: Side): string {
 
 function describeFate(fate: string, transactions: readonly RevertedTransaction[]): string[] {
   const kinds = [...new Set(transactions.map(({ kind }) => kind))].sort();
-  const counts = kinds.map((kind) => `${kind} ${transactions.filter((each) => each.kind === kind).length}`);
+  const counts = kinds.map(
+    (kind) => `${formatTerm(kind)} ${transactions.filter((each) => each.kind === kind).length}`,
+  );
   const listed = transactions.slice(0, MAX_LISTED);
 
   return [
     `  ${transactions.length} ${fate}: ${counts.join(', ')}`,
-    ...listed.map(({ id, kind, account, step }) => `    ${id}  ${kind} of ${account}, step ${step}`),
+    ...listed.map(
+      ({ id, kind, account, step }) => `    ${id}  ${formatTerm(kind)} of ${account}, step ${step}`,
+    ),
     ...(transactions.length > listed.length ? [`    and ${transactions.length - listed.length} more`] : []),
   ];
 }

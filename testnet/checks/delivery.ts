@@ -1,6 +1,7 @@
 /** The rule of delivery: a transaction is in the chain, or was refused or displaced, or its sender had no fair chance. */
 import { isDecree } from '../../node/chain/protocol/kinds.ts';
 import { isBarred } from '../../node/outputs/reports/chain/lost.ts';
+import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import {
@@ -164,7 +165,7 @@ export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): s
       records.push(`its expiry on ${node.name}`);
 
   const window = `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
-  return `${sender.name} had a fair chance to deliver ${account}'s ${kind} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
+  return `${sender.name} had a fair chance to deliver ${account}'s ${formatTerm(kind)} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
 }
 
 export const fulfils = (kind: string, due: Duty['kind']): boolean =>

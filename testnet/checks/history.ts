@@ -1,6 +1,7 @@
 /** Checks that the nodes kept what they told their clients: acknowledged transactions, and final heights. */
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
+import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { blame, findUnproven, type MarketEvidence } from './causes.ts';
 import { findWindow } from './chance.ts';
@@ -33,7 +34,7 @@ export function auditLosses(evidence: MarketEvidence): Findings {
 /** Describes a loss, or a claim of the outbox that the chain contradicts. */
 function findFault(evidence: MarketEvidence, delivery: Delivery): string | false {
   const { kind, id, step, sender, fate, outcome } = delivery;
-  const claim = `${kind} ${id} of step ${step}, which ${sender.name}`;
+  const claim = `${formatTerm(kind)} ${id} of step ${step}, which ${sender.name}`;
 
   if (outcome === 'open') return false;
   if (outcome === 'mined')

@@ -4,6 +4,7 @@ import type { DecidedTrade } from '../../node/daemon/rpc/schema/lab-activity.ts'
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
+import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { blame, type Charge, type Excuse, findUnproven, isGuest, type MarketEvidence } from './causes.ts';
 import { DEFECTS, findExcuse, fulfils, listUndelivered } from './delivery.ts';
 import { listActivities } from './records.ts';
@@ -95,7 +96,7 @@ export function auditOrders(evidence: MarketEvidence): Findings {
     const cause = findExcuse(evidence, decision) ?? (isExcuse ? { text: refusal, isTotal: true } : null);
 
     const { node, kind, step } = decision;
-    const text = `${node}'s ${kind} of step ${step} (${refusal ?? 'no reason was recorded'})`;
+    const text = `${node}'s ${formatTerm(kind)} of step ${step} (${refusal ?? 'no reason was recorded'})`;
     if (cause === null) failures.push({ node, text });
     else excuses.set(decision, cause);
   }
@@ -113,7 +114,7 @@ export function auditOrders(evidence: MarketEvidence): Findings {
       failures.unshift({ node: node.name, text: `${node.name}'s agent failed in step ${failed.step}` });
   }
 
-  const counts = `${reached} of ${decided.length} orders and contracts`;
+  const counts = `${reached} of ${decided.length} orders and negotiated trades`;
   const summary = causes ? `${counts}; the others: ${causes}` : counts;
   const idle = manifest.agents === false ? 'the homes have no agents' : 'no agent recorded an order';
   const { failure, nodes } = blame(failures);

@@ -64,7 +64,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     `.plot path:is([stroke="${COLOURS.load}"], [stroke="${COLOURS.solar}"])`,
     'meter',
     'strong:text("active")',
-    'h2:text("Contracts")',
+    'h2:text("Negotiated trades")',
     'h2:text("Negotiations")',
   ],
   ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")'],
@@ -376,7 +376,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await openPage(page, origin, `ledger?trade=${id}`);
     await proven.waitFor();
     const text = await proven.textContent();
-    for (const shown of [id, seller, 'ct/kWh', 'P2P contract']) expect(text).toContain(shown);
+    for (const shown of [id, seller, 'ct/kWh', 'Negotiated trade']) expect(text).toContain(shown);
     await page.getByRole('button', { name: 'Tamper and verify' }).click();
     await page.locator('[data-verdict="refused"]').waitFor();
   });

@@ -1,6 +1,7 @@
 /** Judges what the observer saw of a network under faults. Pure. */
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
+import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { findOwner } from '../checks/causes.ts';
 import { checkFinality, FINALITY, type FinalityEvidence } from '../checks/finality.ts';
 import type { Accounts, Held, TransactionOutside, Violation } from './ledger.ts';
@@ -72,7 +73,7 @@ function listUnaccounted(
   });
   const shown = open
     .slice(0, MAX_SHOWN)
-    .map(({ transaction: { kind, id }, outcome }) => `${kind} ${id} ${outcome}`);
+    .map(({ transaction: { kind, id }, outcome }) => `${formatTerm(kind)} ${id} ${outcome}`);
 
   return [
     {

@@ -29,7 +29,7 @@ const LEDGER_FIGURES = {
   meteredStandAloneNanoEur: neutral(
     'nanoEUR',
     'metered stand-alone cost',
-    "The same metered flows at the aggregator's prices.",
+    "The same metered flows at the grid's prices.",
   ),
   settledCostNanoEur: lower(
     'nanoEUR',
@@ -50,7 +50,7 @@ const LEDGER_FIGURES = {
   penaltiesNanoEur: neutral(
     'nanoEUR',
     'penalties',
-    "Surcharges on purchases from the aggregator, and a policy file's penalties, in the step that they answer.",
+    "Surcharges on purchases from the grid, and a policy file's penalties, in the step that they answer.",
   ),
   rewardsNanoEur: neutral(
     'nanoEUR',
@@ -78,12 +78,12 @@ const STUDY_FIGURES = {
   tradesGoodForSellerShare: higher(
     'share',
     'trades good for the seller',
-    "Trades between members that earned at least the aggregator's price, with bonuses.",
+    "Trades between members that earned at least the grid's price, with bonuses.",
   ),
   tradesGoodForBuyerShare: higher(
     'share',
     'trades good for the buyer',
-    "Trades between members that cost at most the aggregator's price, with fees, charges and bonuses.",
+    "Trades between members that cost at most the grid's price, with fees, charges and bonuses.",
   ),
   energyGoodForBothShare: higher('share', 'energy good for both', 'Trades good for both, by their energy.'),
 };

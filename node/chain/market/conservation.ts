@@ -1,7 +1,7 @@
 /** Checks exact energy conservation and the list limits of receipts; runs on every block in production. */
 
 import { assert } from '../../platform/util/errors.ts';
-import { AGGREGATOR } from '../protocol/accounts.ts';
+import { AGGREGATOR, accountName } from '../protocol/accounts.ts';
 import { type Receipts, TRADE_KINDS } from '../protocol/receipts.ts';
 import { checkReceiptBounds } from './limits.ts';
 
@@ -50,7 +50,7 @@ export function checkEnergyConservation(receipts: Receipts): void {
     const grid = gridWh.get(`${line.step}/${line.member}`) ?? 0;
     const residualWh = line.importWh - line.exportWh - line.correctedWh - (boughtWh - soldWh) - grid;
     if (residualWh !== 0)
-      assert(false, `step ${line.step}, member ${line.member}: ${residualWh} Wh without a trade`);
+      assert(false, `step ${line.step}, ${accountName(line.member)}: ${residualWh} Wh without a trade`);
   }
 
   for (const [step, sums] of perStep)

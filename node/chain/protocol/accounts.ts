@@ -7,6 +7,9 @@ export const TREASURY = SYSTEM_ACCOUNT_BASE + 3;
 /** In receipts: the community as a whole; in headers: no author (genesis). */
 export const NOBODY = 0xffff_ffff;
 
+/** What users read, and may type, for the account `aggregator`. */
+export const GRID_NAME = 'grid';
+
 const SYSTEM_NAMES: Readonly<Record<number, string>> = {
   [AGGREGATOR]: 'aggregator',
   [NETWORK_OPERATOR]: 'network-operator',

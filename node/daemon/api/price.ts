@@ -283,12 +283,13 @@ const REASONS: Readonly<Record<FactorName, string>> = {
   own: 'past prices of this household relative to the community, where members share energy',
   season: 'month (genesis lookup table); included in the hour factor',
   hour: 'time-of-day profile of the reference price, from history and oracle reports',
-  aggregator: 'aggregator margin or tariff',
-  share: 'typical fraction of the aggregator price paid at this time of day',
+  aggregator: 'grid margin or tariff',
+  share: 'typical fraction of the grid price paid at this time of day',
   temperature: 'deviation from the typical temperature',
   demand: 'deviation from typical demand in the settled step',
   recent: 'latest deviation from the typical fraction',
-  orders: 'contracts and orders for the next step, against the energy that members are expected to need',
+  orders:
+    'negotiated trades and orders for the next step, against the energy that members are expected to need',
 };
 
 async function explain(

@@ -3,7 +3,14 @@
 import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../chain/core/chain.ts';
-import { accountFromName, accountName, isSystemAccount, NOBODY } from '../../chain/protocol/accounts.ts';
+import {
+  AGGREGATOR,
+  accountFromName,
+  accountName,
+  GRID_NAME,
+  isSystemAccount,
+  NOBODY,
+} from '../../chain/protocol/accounts.ts';
 import { findHome } from '../../chain/protocol/home-names.ts';
 import { createLru, type Lru } from '../../platform/util/lru.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
@@ -85,7 +92,9 @@ export function findAccount(access: NodeAccess, name: string): number | null {
 
   const own = { node: access.config.name, member: memberName(access), peerId: access.network.peerId };
   const member = findHome([...listTestnetHomes(access), own], name)?.member ?? null;
-  return member === null ? null : accountFromName(member);
+  if (member !== null) return accountFromName(member);
+
+  return name.toLowerCase() === GRID_NAME ? AGGREGATOR : null;
 }
 
 /** Resolves a name to the number of a member or system account. Throws PROSUMER_NOT_FOUND. */

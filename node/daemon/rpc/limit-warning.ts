@@ -28,7 +28,7 @@ export function warnOfLimit(
   const isLow = limitMicroEurPerKwh > 0 && limit * LOW_FACTOR < buy && limit < sell;
   if (!isHigh && !isLow) return null;
 
-  const tariff = `the aggregator charges about ${format(buy)} and pays ${format(sell)}`;
+  const tariff = `the grid charges about ${format(buy)} and pays ${format(sell)}`;
   const direction = limitMicroEurPerKwh > buy ? 'above' : 'below';
   const warning = `The limit is in ${unit}, and ${format(limitMicroEurPerKwh)} is far ${direction} the tariff: ${tariff}.`;
 

@@ -54,7 +54,7 @@ it('gives each fee, tier and share in its unit', () => {
   };
 
   expect(Object.fromEntries(policyTextFields(policy))).toMatchObject({
-    'aggregator margin': '10.00 %',
+    'grid margin': '10.00 %',
     'fee of neighbourhood 1': '0.0150 EUR/kWh',
     'miner fee share': '5.00 %',
     bonus: '1.05 from 5',

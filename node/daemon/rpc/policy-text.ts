@@ -49,7 +49,7 @@ export function policyTextFields(policy: Policy): Field[] {
 
   return [
     ['objective', policy.objective],
-    ['aggregator margin', isOverridden ? `none under this tariff (${margin} without one)` : margin],
+    ['grid margin', isOverridden ? `none under this tariff (${margin} without one)` : margin],
     ['network fee', bpsText(policy.networkFeeBps, 2)],
     ...policy.zoneFeeMicroEurPerKwh.flatMap((fee, zone): Field[] =>
       fee === 0 ? [] : [[`fee of neighbourhood ${zone}`, perKwhText(fee, currency)]],

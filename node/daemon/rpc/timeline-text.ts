@@ -48,7 +48,7 @@ export function describeTransaction({ kind, payload }: Transaction, formats: Tim
     number
   >;
   if (kind === 'contract')
-    return `contract to sell ${formats.energy(energyWh!)} at ${formats.price(priceMicroEurPerKwh!)}`;
+    return `negotiated sale of ${formats.energy(energyWh!)} at ${formats.price(priceMicroEurPerKwh!)}`;
   if (kind !== 'order' && kind !== 'reveal')
     return kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
@@ -139,11 +139,11 @@ function explainUnfilled(
     cancelled: 'the member cancelled the order',
     'not-revealed': 'the sealed order was not revealed in time',
     suspended: 'the member was suspended or had left when the step cleared',
-    'trading-closed': 'the step had no trading, because the aggregator paid more than it charged',
+    'trading-closed': 'the step had no trading, because the grid paid more than it charged',
     'no-counterparty': `nobody placed an order to ${others} in this step`,
     'used-up': `every ${order} in this step was used up`,
     price: `${limit} was ${side === 'buy' ? 'below' : 'above'} ${missed}`,
-    'not-matched': `${best} made no trade after network fees, the aggregator's prices and the auction's rule`,
+    'not-matched': `${best} made no trade after network fees, the grid's prices and the auction's rule`,
   }[reason];
 }
 

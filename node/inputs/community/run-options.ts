@@ -232,7 +232,7 @@ export const RUN_OPTIONS = {
     takenBy: TESTNETS,
     type: 'boolean',
     describe:
-      'Let the homes place orders and contracts; with --no-agents they only report readings (default: on)',
+      'Let the homes place orders and negotiate trades; with --no-agents they only report readings (default: on)',
   },
 
   marketOnly: {

@@ -41,6 +41,6 @@ export function describeQuotas(quotas: Quotas | undefined): string[] {
 
   const { orderQuota, contractQuota, maxBlockTransactions } = quotas;
   return [
-    `Quotas for this size: ${orderQuota} orders and ${contractQuota} contracts per member and step, ${maxBlockTransactions} transactions per block`,
+    `Quotas for this size: ${orderQuota} orders and ${contractQuota} negotiated trades per member and step, ${maxBlockTransactions} transactions per block`,
   ];
 }

@@ -295,7 +295,7 @@ export const NodeConfig = z.strictObject({
       negotiation: z
         .enum(['concession', 'best-response', 'zero-intelligence', 'off'])
         .default('concession')
-        .meta({ description: 'Contract negotiation strategy; off: trade only in the auction.' }),
+        .meta({ description: 'Negotiation strategy; off: trade only in the auction.' }),
       knowsPast: z.boolean().default(false).meta({
         description:
           'Warm up the agent on one week of simulated history; false, for a real home: learn from the first step.',

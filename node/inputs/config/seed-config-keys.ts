@@ -88,7 +88,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'grid.aggregator_fee',
-    'Margin of the aggregator',
+    'Margin of the grid',
     'share from 0 to 1, at most four decimals',
     0.05,
     'It sells at market x (1 + fee) and buys at market x (1 - fee)',

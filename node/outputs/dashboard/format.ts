@@ -1,5 +1,6 @@
 /** Formats the RPC's integers as kWh, EUR and ct/kWh, in English notation. */
 import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
+import { formatTerm } from '../reports/terms.ts';
 
 const WH_PER_KWH = 1000;
 const MICRO_EUR_PER_CENT = 10_000;
@@ -152,7 +153,7 @@ export const capitalise = (text: string): string => `${text.charAt(0).toUpperCas
 
 /** A protocol identifier, such as `yearBuilt` or `TRADED_WITH_MEMBER`, as words. */
 export function inWords(name: string): string {
-  return name
+  return formatTerm(name)
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .replaceAll(/[_-]/g, ' ')
     .toLowerCase();

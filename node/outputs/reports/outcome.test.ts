@@ -16,7 +16,7 @@ it('states a loss, its baseline and where the money went', () => {
     'Members lost 0.0400 EUR: they paid 0.3000 EUR, and stand-alone would have paid 0.2600 EUR.',
     'Worse off than stand-alone: 1 of 2 members (largest loss 0.0500 EUR).',
     'Shared energy: 0.400 kWh, as metered.',
-    "Stand-alone means the same metered flows at the aggregator's prices.",
+    "Stand-alone means the same metered flows at the grid's prices.",
     'Not counted: the fund gained 0.0400 EUR.',
   ]);
 });

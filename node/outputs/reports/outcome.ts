@@ -137,7 +137,7 @@ export function postponedCharging(
 const MIN_POSTPONED_WH = 100;
 
 function basisSentence({ basis, ownDevicesGainNanoEur }: RunOutcome): string {
-  if (basis === 'metered') return "Stand-alone means the same metered flows at the aggregator's prices.";
+  if (basis === 'metered') return "Stand-alone means the same metered flows at the grid's prices.";
   return ownDevicesGainNanoEur === undefined
     ? 'Stand-alone means no community, with each battery serving its own home only.'
     : "Stand-alone means no community, with the same planner running each home's devices against its supplier's tariff.";

@@ -149,7 +149,7 @@ function explainSuspensions({ suspensionDelay }: RegulatorReport): string[] {
   const { leastSteps, mostSteps } = suspensionDelay;
   const steps = leastSteps === mostSteps ? leastSteps : `${leastSteps} to ${mostSteps}`;
   return [
-    `Suspensions began ${steps} steps after their cause, which must first be metered and settled; earlier contracts stand.`,
+    `Suspensions began ${steps} steps after their cause, which must first be metered and settled; earlier trades stand.`,
   ];
 }
 

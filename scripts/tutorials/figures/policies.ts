@@ -180,5 +180,5 @@ export const contracts = defineFigures({
     const runs = await simulate(shell, command, [7102, 7104, 7105, 7106, 7107]);
     return ['P2P', 'AUCTION'].map((tier) => mean(runs(`tiers.${tier}.energyWh`)) / WH_PER_KWH);
   },
-  passages: { '# kWh a day by contract and # kWh by auction': (kwh) => kwh },
+  passages: { '# kWh a day by negotiation and # kWh by auction': (kwh) => kwh },
 });

@@ -136,7 +136,7 @@ function findUndelivered(market: Market): Findings | null {
 /** Describes the chances that a market without any contract has missed. */
 function describeMissedChances(market: Market): string | false {
   const accepted = listSent(market, 'accept').filter(({ excuse }) => excuse === null).length;
-  if (accepted >= LEAST.acceptances) return `no contract, although ${accepted} offers were accepted`;
+  if (accepted >= LEAST.acceptances) return `no negotiated trade, although ${accepted} offers were accepted`;
 
   const all = [...market.negotiators.values()];
   const hasAny = (kind: string): boolean => all.some(({ talks }) => talks.some((talk) => talk.kind === kind));
@@ -155,7 +155,7 @@ function describeMissedChances(market: Market): string | false {
   if (!hasAny('propose')) return steps >= LEAST.auctions && `no proposal, ${although}`;
 
   // A narrow margin can keep two members from agreeing, and can last.
-  return steps >= LEAST.disagreements && pairs >= LEAST.pairs && `no contract, ${although}`;
+  return steps >= LEAST.disagreements && pairs >= LEAST.pairs && `no negotiated trade, ${although}`;
 }
 
 export function auditNegotiation(evidence: MarketEvidence): Findings {
@@ -172,7 +172,7 @@ export function auditNegotiation(evidence: MarketEvidence): Findings {
 
   return {
     observed: all.some(hasHeard) || signed.length > 0 ? 1 : 0,
-    evidence: `${proposals} proposals, ${contracts.length} contracts on the chain`,
+    evidence: `${proposals} proposals, ${contracts.length} negotiated trades on the chain`,
     failure: contracts.length + signed.length === 0 && describeMissedChances(market),
     skip:
       all.length === 0

@@ -163,7 +163,7 @@ const FURTHER_PLANTS = [
   ['negotiation', 'offers were accepted', keepTalks('accept')],
   ['negotiation', 'no member published an intent', matchAlways()],
   ['negotiation', 'no proposal, although', matchAlways('intent')],
-  ['negotiation', 'no contract, although the auction', matchAlways('intent', 'propose', 'reject')],
+  ['negotiation', 'no negotiated trade, although the auction', matchAlways('intent', 'propose', 'reject')],
 ];
 
 it('a sound community passes every check', async () => {

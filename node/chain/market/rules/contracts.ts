@@ -60,7 +60,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
   if (Math.max(sequence, buyerSequence) >= contractQuota) {
     return violation(
       'TX_OVER_QUOTA',
-      `sequences ${sequence} and ${buyerSequence}, the quota is ${contractQuota} contracts per side and step`,
+      `sequences ${sequence} and ${buyerSequence}, the quota is ${contractQuota} negotiated trades per side and step`,
     );
   }
   if (
@@ -74,7 +74,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
   if (selling.sold.has(sequence) || buying.bought.has(buyerSequence)) {
     return violation(
       'TX_DUPLICATE',
-      `contract ${sequence} of the seller or ${buyerSequence} of the buyer exists`,
+      `negotiated trade ${sequence} of the seller or ${buyerSequence} of the buyer exists`,
     );
   }
 

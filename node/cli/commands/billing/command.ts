@@ -131,7 +131,7 @@ function payCommand(y: Argv): Argv {
         .epilogue(PAY_MODES)
         .option('member', {
           type: 'string',
-          describe: 'Member such as p-0003, aggregator or network-operator',
+          describe: 'Member such as p-0003, aggregator (the grid) or network-operator',
         })
         .option('amount', moneyOption('amount', "Amount in the community's currency, such as 42.17"))
         .option('reference', { type: 'string', describe: "Unique text, such as the bank's transaction id" })

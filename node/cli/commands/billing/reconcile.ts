@@ -65,7 +65,7 @@ export function reportOf(settlement: Settlement) {
     ...result.months.flatMap((row) => [
       `Settlement of ${row.month}: ${row.root}`,
       `  calculation ${row.calculation}${centsOf(row.fundCarriedNanoEur) === 0 ? '' : `; earlier months change the fund's opening balance by ${balanceText(row.fundCarriedNanoEur)}`}`,
-      `  the aggregator's account changes by ${balanceText(row.aggregatorDifferenceNanoEur)}, of which ${balanceText(row.fundDifferenceNanoEur)} is the fund's and ${balanceText(row.operatorDifferenceNanoEur)} the network operator's`,
+      `  the grid's account changes by ${balanceText(row.aggregatorDifferenceNanoEur)}, of which ${balanceText(row.fundDifferenceNanoEur)} is the fund's and ${balanceText(row.operatorDifferenceNanoEur)} the network operator's`,
     ]),
     ...tableLines(
       ['MEMBER', 'NAME', '>STEPS', '>IMPORT', '>OFFICIAL', '>EXPORT', '>OFFICIAL', '>BOOKED', '>TO BOOK'],

@@ -7,6 +7,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { describeTransaction, type TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
@@ -33,7 +34,7 @@ function tradeLines({ receipts }: Block, { name }: TimelineFormats, currency: st
   const titles = ['~TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`];
   const rows = (receipts?.trades ?? []).map((trade) => [
     trade.id,
-    trade.kind,
+    formatTradeKind(trade.kind),
     name(trade.seller),
     name(trade.buyer),
     kwhText(trade.energyWh),

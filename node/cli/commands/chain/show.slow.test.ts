@@ -53,16 +53,14 @@ it.each([80, 400])('shows every id and name that is printed in %i columns', asyn
   let printed = '';
   for (const typed of READ_COMMANDS) printed += await read(typed);
   const ids = new Set(
-    printed
-      .replace(/^(target|nonce|state root)\s+\w+/gm, '')
-      .match(/\b([\da-f]{10,}|p-\d{4}|aggregator|fund)\b/g),
+    printed.replace(/^(target|nonce|state root)\s+\w+/gm, '').match(/\b([\da-f]{10,}|p-\d{4}|grid|fund)\b/g),
   );
 
   const kinds = new Set();
   for (const id of ids) {
     const shown = JSON.parse(await read(`chain show ${id} --json`));
     const record = shown[shown.kind];
-    expect(record.id ?? record.hash).toMatch(new RegExp(`^${id}`));
+    expect(record.id ?? record.hash).toMatch(new RegExp(`^${id === 'grid' ? 'aggregator' : id}`));
     kinds.add(shown.kind);
   }
 
@@ -75,6 +73,17 @@ it.each([...READ_COMMANDS, 'audit list'])('fits %s into 80 columns', async (type
   const lines = (await read(typed)).split('\n');
 
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});
+
+it.each(READ_COMMANDS)("prints %s in the manual's terms", async (typed) => {
+  expect(await read(typed)).not.toMatch(/[Aa]ggregator|P2P|[Cc]ontract/);
+});
+
+it('accepts "grid" for the account that JSON calls "aggregator"', async () => {
+  const trades = await read('market trades --member grid --json');
+
+  expect(trades).toContain('"aggregator"');
+  expect(trades).toBe(await read('market trades --member aggregator --json'));
 });
 
 it('keeps ids whole in a pipe', async () => {

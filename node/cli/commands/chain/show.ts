@@ -1,9 +1,11 @@
 /** `wattmesh chain show`. */
 import type { Argv } from 'yargs';
+import { GRID_NAME } from '../../../chain/protocol/accounts.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatTerm, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -20,7 +22,7 @@ function tradeLines(trade: NonNullable<Match['trade']>, formats: TimelineFormats
 
   return fieldLines([
     ['trade', trade.id],
-    ['kind', trade.kind],
+    ['kind', formatTradeKind(trade.kind)],
     ['step', trade.step],
     ['seller', formats.name(trade.seller)],
     ['buyer', formats.name(trade.buyer)],
@@ -102,7 +104,7 @@ async function printSystemAccount(client: RpcClient, id: string, { json }: NodeO
 
   printResult(json, { kind: 'account', id, blockHeight: null, account: { id, balanceNanoEur } }, () =>
     fieldLines([
-      ['account', id],
+      ['account', formatTerm(id)],
       ['balance', formats.money(balanceNanoEur)],
     ]),
   );
@@ -127,7 +129,12 @@ export function showCommand(y: Argv): Argv {
       const { client } = await connectToHolder(args, query);
       if (SYSTEM_BALANCES.has(query)) return printSystemAccount(client, query, args);
 
-      await printMatch(client, requireOne(await client.call('chain_search', { query }), query), args);
+      // A home may be named "grid" too.
+      const found = await client.call('chain_search', { query });
+      if (query === GRID_NAME && found.items.length === 0)
+        return printSystemAccount(client, 'aggregator', args);
+
+      await printMatch(client, requireOne(found, query), args);
     },
   );
 }

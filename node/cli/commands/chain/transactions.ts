@@ -1,6 +1,5 @@
 /** `wattmesh chain tx|mempool|pending`. */
 import type { Argv } from 'yargs';
-import { displayName } from '../../../chain/protocol/home-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import {
@@ -12,6 +11,7 @@ import {
 import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/reports/format.ts';
 import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatParty } from '../../../outputs/reports/terms.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { withId } from '../../lookup.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
@@ -22,7 +22,7 @@ const MARKS = { done: '[x]', waiting: '[ ]', failed: '[!]' } as const;
 export async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
   const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
   return {
-    name: (account) => displayName(homes, account),
+    name: (account) => formatParty(homes, account),
     energy: withKwh,
     price: (price) => `${priceText(price)} ${currency}/kWh`,
     money: (nanoEur) => withCurrency(nanoEur, currency),

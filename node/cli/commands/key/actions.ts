@@ -33,7 +33,7 @@ interface FolderArguments {
 
 const USED_FOR: Record<KeyName, string> = {
   peer: 'identity among peers',
-  account: 'orders, contracts, blocks',
+  account: 'orders, trades, blocks',
   meter: 'readings',
   oracle: 'observations',
   regulator: 'decrees of the regulator',

@@ -1,13 +1,13 @@
 /** `wattmesh market`. */
 
 import type { Argv } from 'yargs';
-import { displayName } from '../../../chain/protocol/home-names.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
 import { tierFields } from '../../../outputs/reports/figures.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatParty, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
@@ -98,7 +98,7 @@ function tradesCommand(y: Argv): Argv {
     (options) =>
       withNodeOptions(options)
         .option('step', { type: 'number', describe: 'Filter by step' })
-        .option('kind', { choices: TRADE_KIND_NAMES, describe: 'Filter by tier' })
+        .option('kind', { choices: TRADE_KIND_NAMES, describe: 'Filter by kind (P2P: negotiated)' })
         .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
         .option('limit', LIMIT_OPTION)
         .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
@@ -116,9 +116,9 @@ function tradesCommand(y: Argv): Argv {
           page.items.map((trade) => [
             trade.id,
             String(trade.step),
-            trade.kind,
-            displayName(homes, trade.seller),
-            displayName(homes, trade.buyer),
+            formatTradeKind(trade.kind),
+            formatParty(homes, trade.seller),
+            formatParty(homes, trade.buyer),
             kwhText(trade.energyWh),
             priceText(trade.priceMicroEurPerKwh),
             String(trade.blockHeight),

@@ -132,8 +132,8 @@ it('prints every trade of a page, and the cursor if another page follows', async
 
   expect((await ask('market trades', { market_listTrades: { items, nextCursor: '41.2' } })).lines).toEqual([
     'TRADE STEP KIND SELLER BUYER kWh CHF/kWh BLOCK',
-    'aa 3 P2P n03 (p-0002) p-0005 0.750 0.1425 42',
-    'bb 3 AUCTION p-0007 n03 (p-0002) 0.750 0.1425 42 final',
+    'aa 3 negotiated n03 (p-0002) p-0005 0.750 0.1425 42',
+    'bb 3 auction p-0007 n03 (p-0002) 0.750 0.1425 42 final',
     'more: --cursor 41.2',
   ]);
   expect((await ask('market trades')).out).not.toContain('more:');

@@ -259,13 +259,13 @@ describe('top', () => {
     expect(lines).toContain('saved 2.50 CHF against the same energy at grid prices; 1 of 9 lost');
     expect(out).toMatch(/peers 2\n.* 31\.1 % .*shared 0\.750 kWh +fund 1\.0000 CHF/s);
     expect(out).toMatch(
-      /contracts +█{3}·+ +0\.100 kWh\n.* 0\.200 kWh\n.*to members .* 0\.300 kWh\n.* 0\.400 kWh/,
+      /negotiated trades +█{3}·+ +0\.100 kWh\n.* 0\.200 kWh\n.*to members .* 0\.300 kWh\n.* 0\.400 kWh/,
     );
     expect(lines).toEqual(
       expect.arrayContaining([
         '42 n03 | 41 p-0004',
         '> 3 delivery 9 orders, 4 trades 0.1400 CHF/kWh',
-        '3 AUCTION p-0007 > p-0003 0.750 kWh 0.1425 CHF/kWh',
+        '3 auction p-0007 > p-0003 0.750 kWh 0.1425 CHF/kWh',
         `p-0003 ${'█'.repeat(30)} 5`,
       ]),
     );

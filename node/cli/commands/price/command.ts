@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatTerm } from '../../../outputs/reports/terms.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
@@ -31,7 +32,7 @@ function explainPrice(explained: Result<'price_explain'>, currency: string): str
   const rows = factors.map(({ factor, priceMicroEurPerKwh: after, reason, lacksHistory }, i) => {
     const before = factors[i - 1]?.priceMicroEurPerKwh ?? base;
     const multiplier = before === 0 ? '-' : (after / before).toFixed(4);
-    return [factor, lacksHistory ? 'no history yet' : multiplier, priceText(after), reason];
+    return [formatTerm(factor), lacksHistory ? 'no history yet' : multiplier, priceText(after), reason];
   });
 
   const titles = ['FACTOR', '>MULTIPLIER', `>${currency}/kWh`, 'REASON'];

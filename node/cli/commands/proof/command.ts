@@ -96,7 +96,10 @@ function transactionCommand(y: Argv): Argv {
     (options) =>
       withExportOptions(options)
         .positional('id', { type: 'string', demandOption: true, describe: 'Transaction ID' })
-        .example('$0 proof transaction 7b02ce41… --out tx.json', 'Prove an order, reading or contract'),
+        .example(
+          '$0 proof transaction 7b02ce41… --out tx.json',
+          'Prove an order, reading or negotiated trade',
+        ),
     (args) => exportProof(args, { transactionId: args.id }),
   );
 }

@@ -5,7 +5,7 @@ it.each([
   [
     'trade',
     { step: 3, kind: 1, seller: 7, buyer: 2, energyWh: 750, priceMicroEurPerKwh: 142_500 },
-    /p-0007 sold p-0002 0\.750 kWh at 0\.1425 CHF\/kWh in step 3 \(AUCTION/,
+    /p-0007 sold p-0002 0\.750 kWh at 0\.1425 CHF\/kWh in step 3 \(auction/,
   ],
   [
     'settlement',
@@ -15,7 +15,11 @@ it.each([
   ['action', { kind: 1, member: 2, fromStep: 5, untilStep: 9 }, /suspend: p-0002, from step 5 until 9/],
   ['balance', { creditNanoEur: 1_000_000n, debitNanoEur: 3_000_000n }, /p-0004 after block 42: -0\.0020 CHF/],
   ['policy', { networkFeeBps: 200, aggregatorFeeBps: 900, tariff: { bands: [] } }, /fee 200 .*margin 900 /],
-  ['clearing', { step: 3, orders: 9, contracts: 2, tradedWh: 750 }, /step 3: 9 orders, 2 contracts, 0\.750 /],
+  [
+    'clearing',
+    { step: 3, orders: 9, contracts: 2, tradedWh: 750 },
+    /step 3: 9 orders, 2 negotiated trades, 0\.750 /,
+  ],
 ])('states the figures of a proven %s', (subject, value, text) => {
   expect(factText({ subject, value, root: new Uint8Array(1), height: 42, index: 4 }, 'CHF')).toMatch(text);
 });

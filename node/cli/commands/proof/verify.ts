@@ -8,6 +8,7 @@ import { type Sharing, SUBSTITUTED, TRADE_KINDS } from '../../../chain/protocol/
 import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
+import { formatTerm, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 
 /** A Merkle branch as returned by `chain_getProof`, in hex. */
@@ -32,7 +33,8 @@ export function proofRoot({ leaf, gindex, branch }: Branch): string | null {
   return index === 1n ? node.toString('hex') : null;
 }
 
-const nameOf = (account: number): string => (account === NOBODY ? 'everybody' : accountName(account));
+const nameOf = (account: number): string =>
+  account === NOBODY ? 'everybody' : formatTerm(accountName(account));
 
 /** The netting and the payments of a settlement line that are not zero. */
 function sharingText(sharing: Sharing, incentives: SettledIncentives | undefined, currency: string): string {
@@ -61,10 +63,10 @@ export function factText(fact: ProvenFact, currency: string): string {
     case 'trade': {
       const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = fact.value;
       const price = `${priceText(priceMicroEurPerKwh)} ${currency}/kWh`;
-      return `trade ${toHex(fact.root)}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${TRADE_KINDS[kind] ?? kind})`;
+      return `trade ${toHex(fact.root)}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${formatTradeKind(TRADE_KINDS[kind] ?? String(kind))})`;
     }
     case 'transaction':
-      return `transaction ${toHex(fact.root)}: ${kindOf(fact.value.body)} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
+      return `transaction ${toHex(fact.root)}: ${formatTerm(kindOf(fact.value.body))} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
     case 'settlement': {
       const { step, member, importWh, exportWh, flags, sharing, incentives } = fact.value;
       const how = (flags & SUBSTITUTED) === 0 ? 'metered' : 'substituted';
@@ -99,7 +101,7 @@ export function factText(fact: ProvenFact, currency: string): string {
       return `all ${fact.value.length} trades of block ${fact.height}`;
     case 'clearing': {
       const { step, orders, contracts, tradedWh } = fact.value;
-      return `clearing of step ${step}: ${orders} orders, ${contracts} contracts, ${kwhText(tradedWh)} kWh traded`;
+      return `clearing of step ${step}: ${orders} orders, ${contracts} negotiated trades, ${kwhText(tradedWh)} kWh traded`;
     }
     case 'members':
       return `all ${fact.value.length} members after block ${fact.height}`;

@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatTerm } from '../../../outputs/reports/terms.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -19,7 +20,7 @@ function stepLines(steps: Decisions['steps']): string[] {
     '>balance',
     'side',
     '>kWh',
-    '>contracts',
+    '>negotiated',
     '>limit',
     'reason',
   ];
@@ -43,7 +44,7 @@ function negotiationLines(negotiations: Decisions['negotiations'], currency: str
     [
       String(decision.step),
       timeText(decision.atMs).slice(11, 19),
-      decision.kind,
+      formatTerm(decision.kind),
       decision.partner ?? '-',
       decision.energyWh === null ? '-' : kwhText(decision.energyWh),
       priceText(decision.priceMicroEurPerKwh),

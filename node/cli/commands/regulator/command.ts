@@ -141,7 +141,7 @@ function actionsCommand(y: Argv): Argv {
 function simulatePolicyCommand(y: Argv): Argv {
   return y.command(
     'simulate-policy',
-    'Replay on-chain orders, contracts and readings under another policy and show the difference',
+    'Replay on-chain orders, negotiated trades and readings under another policy and show the difference',
     (options) =>
       withNodeOptions(options)
         .option('policy', {

@@ -126,7 +126,7 @@ function linesOf(answer: Answer): string[] {
     exact
       ? 'replay with the actual policy matches the state root of the chain'
       : 'WARNING: replay with the actual policy does not match the state root of the chain',
-    'Orders, contracts and readings are replayed unchanged: members do not react to the simulated policy.',
+    'Orders, negotiated trades and readings are replayed unchanged: members do not react to the simulated policy.',
     'Under another objective, announced levies and rewards are left out; `simulate compare` includes them.',
     '',
     ...tableLines(['', '>ACTUAL', '>SIMULATED', '>DIFFERENCE'], sumRows(answer, currency)),

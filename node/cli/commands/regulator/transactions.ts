@@ -141,7 +141,7 @@ function admitCommand(y: Argv): Argv {
 function suspendCommand(y: Argv): Argv {
   return y.command(
     'suspend <member>',
-    'Suspend a member from local trading; the aggregator continues to supply it',
+    'Suspend a member from local trading; the grid continues to supply it',
     (options) =>
       withDecreeOptions(options)
         .positional('member', MEMBER)
@@ -238,7 +238,7 @@ function setPolicyCommand(y: Argv): Argv {
         .option('objective', { choices: OBJECTIVE_NAMES, describe: 'Objective that the policy rewards' })
         .option('aggregator-fee-bps', {
           type: 'number',
-          describe: 'Aggregator margin in basis points (100 = 1 %)',
+          describe: 'Grid margin in basis points (100 = 1 %)',
         })
         .option('network-fee-bps', {
           type: 'number',

@@ -200,7 +200,7 @@ const STORM_OPTIONS = {
   plan: { type: 'string', describe: 'Storm: run this plan.json, with its seed, network and duration' },
   writes: {
     type: 'boolean',
-    describe: 'Storm: send orders, cancels, contracts and payments (default: only on a new testnet)',
+    describe: 'Storm: send orders, cancels, negotiated trades and payments (default: only on a new testnet)',
   },
   'single-process': {
     type: 'boolean',

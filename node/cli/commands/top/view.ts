@@ -6,6 +6,7 @@ import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
+import { formatParty, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { shareText } from '../../../platform/util/text.ts';
 import { describeFinality } from '../chain/finality.ts';
 
@@ -47,11 +48,11 @@ export function flowLines(step: Result<'market_getStep'>, colors: Colors): strin
     `  ${name.padEnd(24)} ${bar(wh, total)} ${kwhText(wh).padStart(9)} kWh`;
   return [
     colors.bold(`Energy of step ${step.step} (${step.phase})`),
-    row('contracts', p2pWh),
+    row('negotiated trades', p2pWh),
     row('auction', auctionWh),
     ...(nettedWh === 0 ? [] : [row('netting', nettedWh)]),
-    row('aggregator to members', gridBuyWh),
-    row('members to aggregator', gridSellWh),
+    row('grid to members', gridBuyWh),
+    row('members to grid', gridSellWh),
   ];
 }
 
@@ -91,9 +92,9 @@ function minerLines({ kpis, homes = [] }: TopData, colors: Colors): string[] {
 
 function tradeLines({ chain, trades, homes = [] }: TopData, colors: Colors, currency: string): string[] {
   const rows = trades.map((trade) => {
-    const parties = `${displayName(homes, trade.seller)} > ${displayName(homes, trade.buyer)}`;
+    const parties = `${formatParty(homes, trade.seller)} > ${formatParty(homes, trade.buyer)}`;
     const price = priceText(trade.priceMicroEurPerKwh);
-    return `  ${String(trade.step).padStart(5)}  ${trade.kind.padEnd(9)} ${parties.padEnd(29)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} ${currency}/kWh`;
+    return `  ${String(trade.step).padStart(5)}  ${formatTradeKind(trade.kind).padEnd(10)} ${parties.padEnd(29)} ${kwhText(trade.energyWh).padStart(8)} kWh  ${price} ${currency}/kWh`;
   });
 
   const none = chain.ended?.run ? '  none in the last step' : '  none yet';

@@ -35,7 +35,7 @@ const REMEDIES: Partial<Record<ErrorCode, string>> = {
   TX_WINDOW_NOT_OPEN: NAME_OPEN_STEP,
   TX_OVER_QUOTA: 'place the order in another step',
   TX_SUSPENDED: 'order once the suspension has ended: wattmesh member status',
-  ORDER_BOTH_SIDES: `choose another step or wait for the next; unless a contract is in the way, you can also ${FREE_ROOM}`,
+  ORDER_BOTH_SIDES: `choose another step or wait for the next; unless a negotiated trade is in the way, you can also ${FREE_ROOM}`,
   ORDER_ENERGY: `order less, or ${FREE_ROOM}`,
   ORDER_WINDOW_CLOSED: `retry in the next step, or ${FREE_ROOM}`,
 };

@@ -32,7 +32,7 @@ function failure(event: string, cause: unknown): WattmeshError {
     code: 'AGENT_FAILED',
     message: `the household's agent failed at "${event}": ${why}`,
     remedy:
-      'the node keeps running; untraded energy is settled with the aggregator. To place orders manually: wattmesh market order',
+      'the node keeps running; untraded energy is settled with the grid. To place orders manually: wattmesh market order',
     cause,
   });
 }

@@ -209,7 +209,7 @@ function createPorts(
 function noteRestart({ config, core, log }: LiveMemberOptions): boolean {
   const isRestart = core.chain.tip().height > 0;
   if (isRestart && config.household && config.household.negotiation !== 'off')
-    log.info('restarted: sending no contracts or orders for the steps whose negotiation had begun');
+    log.info('restarted: sending no negotiated trades or orders for the steps whose negotiation had begun');
   return isRestart;
 }
 

@@ -52,7 +52,7 @@ const stepParams = () =>
 
 export const bookMethods = {
   market_getOrders: method({
-    summary: "Get a step's contracts, orders and auction fills",
+    summary: "Get a step's negotiated trades, orders and auction fills",
     access: 'read',
     light: false,
     params: stepParams,

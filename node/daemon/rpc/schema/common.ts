@@ -75,7 +75,7 @@ export function accountParam() {
     .string()
     .regex(
       /^(?:[a-zA-Z][a-zA-Z0-9-]{0,39}|[0-9]{1,5}|12D3KooW[a-zA-Z0-9]{44})$/,
-      'expected a name such as p-0003 or aggregator',
+      'expected a name such as p-0003 or grid',
     );
 }
 

@@ -29,7 +29,7 @@ function kpis() {
     residualWh: z.int().describe('energy not covered by a trade or netting; 0 in a consistent ledger'),
     localShareBps: bps()
       .nullable()
-      .describe('(P2P + auction + netting) / total purchases; null: no purchases'),
+      .describe('(negotiated + auction + netting) / total purchases; null: no purchases'),
     meteredLocalShareBps: bps()
       .nullable()
       .optional()
@@ -79,7 +79,7 @@ function dayStep() {
         ownWh: uint()
           .nullable()
           .describe('load that the homes covered without importing; null with `loadWh`'),
-        p2pWh: uint().describe('contracted between members, whether or not it was delivered'),
+        p2pWh: uint().describe('negotiated between members, whether or not it was delivered'),
       })
       .optional()
       .describe('only for settled steps of the whole community, like `rates`'),

@@ -35,7 +35,7 @@ function stepDecision() {
     imbalanceWh: z.int().describe('load minus PV, after the battery; negative: surplus'),
     side: z.enum(['bid', 'ask', 'none']),
     energyWh: uint32().describe('energy to trade'),
-    contractedWh: uint32().describe('energy under contract'),
+    contractedWh: uint32().describe('energy of negotiated trades'),
     limitMicroEurPerKwh: int32(),
     battery: z.enum(['greedy', 'keeps', 'leaves-room']),
     reason: text(),

@@ -103,8 +103,7 @@ export const devMethods = {
     example: () => ({ params: { skewMs: 14_000 }, result: { skewMs: 14_000 } }),
   }),
   dev_draftContract: method({
-    summary:
-      'Development only: check a bilateral contract against the pending trades, and return it unsigned',
+    summary: 'Development only: check a negotiated trade against the pending trades, and return it unsigned',
     access: 'admin',
     light: false,
     params: () =>
@@ -118,7 +117,7 @@ export const devMethods = {
           .array(contract())
           .max(1024)
           .optional()
-          .describe('earlier contracts that may not have reached this node yet'),
+          .describe('earlier negotiated trades that may not have reached this node yet'),
       }),
     result: contract,
     example: () => ({
@@ -128,7 +127,7 @@ export const devMethods = {
   }),
   dev_signContract: method({
     summary:
-      'Development only: sign a drafted contract, first as its seller and then as its buyer, for tx_submit',
+      'Development only: sign the draft of a negotiated trade, first as its seller and then as its buyer, for tx_submit',
     access: 'admin',
     light: true,
     params: contract,

@@ -87,7 +87,8 @@ export type Talk = z.infer<ReturnType<typeof talk>>;
 
 export const labActivityMethods = {
   lab_getActivity: method({
-    summary: "Testnet only: get the orders and contracts of this node's agent, and what disturbed the node",
+    summary:
+      "Testnet only: get the orders and negotiated trades of this node's agent, and what disturbed the node",
     access: 'read',
     light: true,
     params: () =>

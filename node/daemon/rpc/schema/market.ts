@@ -149,15 +149,15 @@ export const marketMethods = {
     }),
   }),
   market_getTariff: method({
-    summary: "Get the aggregator's prices for the next step to clear, at the newest wholesale price",
+    summary: "Get the grid's prices for the next step to clear, at the newest wholesale price",
     access: 'read',
     light: true,
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         step: uint32(),
-        buyMicroEurPerKwh: int32().describe('what a member pays the aggregator'),
-        sellMicroEurPerKwh: int32().describe('what the aggregator pays a member'),
+        buyMicroEurPerKwh: int32().describe('what a member pays the grid'),
+        sellMicroEurPerKwh: int32().describe('what the grid pays a member'),
         asOf: asOf(),
       }),
     example: () => ({
@@ -187,7 +187,7 @@ export const marketMethods = {
           .strictObject({ buyMicroEurPerKwh: int32(), sellMicroEurPerKwh: int32() })
           .optional()
           .describe(
-            "the aggregator's prices in that step, at the newest wholesale price; a worse limit can lose money",
+            "the grid's prices in that step, at the newest wholesale price; a worse limit can lose money",
           ),
         warnings: z.array(z.string()).optional().describe('why it may not trade, or may lose; absent: none'),
       }),

@@ -8,7 +8,7 @@ export function outcome() {
     standAloneNanoEur: nanoEur()
       .nullable()
       .describe(
-        "the same metered flows at the aggregator's prices; null: this node lacks the tariff of a protocol 5 step",
+        "the same metered flows at the grid's prices; null: this node lacks the tariff of a protocol 5 step",
       ),
     costNanoEur: nanoEur().describe(
       'net payments, without mining income and forfeited deposits; negative: income',

@@ -31,7 +31,7 @@ function prosumer() {
     status: z.enum(MEMBER_STATUSES),
     suspendedUntilStep: uint32(),
     balanceNanoEur: nanoEur(),
-    reservedNanoEur: nanoEur().describe('worst-case cost of open orders and contracts'),
+    reservedNanoEur: nanoEur().describe('worst-case cost of open orders and negotiated trades'),
     creditLimitNanoEur: nanoEur(),
     p2pSteps: uint32(),
     gridSteps: uint32(),

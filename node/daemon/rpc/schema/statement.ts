@@ -40,7 +40,9 @@ function line() {
     step: uint32(),
     calendarMs: ms().describe('calendar start of the step'),
     kind: z.enum(LINE_KINDS),
-    counterparty: accountName().describe('netting is cleared by the aggregator; relief has `nobody`'),
+    counterparty: accountName().describe(
+      'netting is cleared by the grid (`aggregator`); relief has `nobody`',
+    ),
     energyWh: uint32().describe('0 where no energy was traded'),
     priceMicroEurPerKwh: int32().nullable(),
     valueNanoEur: nanoEur().describe(
@@ -52,7 +54,7 @@ function line() {
     amountNanoEur: nanoEur().describe('balance change: sum of value, fee, bonus and penalty'),
     tariff: tariffParts()
       .nullable()
-      .describe('null: no banded tariff known to this node, or no energy traded with the aggregator'),
+      .describe('null: no banded tariff known to this node, or no energy traded with the grid'),
     substituted: z.boolean().describe('settled without a reading'),
     corrected: z.boolean().describe('the reading reversed an earlier substitution'),
     posting: z

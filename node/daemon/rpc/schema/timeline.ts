@@ -90,7 +90,7 @@ export function timeline() {
       .nullable(),
     block: block().nullable(),
     finalHeight: uint32(),
-    trade: trade().nullable().describe('for a mined order or contract'),
+    trade: trade().nullable().describe('for a mined order or negotiated trade'),
     asOf: asOf(),
   });
 }

@@ -87,7 +87,8 @@ export const txMethods = {
     }),
   }),
   tx_getTimeline: method({
-    summary: 'Follow a transaction to its block, and an order or contract on to its fills, delivery and bill',
+    summary:
+      'Follow a transaction to its block, and an order or negotiated trade on to its fills, delivery and bill',
     access: 'read',
     light: true,
     callsPerMinute: 600,

@@ -1,5 +1,6 @@
 /** A member's dialogues: offers, counter-offers, acceptances and contracts. See `negotiator.ts` for the handshake. */
 import { ASK } from '../../../chain/market/clearing/interface.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import type { Partner, ReceivedOffer, Response } from './interface.ts';
 import {
@@ -226,9 +227,9 @@ function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void
   };
 
   const blocked = obstacle(session, offer);
-  if (blocked !== null) return refuse(blocked, `no contract is possible: ${blocked}`);
+  if (blocked !== null) return refuse(blocked, `no trade is possible: ${blocked}`);
   const partner = session.intents.partner(from, offer.energyWh);
-  if (partner === null) return refuse('no-agreement', `account ${from} is not an active member`);
+  if (partner === null) return refuse('no-agreement', `${accountName(from)} is not an active member`);
 
   const view = viewOf(session);
   const received: ReceivedOffer = { partner, round: offer.round, ...offerFacts(offer) };
@@ -275,7 +276,7 @@ function respond(
 
   const { energyWh, priceMicroEurPerKwh } = counter;
   if (!makeOffer(session, dialogue, { round: offer.round + 1, energyWh, priceMicroEurPerKwh }))
-    return refuse('no-agreement', 'contract quota exhausted');
+    return refuse('no-agreement', 'trade quota exhausted');
 
   decide(session, {
     kind: 'counter',
@@ -295,7 +296,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
     decide(session, { kind, account: dialogue.partner, reason: why });
     reject(session, dialogue.partner, offer, 'no-agreement');
   };
-  if (dialogue.sequence === null) return decline('fault', 'contract quota exhausted');
+  if (dialogue.sequence === null) return decline('fault', 'trade quota exhausted');
 
   const terms = contractTerms(offer, dialogue.partner, dialogue.sequence);
   const conflict = options.findConflict?.(terms);

@@ -1,5 +1,6 @@
 /** Other members' intents: potential partners, announced volume per side, and partners already tried. */
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import type { NegotiatorOptions, Partner } from './interface.ts';
 import { type ContractTerms, type Intent, intentFault } from './messages.ts';
 import { reservationPrice, riskMargin, scarcityPrice } from './reservation.ts';
@@ -105,7 +106,8 @@ function refusal(options: NegotiatorOptions, intent: Intent, nowMs: number): str
   if (wrong !== null) return `malformed: ${wrong}`;
   if (intent.step !== options.step) return `step ${intent.step} is not ${options.step}`;
   if (intent.account === options.account) return 'own account';
-  if (options.member(intent.account) === null) return `account ${intent.account} is not an active member`;
+  if (options.member(intent.account) === null)
+    return `${accountName(intent.account)} is not an active member`;
   return intent.expiryMs <= nowMs ? 'expired' : null;
 }
 

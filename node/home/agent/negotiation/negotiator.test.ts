@@ -80,7 +80,7 @@ describe('intents', () => {
   it.each([
     ['another step', intentOf(BUYER, { step: STEP + 1 }), 'step 8 is not 7'],
     ['its own account', intentOf(SELLER), 'own account'],
-    ['an unknown account', intentOf(10), 'account 10 is not an active member'],
+    ['an unknown account', intentOf(10), 'p-0010 is not an active member'],
     ['expired', intentOf(BUYER, { expiryMs: 0 }), 'expired'],
     ['no side', intentOf(BUYER, { side: 2 }), 'malformed: side is neither bid nor ask'],
     ['no energy', intentOf(BUYER, { minWh: 0 }), 'malformed: smallest energy out of range'],
@@ -267,7 +267,7 @@ describe('a failing dialogue', () => {
     const { terms } = driver.negotiator.contracts()[0]!;
     driver.event({ type: 'included', nowMs: driver.nowMs, terms });
     const effects = driver.event({ type: 'excluded', nowMs: driver.nowMs, terms });
-    expect(reasonsOf(effects)).toEqual(['excluded: a reorganisation removed the contract']);
+    expect(reasonsOf(effects)).toEqual(['excluded: a reorganisation removed the trade']);
     expect(driver.negotiator.freeWh()).toBe(600);
     driver.height = 14;
     driver.tick();
@@ -440,7 +440,7 @@ describe('bounds', () => {
     const forgotten = contractTerms(proposalOf({ energyWh: 700, buyer: 5 }), 5, 6);
     const effects = driver.event({ type: 'included', nowMs: driver.nowMs, terms: forgotten });
     expect(reasonsOf(effects)).toEqual([
-      'lapsed: withdrawn: an earlier contract was discovered',
+      'lapsed: withdrawn: an earlier trade was discovered',
       'included: on the chain, signed before a restart',
     ]);
     expect(driver.negotiator.freeWh()).toBe(300);

@@ -155,7 +155,7 @@ function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
         decide(session, {
           kind: 'excluded',
           account: otherParty(session, event.terms),
-          reason: 'a reorganisation removed the contract',
+          reason: 'a reorganisation removed the trade',
         });
       return;
   }
@@ -242,8 +242,7 @@ function handleIncluded(session: Session, terms: ContractTerms): void {
   if (known === 'new') {
     // Signed before a restart: open offers could commit the same energy twice.
     for (const dialogue of session.dialogues.values())
-      if (dialogue.phase === 'open')
-        lapse(session, dialogue, 'withdrawn: an earlier contract was discovered');
+      if (dialogue.phase === 'open') lapse(session, dialogue, 'withdrawn: an earlier trade was discovered');
   }
 
   decide(session, {
@@ -407,7 +406,7 @@ function approach(
   if (energyWh === 0) return wait(session, pace, { kind: 'wait', reason });
 
   if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
-    return wait(session, pace, { kind: 'wait', reason: 'contract quota exhausted' });
+    return wait(session, pace, { kind: 'wait', reason: 'trade quota exhausted' });
   }
 
   if (session.intents.isStranger(partner.account)) pace.strangers.add(partner.account);

@@ -4,6 +4,7 @@
  */
 
 import type { ZoneTariff } from '../../../chain/market/clearing/interface.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ceilDiv, floorDiv, valueNanoEur } from '../../../chain/protocol/units.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
@@ -119,17 +120,17 @@ function checkStep(step: BaselineStep): void {
 
   const seen = new Set<number>();
   for (const { member, netWh, zone, valueMicroEurPerKwh } of members) {
-    if (seen.has(member)) fail(`duplicate member ${member}`, { member });
+    if (seen.has(member)) fail(`duplicate member ${accountName(member)}`, { member });
     seen.add(member);
 
     if (!Number.isInteger(netWh) || Math.abs(netWh) > MAX_ENERGY_WH) {
-      fail(`member ${member}: netWh is ${netWh}`, { member });
+      fail(`${accountName(member)}: netWh is ${netWh}`, { member });
     }
     if (!Number.isInteger(zone) || fees[zone] === undefined) {
-      fail(`member ${member}: zone ${zone} has no fee`, { member });
+      fail(`${accountName(member)}: zone ${zone} has no fee`, { member });
     }
     if (valueMicroEurPerKwh !== undefined && !isInt32(valueMicroEurPerKwh)) {
-      fail(`member ${member}: invalid value ${valueMicroEurPerKwh}`, { member });
+      fail(`${accountName(member)}: invalid value ${valueMicroEurPerKwh}`, { member });
     }
   }
 }

@@ -2,6 +2,7 @@
  * The input of every KPI: one delivered step of a community, member by member. It is independent of the source, which
  * may be a chain's receipts, a simulation or a user's table.
  */
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /**
@@ -112,17 +113,22 @@ export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
     const seen = new Set<number>();
     for (const line of members) {
       const { member } = line;
-      if (seen.has(member)) throw invalid(`step ${step}: duplicate member ${member}`, { step, member });
+      if (seen.has(member))
+        throw invalid(`step ${step}: duplicate member ${accountName(member)}`, { step, member });
       seen.add(member);
 
       for (const field of ENERGIES) {
         if (Number.isSafeInteger(line[field]) && line[field] >= 0) continue;
-        throw invalid(`step ${step}, member ${member}: ${field} is ${line[field]}`, { step, member, field });
+        throw invalid(`step ${step}, ${accountName(member)}: ${field} is ${line[field]}`, {
+          step,
+          member,
+          field,
+        });
       }
 
       if (!Number.isSafeInteger(line.deviationWh)) {
         const field = 'deviationWh';
-        throw invalid(`step ${step}, member ${member}: ${field} is ${line.deviationWh}`, {
+        throw invalid(`step ${step}, ${accountName(member)}: ${field} is ${line.deviationWh}`, {
           step,
           member,
           field,

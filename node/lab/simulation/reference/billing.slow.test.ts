@@ -17,11 +17,11 @@ const { parent, receipts } = settle(6);
 it('reports energy that was billed earlier and never corrected', () => {
   const check = (billedWh: number[]) => checkBills({ ...NO_BILLS, readings, billedWh }, [], receipts).broken;
   expect(check([])).toEqual([]);
-  expect(check([1])).toEqual(['step 0, member 0: 1001 Wh billed, 1000 Wh metered']);
+  expect(check([1])).toEqual(['step 0, p-0000: 1001 Wh billed, 1000 Wh metered']);
 });
 
-it('reports energy that the aggregator resells in a fully metered step', () => {
+it('reports energy that the grid resells in a fully metered step', () => {
   const unnetted = { ...receipts, trades: settle(5).receipts.trades };
   expect(checkResale(parent, receipts)).toEqual([]);
-  expect(checkResale(parent, unnetted)).toEqual(['step 0: the aggregator bought and resold 600 Wh']);
+  expect(checkResale(parent, unnetted)).toEqual(['step 0: the grid bought and resold 600 Wh']);
 });

@@ -2,7 +2,7 @@
  * Billing invariants of version 6. They compare a node's own receipts with the submitted readings, so they also find a
  * fault that the specification, the node and the reference model share.
  */
-import { AGGREGATOR } from '../../../chain/protocol/accounts.ts';
+import { AGGREGATOR, accountName } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { Receipts, Trade } from '../../../chain/protocol/receipts.ts';
 import type { Params, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
@@ -43,14 +43,16 @@ export function checkBills(
 
     const reading = before.readings.find((body) => body.step === step && body.account === member);
     if (reading === undefined) {
-      broken.push(`step ${step}, member ${member}: billed as metered without a reading`);
+      broken.push(`step ${step}, ${accountName(member)}: billed as metered without a reading`);
       continue;
     }
 
     const { importRegisterWh, exportRegisterWh } = payloadOf(reading, 'reading');
     const meteredWh = importRegisterWh - exportRegisterWh;
     if (sharing !== undefined && billedWh[member] !== meteredWh) {
-      broken.push(`step ${step}, member ${member}: ${billedWh[member]} Wh billed, ${meteredWh} Wh metered`);
+      broken.push(
+        `step ${step}, ${accountName(member)}: ${billedWh[member]} Wh billed, ${meteredWh} Wh metered`,
+      );
     }
 
     // Version 5 keeps expired substitutions; that difference is not carried forward.
@@ -83,7 +85,7 @@ export function fullyNettedSteps(parent: ReferenceState, { settlements }: Receip
   });
 }
 
-/** In a fully netted step the aggregator buys or sells, never both. */
+/** In a fully netted step the grid buys or sells, never both. */
 export function checkResale(parent: ReferenceState, receipts: Receipts): string[] {
   return fullyNettedSteps(parent, receipts).flatMap((step) => {
     const totalWh = (side: 'buyer' | 'seller') =>
@@ -91,7 +93,7 @@ export function checkResale(parent: ReferenceState, receipts: Receipts): string[
         .filter((trade) => trade.step === step && trade[side] === AGGREGATOR)
         .reduce((sum, { energyWh }) => sum + energyWh, 0);
     const resoldWh = Math.min(totalWh('buyer'), totalWh('seller'));
-    return resoldWh === 0 ? [] : [`step ${step}: the aggregator bought and resold ${resoldWh} Wh`];
+    return resoldWh === 0 ? [] : [`step ${step}: the grid bought and resold ${resoldWh} Wh`];
   });
 }
 

@@ -68,7 +68,7 @@ describe('referenceInvariants', () => {
   it('finds unexplained transfers and created money', () => {
     const minted = withState(settled, (state) => ({ accounts: creditOf(state, 3, 1n) }));
     expect(referenceInvariants(genesis, minted)).toEqual([
-      'account 3 has 1 nanoEUR that no receipt explains',
+      'p-0003 has 1 nanoEUR that no receipt explains',
       'all balances sum to 1 nanoEUR, not 0',
     ]);
   });
@@ -86,7 +86,7 @@ describe('referenceInvariants', () => {
   it('finds a reserve that no open order explains', () => {
     expect(orders.state.reservedNanoEur[0]).toBe(900n * 130_000n);
     const kept = withState(cleared, () => ({ reservedNanoEur: orders.state.reservedNanoEur }));
-    expect(referenceInvariants(genesis, kept)).toEqual([expect.stringContaining('member 0 has 117000000')]);
+    expect(referenceInvariants(genesis, kept)).toEqual([expect.stringContaining('p-0000 has 117000000')]);
   });
 
   it('finds registers that moved without a settlement', () => {
@@ -96,7 +96,7 @@ describe('referenceInvariants', () => {
       ),
     }));
     expect(referenceInvariants(genesis, moved)).toEqual([
-      'member 1: its registers hold -551 Wh net, its lines -550',
+      'p-0001: its registers hold -551 Wh net, its lines -550',
     ]);
   });
 
@@ -105,7 +105,7 @@ describe('referenceInvariants', () => {
       accounts: state.accounts.map((account, i) => (i === 2 ? { ...account, substitutedWh: 9n } : account)),
     }));
     expect(referenceInvariants(genesis, substituted)).toEqual([
-      'member 2: 9 Wh substituted, its lines make it 0',
+      'p-0002: 9 Wh substituted, its lines make it 0',
     ]);
   });
 
@@ -135,11 +135,9 @@ describe('referenceInvariants', () => {
     expect(referenceInvariants(sealing, result)).toEqual([]);
     const otherDeposit = { ...sealing, params: { ...params, depositNanoEur: 6n } };
     const broken = referenceInvariants(otherDeposit, result);
-    expect(broken).toContain('account 3 has 1 nanoEUR that no receipt explains');
+    expect(broken).toContain('p-0003 has 1 nanoEUR that no receipt explains');
     const reserved = withState(result, () => ({ reservedNanoEur: [0n, 0n, 0n, 5n] }));
-    expect(referenceInvariants(sealing, reserved)).toEqual([
-      expect.stringContaining('member 3 has 5 nanoEUR'),
-    ]);
+    expect(referenceInvariants(sealing, reserved)).toEqual([expect.stringContaining('p-0003 has 5 nanoEUR')]);
   });
 
   it('finds a trade that is missing, empty, with oneself, or between the wrong parties', () => {

@@ -1,6 +1,12 @@
 /** Invariants that hold after every block, checked from the state and the receipts alone. */
 
-import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../../chain/protocol/accounts.ts';
+import {
+  AGGREGATOR,
+  accountName,
+  FUND,
+  NETWORK_OPERATOR,
+  TREASURY,
+} from '../../../chain/protocol/accounts.ts';
 import type { Receipts, SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import { type Genesis, MAX_STEP_ENTRIES } from '../../../chain/protocol/types.ts';
 import { TRADE } from './codes.ts';
@@ -111,7 +117,8 @@ function brokenBalances({ params }: Genesis, result: ReferenceResult): string[] 
   const ends = sumOf(parts.filter(({ shared }) => shared !== 0n).map(({ unexplained }) => unexplained));
   return [
     ...broken.map(
-      ({ account, unexplained }) => `account ${account} has ${unexplained} nanoEUR that no receipt explains`,
+      ({ account, unexplained }) =>
+        `${accountName(account)} has ${unexplained} nanoEUR that no receipt explains`,
     ),
     ...(share === null && ends !== 0n ? [`${ends} nanoEUR of fees that no receipt explains`] : []),
   ];
@@ -150,7 +157,7 @@ function brokenMoney(genesis: Genesis, result: ReferenceResult): string[] {
     const worst = reserves.get(member) ?? 0n;
     const found = state.reservedNanoEur[member]!;
     if (found !== worst)
-      broken.push(`member ${member} has ${found} nanoEUR reserved for what may cost ${worst}`);
+      broken.push(`${accountName(member)} has ${found} nanoEUR reserved for what may cost ${worst}`);
   }
 
   return broken;
@@ -190,7 +197,7 @@ function brokenLine(receipts: Receipts, line: SettlementLine): string[] {
   const traded = takenWh(grid, line.member);
   if (metered - agreed === traded) return [];
   return [
-    `step ${line.step}, member ${line.member}: ${metered} Wh metered, ${agreed} agreed, ${traded} with the grid`,
+    `step ${line.step}, ${accountName(line.member)}: ${metered} Wh metered, ${agreed} agreed, ${traded} with the grid`,
   ];
 }
 
@@ -214,10 +221,10 @@ function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[]
     const moved = after.importRegisterWh - after.exportRegisterWh;
     const broken: string[] = [];
     if (moved !== netWh)
-      broken.push(`member ${member}: its registers hold ${moved} Wh net, its lines ${netWh}`);
+      broken.push(`${accountName(member)}: its registers hold ${moved} Wh net, its lines ${netWh}`);
     if (after.substitutedWh !== substitutedWh) {
       broken.push(
-        `member ${member}: ${after.substitutedWh} Wh substituted, its lines make it ${substitutedWh}`,
+        `${accountName(member)}: ${after.substitutedWh} Wh substituted, its lines make it ${substitutedWh}`,
       );
     }
     return broken;

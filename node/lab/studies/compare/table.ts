@@ -380,7 +380,7 @@ export function compareMarkdown(document: CompareDocument): string {
     '',
     '## Members paying more than their stand-alone cost, by main cause',
     '',
-    "Forecast: energy contracted but not needed or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff. Battery: it was run differently than stand-alone.",
+    "Forecast: energy traded ahead but not needed or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff. Battery: it was run differently than stand-alone.",
     '',
     ...worseOffTable(document),
     '',

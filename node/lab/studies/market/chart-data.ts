@@ -88,6 +88,7 @@ export function createChartCollector({ genesis, preset, seed }: ChartSource): Ch
       blocks: raceForBlocks(genesis, firstDay, BigInt(seed), preset.minHashZeros),
       links: rankLinks(firstDay.flatMap(listTrades)),
       areBlocksRaced: true,
+      hasSeedLabels: usesSeedLabels(preset.name),
     }),
   };
 }

@@ -1,4 +1,5 @@
 /** Maps members to a study's homes, following the chain's admissions and departures. */
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { RegulatorAction } from '../../../chain/protocol/receipts.ts';
 import { assert } from '../../../platform/util/errors.ts';
@@ -26,7 +27,7 @@ export function createRoster(founders: number): Roster {
         if (name !== 'admit') continue;
 
         const home = vacant.shift();
-        assert(home !== undefined, `the study has no vacant home for member ${member}`);
+        assert(home !== undefined, `the study has no vacant home for ${accountName(member)}`);
         stays[member] = { home, fromStep, untilStep: Infinity };
       }
     },

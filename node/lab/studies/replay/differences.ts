@@ -1,4 +1,5 @@
 /** Finds the differences between a replayed hour and the published one. */
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import type { Difference, ReplayHour, ReplayMember, ReplaySettlement } from './interface.ts';
 import type { PublishedSettlement, ReplayTrade, RunHour, RunOrder } from './run-file.ts';
@@ -12,7 +13,8 @@ type Finding = Omit<Difference, 'hour'>;
 /** Compares exactly, in any order: under the rule a pair trades at most once. */
 function tradeDifferences(expected: readonly ReplayTrade[], got: readonly ReplayTrade[]): Finding[] {
   const findings: Finding[] = [];
-  const nameOf = ({ seller, buyer }: ReplayTrade) => `trade of seller ${seller} and buyer ${buyer}`;
+  const nameOf = ({ seller, buyer }: ReplayTrade) =>
+    `trade of seller ${accountName(seller)} and buyer ${accountName(buyer)}`;
   const open = new Map(got.map((trade) => [nameOf(trade), trade]));
 
   for (const trade of expected) {
@@ -48,14 +50,14 @@ function settlementDifferences(
       const ourWh = (ours?.energyWh ?? 0) * (ours?.kind === 'GRID_SELL' ? -1 : 1);
 
       if (Math.abs(ourWh * 1000 - theirMilliWh) > ENERGY_TOLERANCE_WH * 1000) {
-        const what = `grid settlement of member ${member}: energyWh, a sale below 0`;
+        const what = `grid settlement of ${accountName(member)}: energyWh, a sale below 0`;
         findings.push({ what, expected: theirMilliWh / 1000, got: ourWh });
       }
 
       if (theirs !== undefined && ours !== undefined && theirs.kind === ours.kind) {
         const [expectedPrice, price] = [theirs.priceMicroEurPerKwh, ours.priceMicroEurPerKwh];
         if (Math.abs(price - expectedPrice) > PRICE_TOLERANCE_MICRO_EUR_PER_KWH) {
-          const what = `grid settlement of member ${member}: priceMicroEurPerKwh`;
+          const what = `grid settlement of ${accountName(member)}: priceMicroEurPerKwh`;
           findings.push({ what, expected: expectedPrice, got: price });
         }
       }
@@ -77,7 +79,7 @@ function standingDifferences(orders: readonly RunOrder[], members: readonly Repl
     return (Object.keys(published) as (keyof typeof published)[])
       .filter((field) => published[field] !== ours[field])
       .map((field) => ({
-        what: `member ${member}: ${field}`,
+        what: `${accountName(member)}: ${field}`,
         expected: published[field],
         got: ours[field],
       }));

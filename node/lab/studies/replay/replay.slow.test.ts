@@ -145,7 +145,7 @@ describe('thresholds', () => {
     expect(replayHours(runOf(midDay({ seller: row, buyer: row, needWh: 10 }))).differences).toEqual([]);
     const wrong = { p2pHoursAfter, bonusAfter: bonusAfter + 0.01 };
     expect(replayHours(runOf(midDay({ seller: row, buyer: wrong, needWh: 10 }))).differences).toEqual([
-      { hour: 12, what: 'member 1: bonusAfter', expected: wrong.bonusAfter, got: bonusAfter },
+      { hour: 12, what: 'p-0001: bonusAfter', expected: wrong.bonusAfter, got: bonusAfter },
     ]);
   });
 
@@ -205,7 +205,7 @@ describe('thresholds', () => {
 describe('opening counters', () => {
   it("are 0 on a community's first day, whatever the file says of one member", () => {
     expect(differencesAfter((run) => (run.hours[0]!.orders[3]!.p2pHoursAfter = 1))).toEqual([
-      { hour: 0, what: 'member 3: p2pHoursAfter', expected: 1, got: 0 },
+      { hour: 0, what: 'p-0003: p2pHoursAfter', expected: 1, got: 0 },
     ]);
   });
 
@@ -214,8 +214,8 @@ describe('opening counters', () => {
     inactive.hours[0]!.orders[0]!.p2pHoursAfter = 0;
     inactive.hours[0]!.orders[0]!.bonusAfter = 1;
     expect(replayHours(runOf(inactive)).differences).toEqual([
-      { hour: 12, what: 'member 0: p2pHoursAfter', expected: 0, got: 1 },
-      { hour: 12, what: 'member 0: bonusAfter', expected: 1, got: 1.02 },
+      { hour: 12, what: 'p-0000: p2pHoursAfter', expected: 0, got: 1 },
+      { hour: 12, what: 'p-0000: bonusAfter', expected: 1, got: 1.02 },
     ]);
   });
 
@@ -244,7 +244,7 @@ describe('differences', () => {
   it('names changed, missing and surplus trades, in any order of the file', () => {
     expect(differencesAfter((run) => run.hours[0]!.expectedTrades.reverse())).toEqual([]);
     const [first, second] = handWrittenRun().hours[0]!.expectedTrades;
-    const what = 'trade of seller 2 and buyer 0';
+    const what = 'trade of seller p-0002 and buyer p-0000';
     const price = { ...first!, priceMicroEurPerKwh: 95_001 };
     expect(differencesAfter((run) => (run.hours[0]!.expectedTrades[0] = price))).toEqual([
       { hour: 0, what, expected: price, got: first },
@@ -257,7 +257,7 @@ describe('differences', () => {
       { hour: 0, what, expected: null, got: first },
     ]);
     expect(differencesAfter((run) => run.hours[0]!.expectedTrades.push(second!))).toEqual([
-      { hour: 0, what: 'trade of seller 2 and buyer 1', expected: second, got: null },
+      { hour: 0, what: 'trade of seller p-0002 and buyer p-0001', expected: second, got: null },
     ]);
   });
 
@@ -266,7 +266,7 @@ describe('differences', () => {
       differencesAfter((run) => (run.hours[1]!.gridSettlements[1]!.kWh = kWh));
     expect(energyOf(0.045)).toEqual([]);
     expect(energyOf(0.055)).toEqual([]);
-    const what = 'grid settlement of member 2: energyWh, a sale below 0';
+    const what = 'grid settlement of p-0002: energyWh, a sale below 0';
     expect(energyOf(0.044999)).toEqual([{ hour: 1, what, expected: 44.999, got: 50 }]);
     expect(energyOf(0.055001)).toEqual([{ hour: 1, what, expected: 55.001, got: 50 }]);
   });
@@ -276,13 +276,13 @@ describe('differences', () => {
       differencesAfter((run) => (run.hours[1]!.gridSettlements[1]!.priceEurPerMWh = price));
     expect(priceOf(94.499)).toEqual([]);
     expect(priceOf(94.501)).toEqual([]);
-    const what = 'grid settlement of member 2: priceMicroEurPerKwh';
+    const what = 'grid settlement of p-0002: priceMicroEurPerKwh';
     expect(priceOf(94.498)).toEqual([{ hour: 1, what, expected: 94_498, got: 94_500 }]);
     expect(priceOf(94.502)).toEqual([{ hour: 1, what, expected: 94_502, got: 94_500 }]);
   });
 
   it('counts what one side does not settle as 0 Wh, and a sale against a purchase', () => {
-    const what = 'grid settlement of member 0: energyWh, a sale below 0';
+    const what = 'grid settlement of p-0000: energyWh, a sale below 0';
     expect(differencesAfter((run) => run.hours[1]!.gridSettlements.shift())).toEqual([
       { hour: 1, what, expected: 0, got: -300 },
     ]);
@@ -293,17 +293,17 @@ describe('differences', () => {
       run.hours[0]!.gridSettlements.push({ type: 'GRID_sell', member: 3, kWh, priceEurPerMWh: 95 });
     expect(differencesAfter(dust(0.005))).toEqual([]);
     expect(differencesAfter(dust(0.006))).toEqual([
-      { hour: 0, what: 'grid settlement of member 3: energyWh, a sale below 0', expected: -6, got: 0 },
+      { hour: 0, what: 'grid settlement of p-0003: energyWh, a sale below 0', expected: -6, got: 0 },
     ]);
   });
 
   it('compares counters and factors exactly', () => {
     const changed = { p2pHoursAfter: 3, gridBuyHoursAfter: 1, bonusAfter: 1.0201, penaltyAfter: 1.0001 };
     expect(differencesAfter((run) => Object.assign(run.hours[1]!.orders[0]!, changed))).toEqual([
-      { hour: 1, what: 'member 0: p2pHoursAfter', expected: 3, got: 2 },
-      { hour: 1, what: 'member 0: gridBuyHoursAfter', expected: 1, got: 0 },
-      { hour: 1, what: 'member 0: bonusAfter', expected: 1.0201, got: 1.02 },
-      { hour: 1, what: 'member 0: penaltyAfter', expected: 1.0001, got: 1 },
+      { hour: 1, what: 'p-0000: p2pHoursAfter', expected: 3, got: 2 },
+      { hour: 1, what: 'p-0000: gridBuyHoursAfter', expected: 1, got: 0 },
+      { hour: 1, what: 'p-0000: bonusAfter', expected: 1.0201, got: 1.02 },
+      { hour: 1, what: 'p-0000: penaltyAfter', expected: 1.0001, got: 1 },
     ]);
   });
 });

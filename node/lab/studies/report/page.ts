@@ -210,7 +210,7 @@ function headline(input: ReportInput): string[] {
   const members = kpis.get('members');
   if (members === undefined) return [];
   return [
-    `Members saved ${money(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!, input.figures)} against the same metered flows at the aggregator's prices.`,
+    `Members saved ${money(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!, input.figures)} against the same metered flows at the grid's prices.`,
     `Worse off than stand-alone: ${Math.round(members * (1 - kpis.get('participationShare')!))} of ${members} members.`,
   ];
 }

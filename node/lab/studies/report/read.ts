@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
+import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import type { Coverage } from '../../../outputs/reports/chain/coverage.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
@@ -124,10 +125,11 @@ export function readReportInput(path: string): ReportInput {
   if (summary.regulator) summary.regulator.metered ??= sumFlows(figures);
 
   const { outcome, priceForecasts: forecasts, blocksPerMiner } = summary;
+  const hasSeedLabels = usesSeedLabels(summary.preset);
   return {
     kind: 'run',
     summary,
-    figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner },
+    figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner, hasSeedLabels },
     kpis: readKpis(folder),
     feeder,
   };

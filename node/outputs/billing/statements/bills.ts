@@ -7,6 +7,7 @@ import { type Activity, balancesOf, type Caller, readActivity } from '../activit
 import { centsOf, sumCents } from '../cents.ts';
 import { finalSteps, type Period, spanText, stepTime } from '../period.ts';
 import { monthOutcome } from './outcome.ts';
+import { STORED_TEXTS } from './stored-texts.ts';
 
 /** The bookkeeper's columns between opening and closing balance. */
 export const GROUPS = [
@@ -82,7 +83,11 @@ function linesOf(period: Period, account: Activity, genesisRoot: string): BillLi
   return Object.entries(GROUP_OF).flatMap(([kind, group]) => {
     const total = totals.kinds.find((row) => row.kind === kind);
     if (total === undefined) return [];
-    const common = { group, text: kindText(total.kind), energyWh: total.energyWh };
+    const common = {
+      group,
+      text: STORED_TEXTS.get(total.kind) ?? kindText(total.kind),
+      energyWh: total.energyWh,
+    };
     const single = postings.filter((line) => line.kind === kind && line.step < untilStep);
     if (single.length === 0)
       return [{ ...common, note: '', cents: centsOf(total.amountNanoEur, period.currency) }];

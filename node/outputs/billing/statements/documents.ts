@@ -47,7 +47,7 @@ ${heading}
 ${notices.join('\n')}
 ${table(['Item', number('kWh'), number(currency)], rows)}
 ${fieldList(billFacts(bill, currency))}
-<p><small>Charges are negative, credits positive. The aggregator supplies and buys what members do not exchange; netting
+<p><small>Charges are negative, credits positive. The grid supplies and buys what members do not exchange; netting
 matches members' surplus and demand after metering. Fractions of a cent are carried forward.<br>
 Every entry: <code>wattmesh prosumer statement --member ${escapeMarkup(bill.member)} --month ${escapeMarkup(month)}</code><br>
 Chain <code>${escapeMarkup(genesisHash)}</code></small></p>

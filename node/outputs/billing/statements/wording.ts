@@ -3,6 +3,7 @@ import { kwhText, withKwh } from '../../reports/format.ts';
 import { SIMULATED_TEXT } from '../../reports/statement/rows.ts';
 import { centsText } from '../cents.ts';
 import type { Bill } from './bills.ts';
+import { formatStoredText } from './stored-texts.ts';
 
 export const billTitle = ({ membershipEnded, number }: Bill): string =>
   `${membershipEnded === null ? 'Statement' : 'Final bill'} ${number}`;
@@ -16,7 +17,7 @@ export function dueText({ closingCents }: Bill, currency: string): string {
 export function billRows({ openingCents, lines, closingCents }: Bill) {
   return [
     { text: 'opening balance', note: '', energyWh: 0, cents: openingCents },
-    ...lines,
+    ...lines.map((line) => ({ ...line, text: formatStoredText(line.text) })),
     { text: 'closing balance', note: '', energyWh: 0, cents: closingCents },
   ].map(({ text, note, energyWh, cents }) => ({
     text: text[0]!.toUpperCase() + text.slice(1),
@@ -33,7 +34,7 @@ export function billFacts(bill: Bill, currency: string): [string, string][] {
     ['Shared with members', withKwh(bill.sharedWh)],
   ];
   if (bill.supplierVatCents)
-    facts.push(['VAT in aggregator purchases', `${centsText(bill.supplierVatCents)} ${currency}`]);
+    facts.push(['VAT in grid purchases', `${centsText(bill.supplierVatCents)} ${currency}`]);
   if (bill.savingCents !== null) {
     facts.push([
       'Saving',

@@ -92,15 +92,15 @@ export const phases = {
 } as const;
 
 export const kinds = {
-  P2P: 'P2P contract',
+  P2P: 'Negotiated trade',
   AUCTION: 'Auction',
   NETTING: 'Netting',
-  GRID_BUY: 'From the aggregator',
-  GRID_SELL: 'To the aggregator',
+  GRID_BUY: 'From the grid',
+  GRID_SELL: 'To the grid',
 } as const;
 
 export const accounts = {
-  aggregator: 'Aggregator',
+  aggregator: 'Grid',
   'network-operator': 'Network operator',
   fund: 'Community fund',
   treasury: 'Treasury',
@@ -142,7 +142,7 @@ export const outcome = {
   notYet: 'No settled steps to show yet.',
   series: {
     own: 'Own sun and battery',
-    p2p: 'P2P trades',
+    p2p: 'Negotiated trades',
     market: 'Local market',
     imported: 'Grid import',
     exported: 'Grid export',

@@ -30,7 +30,7 @@ export const live = {
   flowsCaption: 'Width is proportional to energy. Click a flow to open its receipts.',
   sellers: 'Other sellers',
   buyers: 'Other buyers',
-  noTrades: 'No trades in this step yet. Aggregator purchases appear after the meters are read.',
+  noTrades: 'No trades in this step yet. Purchases from the grid appear after the meters are read.',
   nothing: 'No energy was traded in this step.',
   stepSound: 'Energy sold equals energy bought in this step; every node checks it.',
   stepUnsound: (energy: string) => `Energy sold and energy bought differ by ${energy} in this step.`,

@@ -4,7 +4,7 @@ export const map = {
   title: 'Neighbourhood map',
   picture: 'Members and energy flows between neighbourhoods',
   caption: 'Boundaries and locations are approximate. Yellow dots are members with solar panels.',
-  noFlows: 'No contracts or auction trades in this step. Netted energy is on the Live page.',
+  noFlows: 'No negotiated or auction trades in this step. Netted energy is on the Live page.',
   flows: 'Energy between neighbourhoods in this step',
   members: 'Members',
   neighbourhood: 'Neighbourhood',

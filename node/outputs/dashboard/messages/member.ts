@@ -54,8 +54,8 @@ export const member = {
   bonus: 'Bonus or reward',
   amount: 'Amount',
   lineKinds: {
-    'contract-purchase': 'Bought by contract',
-    'contract-sale': 'Sold by contract',
+    'contract-purchase': 'Bought by negotiation',
+    'contract-sale': 'Sold by negotiation',
     'auction-purchase': 'Bought in the auction',
     'auction-sale': 'Sold in the auction',
     'aggregator-purchase': 'Bought',

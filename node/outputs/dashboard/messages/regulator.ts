@@ -14,7 +14,7 @@ export const regulator = {
   },
   tiersUnused: 'No bonus or penalty tiers apply, because the chain has no objective of its own.',
   fund: 'Community fund',
-  aggregatorFee: 'Aggregator fee',
+  aggregatorFee: 'Grid margin',
   networkFee: 'Network fee',
   networkFeeHint: 'of the price, on trades between neighbourhoods',
   rules: 'Rules in force',
@@ -47,7 +47,7 @@ export const regulator = {
   sharedReward: 'Sharing reward',
   simulate: 'Policy simulation',
   simulateHint:
-    'Replays the orders, contracts, readings and observations of the last 96 steps under a different objective. Orders stay fixed: member reactions are not modelled.',
+    'Replays the orders, negotiated trades, readings and observations of the last 96 steps under a different objective. Orders stay fixed: member reactions are not modelled.',
   simulateNow: 'Replay',
   replaying: 'Replaying …',
   propose: 'Sign and propose',

@@ -284,7 +284,7 @@ describe('the summary', () => {
     expect(text).not.toContain('Shared energy =');
     const oversold = { ...data, clearings: clearings.map((clearing) => ({ ...clearing, tradedWh: 1900 })) };
     expect(summaryLines(summarise({ ...given, data: oversold, verdict }))).toContain(
-      '  Shared energy = P2P + auction + netted - 0.400 kWh that the meters did not confirm',
+      '  Shared energy = agreed + netted - 0.400 kWh that the meters did not confirm',
     );
     expect(text).toContain('9 mined = 3 final + 1 stale + 5 not yet final');
   });

@@ -8,7 +8,7 @@ import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
-import { labelTradeKind } from '../../../home/analytics/kpi/seed-labels.ts';
+import { labelTradeKind, usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
@@ -284,16 +284,17 @@ function sharedLines({ priceByStep }: Summary): string[] {
     excessWh > 0
       ? `- ${kwhText(excessWh)} kWh that the meters did not confirm`
       : `+ ${kwhText(-excessWh)} kWh billed through the grid`;
-  return [`  Shared energy = P2P + auction + netted ${term}`];
+  return [`  Shared energy = agreed + netted ${term}`];
 }
 
 /** The summary as human-readable lines. */
 export function summaryLines(summary: Summary): string[] {
   const { currency } = summary.outcome?.locale ?? DEFAULT_LOCALE;
+  const names = usesSeedLabels(summary.preset) ? { ...TIER_NAMES, P2P: 'between homes' } : TIER_NAMES;
   const tiers = TRADE_KINDS.map((kind) => {
     const { trades, energyWh, valueNanoEur } = summary.tiers[kind];
     const eur = moneyText(valueNanoEur);
-    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
+    return `  ${names[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
   });
   const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;
   const netted = `  ${FIGURES.nettedWh.name.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} ${currency}`;

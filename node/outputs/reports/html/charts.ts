@@ -149,16 +149,11 @@ function drawEnergy(data: ChartData): ReportChart[] {
     pool: means((step) => step.poolMicroEurPerKwh ?? null, MICRO),
   });
   return [
-    drawChart(
-      '01-energy-per-hour',
-      'Energy traded',
-      'Each trade is counted once. Grid trades are trades with the aggregator.',
-      energy,
-    ),
+    drawChart('01-energy-per-hour', 'Energy traded', 'Each trade is counted once.', energy),
     drawChart(
       '02-prices',
       'Local price and grid tariffs',
-      'The local price is the energy-weighted price received by sellers. Gaps are periods without contracts or auction fills. Netted energy has the pool price.',
+      'The local price is the energy-weighted price received by sellers. Gaps are periods without negotiated trades or auction fills. Netted energy has the pool price.',
       { ...prices, zero: false },
     ),
   ];

@@ -135,6 +135,8 @@ export interface ChartData {
   blocks: ChartBlock[];
   /** True for a study, which does not mine: the blocks come from a separate race held only for the charts. */
   areBlocksRaced: boolean;
+  /** Under the Prosumers project's rules, `p2pWh` holds every trade between homes. */
+  hasSeedLabels?: boolean;
   /** The members' savings include the energy in their stores at both ends. */
   countsStores?: boolean;
 }

@@ -33,7 +33,8 @@ export function drawTiers(data: ChartData): ReportChart[] {
       means((step) => splitStep(step)[part], KWH),
       { shape: 'stack', colour },
     );
-  const p2p = bars('P2P trades', 'p2p', COLOURS.p2p);
+  const trades = data.hasSeedLabels ? 'trades between homes' : 'negotiated trades';
+  const p2p = bars(trades, 'p2p', COLOURS.p2p);
   const series = [
     ...bars('own sun and battery', 'own', COLOURS.solar),
     ...p2p,
@@ -42,9 +43,8 @@ export function drawTiers(data: ChartData): ReportChart[] {
     ...bars('grid export', 'exported', COLOURS.gridExport),
   ];
 
-  const second =
-    data.areBlocksRaced && p2p.length === 0 ? 'P2P trades (none in a market-only study)' : 'P2P trades';
-  const caption = `Read each bar upwards: homes use their own sun and battery (self-balancing), then ${second}, then the local market, whose aggregator imports the rest; bars below zero are the surplus that it exports.`;
+  const second = data.areBlocksRaced && p2p.length === 0 ? `${trades} (none in a market-only study)` : trades;
+  const caption = `Read each bar upwards: homes use their own sun and battery (self-balancing), then ${second}, then the local market, and the grid supplies the rest; bars below zero are the surplus sold to the grid.`;
   return [
     drawChart('energy-by-tier', 'Energy by hour and tier', caption, {
       kind: 'xy',

@@ -122,7 +122,7 @@ export function statementHtml(statement: Statement): string {
   const tariff =
     totals.tariff === null
       ? ''
-      : `<h2>Aggregator charges</h2>${fieldList(
+      : `<h2>Grid tariff</h2>${fieldList(
           partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} ${currency}`]),
         )}`;
   return `${pageStart(title, STYLE)}

@@ -27,7 +27,7 @@ export function outcomeFields(outcome: SharingOutcome | undefined, currency: str
       [FIGURES.meteredSavingNanoEur.name, formatSaving(savingNanoEur, currency)],
       [
         FIGURES.meteredStandAloneNanoEur.name,
-        `${costText(standAloneNanoEur, currency)}, the same metered flows at the aggregator's prices`,
+        `${costText(standAloneNanoEur, currency)}, the same metered flows at the grid's prices`,
       ],
     );
   }

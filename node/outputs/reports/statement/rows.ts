@@ -5,6 +5,7 @@ import { displayName, type HomeNames } from '../../../chain/protocol/home-names.
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
+import { formatTerm } from '../terms.ts';
 
 export type Statement = Result<'prosumer_getStatement'> & {
   /** By member id; only a testnet's homes have one. */
@@ -14,12 +15,12 @@ export type Line = Statement['lines'][number];
 export type Parts = NonNullable<Line['tariff']>;
 
 const KIND_TEXTS: Readonly<Record<Line['kind'], string>> = {
-  'contract-purchase': 'bought by contract',
-  'contract-sale': 'sold by contract',
+  'contract-purchase': 'bought by negotiation',
+  'contract-sale': 'sold by negotiation',
   'auction-purchase': 'bought in the auction',
   'auction-sale': 'sold in the auction',
-  'aggregator-purchase': 'bought from the aggregator',
-  'aggregator-sale': 'sold to the aggregator',
+  'aggregator-purchase': 'bought from the grid',
+  'aggregator-sale': 'sold to the grid',
   correction: 'correction of an estimate',
   'network-fee-share': 'share of network fees',
   deposit: 'sealed order not revealed',
@@ -139,7 +140,7 @@ export function cellsOf(statement: Statement, { line, count }: { line: Line; cou
   const amount = (nanoEur: string) => (nanoEur === '0' ? '-' : moneyText(nanoEur));
   return [
     count === 1 ? kindText(line.kind) : `${kindText(line.kind)} (${count} trades)`,
-    formatAccount(statement, partyOf(line)),
+    formatTerm(formatAccount(statement, partyOf(line))),
     line.energyWh === 0 ? '-' : kwhText(line.energyWh),
     priceText(line.priceMicroEurPerKwh),
     amount(line.valueNanoEur),

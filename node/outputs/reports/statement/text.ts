@@ -78,7 +78,7 @@ export function statementLines(statement: Statement, width = terminalWidth()): s
     ...entryLines(statement, width),
     '',
     ...fieldLines(balanceFields(statement), width),
-    ...(totals.tariff === null ? [] : ['', `aggregator: ${partsText(totals.tariff)}`]),
+    ...(totals.tariff === null ? [] : ['', `grid tariff: ${partsText(totals.tariff)}`]),
     ...(readings.length === 0 ? [] : ['', ...readingLines(readings, width)]),
   ];
 }

@@ -1,6 +1,7 @@
 /** Offers, responses and rejections of this node's agent, newest first. */
 
 import { useQuery } from '@tanstack/react-query';
+import { formatTerm } from '../../../reports/terms.ts';
 import { AccountLink, Await, Table } from '../../app/parts.tsx';
 import { useHasToken } from '../../app/token-field.tsx';
 import { clock, count } from '../../format.ts';
@@ -32,7 +33,7 @@ export function Negotiations({ step }: { step?: number }) {
           columns={[
             { title: messages.ledger.time, cell: ({ atMs }) => clock(atMs) },
             { title: messages.app.step, numeric: true, cell: (row) => count(row.step) },
-            { title: text.act, cell: ({ kind }) => kind },
+            { title: text.act, cell: ({ kind }) => formatTerm(kind) },
             {
               title: text.partner,
               cell: ({ partner }) => (partner === null ? '–' : <AccountLink account={partner} />),
