@@ -1,5 +1,5 @@
 import type { HomeNames } from '../chain/protocol/home-names.ts';
-import { currencyOf } from '../chain/protocol/locale.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../chain/protocol/locale.ts';
 import type { RpcClient } from '../daemon/rpc/client.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 import type { NodeOptions } from './options.ts';
@@ -9,10 +9,10 @@ export async function connectToNode(options: NodeOptions) {
   return (await import('./target.ts')).findNode(options);
 }
 
-/** The currency of a node's community, and its time zone if the chain names one. */
+/** The currency and time zone of a node's community. A node omits them if its chain uses the defaults. */
 export async function nodeLocale(client: RpcClient) {
   const info = await client.call('node_info');
-  return { currency: currencyOf(info), timeZone: info.timeZone };
+  return { currency: currencyOf(info), timeZone: info.timeZone ?? DEFAULT_LOCALE.timeZone };
 }
 
 /** The result of a call, or null if the node is of an earlier release that lacks the method. */

@@ -65,7 +65,7 @@ it('sums up a demo in 14 lines of 80 columns, even with unpaid rewards and no cl
   const text = print({ regulator: regulate(20_100, { rewardsDueNanoEur: '250000000' }) });
 
   expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
-  expect(text).toBe(`12 homes traded for 24 hours, from 15 August 2025, 09:00 (seed 91007).
+  expect(text).toBe(`12 homes traded for 24 hours, from 2025-08-15 09:00 Europe/Rome (seed 91007).
 Energy     Their panels made 89.3 kWh, and the grid gave 48.0.
            They used 127.3, exported 7.0 and stored 3.0. They shared 26.6.
 Trades     73 agreed on forecasts: 11.6 kWh negotiated and 12.4 by auction.

@@ -37,7 +37,7 @@ describe('a log line', () => {
         '{"level":50,"time":1000,"msg":"no luck","peer":"12D3","why":"two words","err":{"code":"E","message":"boom"}}',
       ),
     );
-    expect(text).toMatch(/^\d\d:\d\d:01\.000 n03 ERROR no luck peer=12D3 why="two words" err="E: boom"$/);
+    expect(text).toMatch(/^00:00:01\.000 UTC n03 ERROR no luck peer=12D3 why="two words" err="E: boom"$/);
   });
 
   it('is filtered by minimum level and displayed text', () => {

@@ -63,18 +63,18 @@ function fieldText(value: unknown): string {
     : JSON.stringify(value);
 }
 
-/** `12:00:01.250 n03 WARN  message key=value`, local time. */
+/** `12:00:01.250 UTC n03 WARN  message key=value`. */
 export function formatLogLine(line: LogLine): string {
   const date = new Date(line.timeMs);
   const pad = (value: number, width: number) => String(value).padStart(width, '0');
-  const clock = `${pad(date.getHours(), 2)}:${pad(date.getMinutes(), 2)}:${pad(date.getSeconds(), 2)}.${pad(date.getMilliseconds(), 3)}`;
+  const clock = `${pad(date.getUTCHours(), 2)}:${pad(date.getUTCMinutes(), 2)}:${pad(date.getUTCSeconds(), 2)}.${pad(date.getUTCMilliseconds(), 3)} UTC`;
 
   const fields = Object.entries(line.fields).map(([key, value]) => ` ${key}=${fieldText(value)}`);
   const { stack } = (line.fields.err ?? {}) as { stack?: unknown };
   const location = line.fields.bug === true ? findLocation(String(stack)) : null;
   if (location !== null) fields.push(` at=${fieldText(location)}`);
 
-  const time = line.timeMs === 0 ? '-'.repeat(12) : clock;
+  const time = line.timeMs === 0 ? '-'.repeat(clock.length) : clock;
   return `${time} ${line.node} ${line.level.toUpperCase().padEnd(5)} ${line.message}${fields.join('')}`;
 }
 

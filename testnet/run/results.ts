@@ -350,7 +350,7 @@ function detailLines(summary: Summary, notes: readonly string[], paths: readonly
     ...describeMemberChanges(summary),
     ...describeOmissions(summary).map((text) => `Left out: ${text}`),
     ...describeController(summary.controller),
-    ...feederLines(summary.feeder),
+    ...feederLines(summary),
     ...(summary.blocksStale > 0 ? [staleNote] : []),
     ...notes,
     `Clock: ${summary.clockRate?.toFixed(1)} times real time${summary.singleProcess ? ', with all nodes in one process' : ''}`,

@@ -72,6 +72,7 @@ export function formatAnnouncement(
   const timeOf = (step: number) =>
     new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone }).slice(0, 16);
   return runs.map(
-    ({ first, end, text }) => `steps ${first} to ${end - 1}, ${timeOf(first)} to ${timeOf(end)}: ${text}`,
+    ({ first, end, text }) =>
+      `steps ${first} to ${end - 1}, ${timeOf(first)} to ${timeOf(end)} ${timeZone}: ${text}`,
   );
 }

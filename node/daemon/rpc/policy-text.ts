@@ -62,10 +62,6 @@ export function policyTextFields(policy: Policy): Field[] {
   ];
 }
 
-/** `2027-04-01 00:00 Europe/Vienna`. */
-export const startText = (fromMs: number, timeZone: string): string =>
-  `${new Date(fromMs).toLocaleString('sv', { timeZone }).replace(/:00$/, '')} ${timeZone}`;
-
 /** A tariff has one text per band. */
 function textsByLabel(policy: Policy): Map<string, string[]> {
   const texts = new Map<string, string[]>();

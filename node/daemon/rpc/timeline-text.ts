@@ -152,7 +152,7 @@ function describeFills({ side, clearing, deliveryFromMs }: Trade, formats: Timel
     return {
       name: 'filled',
       state: 'waiting',
-      lines: [`the step clears after ${formats.time(deliveryFromMs)}`],
+      lines: [`the step clears after ${formats.time(deliveryFromMs)} on the nodes' clock`],
     };
   }
 
@@ -194,7 +194,7 @@ function describeDelivery(
     return {
       name,
       state: 'waiting',
-      lines: [`the step runs from ${span}; meter readings follow`],
+      lines: [`the step runs from ${span} on the nodes' clock; meter readings follow`],
     };
   }
 

@@ -54,7 +54,7 @@ it('warns about a gap in the price file until it is past, and then about the end
     const hours = Array.from({ length: 120 }, (_, hour) => hour).filter((hour) => hour !== 2);
     const rows = hours.map((hour) => `${new Date(DAY_START_MS + hour * HOUR_MS).toISOString()},80`);
     await writeFile(path, ['time,price (EUR/MWh)', ...rows].join('\n'));
-    const file = await openPriceFile({ path, nowMs, log: silent });
+    const file = await openPriceFile({ path, nowMs, timeZone: 'Europe/Rome', log: silent });
     const { warnings, logged } = await monitorOf({ priceProblems: file.problems }, 'PRICE_FILE');
     const after = (...steps: number[]) => {
       for (const hour of steps) file.at(DAY_START_MS + hour * HOUR_MS, HOUR_MS);
@@ -62,7 +62,7 @@ it('warns about a gap in the price file until it is past, and then about the end
     };
     expect(after(1)).toEqual([]);
     expect(after(2)).toMatchObject([
-      { code: 'PRICE_FILE_GAP', message: expect.stringContaining('10-01T02:00') },
+      { code: 'PRICE_FILE_GAP', message: expect.stringContaining('step at 2025-10-01 04:00 Europe/Rome') },
     ]);
     expect(after(3, 4)).toEqual([]);
     expect(after(120)).toMatchObject([

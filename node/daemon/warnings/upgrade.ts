@@ -2,6 +2,7 @@
 
 import { findUnsupportedUpgrade } from '../../chain/market/upgrade.ts';
 import { rulesOfState } from '../../chain/protocol/versions.ts';
+import { calendarText } from '../../platform/time/local-time.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { activationDateMs } from '../access/protocol-status.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -17,7 +18,7 @@ export function upgradeWarnings(access: NodeAccess): Warning[] {
 
   const upgrade = findUnsupportedUpgrade(genesis, state);
   if (upgrade !== null) {
-    const time = new Date(activationDateMs(genesis, upgrade)).toISOString();
+    const time = calendarText(activationDateMs(genesis, upgrade), 'UTC');
     const message = `this software does not support protocol ${upgrade.version}, scheduled from step ${upgrade.fromStep}: the node stops at ${time}`;
     return [{ code: 'PROTOCOL_UNSUPPORTED', message, remedy: installRemedy(upgrade.version) }];
   }

@@ -5,7 +5,7 @@ import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../chain/market/observations
 import { calendarMs } from '../../chain/market/windows.ts';
 import { DEFAULT_LOCALE, localeOf } from '../../chain/protocol/locale.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
-import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
+import { calendarText, localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { firstInstantAt, offsetMsAt } from '../../platform/time/time-zone.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
@@ -74,7 +74,7 @@ export async function loadPriceReplay(
     );
     throw new WattmeshError({
       code: 'PRICE_DATE_MISSING',
-      message: `${file} has no price for step ${step}, ${new Date(utcMs).toISOString()}; it runs from ${first} to ${last}`,
+      message: `${file} has no price for step ${step}, ${calendarText(utcMs, timeZone)}; it runs from ${first} to ${last}`,
       remedy: 'choose another --date or period, or fewer --steps',
       details: { path: file, date, step, first, last },
     });

@@ -3,6 +3,7 @@ import { computeUncutPrices, stepPrices } from '../../chain/market/tariff.ts';
 import { calendarMs, type StepCalendar } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Tariff } from '../../chain/protocol/types.ts';
+import { calendarText } from '../../platform/time/local-time.ts';
 import { perKwhText } from './describe.ts';
 
 interface PricedStep {
@@ -21,12 +22,11 @@ export function cutPricesNotice(calendar: StepCalendar, steps: Iterable<PricedSt
   const billed = stepPrices(calendar, { tariff, aggregatorFeeBps: 0 }, first);
   const isBuy = stated.buyMicroEurPerKwh !== billed.buyMicroEurPerKwh;
   const field = isBuy ? 'buyMicroEurPerKwh' : 'sellMicroEurPerKwh';
-  const [used, due] = [billed, stated].map((prices) =>
-    perKwhText(prices[field], localeOf({ tariff }).currency),
-  );
-  const start = new Date(calendarMs(calendar, first.step)).toISOString().slice(0, 16).replace('T', ' ');
+  const { currency, timeZone } = localeOf({ tariff });
+  const [used, due] = [billed, stated].map((prices) => perKwhText(prices[field], currency));
+  const start = calendarText(calendarMs(calendar, first.step), timeZone);
   return (
     `a price limit changed the tariff in ${cuts.length} ${cuts.length === 1 ? 'step' : 'steps'}: ` +
-    `at ${start} UTC the ${isBuy ? 'purchase' : 'feed-in'} price was ${used} instead of ${due}`
+    `at ${start} the ${isBuy ? 'purchase' : 'feed-in'} price was ${used} instead of ${due}`
   );
 }

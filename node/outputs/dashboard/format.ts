@@ -127,7 +127,7 @@ export function temperature(centiC: number | null): string {
   return centiC === null ? '–' : `${grouped(centiC / 100, 1)} °C`;
 }
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
+const CLOCK = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', timeStyle: 'medium' });
 
 export function calendar(atMs: number): string {
   return shown.calendar.format(atMs);
@@ -138,8 +138,13 @@ export function timeOfDay(atMs: number): string {
   return shown.timeOfDay.format(atMs);
 }
 
-/** Time of day in the browser's time zone. */
+/** An instant on the nodes' clock, as the CLI and the logs show it. A step's time takes `calendar`. */
 export function clock(atMs: number): string {
+  return `${CLOCK.format(atMs)} UTC`;
+}
+
+/** As `clock`, for a column whose title names the zone. */
+export function clockCell(atMs: number): string {
   return CLOCK.format(atMs);
 }
 

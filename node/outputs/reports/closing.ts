@@ -16,6 +16,7 @@ import {
   type RunResult,
 } from './run-sentences.ts';
 import { describeStrategy } from './strategy.ts';
+import { terminalWidth, wrapText } from './terminal/paragraph.ts';
 import { fieldLines } from './terminal/table.ts';
 
 /** Lines by their label. A label without lines is left out. */
@@ -93,7 +94,7 @@ export function closingLines(
     : [];
 
   return [
-    introduceRun(result),
+    ...wrapText(introduceRun(result), terminalWidth()),
     ...formatTopics(topics),
     ...(section.length > 0 ? ['', ...section, ''] : []),
     ...formatTopics(next),

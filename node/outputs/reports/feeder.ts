@@ -1,4 +1,6 @@
 /** What a run did to the community's feeder. */
+
+import type { Locale } from '../../chain/protocol/locale.ts';
 import { countText, shareText } from '../../platform/util/text.ts';
 import { kwhText } from './format.ts';
 
@@ -114,6 +116,15 @@ export function feederSentences(report: FeederReport): string[] {
   ];
 }
 
-export function feederLines(report: FeederReport | undefined): string[] {
-  return report === undefined ? [] : ['Feeder', ...feederSentences(report).map((line) => `  ${line}`)];
+export function feederLines({
+  feeder,
+  outcome,
+}: {
+  feeder?: FeederReport | undefined;
+  outcome: { locale: Locale } | null;
+}): string[] {
+  if (feeder === undefined) return [];
+
+  const zone = feeder.firstViolation && outcome ? ` (times in ${outcome.locale.timeZone})` : '';
+  return [`Feeder${zone}`, ...feederSentences(feeder).map((line) => `  ${line}`)];
 }

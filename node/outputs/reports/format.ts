@@ -25,14 +25,17 @@ export function smallAmountText(nanoEur: string | bigint): string {
   return Number(text) === 0 ? '0.00' : text;
 }
 
-/** `2025-08-15 09:00:00Z`, or `2025-08-15 11:00:00+02:00` in a time zone. */
+/**
+ * A step's or a reading's time takes the community's zone, which the caller names: `2025-08-15 11:00:00+02:00`.
+ * An instant on the nodes' clock, such as a block's timestamp, takes none: `2025-08-15 09:00:00 UTC`.
+ */
 export function timeText(utcMs: number, timeZone?: string): string {
   if (timeZone !== undefined)
     return new TZDate(utcMs, timeZone).toISOString().replace('T', ' ').replace(/\.\d+/, '');
   return new Date(utcMs)
     .toISOString()
     .replace('T', ' ')
-    .replace(/\.\d+Z$/, 'Z');
+    .replace(/\.\d+Z$/, ' UTC');
 }
 
 export const withCurrency = (nanoEur: string | bigint, currency: string): string =>

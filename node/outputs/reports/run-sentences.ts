@@ -1,6 +1,7 @@
 /** What a run meant for its homes, in plain sentences that fit the closing summary's lines. */
 
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
+import { calendarText } from '../../platform/time/local-time.ts';
 import { countText } from '../../platform/util/text.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import type { Summary, TierSummary } from './chain/summary.ts';
@@ -59,10 +60,8 @@ export function introduceRun({ outcome, overview, seed }: RunResult): string {
   if (!outcome || !overview) return 'No settled step is available.';
 
   const { fromMs, untilMs } = overview;
-  const { timeZone } = outcome.locale;
-  const date = new Date(fromMs).toLocaleDateString('en-GB', { timeZone, dateStyle: 'long' });
-  const time = new Date(fromMs).toLocaleTimeString('en-GB', { timeZone, timeStyle: 'short' });
-  return `${countText(outcome.members, 'home')} traded for ${formatDuration(untilMs - fromMs)}, from ${date}, ${time} (seed ${seed}).`;
+  const start = calendarText(fromMs, outcome.locale.timeZone);
+  return `${countText(outcome.members, 'home')} traded for ${formatDuration(untilMs - fromMs)}, from ${start} (seed ${seed}).`;
 }
 
 /** Rounds as `formatKwh` does. */

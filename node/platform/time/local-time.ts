@@ -58,6 +58,11 @@ export function nextDate(date: string): string {
   return new Date(parseDate(date) + DAY_MS).toISOString().slice(0, 10);
 }
 
+/** A step's or a reading's time, for a sentence: `2027-04-01 00:00 Europe/Vienna`. Seconds appear unless zero. */
+export function calendarText(utcMs: number, timeZone: string): string {
+  return `${new Date(utcMs).toLocaleString('sv', { timeZone }).replace(/:00$/, '')} ${timeZone}`;
+}
+
 /** The calendar date in `timeZone` at `utcMs`, as YYYY-MM-DD. */
 export function localDateAt(utcMs: number, timeZone: string): string {
   return new Date(utcMs + offsetMsAt(utcMs, timeZone)).toISOString().slice(0, 10);

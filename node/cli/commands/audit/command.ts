@@ -26,7 +26,7 @@ function listCommand(y: Argv): Argv {
       const { timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
-          ['>STEP', 'FROM', '>COST', '>PREDICTED', '>FOR', '>N', '>BLOCK', 'INPUTS', ''],
+          ['>STEP', `FROM (${timeZone})`, '>COST', '>PREDICTED', '>FOR', '>N', '>BLOCK', 'INPUTS', ''],
           page.items.map((item) => [
             String(item.issuedStep),
             timeText(item.calendarMs, timeZone),

@@ -21,7 +21,7 @@ it('prints the tip and the final block', async () => {
     'height 42',
     'hash aa',
     'author n03 (p-0002)',
-    'time 1970-01-01 00:00:01Z',
+    'time 1970-01-01 00:00:01 UTC',
     'state root bb',
     'final 30 cc',
     'finality 12 blocks behind the tip',
@@ -58,7 +58,7 @@ it('prints a block with all its transactions and trades', async () => {
     'hash aa',
     'parent cc',
     'author n03 (p-0002)',
-    'time 1970-01-01 00:00:01Z',
+    'time 1970-01-01 00:00:01 UTC',
     'target dd',
     `nonce ${'7'.padStart(64, '0')}`,
     'state root bb',
@@ -89,7 +89,7 @@ it.each([
   const { lines } = await ask('chain pending', { tx_getPending: { items, count, bytes: 242 } });
 
   expect(lines.slice(1)).toEqual([
-    'aa 00:00:01Z p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
+    'aa 00:00:01 UTC p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
     'bb - n03 (p-0002) 3 reading',
     expect.stringMatching(total),
   ]);

@@ -43,7 +43,7 @@ function stepCommand(y: Argv): Argv {
       printResult(args.json, step, () =>
         fieldLines([
           ['step', `${step.step} ${step.phase}`],
-          ['calendar', timeText(step.calendarMs, timeZone)],
+          ['calendar', `${timeText(step.calendarMs, timeZone)} (${timeZone})`],
           ...outcomeFields(step.outcome, currency),
           ['orders', step.orders],
           ['trades', step.trades],

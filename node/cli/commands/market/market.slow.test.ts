@@ -153,7 +153,7 @@ it('prints a step in local time, with the net flow at the feeder', async () => {
 
   expect(lines.slice(0, 6)).toEqual([
     'step 3 delivery',
-    'calendar 1970-01-01 01:00:00+01:00',
+    'calendar 1970-01-01 01:00:00+01:00 (Europe/Zurich)',
     'orders 9',
     'trades 4',
     'wholesale 0.1184 EUR/kWh',

@@ -148,7 +148,7 @@ it("prints the agent's decisions, with charging and surplus as positive figures"
     '8 0.400 2.000 0.500 1.100 - 0.800 0.300 - surplus; battery planned',
   ]);
   expect(lines.slice(6)).toEqual([
-    '7 00:01:01 offer p-0005 0.300 0.1200 near',
+    '7 00:01:01 UTC offer p-0005 0.300 0.1200 near',
     'not p-0006 far',
     expect.stringContaining('--limit'),
   ]);

@@ -3,13 +3,14 @@
 import { existsSync } from 'node:fs';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import { describePolicy } from '../../../daemon/api/policy-json.ts';
-import { policyChangeLines, policyTextFields, startText } from '../../../daemon/rpc/policy-text.ts';
+import { policyChangeLines, policyTextFields } from '../../../daemon/rpc/policy-text.ts';
 import { PublicTerms } from '../../../daemon/setup/admission/messages.ts';
 import { policyOfTerms } from '../../../daemon/setup/admission/terms.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
@@ -35,7 +36,7 @@ export function termsLines({
     const lines = policyChangeLines(describePolicy(before), describePolicy(policy));
     before = policy;
     if (lines.length === 0) return [];
-    return [`From ${startText(fromMs, localeOf(policy).timeZone)}:`, ...lines.map((line) => `  ${line}`)];
+    return [`From ${calendarText(fromMs, localeOf(policy).timeZone)}:`, ...lines.map((line) => `  ${line}`)];
   });
   return [
     ...fieldLines([

@@ -6,7 +6,7 @@ import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult, printVerbatim } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
@@ -25,12 +25,12 @@ function describeUnusedTopic({ meterId, filters, unusedTopic }: Listed['meters']
   ];
 }
 
-function listLines(list: Listed): string[] {
+function listLines(list: Listed, timeZone: string): string[] {
   if (list.broker === null) return ['No MQTT meters are configured (see metering in node.json).'];
   const rows = list.meters.map(({ meterId, payload, latest, lastStep }) => [
     meterId,
     payload,
-    latest === null ? '-' : timeText(latest.atMs),
+    latest === null ? '-' : timeText(latest.atMs, timeZone),
     latest === null ? '-' : String(latest.importWh),
     latest === null ? '-' : String(latest.exportWh),
     latest === null ? '-' : String(latest.powerW),
@@ -46,7 +46,16 @@ function listLines(list: Listed): string[] {
     ]),
     '',
     ...tableLines(
-      ['meter', 'payload', 'latest', '>import Wh', '>export Wh', '>power W', '>last step', 'attested'],
+      [
+        'meter',
+        'payload',
+        `latest (${timeZone})`,
+        '>import Wh',
+        '>export Wh',
+        '>power W',
+        '>last step',
+        'attested',
+      ],
       rows,
     ),
     ...list.meters.flatMap(describeUnusedTopic),
@@ -59,8 +68,9 @@ function listCommand(y: Argv): Argv {
     'List meters, latest readings and message counts',
     (options) => withNodeOptions(options).example('$0 meters list --node n03', 'Query a testnet node'),
     async (args) => {
-      const list = await (await connectToNode(args)).client.call('meters_list');
-      printResult(args.json, list, () => [...listLines(list), ...warningLines(list)]);
+      const { client } = await connectToNode(args);
+      const [list, { timeZone }] = await Promise.all([client.call('meters_list'), nodeLocale(client)]);
+      printResult(args.json, list, () => [...listLines(list, timeZone), ...warningLines(list)]);
     },
   );
 }
@@ -84,7 +94,8 @@ function watchCommand(y: Argv): Argv {
     async (args) => {
       const { withInterrupt } = await import('../../interrupt.ts');
       const { client, url } = await connectToNode(args);
-      printNote(`watching readings from ${url}; press Ctrl-C to stop`);
+      const { timeZone } = await nodeLocale(client);
+      printNote(`watching readings from ${url}, with times in ${timeZone}; press Ctrl-C to stop`);
       await withInterrupt(async (signal) => {
         const { closed } = await client.subscribe('meter', ({ data }) => {
           if (args.meter !== undefined && data.meterId !== args.meter) return;
@@ -92,7 +103,7 @@ function watchCommand(y: Argv): Argv {
           printVerbatim(
             args.json
               ? JSON.stringify(data)
-              : `${timeText(atMs)}  ${meterId}  ${powerW} W  ${importWh} Wh in  ${exportWh} Wh out`,
+              : `${timeText(atMs, timeZone)}  ${meterId}  ${powerW} W  ${importWh} Wh in  ${exportWh} Wh out`,
           );
         });
         const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));

@@ -51,14 +51,14 @@ describe('status', () => {
       'member p-0003',
       'chain demo aa',
       expect.stringMatching(/^protocol 7 from step 20 .* 8\)/),
-      expect.stringMatching(/^upgrade protocol 8 from step 96, .*:01Z .*file/),
+      expect.stringMatching(/^upgrade protocol 8 from step 96, .*:01 UTC .*file/),
       'height 42 bb',
       'final 30',
       'step 3 delivery',
-      expect.stringMatching(/^outbox 3 .*:02Z \(order, reading\)/),
-      expect.stringMatching(/^prices .*:03Z/),
+      expect.stringMatching(/^outbox 3 .*:02 UTC \(order, reading\)/),
+      expect.stringMatching(/^prices .* 01:00:03 Europe\/Rome/),
       expect.stringMatching(/^clock ok, -1\.5 s against 3 of 4 /),
-      'started 1970-01-01 00:00:04Z',
+      'started 1970-01-01 00:00:04 UTC',
       'data /data/node-03',
       'ready no',
       'ok peers: 4',
@@ -130,7 +130,7 @@ it('lists peers and bans, with the names of known homes', async () => {
     '- other /a inbound -3 - block tx',
   ]);
   expect((await ask('peers --banned', answers)).lines.slice(1)).toEqual([
-    '- other 1970-01-01 00:00:01Z spam',
+    '- other 1970-01-01 00:00:01 UTC spam',
   ]);
 });
 

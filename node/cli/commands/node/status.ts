@@ -2,10 +2,12 @@
 
 import type { Argv } from 'yargs';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -29,11 +31,12 @@ function protocolFields({ protocolVersion, protocol }: Result<'node_info'>): [st
   ];
 }
 
-function describePrices({ pricesPublishedUntilMs: untilMs }: Result<'node_info'>): [string, string][] {
+function describePrices(info: Result<'node_info'>): [string, string][] {
+  const { pricesPublishedUntilMs: untilMs, timeZone = DEFAULT_LOCALE.timeZone } = info;
   if (untilMs === undefined) return [];
   if (untilMs === null)
     return [['prices', 'forecast (no published prices from feeds.dayAhead or feeds.prices)']];
-  return [['prices', `published until ${timeText(untilMs)}, then forecast`]];
+  return [['prices', `published until ${calendarText(untilMs, timeZone)}, then forecast`]];
 }
 
 function describeOutbox({ outbox }: Result<'node_info'>): [string, string][] {

@@ -62,7 +62,7 @@ function nowCommand(y: Argv): Argv {
       printResult(args.json, explained === null ? current : { ...current, explained }, () => [
         ...fieldLines([
           ['price', `${priceText(now.priceMicroEurPerKwh)} ${currency}/kWh for ${whoseText(member)}`],
-          ['step', `${now.step}, from ${timeText(now.calendarMs, timeZone)}`],
+          ['step', `${now.step}, from ${timeText(now.calendarMs, timeZone)} (${timeZone})`],
           ['confidence', `${bpsText(now.confidenceBps)}, measured on past predictions`],
           ['predicted', `after step ${issuedStep} was settled`],
           ['last settled', `step ${settled.step}: ${priceText(settled.priceMicroEurPerKwh)} ${currency}/kWh`],
@@ -96,7 +96,7 @@ function cheapestCommand(y: Argv): Argv {
       printResult(args.json, forecast, () => [
         `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!, timeZone)} to ${timeText(untilMs, timeZone)}; the highest price is ${priceText(dearest)} ${currency}/kWh`,
         ...tableLines(
-          ['>STEP', 'FROM', `>${currency}/kWh`, '>CONFIDENCE'],
+          ['>STEP', `FROM (${timeZone})`, `>${currency}/kWh`, '>CONFIDENCE'],
           forecast.cheapest.map((point) => [
             String(point.step),
             timeText(point.calendarMs, timeZone),
@@ -125,7 +125,7 @@ function historyCommand(y: Argv): Argv {
       const { currency, timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
-          ['>STEP', 'FROM', `>${currency}/kWh`, '>PREDICTED', '>WHOLESALE', '>°C', '>kWh'],
+          ['>STEP', `FROM (${timeZone})`, `>${currency}/kWh`, '>PREDICTED', '>WHOLESALE', '>°C', '>kWh'],
           page.items.map((item) => [
             String(item.step),
             timeText(item.calendarMs, timeZone),

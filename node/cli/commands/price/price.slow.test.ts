@@ -34,7 +34,7 @@ it('explains the price that it shows, factor by factor', async () => {
   expect(calls[1]).toEqual(['price_explain', { member: '3', step: 3, issuedStep: 1 }]);
   expect(lines.slice(0, 2)).toEqual([
     'price 0.1200 CHF/kWh for p-0003',
-    'step 3, from 1970-01-01 01:45:00+01:00',
+    'step 3, from 1970-01-01 01:45:00+01:00 (Europe/Zurich)',
   ]);
   expect(out).toMatch(/89\.2 %.*after step 1 .*step 2: 0\.0900 CHF.* 0\.1000 /s);
   expect(lines.slice(-4, -1)).toEqual([

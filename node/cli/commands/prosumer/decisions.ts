@@ -43,7 +43,7 @@ function negotiationLines(negotiations: Decisions['negotiations'], currency: str
   const rows = negotiations.flatMap((decision) => [
     [
       String(decision.step),
-      timeText(decision.atMs).slice(11, 19),
+      timeText(decision.atMs).slice('YYYY-MM-DD '.length),
       formatTerm(decision.kind),
       decision.partner ?? '-',
       decision.energyWh === null ? '-' : kwhText(decision.energyWh),
@@ -52,7 +52,10 @@ function negotiationLines(negotiations: Decisions['negotiations'], currency: str
     ],
     ...decision.others.map(({ member, reason }) => ['', '', '  not', member, '', '', reason]),
   ]);
-  return tableLines(['>step', 'time', 'action', 'counterparty', '>kWh', `>${currency}/kWh`, 'reason'], rows);
+  return tableLines(
+    ['>step', 'decided', 'action', 'counterparty', '>kWh', `>${currency}/kWh`, 'reason'],
+    rows,
+  );
 }
 
 function linesOf({ steps, negotiations, complete }: Decisions, currency: string): string[] {

@@ -6,6 +6,7 @@ import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
@@ -31,12 +32,12 @@ function policyCommand(y: Argv): Argv {
         .example('$0 regulator policy --json', 'Show the field names used by "set-policy --file"'),
     async (args) => {
       const policy = await (await connectToNode(args)).client.call('regulator_getPolicy');
-      const { policyTextFields, startText } = await import('../../../daemon/rpc/policy-text.ts');
+      const { policyTextFields } = await import('../../../daemon/rpc/policy-text.ts');
       const { latestPerStep } = await import('../../../daemon/roles/policy/schedule.ts');
       const heading = ({ fromStep, fromMs, policy: { tariff } }: (typeof policy.pending)[number]) =>
         fromMs === undefined
           ? `from step ${fromStep}:`
-          : `from step ${fromStep}, ${startText(fromMs, (tariff.local ?? DEFAULT_LOCALE).timeZone)}:`;
+          : `from step ${fromStep}, ${calendarText(fromMs, (tariff.local ?? DEFAULT_LOCALE).timeZone)}:`;
       printResult(args.json, policy, () => [
         ...fieldLines([
           ...policyTextFields(policy),

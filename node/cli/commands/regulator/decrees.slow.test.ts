@@ -247,7 +247,7 @@ describe('upgrade and recovery files', () => {
     expect(readJson('file.json')).toEqual(verb === 'sign' ? signed : file);
     expect(out).toMatch(/signatures +2 .*1 more.*\nsigned by +aa\nsigned by +bb/);
     expect(out).toMatch(
-      group === 'upgrade' ? /protocol 6 from step 96\n.*09:00:00Z\n/ : /height +30 .*: 4\)/,
+      group === 'upgrade' ? /protocol 6 from step 96\n.*09:00:00 UTC\n/ : /height +30 .*: 4\)/,
     );
   });
 });

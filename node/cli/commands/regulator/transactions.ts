@@ -58,7 +58,7 @@ function decreeLines(decree: Decree, status: string): string[] {
 }
 
 function missingText({ missing, step, expiresAtMs }: Decree): string {
-  const time = expiresAtMs === undefined ? '' : ` (${timeText(expiresAtMs)})`;
+  const time = expiresAtMs === undefined ? '' : ` (${timeText(expiresAtMs)} on the nodes' clock)`;
   return `needs ${missing} more signature(s) before step ${step} begins${time}`;
 }
 

@@ -74,7 +74,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
     ...describeController(summary.controller),
-    ...feederLines(summary.feeder),
+    ...feederLines(summary),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
     ...figureLines(summary.figures, summary.savings.currency),
     ...summaryLines(summary, isPreset),

@@ -70,7 +70,7 @@ function detailLines(summary: SimulationSummary): string[] {
     ...summaryLines(summary),
     ...describeStrategy(summary.strategy),
     ...describeController(summary.controller),
-    ...feederLines(summary.feeder),
+    ...feederLines(summary),
     `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',
     ...summary.checks.map(formatCheck),

@@ -63,7 +63,7 @@ it.each([
   [
     { kind: 'announce', entries: [10, 11, 13].map((step) => ({ step, ...rates })) },
     { entries: [10, 11, 13].map((step) => ({ step, ...rates })) },
-    /10 to 11, \S+ 10:00 to \S+ 12:00: import levy 0.03 EUR\/kWh, export levy 0.02 .*reward 0.01 .*13 to 13/,
+    /10 to 11, \S+ 10:00 to \S+ 12:00 Europe\/Rome: import levy 0.03 EUR\/kWh, export levy 0.02 .*reward 0.01 .*13 to 13/,
   ],
   [
     { kind: 'policy', change: { networkFeeBps: 0 } },

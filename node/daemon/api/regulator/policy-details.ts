@@ -2,9 +2,10 @@
 
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { PendingPolicy } from '../../../chain/protocol/state.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { type PolicySchedule, policyStartMs } from '../../roles/policy/schedule.ts';
-import { policyChangeLines, scheduleLines, startText } from '../../rpc/policy-text.ts';
+import { policyChangeLines, scheduleLines } from '../../rpc/policy-text.ts';
 import { describeEffectivePolicy, policyAt } from '../policy-json.ts';
 import { withEntries } from './policy-schedule.ts';
 
@@ -21,7 +22,7 @@ export function formatPolicyDetails(
   const after = withEntries(before, signed);
   const rowOf = ({ policy, fromStep }: PendingPolicy) => describeEffectivePolicy(access, policy, fromStep);
   const dateOf = ({ policy, fromStep }: PendingPolicy) =>
-    `${startText(policyStartMs(genesisOf(access), fromStep), localeOf(policy).timeZone)} (step ${fromStep})`;
+    `${calendarText(policyStartMs(genesisOf(access), fromStep), localeOf(policy).timeZone)} (step ${fromStep})`;
 
   const changes = after.entries
     .filter((entry) => signed.includes(entry))

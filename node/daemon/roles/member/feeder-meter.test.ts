@@ -12,7 +12,7 @@ import { FEEDER_METER } from '../metering/metering.ts';
 import { createTestReadings } from '../metering/testing/readings.ts';
 import { createFeederMeter } from './feeder-meter.ts';
 
-const genesis = { timeMs: 0, params: findPreset('demo')!.params } as Genesis;
+const genesis = { timeMs: 0, params: findPreset('demo')!.params, policy: { tariff: {} } } as Genesis;
 
 function feederOf(roles: NodeConfig['roles'], isMetered = true) {
   const { metering, add } = createTestReadings({ meterId: FEEDER_METER, isFeeder: true });

@@ -1,14 +1,17 @@
 /** Warnings about a battery that should be steered, but is not. */
 
-import { calendarMs, type StepCalendar } from '../../../chain/market/windows.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { BatteryObstacle } from '../../../home/agent/interface.ts';
 import { homeTopic } from '../../../home/metering/home-link.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 
 /** Times are UTC ms of the calendar. */
 export interface BatteryFacts {
-  readonly genesis: StepCalendar;
+  readonly genesis: Genesis;
   readonly meterId: string;
   readonly nowMs: number;
   /** When the agent started, or the first step if that is later. */
@@ -30,7 +33,7 @@ export interface BatteryFacts {
 const STARTING_STEPS = 4;
 const GUIDE = 'docs/guides/home-assistant.md';
 
-const formatTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+const formatTime = ({ policy }: Genesis, ms: number): string => calendarText(ms, localeOf(policy).timeZone);
 
 const notSteered = (cause: string, remedy: string): Warning => ({
   code: 'BATTERY_NOT_STEERED',
@@ -60,7 +63,7 @@ function describeObstacle(facts: BatteryFacts, obstacle: BatteryObstacle): Warni
   const { genesis, meterId, reportMs } = facts;
   if (obstacle.cause === 'ignored') {
     const isCharging = obstacle.side === 'bid';
-    const retry = formatTime(calendarMs(genesis, obstacle.retryStep));
+    const retry = formatTime(genesis, calendarMs(genesis, obstacle.retryStep));
     return {
       code: 'BATTERY_NOT_FOLLOWING',
       message: `the battery did not ${isCharging ? 'charge from' : 'export to'} the grid when told to; from ${retry} the node tries small set-points, and resumes once one is followed`,
@@ -79,7 +82,9 @@ function describeObstacle(facts: BatteryFacts, obstacle: BatteryObstacle): Warni
   }
 
   const newest =
-    reportMs === null ? 'none has arrived since the start' : `the newest is dated ${formatTime(reportMs)}`;
+    reportMs === null
+      ? 'none has arrived since the start'
+      : `the newest is dated ${formatTime(genesis, reportMs)}`;
   return {
     code: 'BATTERY_NOT_REPORTING',
     message: `the battery gets no set-points without recent reports on ${homeTopic(meterId)}: ${newest}`,
@@ -107,7 +112,7 @@ export function checkBattery(facts: BatteryFacts): Warning[] {
   if (pvMissingSinceMs !== null && nowMs - pvMissingSinceMs > DAY_MS) {
     warnings.push({
       code: 'BATTERY_NOT_REPORTING',
-      message: `the battery is planned as if the panels made nothing: the home's reports have had no pvWh since ${formatTime(pvMissingSinceMs)}`,
+      message: `the battery is planned as if the panels made nothing: the home's reports have had no pvWh since ${formatTime(genesis, pvMissingSinceMs)}`,
       remedy: `check the PV sensor in the automation that reports the charge: ${GUIDE}`,
     });
   }

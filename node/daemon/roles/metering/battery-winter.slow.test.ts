@@ -71,10 +71,10 @@ it('writes that fail every other minute cost no night', async () => {
 });
 
 it.each([
-  ['report', 'BATTERY_NOT_REPORTING', 'the newest is dated 2027-01-11 00:59 UTC', 4],
+  ['report', 'BATTERY_NOT_REPORTING', 'the newest is dated 2027-01-11 01:59 Europe/Vienna', 4],
   ['reading', 'BATTERY_NOT_STEERED', 'meter main has sent no reading', 4],
   ['block', 'BATTERY_NOT_STEERED', 'has no plan for this step', 4],
-  ['pv', 'BATTERY_NOT_REPORTING', 'no pvWh since 2027-01-11 01:00 UTC', 27],
+  ['pv', 'BATTERY_NOT_REPORTING', 'no pvWh since 2027-01-11 02:00 Europe/Vienna', 27],
 ])('warns while every %s is lost, and stops afterwards', async (lost, code, cause, fromHour) => {
   const isLost = (what, hours) => what === lost && hours >= 2 && hours < 30;
   const { warnings } = await runWithNode({ days: 2, isLost });

@@ -8,7 +8,10 @@ import { createBatteryLink } from './battery-link.ts';
 import { createMainMeterFlow } from './main-meter-flow.ts';
 import { createSteeredHome, drawSpells, TICK_MS, TICKS_PER_HOUR } from './testing/building.ts';
 
-const genesis = { params: { calendarStartMs: 0, stepNominalMs: HOUR_MS, stepMs: HOUR_MS } } as Genesis;
+const genesis = {
+  params: { calendarStartMs: 0, stepNominalMs: HOUR_MS, stepMs: HOUR_MS },
+  policy: { tariff: {} },
+} as Genesis;
 const battery = { capacityWh: 40_000, powerW: 3000, efficiencyBps: 9000 };
 const SELLER = { mostWh: 0 };
 const BUYER = { leastWh: 0 };

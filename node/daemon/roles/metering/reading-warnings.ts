@@ -4,10 +4,12 @@ import { checkMemberRegisters } from '../../../chain/market/rules/readings.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import type { CausedWarning } from '../../rpc/warning-cause.ts';
@@ -85,7 +87,7 @@ export function explainRefusal(facts: Omit<ReadingFacts, 'meter'>): Cause | null
 }
 
 /** Why `step` had no reading although the chain would have accepted one. */
-function explainAbsence({ genesis, meter, meterKey }: ReadingFacts, step: number): Cause {
+function explainAbsence({ genesis, state, meter, meterKey }: ReadingFacts, step: number): Cause {
   if (meterKey === null) {
     return {
       message: 'this node has no household or no meter key',
@@ -95,7 +97,8 @@ function explainAbsence({ genesis, meter, meterKey }: ReadingFacts, step: number
 
   if (meter?.problem !== undefined) return meter.problem;
   if (meter !== null && (meter.latestMs === null || meter.latestMs < calendarMs(genesis, step + 1))) {
-    const since = meter.latestMs === null ? 'yet' : `since ${new Date(meter.latestMs).toISOString()}`;
+    const { timeZone } = localeOf(state.policy());
+    const since = meter.latestMs === null ? 'yet' : `since ${calendarText(meter.latestMs, timeZone)}`;
     return {
       message: `meter ${meter.id} has sent no usable reading ${since}`,
       remedy:

@@ -17,7 +17,7 @@ const params = {
   revealWindowMs: 1000,
   trueUpMs: 20_000,
 };
-const genesis = { timeMs: 0, params } as unknown as Genesis;
+const genesis = { timeMs: 0, params, policy: { tariff: {} } } as unknown as Genesis;
 const end = (step: number) => calendarMs(genesis, step + 1);
 
 /** A store of readings whose import register is their calendar time, in minutes. */

@@ -11,11 +11,13 @@ import {
   stepsPerDay,
 } from '../../../chain/market/windows.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
 import { isPower, type MeterFormat, mappingOf } from '../../../home/metering/mappings.ts';
 import { eachRegister, type StoredReading } from '../../../home/metering/reading.ts';
 import type { Anchor, StepClose, Tracking } from '../../../home/metering/records.ts';
 import type { Boundary } from '../../../home/metering/step-boundary.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import {
   currentAnchor,
@@ -57,12 +59,15 @@ export interface StepReaderOptions {
   readonly onError: (error: unknown) => void;
 }
 
-function missingReadingError(meterId: string, step: number, latest: StoredReading | null): WattmeshError {
-  const iso = (ms: number) => new Date(ms).toISOString();
+function missingReadingError(
+  { genesis, meter: { meterId }, step }: StepContext,
+  latest: StoredReading | null,
+): WattmeshError {
+  const formatTime = (ms: number) => calendarText(ms, localeOf(genesis.policy).timeZone);
   const cause =
     latest === null
       ? 'none has been stored yet'
-      : `the newest was measured at ${iso(latest.atMs)} and arrived at ${iso(latest.receivedMs)}`;
+      : `the newest was measured at ${formatTime(latest.atMs)} and arrived at ${formatTime(latest.receivedMs)}`;
 
   return new WattmeshError({
     code: 'METER_STEP_UNREPORTED',
@@ -149,8 +154,7 @@ async function tryClose(
   const { fromMs } = readingWindow(genesis, step);
   const { readingWindowMs } = genesis.params;
   const end = await startOfStep(context, step + 1);
-  if (end === null || !isUsable(context, end))
-    return missingReadingError(meterId, step, store.latest(meterId));
+  if (end === null || !isUsable(context, end)) return missingReadingError(context, store.latest(meterId));
 
   const canWait = clockMs < fromMs + readingWindowMs / 2;
   // Only the next whole report shows whether a device's newest value is a small spike.

@@ -65,6 +65,7 @@ async function setUp(service: 'energy-charts' | 'entsoe', body: string) {
     dataDir,
     cacheDir: join(dataDir, 'cache'),
     nowMs: () => mock.nowMs,
+    timeZone: 'Europe/Rome',
     log: { warn: vi.fn() },
     signal: new AbortController().signal,
     limits: { ...RETRY_LIMITS, attempts: 1 },

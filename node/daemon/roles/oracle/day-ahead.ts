@@ -20,6 +20,7 @@ import {
 import { ZONE_NAMES, zoneCodes } from '../../../inputs/feeds/wholesale/zones.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { QUARTER_MS } from '../../../platform/util/time.ts';
 import type { PriceProblem } from './oracle.ts';
@@ -36,6 +37,8 @@ interface DayAheadOptions {
   readonly dataDir?: string;
   readonly cacheDir: string;
   readonly nowMs: () => number;
+  /** The community's time zone, for warnings. */
+  readonly timeZone: string;
   readonly log: Pick<Logger, 'warn'>;
   readonly signal: AbortSignal;
   readonly limits?: RetryLimits;
@@ -130,7 +133,11 @@ async function refreshInOrder(feeds: readonly Feed[], startMs: number, lengthMs:
   }
 }
 
-function checkShortage(feeds: readonly Feed[], requests: readonly Interval[]): PriceProblem[] {
+function checkShortage(
+  feeds: readonly Feed[],
+  requests: readonly Interval[],
+  timeZone: string,
+): PriceProblem[] {
   const names = feeds.map(({ name }) => name).join(' or ');
   const failures = feeds.map((feed) => feed.failure() ?? 'no reply yet').join('; fallback: ');
   const more = feeds.length === 1 ? 'add feeds.dayAhead.fallback' : 'change a service';
@@ -141,7 +148,7 @@ function checkShortage(feeds: readonly Feed[], requests: readonly Interval[]): P
     if (price !== null && Math.abs(price) <= MAX_WHOLESALE_MICRO_EUR_PER_KWH) continue;
 
     const reason = price === null ? failures : "the price is beyond the chain's limit";
-    const message = `no price from ${names} is reported for the step at ${new Date(startMs).toISOString()}: ${reason}`;
+    const message = `no price from ${names} is reported for the step at ${calendarText(startMs, timeZone)}: ${reason}`;
     return [{ code: 'PRICE_FEED_MISSING', message, remedy }];
   }
 
@@ -168,7 +175,7 @@ function checkPlannedPrices(feeds: readonly Feed[], fromMs: number | null): Pric
 }
 
 /** A flat day that is in use, unless the other service confirms it. */
-function checkFlatDay(feeds: readonly Feed[], fromMs: number | null): PriceProblem[] {
+function checkFlatDay(feeds: readonly Feed[], fromMs: number | null, timeZone: string): PriceProblem[] {
   if (fromMs === null) return [];
 
   for (const feed of feeds) {
@@ -184,7 +191,7 @@ function checkFlatDay(feeds: readonly Feed[], fromMs: number | null): PriceProbl
     return [
       {
         code: 'PRICE_FEED_FLAT',
-        message: `the prices from ${feed.name} are in use but probably wrong: ${FLAT}, including ${new Date(flatMs).toISOString()}`,
+        message: `the prices from ${feed.name} are in use but probably wrong: ${FLAT}, including ${calendarText(flatMs, timeZone)}`,
         remedy: `the node keeps asking for a correction; compare with the power exchange's prices${more}`,
       },
     ];
@@ -220,6 +227,7 @@ function checkDeprecation({ name, isDeprecated }: Feed): PriceProblem[] {
 
 /** Fetches in the background; the oracle retries a step while its order window is open. Throws CONFIG_INVALID. */
 export function openDayAheadPrices(settings: Settings, options: DayAheadOptions): PriceSource {
+  const { timeZone } = options;
   const feeds = openFeeds(settings, options);
   let requests: Interval[] = [];
   let plannedFromMs: number | null = null;
@@ -239,10 +247,12 @@ export function openDayAheadPrices(settings: Settings, options: DayAheadOptions)
     },
     problems() {
       const shortage =
-        requests.length > 0 ? checkShortage(feeds, requests) : checkPlannedPrices(feeds, plannedFromMs);
+        requests.length > 0
+          ? checkShortage(feeds, requests, timeZone)
+          : checkPlannedPrices(feeds, plannedFromMs);
       return [
         ...(shortage.length > 0 ? shortage : checkFallback(feeds)),
-        ...checkFlatDay(feeds, requests.at(-1)?.[0] ?? plannedFromMs),
+        ...checkFlatDay(feeds, requests.at(-1)?.[0] ?? plannedFromMs, timeZone),
         ...feeds.flatMap(checkDeprecation),
       ];
     },

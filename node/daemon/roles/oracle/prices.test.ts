@@ -28,7 +28,7 @@ const hoursFrom = (startMs: number, prices: readonly number[]) =>
     'utc,price',
     ...prices.map((price, i) => `${new Date(startMs + i * HOUR_MS).toISOString()},${price}`),
   ].join('\n');
-const open = () => openPriceFile({ path, nowMs: () => NOW_MS, log: { warn } });
+const open = () => openPriceFile({ path, nowMs: () => NOW_MS, timeZone: 'Europe/Rome', log: { warn } });
 
 describe('openPriceFile', () => {
   it('picks up an extended file, and the oracle resumes reporting', async () => {

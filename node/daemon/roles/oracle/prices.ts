@@ -5,6 +5,7 @@ import { loadWholesaleFile } from '../../../inputs/feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { type PriceSeries, priceSeries } from '../../../inputs/feeds/wholesale/series.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { calendarText } from '../../../platform/time/local-time.ts';
 import type { PriceProblem } from './oracle.ts';
 
 /** A file modified this recently may be incomplete. */
@@ -19,6 +20,8 @@ export interface PriceFileOptions extends PriceReadOptions {
   readonly path: string;
   /** The clock to compare file modification times with, UTC ms. */
   readonly nowMs: () => number;
+  /** The community's time zone, for warnings. */
+  readonly timeZone: string;
   readonly log: Pick<Logger, 'warn'>;
 }
 
@@ -48,15 +51,15 @@ function readVersion(path: string): { readonly name: string; readonly writtenMs:
 
 export type Interval = readonly [startMs: number, lengthMs: number];
 
-function checkCoverage(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
-  const [start, end] = [series.startMs, series.endMs].map((ms) => new Date(ms).toISOString());
+function checkCoverage(series: PriceSeries, requests: readonly Interval[], timeZone: string): PriceProblem[] {
+  const [start, end] = [series.startMs, series.endMs].map((ms) => calendarText(ms, timeZone));
   const append = 'append newer prices to the file named by feeds.prices';
 
   const extreme = requests.find(
     (request) => Math.abs(series.meanOver(...request) ?? 0) > MAX_WHOLESALE_MICRO_EUR_PER_KWH,
   );
   if (extreme !== undefined) {
-    const message = `the price at ${new Date(extreme[0]).toISOString()} is beyond the chain's limit and is not reported`;
+    const message = `the price at ${calendarText(extreme[0], timeZone)} is beyond the chain's limit and is not reported`;
     return [{ code: 'PRICE_FILE_GAP', message, remedy: 'correct the price, or set feeds.priceUnit' }];
   }
 
@@ -67,7 +70,7 @@ function checkCoverage(series: PriceSeries, requests: readonly Interval[]): Pric
   }
 
   const [startMs, lengthMs] = missing;
-  const step = new Date(startMs).toISOString();
+  const step = calendarText(startMs, timeZone);
   const message = `the price file runs from ${start} to ${end} and has no price for the step at ${step}`;
   if (startMs + lengthMs > series.endMs) return [{ code: 'PRICE_FILE_ENDED', message, remedy: append }];
 
@@ -91,6 +94,7 @@ const unreadable = (error: Error): PriceProblem => ({
 export async function openPriceFile({
   path,
   nowMs,
+  timeZone,
   log,
   ...options
 }: PriceFileOptions): Promise<PriceSource> {
@@ -145,7 +149,7 @@ export async function openPriceFile({
     },
     peek: (utcMs, lengthMs) => series.meanOver(utcMs, lengthMs),
     prefetch,
-    problems: () => [...readProblems, ...checkCoverage(series, requests)],
+    problems: () => [...readProblems, ...checkCoverage(series, requests, timeZone)],
     settled: async () => {
       await reloading;
     },

@@ -63,6 +63,7 @@ async function withPrices(
   const { config, genesis, nowMs, log } = options;
   const { dayAhead, prices: path, pricesFromMs } = config.feeds;
   const { calendarStartMs, stepNominalMs } = genesis.params;
+  const { timeZone } = localeOf(genesis.policy);
 
   const using = (prices: PriceSource, firstStepMs: number): ObservationSource => ({
     ...source,
@@ -74,12 +75,13 @@ async function withPrices(
     priceProblems: prices.problems,
   });
 
-  if (dayAhead !== undefined) return using(openDayAheadPrices(dayAhead, options), calendarStartMs);
+  if (dayAhead !== undefined)
+    return using(openDayAheadPrices(dayAhead, { ...options, timeZone }), calendarStartMs);
   if (path === null) {
     return forbidsSimulation(config, genesis) ? { ...source, wholesaleMicroEurPerKwhAt: () => null } : source;
   }
 
-  const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, log });
+  const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, timeZone, log });
   return using(file, pricesFromMs ?? calendarStartMs);
 }
 

@@ -92,7 +92,7 @@ function drawOverTime(
     .filter(({ points }) => points.some((point) => point.y !== null));
   return {
     kind: 'xy',
-    x: isDaily ? { name: 'day of the run', integer: true } : { name: 'local time', timeZone },
+    x: isDaily ? { name: 'day of the run', integer: true } : { name: `time (${timeZone})`, timeZone },
     y: { name: y.name },
     series: [...series, ...limits],
   };
@@ -117,7 +117,7 @@ export function drawFeeder(drawing: FeederDrawing): ReportChart[] {
   return [
     drawChart(
       'feeder',
-      `The feeder at its worst: step ${worst.step}, ${worst.time}`,
+      `The feeder at its worst: step ${worst.step}, ${worst.time} ${drawing.timeZone}`,
       'The step that comes closest to a limit, or exceeds it most. Lines are coloured by their current against the rated current, and buses by their voltage against the band of 10 %.',
       drawTree(worst.buses),
     ),

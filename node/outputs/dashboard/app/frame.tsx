@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { Link } from 'wouter';
 import { PAGE_NAMES, type PageName } from '../../../daemon/rpc/page-names.ts';
 import icon from '../favicon.svg';
-import { clock, count } from '../format.ts';
+import { clock, communityFormats, count } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
@@ -56,6 +56,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
         {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
         {page !== 'network' && page !== 'lab' && <NodeWarnings />}
         {children}
+        <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
       </main>
       <BlockStrip />
     </>

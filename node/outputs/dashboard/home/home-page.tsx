@@ -121,6 +121,11 @@ export function HomePage() {
         {home !== null && <Cards voice={homeLocaleOf(language, home)} home={home} />}
       </main>
       <footer>
+        {home !== null && (
+          <p className="note">
+            {words.timeZone}: {home.timeZone}
+          </p>
+        )}
         {needsLogin && (
           <p className="note">{location.protocol === 'https:' ? words.encrypted : words.notEncrypted}</p>
         )}

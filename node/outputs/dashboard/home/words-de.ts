@@ -135,5 +135,6 @@ export const DE: Words = {
   notEncrypted:
     'Diese Verbindung ist nicht verschlüsselt. Andere in Ihrem Heimnetz könnten diese Seite und Ihr Passwort mitlesen.',
   encrypted: 'Die Verbindung von diesem Gerät ist verschlüsselt.',
+  timeZone: 'Zeitzone',
   technical: 'Technische Seiten (Englisch)',
 };

@@ -134,6 +134,7 @@ export const EN = {
   notEncrypted:
     'This connection is not encrypted. Others in your home network could read this page and your password.',
   encrypted: 'The connection from this device is encrypted.',
+  timeZone: 'Time zone',
   technical: 'Technical pages',
 };
 

@@ -132,5 +132,6 @@ export const IT: Words = {
   notEncrypted:
     'Questa connessione non è cifrata. Altri nella sua rete di casa potrebbero leggere questa pagina e la password.',
   encrypted: 'La connessione da questo dispositivo è cifrata.',
+  timeZone: 'Fuso orario',
   technical: 'Pagine tecniche (in inglese)',
 };

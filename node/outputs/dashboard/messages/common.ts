@@ -5,6 +5,8 @@ export const app = {
   name: 'Wattmesh',
   skip: 'Skip to content',
   nav: 'Pages',
+  timeZone: (zone: string) =>
+    `Steps and readings are in ${zone} time. Times marked UTC are on the nodes' clock.`,
   home: 'My home',
   technical: 'Technical pages',
   blocks: 'Latest blocks',

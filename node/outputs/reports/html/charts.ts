@@ -1,7 +1,6 @@
 /** Charts of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
-import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { COLOURS } from '../../charts/palette.ts';
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
@@ -84,10 +83,10 @@ function categoryChart(
 /** The time axis of a run, with sums and means per time slot. */
 export function timeline(data: ChartData) {
   const { timeZone } = data.locale ?? DEFAULT_LOCALE;
-  const slots = slotsOf(data, (utcMs) => localTimeAt(utcMs, timeZone).hour);
+  const slots = slotsOf(data, timeZone);
   type Field = (step: ChartStep) => number | null;
   return {
-    x: { name: slotAxis(data), categories: slots.map(({ label }) => label) },
+    x: { name: slotAxis(data, timeZone), categories: slots.map(({ label }) => label) },
     sums: (field: Field, divisor: number) => slots.map((slot) => sumOf(slot, field) / divisor),
     means: (field: Field, divisor: number) =>
       slots.map((slot) => meanOf(slot, field)).map((mean) => (mean === null ? null : mean / divisor)),

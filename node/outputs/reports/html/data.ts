@@ -2,6 +2,7 @@
 
 import { DEFAULT_LOCALE, type Locale } from '../../../chain/protocol/locale.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
+import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { mean } from '../../../platform/util/statistics.ts';
@@ -162,26 +163,26 @@ export interface ChartSlot {
 }
 
 /** One slot per step or, for runs longer than 96 steps, one per hour of the day. */
-export function slotsOf(data: ChartData, hourOf: (utcMs: number) => number): ChartSlot[] {
+export function slotsOf(data: ChartData, timeZone: string): ChartSlot[] {
   if (data.steps.length <= FOLD_ABOVE_STEPS) {
-    return data.steps.map((step) => ({ label: labelOf(step.startMs, hourOf), steps: [step] }));
+    return data.steps.map((step) => ({ label: labelOf(step.startMs, timeZone), steps: [step] }));
   }
   const slots = Array.from({ length: 24 }, (_, hour): ChartSlot => ({ label: `${hour}:00`, steps: [] }));
-  for (const step of data.steps) slots[hourOf(step.startMs)]!.steps.push(step);
+  for (const step of data.steps) slots[localTimeAt(step.startMs, timeZone).hour]!.steps.push(step);
   return slots.filter(({ steps }) => steps.length > 0);
 }
 
-function labelOf(startMs: number, hourOf: (utcMs: number) => number): string {
-  const hour = hourOf(startMs);
-  const minute = new Date(startMs).getUTCMinutes();
+function labelOf(startMs: number, timeZone: string): string {
+  const { hour, offsetMs } = localTimeAt(startMs, timeZone);
+  const minute = new Date(startMs + offsetMs).getUTCMinutes();
   return `${hour}:${String(minute).padStart(2, '0')}`;
 }
 
 /** Axis title for the slots of `slotsOf`. */
-export function slotAxis(data: ChartData): string {
+export function slotAxis(data: ChartData, timeZone: string): string {
   return data.steps.length <= FOLD_ABOVE_STEPS
-    ? 'local time'
-    : `local time (${data.steps.length} steps grouped by hour)`;
+    ? `time (${timeZone})`
+    : `time (${timeZone}; ${data.steps.length} steps grouped by hour)`;
 }
 
 export function sumOf(slot: ChartSlot, of: (step: ChartStep) => number | null): number {

@@ -1,6 +1,6 @@
 /** Renders a statement as one self-contained HTML page without scripts, for screen and print. */
 
-import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { type Cell, fieldList, number, pageStart, row, table, writeTableCss } from './markup.ts';
@@ -37,7 +37,7 @@ function blockLink(height: number): Cell {
   return [`<a href="#block-${height}">${height}</a>`, true];
 }
 
-const lineTitles = (currency: string, timeZone = 'UTC'): (string | Cell)[] => [
+const lineTitles = (currency: string, timeZone = DEFAULT_LOCALE.timeZone): (string | Cell)[] => [
   number('step'),
   `begin (${escapeMarkup(timeZone)})`,
   'line',

@@ -2,7 +2,7 @@
 
 import { partyOf } from '../../../chain/accounting/statement-kinds.ts';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
-import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
 import { formatTerm } from '../terms.ts';
@@ -52,8 +52,8 @@ const PART_TEXTS: Readonly<Record<keyof Parts, string>> = {
   surchargeNanoEur: 'surcharge',
 };
 
-/** `2025-08-15 09:00`, in UTC unless a time zone is given. */
-export const minuteText = (utcMs: number, timeZone?: string): string =>
+/** `2025-08-15 09:00`, in the community's time zone; a statement omits the default one. */
+export const minuteText = (utcMs: number, timeZone = DEFAULT_LOCALE.timeZone): string =>
   timeText(utcMs, timeZone).slice(0, 16);
 
 export const kindText = (kind: Line['kind']): string => KIND_TEXTS[kind];

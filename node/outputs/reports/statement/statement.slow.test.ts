@@ -214,7 +214,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
     it('as text shows its lines, its parts and that it reconciles', () => {
       const text = statementLines(sample()).join('\n');
       expect(text).toContain('Statement for p-0003 in demo, steps 3 to 3');
-      expect(text).toMatch(/3\s+2025-08-15 10:00\s+bought in the auction\s+p-0007\s+0\.750\s+0\.1425/);
+      expect(text).toMatch(/3\s+2025-08-15 12:00\s+bought in the auction\s+p-0007\s+0\.750\s+0\.1425/);
       expect(text).toContain('energy -0.1500, network charge -0.0400, levies -0.0300, VAT -0.0220');
       expect(text).toMatch(/residual\s+0 nanoEUR/);
       expect(text).toContain('without a reading, not final yet');

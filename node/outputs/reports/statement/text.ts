@@ -1,7 +1,7 @@
 /** A statement as text and as comma-separated values. */
 
 import { TARIFF_PARTS } from '../../../chain/accounting/statement-tariff.ts';
-import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { measureText, terminalWidth } from '../terminal/paragraph.ts';
@@ -24,7 +24,7 @@ import {
   sourceText,
 } from './rows.ts';
 
-const lineTitles = (currency: string, timeZone = 'UTC') => [
+const lineTitles = (currency: string, timeZone = DEFAULT_LOCALE.timeZone) => [
   'STEP',
   `>${timeZone}`,
   'LINE',

@@ -40,7 +40,10 @@ function createMemory() {
 /** One entry per step: the flow at the connection, and the first node's cause of distrust at its end. */
 export function runFaultyBuilding(scenario: Scenario) {
   const { phases, loadW = () => 3000, plannedW = -1000, stepMs = HOUR_MS, sharedConnectionW } = scenario;
-  const genesis = { params: { calendarStartMs: 0, stepNominalMs: stepMs, stepMs } } as Genesis;
+  const genesis = {
+    params: { calendarStartMs: 0, stepNominalMs: stepMs, stepMs },
+    policy: { tariff: {} },
+  } as Genesis;
   const toWh = (watts: number): number => (watts * stepMs) / HOUR_MS;
   const leeway: Leeway = {
     ...{ plannedWh: toWh(plannedW), leastWh: toWh(-10_000), mostWh: toWh(10_000), netLoadWh: 0, share: 0.5 },

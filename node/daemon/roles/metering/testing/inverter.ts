@@ -26,7 +26,10 @@ const INVERTER_W = 3000;
 /** The inverter closes this share of the distance to its target per second. */
 const RESPONSE = 0.3;
 const BOUNDS = { floorWh: 1000, capWh: 20_000 };
-const genesis = { params: { calendarStartMs: 0, stepNominalMs: STEP_S * 1000 } } as Genesis;
+const genesis = {
+  params: { calendarStartMs: 0, stepNominalMs: STEP_S * 1000 },
+  policy: { tariff: {} },
+} as Genesis;
 
 const withoutPower = (exact: MeterMessage): MeterMessage => ({ ...exact, powerW: 0 });
 

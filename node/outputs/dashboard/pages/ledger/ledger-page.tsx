@@ -4,7 +4,7 @@ import { navigate } from 'wouter/use-browser-location';
 import { parseHeight } from '../../../../daemon/rpc/block-names.ts';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
 import { usePageQuery } from '../../app/urls.ts';
-import { clock, count } from '../../format.ts';
+import { clockCell, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -75,7 +75,7 @@ function Blocks({ from }: { from: string | null }) {
               { title: text.height, numeric: true, cell: ({ height }) => count(height) },
               { title: text.hash, cell: ({ hash }) => <HashLink what="block" hash={hash} /> },
               { title: text.author, cell: ({ author }) => <AccountLink account={author} /> },
-              { title: text.time, cell: ({ timestampMs }) => clock(timestampMs) },
+              { title: `${text.time} (UTC)`, cell: ({ timestampMs }) => clockCell(timestampMs) },
               { title: text.zeros, numeric: true, cell: ({ leadingZeros }) => count(leadingZeros) },
               { title: text.transactions, numeric: true, cell: (row) => count(row.transactionCount) },
               { title: text.trades, numeric: true, cell: ({ tradeCount }) => count(tradeCount) },
@@ -113,7 +113,7 @@ function Reorganisations() {
           keyOf={({ newHash }) => newHash}
           empty={isUnknown ? text.reorgsUnknown : text.noReorgs}
           columns={[
-            { title: text.time, cell: ({ atMs }) => clock(atMs) },
+            { title: `${text.time} (UTC)`, cell: ({ atMs }) => clockCell(atMs) },
             { title: text.depth, numeric: true, cell: ({ depth }) => count(depth) },
             { title: text.fork, numeric: true, cell: ({ forkHeight }) => count(forkHeight) },
             { title: text.left, cell: ({ oldHash }) => <HashLink what="block" hash={oldHash} /> },

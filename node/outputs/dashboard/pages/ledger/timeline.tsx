@@ -8,7 +8,7 @@ import {
 } from '../../../../daemon/rpc/timeline-text.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { AccountLink, Await, HashLink, Table } from '../../app/parts.tsx';
-import { clock, communityFormats, count, energy, euros, price } from '../../format.ts';
+import { clock, clockCell, communityFormats, count, energy, euros, price } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import './timeline.css';
@@ -75,7 +75,10 @@ export function Mempool() {
                 keyOf={({ id }) => id}
                 columns={[
                   { title: text.id, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
-                  { title: text.received, cell: ({ receivedMs }) => receivedMs && clock(receivedMs) },
+                  {
+                    title: `${text.received} (UTC)`,
+                    cell: ({ receivedMs }) => receivedMs && clockCell(receivedMs),
+                  },
                   { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
                   { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
                   { title: text.content, wrap: true, cell: (row) => describeTransaction(row, formats) },

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { formatTerm } from '../../../reports/terms.ts';
 import { AccountLink, Await, Table } from '../../app/parts.tsx';
 import { useHasToken } from '../../app/token-field.tsx';
-import { clock, count } from '../../format.ts';
+import { clockCell, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';
 
@@ -31,7 +31,7 @@ export function Negotiations({ step }: { step?: number }) {
           keyOf={(_row, place) => place}
           empty={text.noNegotiations}
           columns={[
-            { title: messages.ledger.time, cell: ({ atMs }) => clock(atMs) },
+            { title: `${messages.ledger.time} (UTC)`, cell: ({ atMs }) => clockCell(atMs) },
             { title: messages.app.step, numeric: true, cell: (row) => count(row.step) },
             { title: text.act, cell: ({ kind }) => formatTerm(kind) },
             {

@@ -3,7 +3,7 @@ import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
-import { clock, count, duration, share } from '../../format.ts';
+import { clockCell, count, duration, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -148,7 +148,7 @@ function Peers() {
               cell: ({ address }) => <code title={address}>{address.replace(/\/p2p\/[^/]*/g, '')}</code>,
             },
             { title: text.direction, cell: ({ direction }) => text.directions[direction] },
-            { title: text.since, cell: ({ connectedAtMs }) => clock(connectedAtMs) },
+            { title: `${text.since} (UTC)`, cell: ({ connectedAtMs }) => clockCell(connectedAtMs) },
             { title: text.mesh, cell: ({ meshTopics }) => meshTopics.join(', ') },
             {
               title: text.roundTrip,
