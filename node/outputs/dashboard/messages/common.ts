@@ -144,7 +144,7 @@ export const outcome = {
   notYet: 'No settled steps to show yet.',
   series: {
     own: 'Own sun and battery',
-    p2p: 'Negotiated trades',
+    p2p: 'Negotiated',
     market: 'Local market',
     imported: 'Grid import',
     exported: 'Grid export',
