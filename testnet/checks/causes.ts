@@ -14,6 +14,8 @@ import { listActivities } from './records.ts';
 
 /** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
 const LEAST_DELAY_MS = 100;
+/** After a fault, requests must time out and dead connections be replaced. */
+export const TIMEOUT_MS = 10_000;
 
 export interface Span {
   fromMs: number;
@@ -94,11 +96,22 @@ export function isMemberIn({ genesis, data }: MarketEvidence, member: string, st
 
 export const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
+/** A stop or a closed link shows in the blocks that a node misses. Any other fault may lose messages unnoticed. */
+export const isVisible = ({ cause, isClosed = false }: Disturbance): boolean => cause === 'down' || isClosed;
+
+/** When a fault stops being an excuse; null: not yet. One tip proves the recovery only from a visible fault. */
+export function findRecoveryMs(fault: Disturbance, oneTipMs: number | undefined): number | null {
+  const { untilMs, endedMs = Infinity } = fault;
+  if (oneTipMs === undefined || endedMs > oneTipMs || !isVisible(fault)) return untilMs;
+
+  return Math.min(untilMs ?? Infinity, oneTipMs + TIMEOUT_MS);
+}
+
 /** Lists what all nodes recorded. A stopped node without a journal counts as down since its last block. */
 export function listDisturbances(evidence: Evidence): NodeDisturbance[] {
-  const { manifest, stopped, absent, data } = evidence;
+  const { manifest, stopped, absent, data, oneTipMs } = evidence;
   const recorded = listActivities(evidence).flatMap(({ node, activity }) =>
-    activity.disturbances.map((disturbance) => ({ node, ...disturbance })),
+    activity.disturbances.map((fault) => ({ node, ...fault, untilMs: findRecoveryMs(fault, oneTipMs) })),
   );
 
   const unknown = manifest.nodes

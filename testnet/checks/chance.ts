@@ -10,10 +10,12 @@ import {
   findOwner,
   isAbsent,
   isLight,
+  isVisible,
   listDuring,
   type MarketEvidence,
   type NodeDisturbance,
   type Span,
+  TIMEOUT_MS,
   type TimedBlock,
 } from './causes.ts';
 import type { Evidence } from './evidence.ts';
@@ -28,8 +30,6 @@ const TRAVEL_MS = 3000;
 const REPEAT_SPACINGS = 3;
 /** Without any fault, a transaction leaves its node within this time. */
 const DEPARTURE_MS = 1000;
-/** After a fault, requests must time out and dead connections be replaced. */
-const TIMEOUT_MS = 10_000;
 /** In finality depths: the time in which the others replace a peer that was stopped for good. */
 const REDIAL_DEPTHS = 2;
 /** A transaction and its answers cross slow links at most this often. Any other delay costs twice its size. */
@@ -73,9 +73,6 @@ export function timeBlocks(evidence: Evidence): TimedBlock[] {
     return { ...block, miner, minedMs, heldMs, isUsable };
   });
 }
-
-/** A stop or a closed link shows in the blocks that a node misses. Any other fault may lose messages unnoticed. */
-const isVisible = ({ cause, isClosed = false }: NodeDisturbance): boolean => cause === 'down' || isClosed;
 
 /** Ends a fault when it stops hindering the sender. Its record lasts until finality, which dense faults keep putting off. */
 function limitFault(evidence: MarketEvidence, sender: ManifestNode, fault: NodeDisturbance): NodeDisturbance {

@@ -111,11 +111,12 @@ function applyRule(evidence: MarketEvidence, sent: SentTransaction): Ruling {
   const closing = chain.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
   const isClosed = closing !== undefined && sent.step < evidence.steps;
 
-  // A payment's window outlasts a test, so final blocks judge one that still waits.
+  // A payment's window outlasts a test, so the blocks on which all nodes agreed judge one that still waits.
   if (!isClosed && !(kind === 'post' && fate?.status === 'waiting')) return { outcome: 'open' };
   if (after === undefined) return explain('noChance', 'the transaction that it follows is in no block');
 
-  const blocks = chain.filter(({ height }) => height >= after && (isClosed || height <= verification.height));
+  const agreedHeight = Math.max(evidence.height ?? 0, verification.height);
+  const blocks = chain.filter(({ height }) => height >= after && (isClosed || height <= agreedHeight));
   const sentMs = findSentMs(evidence, sent, closing?.minedMs ?? Infinity);
   const excuse = findObstacle(evidence, blocks, { sender, sentMs, window });
 

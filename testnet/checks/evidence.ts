@@ -33,6 +33,8 @@ export interface Subject {
   sinceMs?: number;
   /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */
   height?: number | undefined;
+  /** When all nodes shared one tip again, if that ends their recovery instead of finality. */
+  oneTipMs?: number | undefined;
 }
 
 export interface Evidence extends Subject, RunRecords {

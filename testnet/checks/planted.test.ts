@@ -234,6 +234,18 @@ describe('a loss', () => {
     for (const name of [READINGS, LOST]) expect(get(name).detail).toContain(text);
   });
 
+  // Step 3 is delivered from 60 s.
+  it.each([
+    ['a restart', 'down', { endedMs: at(45) }, 49, [READINGS]],
+    ['a restart', 'down', { endedMs: at(45) }, 51, []],
+    ['a later restart', 'down', { endedMs: at(50) }, 49, []],
+    ['a partition', 'links', { endedMs: at(45), isClosed: true }, 49, [READINGS]],
+    ['a black hole', 'links', { endedMs: at(45) }, 49, []],
+  ])('after %s is judged by the time of one tip (%#)', (_, cause, fault, seconds, failed) => {
+    const unite = set((seen) => seen, { oneTipMs: at(seconds) });
+    expect(judge(silence, disturb(1, cause, fault), unite).named('failed')).toEqual(failed);
+  });
+
   it("is not excused by another node's restart, nor after the recovery", () => {
     expect(judge(silence, disturb(2, 'down')).named('failed')).toEqual([READINGS]);
     expect(judge(silence, disturb(1, 'down', { untilSeconds: 59 })).get(READINGS).detail).toMatch(
@@ -376,6 +388,15 @@ describe('an acknowledged write that is in no block', () => {
     const { get } = judge(...plants);
     expect([get(WRITES).status, get(LOST).status]).toEqual(['passed', 'passed']);
     expect(get(LOST).detail).toContain(text);
+  });
+
+  it.each([
+    [undefined, 'passed'],
+    [50, 'failed'],
+  ])('is judged above the final block, if it is a payment and the nodes agreed on %s', (height, status) => {
+    const delayFinality = set(({ verification }) => verification, { height: 30 });
+    const agree = set((seen) => seen, { height });
+    expect(judge(payment, take('decree 8', 30), delayFinality, agree).get(WRITES).status).toBe(status);
   });
 
   it.each([

@@ -1,26 +1,23 @@
 /** Watches a network during its faults. Afterwards it waits for one tip, finality and every transaction, and judges. */
 
-import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
-import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { stepAt } from '../../node/chain/market/windows.ts';
 import { listStopped, markAttack } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { checkAmounts } from '../checks/amounts/index.ts';
 import { canFork, listDuring, type MarketEvidence } from '../checks/causes.ts';
 import { countOutcomes, judgeDeliveries, type OutcomeCounts } from '../checks/delivery.ts';
 import { gatherEvidence, type Subject } from '../checks/evidence.ts';
-import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { createPatientCalls, raceSignal } from '../checks/patient-call.ts';
-import { askDisturbances } from '../checks/records.ts';
 import { explainExit } from '../launcher/exits.ts';
 import { outputPath } from '../launcher/launcher.ts';
 import { readLogTail } from '../launcher/log-lines.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { advance, CATCH_UP_RATE, findLeader } from './advance.ts';
+import { CATCH_UP_RATE } from './advance.ts';
+import { type AfterFaults, awaitRecovery, describeSplit, type WatchedNetwork } from './after-faults.ts';
 import { oneTip } from './conditions.ts';
 import { readFailures } from './failures.ts';
 import { type FaultEvent, listExited } from './injector.ts';
@@ -29,24 +26,10 @@ import { createLedger, type Ledger, type Violation } from './ledger.ts';
 import { type Observer, startObserver, waitUntil } from './observer.ts';
 import { askOutcome } from './outcomes.ts';
 import { listAddresses, listRunning, type NetworkParts, readNodeToken } from './parts.ts';
-import { awaitFinality } from './recovery.ts';
 import { listSides } from './sides.ts';
 
 const ONE_TIP_LIMIT_MS = 60_000;
 const OUTCOME_LIMIT_MS = 120_000;
-/** A node notes its recovery at its next heartbeat. */
-const RECOVERY_NOTE_MS = 2000;
-const FORKING_FAULTS = [
-  'attack',
-  'partition',
-  'one-way',
-  'topology',
-  'black-hole',
-  'pause',
-  'slow',
-  'throttle',
-  'skew',
-];
 const LOG_LINES = 8;
 /** The steps just before the watch began are judged too: a fault may leave no other undisturbed. */
 const EARLIER_STEPS = 8;
@@ -74,12 +57,9 @@ export interface Watch {
   judge(tell?: (text: string) => void): Promise<NetworkVerdict>;
 }
 
-interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'finalBeforeFault'> {
-  genesis: Genesis;
+interface State extends WatchedNetwork, Pick<Observation, 'exits' | 'finalBeforeFault'> {
   ledger: Ledger;
   observer: Observer;
-  beganMs: number;
-  faults: Set<string | null>;
   /** See `Subject`. */
   interrupted: Set<string>;
   received: NonNullable<Subject['received']>[number][];
@@ -158,77 +138,26 @@ async function askOutcomes(
   return { accounts, questions };
 }
 
-/**
- * Until the nodes have recovered, a fault excuses what they miss. So one whole step after that must show that the homes
- * trade and report again. Returns a height at which it is settled; undefined if the network stalls, which fails the verdict.
- */
-async function tradeAgain(state: State): Promise<number | undefined> {
-  const { genesis, clock } = state;
-  try {
-    await advance(state, { settledStep: openSteps(genesis, clock.nowMs() + RECOVERY_NOTE_MS).end });
-    return (await findLeader(state)).info.height;
-  } catch (error) {
-    if (!(error instanceof WattmeshError) || error.code !== 'TESTNET_STALLED') throw error;
-    state.splits.push({ invariant: 'the chain goes on', nodes: [], heights: [], detail: error.message });
-    return undefined;
-  }
-}
-
-type Recovery = Omit<Observation, 'forkedHeights'> & { height: number | undefined; couldFork: boolean };
+type Recovery = Omit<Observation, 'forkedHeights'> & AfterFaults;
 
 async function observeRecovery(state: State, tell: (text: string) => void): Promise<Recovery> {
-  const { testnet, clock, genesis, ledger, faults } = state;
-  const { signal } = state.start;
+  const { testnet, clock, ledger } = state;
 
   // Sides that cannot reach each other are not waited for.
   clock.run(CATCH_UP_RATE);
   const { splits } = await waitOneTip(state, undefined, listSides(testnet).length > 1 ? 0 : ONE_TIP_LIMIT_MS);
-
-  if (splits.length === 0) tell('all nodes share one tip; waiting for a new final block');
-
-  clock.run();
-  const wait = {
-    listRunning: () => listRunning(testnet),
-    ownNodes: testnet.manifest.nodes,
-    params: genesis.params,
-    nowMs: clock.nowMs,
-    signal,
-  };
-  const finality = splits.length > 0 ? null : await awaitFinality(wait, true);
-  await clock.stand();
-
-  // The nodes also know of faults that somebody else injected.
-  const disturbances = await askDisturbances(listRunning(testnet), signal);
-  const causes = disturbances.flatMap(({ cause, untilMs }) =>
-    untilMs === null || untilMs > state.beganMs ? cause : [],
-  );
-
-  const couldFork =
-    FORKING_FAULTS.some((fault) => faults.has(fault)) ||
-    causes.some((cause) => cause !== 'down' && cause !== 'meter');
-  const hadRestarts =
-    causes.includes('down') ||
-    ['kill', 'stop', 'corrupt'].some((fault) => faults.has(fault)) ||
-    listRunning(testnet).length < testnet.manifest.nodes.length;
-
-  const hasRecovered = finality !== null && checkFinality(finality).ok;
-  const mustTrade = hasRecovered && (couldFork || hadRestarts);
-  if (mustTrade) tell('a new block is final; waiting for a whole step of trading');
-  const height = mustTrade ? await tradeAgain(state) : undefined;
+  const after = splits.length > 0 ? await describeSplit(state) : await awaitRecovery(state, tell);
 
   const limitMs = splits.length > 0 ? 0 : OUTCOME_LIMIT_MS;
   return {
-    ...(await askOutcomes(state, { anybody: hadRestarts, limitMs })),
+    ...after,
+    ...(await askOutcomes(state, { anybody: after.hadRestarts, limitMs })),
     running: listRunning(testnet).map(({ name }) => name),
     finalBlocks: ledger.countFinal().blocks,
     conflicts: ledger.violations(),
     exits: [...state.exits, ...listExited(testnet).map((name) => describeExit(testnet, name))],
     splits: [...state.splits, ...splits],
-    finality,
     finalBeforeFault: state.finalBeforeFault,
-    height,
-    couldFork,
-    hadRestarts,
   };
 }
 
@@ -266,6 +195,7 @@ async function judge(state: State, tell: (text: string) => void): Promise<Networ
   const subject = {
     manifest,
     height: recovery.height,
+    oneTipMs: recovery.oneTipMs,
     sinceMs: state.beganMs,
     fromStep: Math.max(0, stepAt(genesis, state.beganMs) - EARLIER_STEPS),
     steps: Math.max(0, stepAt(genesis, clock.nowMs())),

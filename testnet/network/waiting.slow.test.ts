@@ -237,18 +237,20 @@ it('a paced clock keeps to its speed, and jumps no faster than real time over a 
 });
 
 describe('the verdict', () => {
+  const nodes = [{ name: 'n01', state: { finalHeight: 30, quorum: 1 } }];
+  let parts: ReturnType<typeof createParts>;
   let watch: Watch;
 
   // The checks of the market have their own tests.
   beforeEach(() => {
-    const nodes = [{ name: 'n01', state: { finalHeight: 30, quorum: 1 } }];
     vi.spyOn(recovery, 'awaitFinality').mockResolvedValue({ afterHeight: 0, nodes, waitedMs: 0 });
     vi.spyOn(evidence, 'gatherEvidence').mockResolvedValue({});
     vi.spyOn(judging, 'prepareEvidence').mockReturnValue({ data: { complete: false } });
     vi.spyOn(judging, 'judgeEvidence').mockReturnValue([]);
     vi.spyOn(amounts, 'checkAmounts').mockResolvedValue([]);
 
-    watch = startWatch(createParts());
+    parts = createParts();
+    watch = startWatch(parts);
     return watch.observer.stop;
   });
 
@@ -270,6 +272,26 @@ describe('the verdict', () => {
     });
     expect(evidence.gatherEvidence.mock.lastCall[0]).toMatchObject(subject);
     expect(recovery.awaitFinality).toHaveBeenCalledWith(expect.anything(), true);
+  });
+
+  // The nodes share one tip at 82 s, in step 4. Step 8 is the first to open after 92 s.
+  // Finality takes 40 s; from 84 s, it makes step 11 the first whole one.
+  it.each([
+    [{ cause: 'down', endedMs: 81_000 }, 49, { height: 72, oneTipMs: 82_000 }],
+    [{ cause: 'links', endedMs: 81_000, isClosed: true }, 49, { height: 72, oneTipMs: 82_000 }],
+    [{ cause: 'links', endedMs: 81_000 }, 42, { height: 90, oneTipMs: undefined }],
+    [{ cause: 'links', isClosed: true }, 42, { height: 90, oneTipMs: undefined }],
+  ])('overlaps its waits only after a stop or a healed cut: %j', async (fault, finalFrom, subject) => {
+    const disturbances = [{ ...fault, fromMs: 80_000, untilMs: null }];
+    net.nodes.n02.answers.lab_getActivity = () => ({ disturbances });
+    recovery.awaitFinality.mockImplementation(async () => {
+      expect(net.nodes.n01.height).toBe(finalFrom);
+      for (let block = 0; block < 20; block++) parts.clock.run();
+      return { afterHeight: 0, nodes, waitedMs: 40_000 };
+    });
+
+    await watch.judge();
+    expect(evidence.gatherEvidence.mock.lastCall[0]).toMatchObject(subject);
   });
 
   it('holds conflicts, exits, earlier splits and failed checks against the network', async () => {

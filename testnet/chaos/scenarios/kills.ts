@@ -61,7 +61,7 @@ export const killNineOfTen: Scenario = {
     const before = await context.topHeight();
     for (const name of victims) await net.kill(name);
     await net.advance({ seconds: context.quick ? 10 : 30 });
-    context.log(`the last miner mined ${(await context.topHeight()) - before} blocks alone`);
+    context.log(`blocks that the last miner mined alone: ${(await context.topHeight()) - before}`);
 
     const startMs = performance.now();
     // Start two at a time, as an operator would; all at once they would compete for the CPU.
