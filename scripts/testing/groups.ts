@@ -51,7 +51,16 @@ export const GROUPS: Record<string, TestGroup> = {
   mining: { files: ['node/platform/miner/*.e2e'] },
   scripts: { files: ['scripts/{bench,fuzz,mining,mutants}/*.slow', 'scripts/fuzz/*.e2e'] },
   members: {
-    files: e2e('join', 'members-only', 'negotiation', 'warnings', 'lessons', 'long-absence', 'sealed'),
+    files: e2e(
+      'join',
+      'members-only',
+      'owner',
+      'negotiation',
+      'warnings',
+      'lessons',
+      'long-absence',
+      'sealed',
+    ),
     workers: 4,
   },
   nodes: {
@@ -70,10 +79,13 @@ export const GROUPS: Record<string, TestGroup> = {
     workers: 3,
   },
   kit: {
-    files: ['testnet/kit/*.e2e', ...e2e('scenarios', 'api-examples', 'from-source', 'orphans', 'owner')],
+    files: ['testnet/kit/*.e2e', ...e2e('scenarios', 'from-source', 'orphans')],
     workers: 3,
   },
-  outputs: { files: e2e('course', 'simulate*', 'figures', 'home', 'report', 'client*'), workers: 3 },
+  outputs: {
+    files: e2e('course', 'simulate*', 'figures', 'home', 'report', 'api-examples', 'client*'),
+    workers: 3,
+  },
   deploy: { files: ['testnet/deploy/{helm,member}/*.e2e'] },
 
   // These use `sharedTestnet()`, which `shutdown` stops.
