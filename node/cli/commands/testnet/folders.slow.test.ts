@@ -69,7 +69,7 @@ describe('logs', () => {
 
     const lines = (await type('logs --dir', dir)).out.trimEnd().split('\n');
     expect(lines).toHaveLength(100);
-    expect(lines[0]).toMatch(/\.012 n03 INFO +line 2$/);
+    expect(lines[0]).toMatch(/\.012 UTC n03 INFO +line 2$/);
   });
 
   it('follows all new lines that pass the filter', async () => {
