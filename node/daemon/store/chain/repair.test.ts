@@ -1,5 +1,5 @@
 import { pino } from 'pino';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CoreEvent } from '../../../chain/core/events.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { emptyReceipts } from '../../../chain/market/context.ts';
@@ -112,6 +112,17 @@ describe('verification on a full disk', () => {
   it.each(['block', 'receipts'])('does not take a closed store for a damaged record (%s)', async (what) => {
     const closed = { ...store, [what]: () => Promise.reject(noSpace) };
     await expect(verifyChain(core.chain, closed, { to: 5, shouldRepair: false })).rejects.toBe(noSpace);
+  });
+
+  it('repairs what it found once the store has reopened', async () => {
+    flip(receiptsKey(nodeAt(9).id));
+    const repair = start();
+    onTestFinished(repair.stop);
+    await repair.verify({ to: 9 });
+
+    const read = vi.spyOn(store, 'block').mockRejectedValueOnce(noSpace);
+    onTestFinished(() => read.mockRestore());
+    await expect.poll(() => repair.damage()[0]!.repaired, { timeout: 60_000 }).toBe(true);
   });
 
   it('does not take it for a damaged header', async () => {

@@ -7,6 +7,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
 import { markBug } from '../../../platform/util/bugs.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
 import type { DamageRecord } from './stored-records.ts';
@@ -158,6 +159,16 @@ function recordFailure(repair: RepairState, { firstFailure }: ChainVerification)
   return true;
 }
 
+/** As `repairRecords`. A store that is closed on a full disk opens again once there is space, so that is worth a retry. */
+async function tryRepair(repair: RepairState): Promise<boolean> {
+  try {
+    return await repairRecords(repair);
+  } catch (error) {
+    if (hasCode(error, 'STORE_NO_SPACE')) return false;
+    throw error;
+  }
+}
+
 function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.isRequested = true;
   if (repair.isRepairing || repair.isStopped || repair.records.every((record) => record.repaired)) return;
@@ -165,7 +176,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.isRepairing = true;
   const run = async (): Promise<void> => {
     repair.isRequested = false;
-    const isDone = await repairRecords(repair).finally(() => {
+    const isDone = await tryRepair(repair).finally(() => {
       repair.isRepairing = false;
     });
     if (!isDone || repair.isRequested) scheduleRepair(repair, RETRY_MS);
