@@ -2,6 +2,7 @@
 
 import { FIGURES, type FigureKey, type FigureValues } from '../../chain/accounting/figures.ts';
 import type { Result } from '../../daemon/rpc/schema/methods.ts';
+import { labelFigure, usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
 import { shareText } from '../../platform/util/text.ts';
 import { withCurrency, withKwh } from './format.ts';
 import { fieldLines } from './terminal/table.ts';
@@ -14,10 +15,17 @@ function formatFigure(key: FigureKey, value: string | number, currency: string):
 }
 
 /** The name and text of each figure, in the order given. The text of an unknown figure is null. */
-export function figureFields(values: Partial<FigureValues>, currency: string): [string, string | null][] {
+export function figureFields(
+  values: Partial<FigureValues>,
+  currency: string,
+  chainName = '',
+): [string, string | null][] {
   return (Object.keys(values) as FigureKey[]).map((key) => {
     const value = values[key];
-    return [FIGURES[key].name, value == null ? null : formatFigure(key, value, currency)];
+    return [
+      labelFigure(key, usesSeedLabels(chainName)),
+      value == null ? null : formatFigure(key, value, currency),
+    ];
   });
 }
 
@@ -37,7 +45,11 @@ export function tierFields(
 }
 
 /** The section of a run's detailed summary. */
-export function figureLines(values: Partial<FigureValues> | undefined, currency: string): string[] {
+export function figureLines(
+  values: Partial<FigureValues> | undefined,
+  currency: string,
+  preset: string,
+): string[] {
   if (values === undefined) return [];
-  return ['Figures', ...fieldLines(figureFields(values, currency)).map((line) => `  ${line}`)];
+  return ['Figures', ...fieldLines(figureFields(values, currency, preset)).map((line) => `  ${line}`)];
 }

@@ -13,11 +13,11 @@ import { listHomeNames, nodeLocale } from '../../connect.ts';
 type Kpis = Result<'community_getKpis'>;
 
 /** The figures that follow those of the outcome. */
-function listFigures(kpis: Kpis, currency: string): [string, string | null][] {
+function listFigures(kpis: Kpis, currency: string, chainName: string): [string, string | null][] {
   const { figures } = kpis;
   if (figures !== undefined) {
     const keys = NODE_FIGURE_KEYS.slice(NODE_FIGURE_KEYS.indexOf('meteredLocalShare'));
-    return figureFields(Object.fromEntries(keys.map((key) => [key, figures[key]])), currency);
+    return figureFields(Object.fromEntries(keys.map((key) => [key, figures[key]])), currency, chainName);
   }
 
   // Nodes up to release 0.4.0 report only these sums.
@@ -30,8 +30,8 @@ function listFigures(kpis: Kpis, currency: string): [string, string | null][] {
 }
 
 /** A finished run leads with the figures of its summary, which exist only for the run as a whole. */
-async function listRunFigures(client: RpcClient, { fromStep, toStep }: Kpis, currency: string) {
-  const run = (await client.call('chain_getInfo')).ended?.run;
+function listRunFigures({ ended }: Result<'chain_getInfo'>, { fromStep, toStep }: Kpis, currency: string) {
+  const run = ended?.run;
   if (!run?.saving || fromStep !== 0 || toStep !== run.steps - 1) return [];
 
   const { savingNanoEur, membersWorseOff } = run.saving;
@@ -43,14 +43,15 @@ async function listRunFigures(client: RpcClient, { fromStep, toStep }: Kpis, cur
 
 export async function describeKpis(client: RpcClient, kpis: Kpis): Promise<string[]> {
   const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+  const chain = await client.call('chain_getInfo');
   const { balances, blocksPerMiner } = kpis;
   const miners = blocksPerMiner.map(({ member, blocks }) => `${displayName(homes, member)} ${blocks}`);
 
   return fieldLines([
     ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
-    ...(await listRunFigures(client, kpis, currency)),
+    ...listRunFigures(chain, kpis, currency),
     ...outcomeFields(kpis.outcome, currency),
-    ...listFigures(kpis, currency),
+    ...listFigures(kpis, currency, chain.chainName),
     ['trades', kpis.trades],
     ['community price', `${priceText(kpis.communityPriceMicroEurPerKwh)} ${currency}/kWh`],
     ['fund', withCurrency(balances.fundNanoEur, currency)],

@@ -76,7 +76,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
     ...describeController(summary.controller),
     ...feederLines(summary),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
-    ...figureLines(summary.figures, summary.savings.currency),
+    ...figureLines(summary.figures, summary.savings.currency, summary.preset),
     ...summaryLines(summary, isPreset),
   ];
 }

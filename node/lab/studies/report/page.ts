@@ -4,6 +4,7 @@ import { FIGURES, findFigure } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import { labelFigure } from '../../../home/analytics/kpi/seed-labels.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
@@ -172,7 +173,7 @@ function compareSentences(document: CompareDocument, data: ChartData): string[] 
 
 /** A figure's name and unit. An earlier release may have written one that the table no longer has. */
 const labelKpi = (kpi: string, unit: string, data: ChartData): string =>
-  `${findFigure(kpi)?.name ?? kpi} (${unitText(unit, data)})`;
+  `${labelFigure(kpi, data.hasSeedLabels)} (${unitText(unit, data)})`;
 
 function compareTable(document: CompareDocument, data: ChartData): string {
   const { schemes } = document;

@@ -307,7 +307,7 @@ export function summaryLines(summary: Summary): string[] {
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
     ...predictionLines(summary, currency),
-    ...figureLines(summary.figures, currency),
+    ...figureLines(summary.figures, currency, summary.preset),
     'Energy and money by tier',
     ...tiers.slice(0, 2),
     netted,
