@@ -181,8 +181,9 @@ describe
       };
       await foundCommunity(lab.dir, ADDRESSES.slice(0, 1), schedule);
 
+      // These homes have no meters, which would pause their agents.
       await hub.start();
-      await Promise.all([...homes, onIpv6].map((home) => home.start()));
+      await Promise.all([...homes, onIpv6].map((home) => home.start('household.tradeWithoutReadings=true')));
       await waitForMesh([...homes, onIpv6], hub);
       expect((await findPeer(hub, onIpv6))?.address).toMatch(/^\/ip6\//);
       report('all connected');
