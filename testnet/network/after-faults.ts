@@ -3,7 +3,7 @@ import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { findRecoveryMs, TIMEOUT_MS } from '../checks/causes.ts';
+import { findRecoveryMs, isVisible, TIMEOUT_MS } from '../checks/causes.ts';
 import type { Subject } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { askDisturbances } from '../checks/records.ts';
@@ -67,7 +67,7 @@ function canOverlap(network: WatchedNetwork, recorded: readonly Disturbance[], o
   if (hasStoppedNode(network) || network.faults.has('attack')) return false;
 
   return (
-    recorded.length > 0 &&
+    recorded.some(isVisible) &&
     recorded.every((fault) => (findRecoveryMs(fault, oneTipMs) ?? Infinity) <= oneTipMs + TIMEOUT_MS)
   );
 }
