@@ -8,8 +8,8 @@ const OUTAGE_RATE = 4;
 export const REAL_TIME_FAULTS = ['pause', 'black-hole', 'one-way', 'slow', 'throttle'];
 
 /** Typical figures of the default testnet on two idle cores. */
-const RATES = { 'real-time': 1, paced: 4, 'single-process': 8 };
-const CHAIN_SECONDS = { firstTransaction: 20, firstTrade: 60, recovery: 100 };
+const RATES = { 'real-time': 1, paced: 2.5, 'single-process': 8 };
+const CHAIN_SECONDS = { firstTransaction: 20, firstTrade: 60, recovery: 85 };
 const REAL_SECONDS_PER_NODE = { start: 1.5, verification: 0.5 };
 
 /** A dead connection outlasts the fault that caused it, so real speed holds until the scenario's end. */

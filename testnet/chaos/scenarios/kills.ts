@@ -55,7 +55,7 @@ export const killMinority: Scenario = {
 export const killNineOfTen: Scenario = {
   name: 'kill-9-of-10',
   needs: TWO_MINERS,
-  estimate: ({ quick, nodes }) => ({ chainSeconds: quick ? 10 : 30, realSeconds: countMiners(nodes) }),
+  estimate: ({ quick, nodes }) => ({ chainSeconds: quick ? 10 : 30, realSeconds: 2 * countMiners(nodes) }),
   async run(net, context) {
     const victims = draw(context.rng, context.miners, context.miners.length - 1);
     const before = await context.topHeight();
