@@ -30,6 +30,8 @@ export interface PacerOptions {
   readonly hasFaults: () => boolean;
   /** A process that is known to be paused holds the clock for one round at most. */
   readonly isPaused?: (pid: number) => boolean;
+  /** The highest rate that its faults allow at the moment; asked in every round. */
+  readonly limitRate?: () => number;
   /** For a single-process testnet, whose clock jumps: the highest rate that its links allow at the moment. */
   readonly limitJumps?: (() => number) | undefined;
   /** Default: 10 s. */
@@ -150,13 +152,14 @@ async function runRounds(state: State): Promise<void> {
     });
 
     const now = { realMs: readMachineMs(), systemMs: Date.now() };
+    const maxRate = Math.min(state.maxRate, options.limitRate?.() ?? Infinity);
     if (options.limitJumps) {
-      state.pace = allowJumps({ ...state, maxRate: Math.min(state.maxRate, options.limitJumps()) }, now);
+      state.pace = allowJumps({ ...state, maxRate: Math.min(maxRate, options.limitJumps()) }, now);
     } else {
       const rate = chooseRate({
         responseMs,
         reports,
-        maxRate: state.maxRate,
+        maxRate,
         hasFaults: options.hasFaults(),
       });
       state.pace = continuePace(pace, rate, now);

@@ -6,7 +6,9 @@ import { listSlots } from '../../node/daemon/testnet-support/slots.ts';
 import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import { listNodeFolders } from '../../node/inputs/community/folder.ts';
+import { isCutting } from '../../node/platform/p2p/faults/link-rules.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
+import { TIMEOUT_MS } from '../checks/causes.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
 import { faultsPath, type Testnet } from '../launcher/state.ts';
 
@@ -62,6 +64,25 @@ function followLinks(dir: string): () => number {
   };
 }
 
+/**
+ * Keeps real speed after a black hole or a one-way cut has ended. Their dead connections time out in real time, while the
+ * checks allow for that in chain time.
+ */
+function followSilentCuts(dir: string, nowMs: () => number): () => number {
+  let known: string[] = [];
+  let endedMs = Number.NEGATIVE_INFINITY;
+
+  return () => {
+    const current = Object.entries(readFaults(dir).links).flatMap(([node, rules]) =>
+      rules.filter((rule) => isCutting(rule) && !rule.drop).map((rule) => JSON.stringify([node, rule])),
+    );
+    if (known.some((cut) => !current.includes(cut))) endedMs = nowMs();
+    known = current;
+
+    return nowMs() < endedMs + TIMEOUT_MS ? 1 : Number.POSITIVE_INFINITY;
+  };
+}
+
 const SYSTEM_CLOCK: TestnetClock = {
   pacer: undefined,
   nowMs: () => Date.now(),
@@ -74,13 +95,14 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
   if (pacing === null) return SYSTEM_CLOCK;
 
   const { speed, steps, startMs = manifest.timeMs } = pacing;
-  const pacer = startPacer({
+  const pacer: Pacer = startPacer({
     startMs,
     steps,
     fullNodes: manifest.nodes.filter(({ roles }) => !roles.includes('light')).length,
     spacingMs: presetOf(manifest).params.spacingMs,
     hasFaults: () => existsSync(faultsPath(dir)),
     isPaused: (pid) => readProcessState(pid, ...listNodeFolders(dir)) === 'paused',
+    limitRate: followSilentCuts(dir, () => pacer.nowMs()),
     limitJumps: pacing.singleProcess ? followLinks(dir) : undefined,
   });
 

@@ -236,6 +236,26 @@ it('a paced clock keeps to its speed, and jumps no faster than real time over a 
   expect([hasFaults(), limitJumps()]).toEqual([true, 1]);
 });
 
+it.each([
+  [{ blackHole: true }, 1],
+  [{ swallow: true }, 1],
+  [{ drop: true }, Infinity],
+])('for 10 s after the cut %j, a paced clock keeps to the rate %d', (cut, rate) => {
+  const nowMs = vi.fn();
+  const startPacer = vi.spyOn(pacing, 'startPacer').mockReturnValue({ nowMs });
+  startClock(net.testnet, { speed: 8 });
+
+  const open = { peers: [], drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
+  const askRate = (seconds, rules = []) => {
+    nowMs.mockReturnValue(1000 * seconds);
+    writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: { n01: rules }, skewsMs: {} }));
+    return startPacer.mock.lastCall[0].limitRate();
+  };
+
+  expect(askRate(0, [{ name: 'cut', ...open, ...cut }])).toBe(Infinity);
+  expect([askRate(20), askRate(29), askRate(30)]).toEqual([rate, rate, Infinity]);
+});
+
 describe('the verdict', () => {
   const nodes = [{ name: 'n01', state: { finalHeight: 30, quorum: 1 } }];
   let parts: ReturnType<typeof createParts>;
