@@ -6,7 +6,11 @@ import { drawChart, type ReportChart } from '../../../outputs/reports/html/chart
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 
 /** The hours run from `firstHour`. Empty if the effect was not measured, or the run contradicts it. */
-export function drawPolicyEffect(report: RegulatorReport | undefined, firstHour = 0): ReportChart[] {
+export function drawPolicyEffect(
+  report: RegulatorReport | undefined,
+  timeZone: string,
+  firstHour = 0,
+): ReportChart[] {
   const effect = confirmEffect(report);
   if (report === undefined || effect === null) return [];
 
@@ -23,7 +27,7 @@ export function drawPolicyEffect(report: RegulatorReport | undefined, firstHour 
   return [
     drawChart('policy-effect', title, caption, {
       kind: 'xy',
-      x: { name: 'local time', categories: hours.map((hour) => `${hour}:00`) },
+      x: { name: `time (${timeZone})`, categories: hours.map((hour) => `${hour}:00`) },
       y: { name: 'kWh per step' },
       series: [
         { name: 'no policy', colour: COLOURS.reference, dashed: true, points: pointsOf(withoutPolicy) },

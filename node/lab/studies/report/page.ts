@@ -274,7 +274,7 @@ function regulatorHtml(
 ${paragraphs(result)}
 ${table ? tableHtml(table) : ''}
 ${notesHtml('Payments and notes', notes)}</section>
-${show(drawPolicyEffect(regulator, firstHour))}`;
+${show(drawPolicyEffect(regulator, locale.timeZone, firstHour))}`;
 }
 
 function peaksHtml({ summary }: RunInput): string {
