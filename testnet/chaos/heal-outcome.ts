@@ -1,6 +1,7 @@
 /** The outcome of healing a split, as data and as text. */
+
+import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
-import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 
 /** Blocks keep coming, so a node this far below the tip has caught up. */

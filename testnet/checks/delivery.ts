@@ -1,7 +1,8 @@
 /** The rule of delivery: a transaction is in the chain, or was refused or displaced, or its sender had no fair chance. */
+
+import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import { isDecree } from '../../node/chain/protocol/kinds.ts';
 import { isBarred } from '../../node/outputs/reports/chain/lost.ts';
-import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import {

@@ -1,7 +1,8 @@
 /** Checks that the nodes kept what they told their clients: acknowledged transactions, and final heights. */
+
+import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
-import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { blame, findUnproven, type MarketEvidence } from './causes.ts';
 import { findWindow } from './chance.ts';

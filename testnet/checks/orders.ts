@@ -1,10 +1,10 @@
 /** Checks that what the homes' agents decided to trade reached the chain. */
 import { accountName } from '../../node/chain/protocol/accounts.ts';
+import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import type { DecidedTrade } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
-import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { blame, type Charge, type Excuse, findUnproven, isGuest, type MarketEvidence } from './causes.ts';
 import { DEFECTS, findExcuse, fulfils, listUndelivered } from './delivery.ts';
 import { listActivities } from './records.ts';

@@ -1,7 +1,8 @@
 /** Judges what the observer saw of a network under faults. Pure. */
+
+import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
-import { formatTerm } from '../../node/outputs/reports/terms.ts';
 import { findOwner } from '../checks/causes.ts';
 import { checkFinality, FINALITY, type FinalityEvidence } from '../checks/finality.ts';
 import type { Accounts, Held, TransactionOutside, Violation } from './ledger.ts';

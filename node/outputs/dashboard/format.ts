@@ -1,6 +1,7 @@
 /** Formats the RPC's integers as kWh, EUR and ct/kWh, in English notation. */
+
+import { formatTerm } from '../../chain/protocol/display-terms.ts';
 import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
-import { formatTerm } from '../reports/terms.ts';
 
 const WH_PER_KWH = 1000;
 const MICRO_EUR_PER_CENT = 10_000;

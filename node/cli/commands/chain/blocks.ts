@@ -1,5 +1,6 @@
 /** `wattmesh chain block|blocks`. */
 import type { Argv } from 'yargs';
+import { formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName, parseHeight } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
@@ -7,7 +8,6 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { describeTransaction, type TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';

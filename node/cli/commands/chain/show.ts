@@ -1,11 +1,11 @@
 /** `wattmesh chain show`. */
 import type { Argv } from 'yargs';
 import { GRID_NAME } from '../../../chain/protocol/accounts.ts';
+import { formatTerm, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatTerm, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

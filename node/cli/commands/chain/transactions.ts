@@ -1,5 +1,6 @@
 /** `wattmesh chain tx|mempool|pending`. */
 import type { Argv } from 'yargs';
+import { formatParty } from '../../../chain/protocol/display-terms.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import {
@@ -11,7 +12,6 @@ import {
 import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/reports/format.ts';
 import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatParty } from '../../../outputs/reports/terms.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { withId } from '../../lookup.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';

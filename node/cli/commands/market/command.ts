@@ -1,13 +1,13 @@
 /** `wattmesh market`. */
 
 import type { Argv } from 'yargs';
+import { formatParty, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
 import { tierFields } from '../../../outputs/reports/figures.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatParty, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';

@@ -1,10 +1,10 @@
 /** `wattmesh price`. */
 
 import type { Argv } from 'yargs';
+import { formatTerm } from '../../../chain/protocol/display-terms.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatTerm } from '../../../outputs/reports/terms.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';

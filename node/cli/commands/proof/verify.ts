@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
+import { formatTerm, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import type { SettledIncentives } from '../../../chain/protocol/incentives.ts';
 import type { ProvenFact, ProvenFile } from '../../../chain/protocol/proof-check.ts';
 import { type Sharing, SUBSTITUTED, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
-import { formatTerm, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 
 /** A Merkle branch as returned by `chain_getProof`, in hex. */

@@ -1,9 +1,9 @@
 /** `wattmesh prosumer decisions`: the decisions of a node's household agent, with reasons. */
 import type { Argv } from 'yargs';
+import { formatTerm } from '../../../chain/protocol/display-terms.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { formatTerm } from '../../../outputs/reports/terms.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
 import { withNodeOptions } from '../../options.ts';

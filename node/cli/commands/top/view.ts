@@ -1,12 +1,12 @@
 /** Renders the dashboard's live view as text lines; a pure function of a node's responses. */
 
 import type pc from 'picocolors';
+import { formatParty, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
-import { formatParty, formatTradeKind } from '../../../outputs/reports/terms.ts';
 import { shareText } from '../../../platform/util/text.ts';
 import { describeFinality } from '../chain/finality.ts';
 

@@ -1,11 +1,11 @@
 /** The rows and cells of a human-readable statement. */
 
 import { partyOf } from '../../../chain/accounting/statement-kinds.ts';
+import { formatTerm } from '../../../chain/protocol/display-terms.ts';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
-import { formatTerm } from '../terms.ts';
 
 export type Statement = Result<'prosumer_getStatement'> & {
   /** By member id; only a testnet's homes have one. */

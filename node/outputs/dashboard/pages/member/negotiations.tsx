@@ -1,7 +1,7 @@
 /** Offers, responses and rejections of this node's agent, newest first. */
 
 import { useQuery } from '@tanstack/react-query';
-import { formatTerm } from '../../../reports/terms.ts';
+import { formatTerm } from '../../../../chain/protocol/display-terms.ts';
 import { AccountLink, Await, Table } from '../../app/parts.tsx';
 import { useHasToken } from '../../app/token-field.tsx';
 import { clockCell, count } from '../../format.ts';

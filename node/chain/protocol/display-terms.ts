@@ -1,6 +1,6 @@
 /** The words that users read in place of the protocol's names. JSON and CSV keep those names. */
-import { GRID_NAME } from '../../chain/protocol/accounts.ts';
-import { displayName, type HomeNames } from '../../chain/protocol/home-names.ts';
+import { GRID_NAME } from './accounts.ts';
+import { displayName, type HomeNames } from './home-names.ts';
 
 const TERMS = new Map([
   ['aggregator', GRID_NAME],
