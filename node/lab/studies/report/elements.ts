@@ -33,3 +33,6 @@ export function foldHtml(title: string, html: string): string {
     ? ''
     : `<details class="fold"><summary>${escapeMarkup(title)}</summary>\n${html}\n</details>`;
 }
+
+/** Returns the markup of charts, and notes them for saving. */
+export type Show = (charts: readonly ReportChart[]) => string;

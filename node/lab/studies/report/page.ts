@@ -1,7 +1,6 @@
 /** The HTML report: one offline file with a summary, charts and figures. Charts also display without script. */
 
 import { FIGURES, findFigure } from '../../../chain/accounting/figures.ts';
-import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { labelFigure } from '../../../home/analytics/kpi/seed-labels.ts';
@@ -11,7 +10,6 @@ import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts
 import { describeMemberChanges, describeOmissions } from '../../../outputs/reports/chain/coverage.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { describeController, tabulateController } from '../../../outputs/reports/controller.ts';
-import { needsMoreSeeds, tabulateEffect } from '../../../outputs/reports/effect.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
 import { drawNotebookCharts, type ReportChart } from '../../../outputs/reports/html/charts.ts';
@@ -26,16 +24,8 @@ import {
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { formatPairedRow } from '../../../outputs/reports/paired.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
-import {
-  detailRegulator,
-  explainRegulator,
-  type RegulatorReport,
-  summariseRegulator,
-} from '../../../outputs/reports/regulator.ts';
 import { describeEnergy, explainSeedLosses, periodText } from '../../../outputs/reports/run-sentences.ts';
-import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
-import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { drawComparison } from '../compare/charts.ts';
@@ -52,17 +42,17 @@ import {
   summaryText,
 } from '../compare/table.ts';
 import { drawFeeder } from '../feeder/charts.ts';
-import { drawPolicyEffect } from '../objectives/chart.ts';
 import { energyTables } from '../savings/balance.ts';
 import { drawSharedEnergy } from '../savings/charts.ts';
 import { firstPageOf } from '../savings/first-page.ts';
 import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { chartHtml, foldHtml, notesHtml, tableHtml } from './elements.ts';
+import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import { keyFiguresHtml } from './key-figures.ts';
-import { createNamer, type NameOf, withNames } from './names.ts';
+import { createNamer, withNames } from './names.ts';
 import type { KpiRow, ReportInput } from './read.ts';
+import { regulatorHtml, sanctionsHtml } from './regulator.ts';
 
 const money = (nanoEur: number, data: ChartData): string =>
   withCurrency(String(Math.round(nanoEur)), currencyOf(data));
@@ -240,41 +230,12 @@ function energyHtml(savings: SavingsReport): string {
 <p>Members trade on forecasts. Only what the meters show flowing out of one home and into another in the same step counts as shared.${unseen}</p>`;
 }
 
-/** Returns the markup of charts, and notes them for saving. */
-type Show = (charts: readonly ReportChart[]) => string;
 type RunInput = Exclude<ReportInput, { kind: 'compare' }>;
 
 function savingsHtml(savings: SavingsReport): string {
   return `<div class="totals">${tableHtml(savingsTable(savings))}</div>
 <p>Negative costs are income. Self-sufficiency is the share of the load covered from within the community.</p>
 ${paragraphs(savingsSentences(savings))}`;
-}
-
-const MORE_SEEDS =
-  'One run is one sample, and even a policy that pays nothing moves these figures a little. To compare several seeds, use "wattmesh simulate objectives", or "wattmesh simulate compare" for a policy file.';
-
-function regulatorHtml(
-  regulator: RegulatorReport | undefined,
-  { steps, locale = DEFAULT_LOCALE }: ChartData,
-  show: Show,
-): string {
-  if (regulator === undefined) return '';
-
-  const result = summariseRegulator(regulator);
-  const notes = [
-    ...(needsMoreSeeds(regulator) ? [MORE_SEEDS] : []),
-    ...explainRegulator(regulator),
-    ...detailRegulator(regulator),
-  ];
-  if (result.length + notes.length === 0) return '';
-
-  const table = tabulateEffect(regulator);
-  const firstHour = steps[0] && localTimeAt(steps[0].startMs, locale.timeZone).hour;
-  return `<section class="whole"><h2>Regulator: ${escapeMarkup(regulator.policy)}</h2>
-${paragraphs(result)}
-${table ? tableHtml(table) : ''}
-${notesHtml('Payments and notes', notes)}</section>
-${show(drawPolicyEffect(regulator, locale.timeZone, firstHour))}`;
 }
 
 function peaksHtml({ summary }: RunInput): string {
@@ -329,21 +290,6 @@ function countStoresInCharts({ summary, figures }: RunInput): ChartData {
     savingNanoEur: Number(savings[member.id] ?? 0),
   }));
   return { ...figures, members, countsStores: true };
-}
-
-/** A long run can have thousands. */
-const MAX_LISTED_SANCTIONS = 500;
-
-function sanctionsHtml(regulator: RegulatorReport | undefined, nameOf: NameOf): string {
-  if (regulator?.sanctions === undefined) return '';
-
-  const { items, steps } = regulator.sanctions;
-  const table = tabulateSanctions(items.slice(0, MAX_LISTED_SANCTIONS), steps, nameOf);
-  const more =
-    items.length > MAX_LISTED_SANCTIONS
-      ? [`These are the first ${MAX_LISTED_SANCTIONS}; summary.json has all.`]
-      : [];
-  return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs(more)}`;
 }
 
 function controllerHtml({ summary: { controller } }: RunInput): string {
