@@ -166,7 +166,9 @@ it.each([
     throw new WattmeshError({ code: 'ORDER_BOTH_SIDES', message: 'wrong side', remedy: '' });
   };
   const client = {
-    net: { node: (member) => ({ member, call: (_, { side }) => answer(side === 'sell') }) },
+    net: {
+      node: (name) => ({ member: `p-000${name.at(-1) - 1}`, call: (_, { side }) => answer(side === 'sell') }),
+    },
     contract: ({ buyer }) => answer(buyer === 'n03'),
     listHomes: () => ['n01', 'n02', 'n03'],
     answers: [],

@@ -84,20 +84,30 @@ function prepareCall(client: Client, write: Write): { terms: string; send(): Pro
   }
 }
 
+/** Replaces the parties' member ids by their nodes' names, which the rest of the log uses. */
+function nameParties({ net }: Client, write: Write, terms: string): string {
+  const names = [write.node];
+  if (write.do === 'contract') names.push(write.buyer);
+  if (write.do === 'pay') names.push(write.payer);
+
+  return terms.replace(/p-\d+/g, (id) => names.find((name) => net.node(name).member === id) ?? id);
+}
+
 /** Records the answer, and returns a line for the log. */
 async function sendOnce(client: Client, write: Write): Promise<string> {
   const prepared = prepareCall(client, write);
   if (prepared === null) return `${write.node} has no order to cancel`;
 
   const { terms, send } = prepared;
+  const shown = nameParties(client, write, terms);
   try {
     const receipt = await send();
     client.answers.push({ ...receipt, write, terms });
-    return `${write.node} accepts the ${terms}`;
+    return `${write.node} accepts the ${shown}`;
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     client.answers.push({ write, terms, code: error.code });
-    return `${write.node} answers the ${terms} with ${error.code}`;
+    return `${write.node} answers the ${shown} with ${error.code}`;
   }
 }
 
