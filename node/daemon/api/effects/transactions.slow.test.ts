@@ -165,7 +165,7 @@ describe('a timeline', () => {
       /not filled failed: the limit of 28 ct.kWh was above the auction's price of 17 ct.*metered done/,
     ],
     ['unsettledBid', /order to sell.*metered waiting.*step 4 to step 5.*billed waiting/],
-    ['openAsk', /final waiting.*block 33.*filled waiting.*step 6 \| delivered waiting/],
+    ['openAsk', /final waiting.*block 33.*filled waiting.*step 6 on the nodes' clock \| delivered waiting/],
   ])('of %s reads %s', async (name, pattern) => {
     expect(print(await follow(name))).toMatch(pattern);
   });
@@ -193,7 +193,7 @@ describe('a timeline', () => {
   });
 
   it.each([
-    ['contract', /sell 1000 Wh at 15 ct/],
+    ['contract', /negotiated sale of 1000 Wh at 15 ct/],
     ['filledAsk', /sell 1500 Wh at no less than 12 ct/],
   ])('gives the terms of %s', async (name, pattern) => {
     expect(describeTransaction((await follow(name)).transaction, formats)).toMatch(pattern);
