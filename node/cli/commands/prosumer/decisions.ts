@@ -1,10 +1,11 @@
 /** `wattmesh prosumer decisions`: the decisions of a node's household agent, with reasons. */
 import type { Argv } from 'yargs';
 import { formatTerm } from '../../../chain/protocol/display-terms.ts';
+import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { connectToNode, nodeLocale } from '../../connect.ts';
+import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -39,18 +40,30 @@ function stepLines(steps: Decisions['steps']): string[] {
   return tableLines(titles, rows);
 }
 
-function negotiationLines(negotiations: Decisions['negotiations'], currency: string): string[] {
+function negotiationLines(
+  negotiations: Decisions['negotiations'],
+  currency: string,
+  homes: HomeNames[],
+): string[] {
   const rows = negotiations.flatMap((decision) => [
     [
       String(decision.step),
       timeText(decision.atMs).slice('YYYY-MM-DD '.length),
       formatTerm(decision.kind),
-      decision.partner ?? '-',
+      displayName(homes, decision.partner ?? '-'),
       decision.energyWh === null ? '-' : kwhText(decision.energyWh),
       priceText(decision.priceMicroEurPerKwh),
       decision.reason,
     ],
-    ...decision.others.map(({ member, reason }) => ['', '', '  not', member, '', '', reason]),
+    ...decision.others.map(({ member, reason }) => [
+      '',
+      '',
+      '  not',
+      displayName(homes, member),
+      '',
+      '',
+      reason,
+    ]),
   ]);
   return tableLines(
     ['>step', 'decided', 'action', 'counterparty', '>kWh', `>${currency}/kWh`, 'reason'],
@@ -58,7 +71,11 @@ function negotiationLines(negotiations: Decisions['negotiations'], currency: str
   );
 }
 
-function linesOf({ steps, negotiations, complete }: Decisions, currency: string): string[] {
+function linesOf(
+  { steps, negotiations, complete }: Decisions,
+  currency: string,
+  homes: HomeNames[],
+): string[] {
   if (steps.length + negotiations.length === 0)
     return ['No decisions yet; the history is cleared when the node restarts.'];
   return [
@@ -66,7 +83,7 @@ function linesOf({ steps, negotiations, complete }: Decisions, currency: string)
     ...stepLines(steps),
     '',
     'Negotiations',
-    ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency)),
+    ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency, homes)),
     ...(complete ? [] : ['', 'More results are available: use --step or --limit.']),
   ];
 }
@@ -86,8 +103,8 @@ export function decisionsCommand(y: Argv): Argv {
       const { step, limit } = args;
       const wanted = step === undefined ? { limit } : { fromStep: step, untilStep: step + 1, limit: 500 };
       const result = await client.call('prosumer_getDecisions', wanted);
-      const { currency } = await nodeLocale(client);
-      printResult(args.json, result, () => linesOf(result, currency));
+      const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+      printResult(args.json, result, () => linesOf(result, currency, homes));
       if (result.steps.length + result.negotiations.length === 0) await noteFutureStep(client, step);
     },
   );
