@@ -8,7 +8,6 @@ import { presetOf } from '../../node/inputs/community/configured.ts';
 import { listNodeFolders } from '../../node/inputs/community/folder.ts';
 import { isCutting } from '../../node/platform/p2p/faults/link-rules.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
-import { TIMEOUT_MS } from '../checks/causes.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
 import { faultsPath, type Testnet } from '../launcher/state.ts';
 
@@ -26,7 +25,7 @@ export interface Pacing {
   singleProcess?: boolean | undefined;
 }
 
-/** Under real time, `run`, `stand` and `keepMoving` do nothing. */
+/** Under real time, `run`, `stand`, `keepMoving` and `noteFault` do nothing. */
 export interface TestnetClock {
   readonly pacer: Pacer | undefined;
   nowMs(): number;
@@ -41,6 +40,8 @@ export interface TestnetClock {
    * kill would hit an idle node, which would miss no block.
    */
   keepMoving<T>(limitRate: () => number, work: () => Promise<T>): Promise<T>;
+  /** Call after each fault, because one may begin and end between two of the pacer's rounds. */
+  noteFault(): void;
 }
 
 /** Real ms for nodes to dial each other and form their gossip mesh, and the highest rate meanwhile. */
@@ -64,8 +65,11 @@ function followLinks(dir: string): () => number {
   };
 }
 
+/** A node needs about 14 s to notice a dead connection, probe it and replace it. */
+const REPLACE_CONNECTION_MS = 20_000;
+
 /**
- * Keeps real speed after a black hole or a one-way cut has ended. Their dead connections time out in real time, while the
+ * Keeps real speed after a black hole or a one-way cut has ended. Nodes replace their connections in real time, while the
  * checks allow for that in chain time.
  */
 function followSilentCuts(dir: string, nowMs: () => number): () => number {
@@ -79,7 +83,7 @@ function followSilentCuts(dir: string, nowMs: () => number): () => number {
     if (known.some((cut) => !current.includes(cut))) endedMs = nowMs();
     known = current;
 
-    return nowMs() < endedMs + TIMEOUT_MS ? 1 : Number.POSITIVE_INFINITY;
+    return nowMs() < endedMs + REPLACE_CONNECTION_MS ? 1 : Number.POSITIVE_INFINITY;
   };
 }
 
@@ -89,12 +93,14 @@ const SYSTEM_CLOCK: TestnetClock = {
   run: () => {},
   stand: async () => {},
   keepMoving: (_, work) => work(),
+  noteFault: () => {},
 };
 
 export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): TestnetClock {
   if (pacing === null) return SYSTEM_CLOCK;
 
   const { speed, steps, startMs = manifest.timeMs } = pacing;
+  const limitAfterCuts = followSilentCuts(dir, () => pacer.nowMs());
   const pacer: Pacer = startPacer({
     startMs,
     steps,
@@ -102,7 +108,7 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     spacingMs: presetOf(manifest).params.spacingMs,
     hasFaults: () => existsSync(faultsPath(dir)),
     isPaused: (pid) => readProcessState(pid, ...listNodeFolders(dir)) === 'paused',
-    limitRate: followSilentCuts(dir, () => pacer.nowMs()),
+    limitRate: limitAfterCuts,
     limitJumps: pacing.singleProcess ? followLinks(dir) : undefined,
   });
 
@@ -118,6 +124,7 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     pacer,
     nowMs: pacer.nowMs,
     run,
+    noteFault: limitAfterCuts,
     async stand() {
       if (limitMovingRate !== null) return run(1);
 

@@ -108,6 +108,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   const network: Network = {
     ...parts,
     faults: createInjector(parts, (event) => {
+      clock.noteFault();
       watch?.onFault(event);
       options.onFault?.(event);
     }),

@@ -240,20 +240,27 @@ it.each([
   [{ blackHole: true }, 1],
   [{ swallow: true }, 1],
   [{ drop: true }, Infinity],
-])('for 10 s after the cut %j, a paced clock keeps to the rate %d', (cut, rate) => {
+])('for 20 s after the cut %j, a paced clock keeps to the rate %d', (cut, rate) => {
   const nowMs = vi.fn();
   const startPacer = vi.spyOn(pacing, 'startPacer').mockReturnValue({ nowMs });
-  startClock(net.testnet, { speed: 8 });
+  const clock = startClock(net.testnet, { speed: 8 });
 
   const open = { peers: [], drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
+  const impose = (rules) =>
+    writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: { n01: rules }, skewsMs: {} }));
   const askRate = (seconds, rules = []) => {
     nowMs.mockReturnValue(1000 * seconds);
-    writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: { n01: rules }, skewsMs: {} }));
+    impose(rules);
     return startPacer.mock.lastCall[0].limitRate();
   };
 
   expect(askRate(0, [{ name: 'cut', ...open, ...cut }])).toBe(Infinity);
-  expect([askRate(20), askRate(29), askRate(30)]).toEqual([rate, rate, Infinity]);
+  expect([askRate(20), askRate(39), askRate(40)]).toEqual([rate, rate, Infinity]);
+
+  // This cut is over before the pacer asks again.
+  impose([{ name: 'brief', ...open, ...cut }]);
+  clock.noteFault();
+  expect(askRate(41)).toBe(rate);
 });
 
 describe('the verdict', () => {
