@@ -35,7 +35,7 @@ describe('the outcome of healing', () => {
       transactions,
       faults: [],
     };
-    expect(describeOutcome(outcome)).toEqual([
+    expect(describeOutcome(outcome, [{ node: 'n2', member: 'p-0001', peerId: null }])).toEqual([
       'One chain after 2.4 s, at height 60',
       'Won:  n3',
       'Lost: n1, n2 dropped 4 blocks (41 to 44)',
@@ -44,7 +44,7 @@ describe('the outcome of healing', () => {
       '  1 mined again: reading 1',
       '    bb  reading of p-0000, step 8',
       '  1 expired: order 1',
-      '    aa  order of p-0001, step 7',
+      '    aa  order of n2 (p-0001), step 7',
     ]);
   });
 

@@ -1,6 +1,7 @@
 /** The outcome of healing a split, as data and as text. */
 
 import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
+import { displayName, type HomeNames } from '../../node/chain/protocol/home-names.ts';
 import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 
@@ -103,7 +104,11 @@ function describeSide({ nodes, won, keptHeight, droppedBlocks }: Side): string {
   return `Lost: ${listNames(nodes)} dropped ${countOf(droppedBlocks, 'block')} (${heights})`;
 }
 
-function describeFate(fate: string, transactions: readonly RevertedTransaction[]): string[] {
+function describeFate(
+  fate: string,
+  transactions: readonly RevertedTransaction[],
+  homes: readonly HomeNames[],
+): string[] {
   const kinds = [...new Set(transactions.map(({ kind }) => kind))].sort();
   const counts = kinds.map(
     (kind) => `${formatTerm(kind)} ${transactions.filter((each) => each.kind === kind).length}`,
@@ -113,13 +118,14 @@ function describeFate(fate: string, transactions: readonly RevertedTransaction[]
   return [
     `  ${transactions.length} ${fate}: ${counts.join(', ')}`,
     ...listed.map(
-      ({ id, kind, account, step }) => `    ${id}  ${formatTerm(kind)} of ${account}, step ${step}`,
+      ({ id, kind, account, step }) =>
+        `    ${id}  ${formatTerm(kind)} of ${displayName(homes, account)}, step ${step}`,
     ),
     ...(transactions.length > listed.length ? [`    and ${transactions.length - listed.length} more`] : []),
   ];
 }
 
-export function describeOutcome(outcome: HealOutcome): string[] {
+export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[]): string[] {
   const { durationMs, height, sides, droppedBlocks, unreadBlocks, transactions, faults } = outcome;
   const lines = [`One chain after ${(durationMs / 1000).toFixed(1)} s, at height ${height}`];
 
@@ -129,7 +135,7 @@ export function describeOutcome(outcome: HealOutcome): string[] {
   if (droppedBlocks > 0) lines.push(`The dropped blocks held ${countOf(transactions.length, 'transaction')}`);
   for (const fate of ['mined again', 'expired', 'pending', 'unknown']) {
     const alike = transactions.filter((transaction) => transaction.fate === fate);
-    if (alike.length > 0) lines.push(...describeFate(fate, alike));
+    if (alike.length > 0) lines.push(...describeFate(fate, alike, homes));
   }
 
   if (unreadBlocks > 0)

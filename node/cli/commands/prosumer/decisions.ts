@@ -82,7 +82,7 @@ function linesOf(
     `Steps: forecast, battery and planned trades (kWh, ${currency}/kWh)`,
     ...stepLines(steps),
     '',
-    'Negotiations',
+    `Negotiations (prices in reasons: micro${currency}/kWh)`,
     ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency, homes)),
     ...(complete ? [] : ['', 'More results are available: use --step or --limit.']),
   ];

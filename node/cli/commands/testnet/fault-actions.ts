@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { healAndWait } from '../../../../testnet/chaos/heal.ts';
 import { describeOutcome } from '../../../../testnet/chaos/heal-outcome.ts';
+import { listHomes } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { testnetStatus } from '../../../../testnet/launcher/status.ts';
 import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
@@ -151,7 +152,7 @@ export async function heal(args: {
   const path = join(testnet.dir, 'last-heal.json');
   writeFileAtomic(path, `${JSON.stringify(result.outcome, null, 2)}\n`);
   const more = result.outcome.transactions.length === 0 ? [] : [`All of them: ${path}`];
-  printResult(args.json, result, () => [...describeOutcome(result.outcome), ...more]);
+  printResult(args.json, result, () => [...describeOutcome(result.outcome, listHomes(testnet)), ...more]);
 }
 
 export async function slow(
