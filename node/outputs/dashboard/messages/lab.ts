@@ -20,7 +20,7 @@ export const lab = {
   working: (verb: string) => `${verb} …`,
   tamper: 'Tamper with a receipt',
   tamperIntro: (step: number, seller: string, buyer: string) =>
-    `The latest trade (step ${step}, ${seller} to ${buyer}) with its proof. Tampering changes one digit and shows which check rejects the proof.`,
+    `The latest trade is from ${seller} to ${buyer}, in step ${step}. Tampering changes one digit of its proof, and shows which check rejects it.`,
   tamperMore:
     'To tamper with the storage of a stopped node or with an exported chain, run: wattmesh lesson tamper.',
 } as const;

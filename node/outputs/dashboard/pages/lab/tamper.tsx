@@ -1,4 +1,5 @@
 /** Shows that verification detects one changed digit in the proof of the newest trade. */
+import { useDisplayName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -8,6 +9,8 @@ const text = messages.lab;
 
 export function Tamper() {
   const trades = useRpc('market_listTrades', { limit: 1 }, { fresh: 'never' });
+  const displayName = useDisplayName();
+
   return (
     <Await query={trades}>
       {({ items }) =>
@@ -15,7 +18,9 @@ export function Tamper() {
           <p className="quiet">{messages.app.noData}</p>
         ) : (
           <>
-            <p>{text.tamperIntro(items[0].step, items[0].seller, items[0].buyer)}</p>
+            <p>
+              {text.tamperIntro(items[0].step, displayName(items[0].seller), displayName(items[0].buyer))}
+            </p>
             <ProofCheck asked={{ tradeId: items[0].id }} />
             <p className="quiet">{text.tamperMore}</p>
           </>
