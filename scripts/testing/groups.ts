@@ -35,6 +35,7 @@ export const GROUPS: Record<string, TestGroup> = {
   billing: {
     files: [
       'node/cli/commands/billing/{chain-months,changes,repeats.isolated,review.isolated,slips}.slow',
+      'node/cli/commands/billing/{payments,member-*,returns,write-offs,documents,export,orders,routine}.slow',
       'node/outputs/billing/{payments/year.isolated,review/review}.slow',
     ],
   },
@@ -65,6 +66,7 @@ export const GROUPS: Record<string, TestGroup> = {
   },
   nodes: {
     files: e2e(
+      'outbox',
       'full-disk',
       'repair',
       'many-homes',
@@ -111,7 +113,7 @@ export const GROUPS: Record<string, TestGroup> = {
   'first-run': { files: e2e('demo', 'first-run'), workers: 1 },
   commands: {
     files: [
-      ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
+      ...e2e('lifecycle', 'bad-input', 'mistakes'),
       'testnet/{launcher,network,checks}/*.e2e',
       'testnet/chaos/storm/*.e2e',
       'node/{cli,daemon,library}/**/*.e2e',
