@@ -43,6 +43,13 @@ it('discloses charging that was moved beyond the last step', () => {
   );
 });
 
+it('says that the gain from planning leaves out stored energy', () => {
+  const outcome = outcomeOf(kpisOf([communityStep([{ member: 0 }])]));
+  expect(outcomeSentences({ ...outcome, ownDevicesGainNanoEur: '-2000000000' }).at(-1)).toMatch(
+    /loses members 2\.0000 EUR.*leaves out stored energy/,
+  );
+});
+
 it('has no outcome without a settled step', () => {
   expect(outcomeOf(kpisOf([]))).toBeNull();
 });

@@ -191,7 +191,7 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
   ];
   if (own && amount(own) !== amount('0')) {
     sentences.push(
-      `Not counted: planning their own devices ${isNegative(own) ? 'loses' : 'gains'} members ${amount(own)}, with or without a community.`,
+      `Not counted: planning their own devices ${isNegative(own) ? 'loses' : 'gains'} members ${amount(own)}, with or without a community. That compares bills, and leaves out stored energy.`,
     );
   }
   if (isNegative(fund)) sentences.push(`This includes ${amount(fund)} from the fund's grant.`);
