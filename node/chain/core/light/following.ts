@@ -13,7 +13,8 @@ import {
   type ProvenTransaction,
   type StateFacts,
 } from '../../protocol/follow-wire.ts';
-import { readState } from '../../protocol/state-parts.ts';
+import { type ProvenParts, readState } from '../../protocol/state-parts.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { reportBlock } from '../arrivals.ts';
 import { attempt } from '../attempt.ts';
@@ -239,9 +240,19 @@ function importBlock(
   return ACCEPT;
 }
 
+/** Apart from `importState`, because closures share their function's variables, and would keep every proof in memory. */
+function buildState(machine: LightMachine, node: HeaderNode, parts: ProvenParts): StateStore {
+  return createProvenState(parts, {
+    miners: machine.chain.minerSchedule(node).decreed.miners,
+    genesisRoot: machine.chain.rules.genesisRoot,
+    ownOrders: (step) => ownOrders(machine, step),
+    ownContracts: (step) => listOwnContracts(machine, step),
+  });
+}
+
 function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
   const { chain, blocks, accountKey } = machine;
-  const { genesis, genesisRoot } = chain.rules;
+  const { genesis } = chain.rules;
   const known = blocks.get(toHex(facts.block));
   // The block may have a future timestamp or have been pruned.
   if (known === undefined || known.hasState) return true;
@@ -256,14 +267,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
     return false;
   }
 
-  const { miners } = chain.minerSchedule(known.node).decreed;
-  const state = createProvenState(parts, {
-    miners,
-    genesisRoot,
-    ownOrders: (step) => ownOrders(machine, step),
-    ownContracts: (step) => listOwnContracts(machine, step),
-  });
-  Object.assign(known.execution, { state });
+  Object.assign(known.execution, { state: buildState(machine, known.node, parts) });
   known.hasState = true;
   machine.held = { account, facts };
 
