@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { startTestnet } from '../kit/index.ts';
@@ -46,6 +46,13 @@ function startObserver(...args) {
         expect(child.exitCode, output).toBeNull();
         return pattern.test(output);
       }),
+    /** Only a later block reveals one that gossip omitted. */
+    mineUntil: (net, pattern) =>
+      until(`the observer prints ${pattern}`, async () => {
+        expect(child.exitCode, output).toBeNull();
+        await net.advance({ blocks: 1 });
+        return pattern.test(output);
+      }),
     async stop() {
       child.kill('SIGINT');
       const [code] = await closed;
@@ -54,7 +61,10 @@ function startObserver(...args) {
   };
 }
 
-it('follows a testnet, and has its bids mined', async () => {
+async function startMiners() {
+  vi.stubEnv('WATTMESH_LOG_LEVEL', 'debug');
+  onTestFinished(() => void vi.unstubAllEnvs());
+
   const net = await startTestnet({
     miners: 3,
     prosumers: 0,
@@ -65,7 +75,29 @@ it('follows a testnet, and has its bids mined', async () => {
   });
   onTestFinished(() => net.close());
   await net.advance({ blocks: 3 });
+  return net;
+}
 
+const listHeights = (output, pattern) => [...output.matchAll(pattern)].map(([, text]) => Number(text));
+
+/** No height is missing, and after the first gossiped block, gossip omits only what n01's verdicts withhold. */
+function expectEveryBlock(net, output) {
+  const heights = new Set(listHeights(output, /^block (\d+),/gm));
+  expect(heights.size, output).toBe(Math.max(...heights) - Math.min(...heights) + 1);
+
+  const withheld = readFileSync(join(net.dir, 'nodes/n01/node.log'), 'utf8')
+    .split('\n')
+    .filter((line) => line.endsWith('"msg":"block received"}'))
+    .map((line) => JSON.parse(line))
+    .filter(({ via, verdict }) => via === 'sync' || verdict === 'ignore')
+    .map(({ height }) => height);
+  const gossiped = listHeights(output, /^block (\d+), transactions: \d+$/gm);
+  const omitted = [...heights].filter((height) => height > gossiped[0] && !gossiped.includes(height));
+  expect(withheld, output).toEqual(expect.arrayContaining(omitted));
+}
+
+it('follows a testnet, and has its bids mined', async () => {
+  const net = await startMiners();
   const { listen, genesisRoot } = await net.node('n01').call('node_info');
   const observer = startObserver(listen[0], join(net.dir, 'nodes/n02/keys.json'));
   await observer.waitFor(/checked [1-9]\d* headers/);
@@ -78,7 +110,7 @@ it('follows a testnet, and has its bids mined', async () => {
   // This outlasts the 20 s after which a node cuts a peer without a gossip stream.
   await net.advance({ seconds: 25 });
   const { height } = await net.advance({ blocks: 1 });
-  await observer.waitFor(new RegExp(`^block ${height},`, 'm'));
+  await observer.mineUntil(net, new RegExp(`^block ${height},`, 'm'));
 
   const { code, output } = await observer.stop();
   expect(output).toContain(`genesis root ${genesisRoot}\n`);
@@ -86,12 +118,29 @@ it('follows a testnet, and has its bids mined', async () => {
   // The orders are n03's and the submitted bid, which n01 gossips.
   expect(output).toMatch(/orders: 2, unsound: 0, disconnects: 0, mined: 2 /);
   expect(code).toBe(0);
-
-  const heights = new Set([...output.matchAll(/^block (\d+),/gm)].map(([, text]) => Number(text)));
-  expect(heights.size, output).toBe(Math.max(...heights) - Math.min(...heights) + 1);
+  expectEveryBlock(net, output);
 
   // A node to which the observer never spoke has both bids.
   const { items } = await net.node('n03').call('market_listOrders', { member: net.node('n02').member });
   const bid = { side: 'buy', energyWh: 123, limitMicroEurPerKwh: 150_000 };
   expect(items).toMatchObject([bid, bid]);
+});
+
+it('fetches the blocks that its node got by sync', async () => {
+  const net = await startMiners();
+  await net.node('n01').call('mining_stop');
+  const { listen } = await net.node('n01').call('node_info');
+  const observer = startObserver(listen[0]);
+  await observer.mineUntil(net, /^block \d+,/m);
+
+  await net.partition([['n01']]);
+  await net.advance({ blocks: 6 });
+  await net.heal();
+  const { height } = await net.advance({ blocks: 2 });
+  await observer.mineUntil(net, new RegExp(`^block ${height},`, 'm'));
+
+  const { code, output } = await observer.stop();
+  expect(output).toContain('(fetched)');
+  expectEveryBlock(net, output);
+  expect(code, output).toBe(0);
 });

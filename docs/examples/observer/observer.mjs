@@ -8,6 +8,8 @@ import { addHeader, checkOrder, createChain, findMember, findOpenStep, signBid, 
 import {
   Batch,
   BlockAnnouncement,
+  BlocksAnswer,
+  BlocksRequest,
   Header,
   HeadersAnswer,
   HeadersRequest,
@@ -24,6 +26,9 @@ const totals = { blocks: 0, orders: 0, unsound: 0, disconnects: 0, mined: 0 };
 
 /** The ids of our bids that are in no block yet. */
 const pending = new Set();
+
+/** The ids of the blocks that we have printed, or that are older than this run. */
+const handled = new Set();
 
 const isOrder = ({ body }) => body.payload.selector === ORDER_KIND;
 const hashOrder = (order) => toHex(Transaction.hashTreeRoot(order));
@@ -53,17 +58,12 @@ async function catchUp(chain, network) {
   }
 }
 
-async function readBlock(chain, network, { signedHeader, knownIds, transactions }) {
-  const { height, parent } = signedHeader.header.body;
-  const hasParent = () => height === 1 || chain.headers.has(toHex(parent));
-
-  // The node serves only the headers of its main chain.
-  if (!hasParent()) await catchUp(chain, network);
-  if (!hasParent()) return console.log(`skipped block ${height} of an unknown branch`);
-
+/** Prints a block, and those of our bids that it holds. */
+function reportBlock({ signedHeader, knownIds = [], transactions }, note = '') {
+  const { height } = signedHeader.header.body;
+  handled.add(toHex(Header.hashTreeRoot(signedHeader.header)));
   totals.blocks++;
-  console.log(`block ${height}, transactions: ${knownIds.length + transactions.length}`);
-  reportFault(`block ${height}`, addHeader(chain, signedHeader));
+  console.log(`block ${height}, transactions: ${knownIds.length + transactions.length}${note}`);
 
   for (const id of [...knownIds.map(toHex), ...transactions.filter(isOrder).map(hashOrder)]) {
     if (!pending.delete(id)) continue;
@@ -71,6 +71,39 @@ async function readBlock(chain, network, { signedHeader, knownIds, transactions 
     totals.mined++;
     console.log(`bid ${id} is in block ${height}`);
   }
+}
+
+/** A node does not forward a block that it got by sync, so gossip has gaps, which may hold our bids. */
+async function fetchMissedBlocks(chain, network, parent) {
+  const missed = [];
+  for (let id = parent; !handled.has(toHex(id)); ) {
+    const body = chain.headers.get(toHex(id));
+    if (!body?.parent) break;
+
+    missed.unshift({ id, height: body.height });
+    id = body.parent;
+  }
+
+  for (const { id, height } of missed) {
+    const request = BlocksRequest.serialize([id]);
+    const [block] = BlocksAnswer.deserialize(await network.request('blocks', request));
+    if (block === undefined) console.log(`skipped block ${height}, which the node no longer has`);
+    else reportBlock(block, ' (fetched)');
+  }
+}
+
+async function readBlock(chain, network, block) {
+  const { signedHeader } = block;
+  const { height, parent } = signedHeader.header.body;
+  const hasParent = () => height === 1 || chain.headers.has(toHex(parent));
+
+  // The node serves only the headers of its main chain.
+  if (!hasParent()) await catchUp(chain, network);
+  if (!hasParent()) return console.log(`skipped block ${height} of an unknown branch`);
+
+  await fetchMissedBlocks(chain, network, parent);
+  reportBlock(block);
+  reportFault(`block ${height}`, addHeader(chain, signedHeader));
 }
 
 function readOrders(chain, batch) {
@@ -102,6 +135,7 @@ async function placeBids(chain, network, member, nowMs) {
 async function follow(chain, network, member) {
   let wantsToBid = member !== undefined;
   await catchUp(chain, network);
+  for (const id of chain.headers.keys()) handled.add(id);
 
   for await (const { topic, data } of network.listen()) {
     if (topic === 'tx') {

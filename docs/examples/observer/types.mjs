@@ -53,6 +53,8 @@ export const Transaction = Container({ body: TransactionBody, signatures: List(B
 
 // Messages
 
+const Block = Container({ signedHeader: SignedHeader, transactions: List(Transaction, 2048) });
+
 export const Batch = List(Transaction, 256);
 export const BlockAnnouncement = Container({
   signedHeader: SignedHeader,
@@ -61,6 +63,8 @@ export const BlockAnnouncement = Container({
 });
 export const HeadersRequest = Container({ locator: List(Bytes32, 64), limit: Uint16 });
 export const HeadersAnswer = List(SignedHeader, 512);
+export const BlocksRequest = List(Bytes32, 64);
+export const BlocksAnswer = List(Block, 64);
 export const SubmitAnswer = List(Container({ code: ByteList(64), message: ByteList(512) }), 256);
 
 // The genesis, whose root is part of every signed message
