@@ -85,13 +85,16 @@ function expectEveryBlock(net, output) {
   const heights = new Set(listHeights(output, /^block (\d+),/gm));
   expect(heights.size, output).toBe(Math.max(...heights) - Math.min(...heights) + 1);
 
-  const withheld = readFileSync(join(net.dir, 'nodes/n01/node.log'), 'utf8')
+  const arrivals = readFileSync(join(net.dir, 'nodes/n01/node.log'), 'utf8')
     .split('\n')
     .filter((line) => line.endsWith('"msg":"block received"}'))
-    .map((line) => JSON.parse(line))
-    .filter(({ via, verdict }) => via === 'sync' || verdict === 'ignore')
-    .map(({ height }) => height);
-  const gossiped = listHeights(output, /^block (\d+), transactions: \d+$/gm);
+    .map((line) => JSON.parse(line));
+  const relayed = arrivals.filter(({ via, verdict }) => via === 'gossip' && verdict === 'accept');
+  const withheld = arrivals
+    .map(({ height }) => height)
+    .filter((height) => !relayed.some((block) => block.height === height));
+
+  const gossiped = listHeights(output, /^(?:skipped )?block (\d+)\b(?!.*fetched)/gm);
   const omitted = [...heights].filter((height) => height > gossiped[0] && !gossiped.includes(height));
   expect(withheld, output).toEqual(expect.arrayContaining(omitted));
 }
@@ -134,13 +137,16 @@ it('fetches the blocks that its node got by sync', async () => {
   await observer.mineUntil(net, /^block \d+,/m);
 
   await net.partition([['n01']]);
+  await net
+    .node('n03')
+    .call('market_submitOrder', { side: 'sell', energyWh: 500, limitMicroEurPerKwh: 100_000 });
   await net.advance({ blocks: 6 });
   await net.heal();
   const { height } = await net.advance({ blocks: 2 });
   await observer.mineUntil(net, new RegExp(`^block ${height},`, 'm'));
 
   const { code, output } = await observer.stop();
-  expect(output).toContain('(fetched)');
+  expect(output).toMatch(/transactions: [1-9]\d* \(fetched\)/);
   expectEveryBlock(net, output);
   expect(code, output).toBe(0);
 });

@@ -31,6 +31,7 @@ const pending = new Set();
 const handled = new Set();
 
 const isOrder = ({ body }) => body.payload.selector === ORDER_KIND;
+const hashHeader = ({ header }) => toHex(Header.hashTreeRoot(header));
 const hashOrder = (order) => toHex(Transaction.hashTreeRoot(order));
 
 function reportFault(subject, fault) {
@@ -61,7 +62,7 @@ async function catchUp(chain, network) {
 /** Prints a block, and those of our bids that it holds. */
 function reportBlock({ signedHeader, knownIds = [], transactions }, note = '') {
   const { height } = signedHeader.header.body;
-  handled.add(toHex(Header.hashTreeRoot(signedHeader.header)));
+  handled.add(hashHeader(signedHeader));
   totals.blocks++;
   console.log(`block ${height}, transactions: ${knownIds.length + transactions.length}${note}`);
 
@@ -74,9 +75,9 @@ function reportBlock({ signedHeader, knownIds = [], transactions }, note = '') {
 }
 
 /** A node does not forward a block that it got by sync, so gossip has gaps, which may hold our bids. */
-async function fetchMissedBlocks(chain, network, parent) {
+async function fetchMissedBlocks(chain, network, newestId) {
   const missed = [];
-  for (let id = parent; !handled.has(toHex(id)); ) {
+  for (let id = newestId; !handled.has(toHex(id)); ) {
     const body = chain.headers.get(toHex(id));
     if (!body?.parent) break;
 
@@ -96,6 +97,8 @@ async function readBlock(chain, network, block) {
   const { signedHeader } = block;
   const { height, parent } = signedHeader.header.body;
   const hasParent = () => height === 1 || chain.headers.has(toHex(parent));
+
+  if (handled.has(hashHeader(signedHeader))) return console.log(`skipped block ${height}, already seen`);
 
   // The node serves only the headers of its main chain.
   if (!hasParent()) await catchUp(chain, network);
@@ -149,6 +152,12 @@ async function follow(chain, network, member) {
     // The first block shows that gossip works, and gives the chain's time, which on a testnet may not be ours.
     if (wantsToBid) await placeBids(chain, network, member, block.signedHeader.header.body.timestampMs);
     wantsToBid = false;
+  }
+
+  // No later block will reveal a gap at the end.
+  if (pending.size > 0 && totals.disconnects === 0) {
+    await catchUp(chain, network);
+    await fetchMissedBlocks(chain, network, Buffer.from([...chain.headers.keys()].at(-1), 'hex'));
   }
 }
 
