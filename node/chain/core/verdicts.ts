@@ -18,6 +18,7 @@ export interface Judgement {
     | 'second-block'
     | 'incomplete'
     | 'unchecked'
+    | 'behind'
     | 'check-failed';
 }
 

@@ -17,6 +17,7 @@ import { attempt } from '../attempt.ts';
 import { type Chain, createChain } from '../chain.ts';
 import { createDeepForks } from '../deep-fork/downloads.ts';
 import type { AbandonedBranch, CoreEvent } from '../events.ts';
+import { createExcuses, mayBeOutdated } from '../excuses.ts';
 import type { HeaderArchive } from '../header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
 import { createStats } from '../machine.ts';
@@ -27,7 +28,7 @@ import { recordSilence } from '../sync-status.ts';
 import { FIRST_PATIENCE_MS, followNext, hasState, onFollowAnswer } from './following.ts';
 import { createFullPeer, hasPruned, onProbeAnswer, probePeers, readSyncStatus } from './full-peers.ts';
 import { clockMs, emit, type LightBlock, type LightMachine, type RestoredBlock } from './machine.ts';
-import { createMemberState, notStoredError } from './proven-state.ts';
+import { createMemberState, isProven, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
 import { NO_ACCOUNT } from './scope.ts';
 
@@ -86,6 +87,10 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       status: () => readSyncStatus(machine),
       hasPruned: (peer) => peers.has(peer) && hasPruned(peers.get(peer)!, machine.chain.bestHeader()),
     },
+    excuses: createExcuses(
+      () => isOutdated(machine),
+      () => machine.now,
+    ),
     clockMs: () => clockMs(machine),
     mining: () => false,
     author: () => null,
@@ -118,6 +123,13 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       return machine.effects;
     },
   };
+}
+
+/** Until a full node has proven the state, the node has only the members that it stored. */
+function isOutdated(machine: LightMachine): boolean {
+  const { chain, now } = machine;
+  const { state } = chain.execution(chain.tip());
+  return !isProven(state) || mayBeOutdated(chain, readSyncStatus(machine), now.wallMs);
 }
 
 function createMachine(options: LightCoreOptions): LightMachine {

@@ -1,5 +1,6 @@
 /** Validates gossiped trading intents, for a node's own agent or only to forward them. */
 
+import type { Excuses } from '../../../chain/core/excuses.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import { decode } from '../../../chain/protocol/codec.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
@@ -56,13 +57,14 @@ export function createIntentCheck(options: {
   genesisRoot: Uint8Array;
   verifier: Verifier;
   state: () => StateStore;
+  excuses: () => Excuses;
   nowMs: () => number;
-}): (topic: string, bytes: Uint8Array) => IntentBody | 'ignore' | 'reject' {
-  const { genesisRoot, verifier, state, nowMs } = options;
+}): (topic: string, bytes: Uint8Array, peerId: string) => IntentBody | 'ignore' | 'reject' {
+  const { genesisRoot, verifier, state, excuses, nowMs } = options;
   const byMember = createIntentCounts<number>();
   const byTopic = createIntentCounts<string>();
 
-  return (topic, bytes) => {
+  return (topic, bytes, peerId) => {
     if (bytes.length > MAX_INTENT_BYTES) return 'reject';
     const intent = decode(SignedIntent, bytes);
     if (intent === null) return 'reject';
@@ -74,9 +76,12 @@ export function createIntentCheck(options: {
 
     // A node that is behind may not know the member yet.
     const publicKey = activeKey(state(), body.account);
-    if (publicKey === null) return 'ignore';
-    if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';
-    if (topic !== intentTopic(state().member(body.account).neighbourhood)) return 'reject';
+    if (publicKey === null || excuses().isSpent(peerId)) return 'ignore';
+
+    const isGenuine =
+      topic === intentTopic(state().member(body.account).neighbourhood) &&
+      verifyIntent(verifier, { genesisRoot, publicKey, intent });
+    if (!isGenuine) return excuses().grant(peerId) ? 'ignore' : 'reject';
 
     if (!isProven(state())) return 'ignore';
     // Old intents must not circulate for ever.

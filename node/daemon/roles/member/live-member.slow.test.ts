@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createVictim, rules } from '../../../chain/core/testing/victim.ts';
+import { createVictim, rules, trunk } from '../../../chain/core/testing/victim.ts';
 import { accountSigner, meterSigner, testVerifier } from '../../../chain/market/testing/helpers.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { decode, encode, kindOf } from '../../../chain/protocol/codec.ts';
@@ -190,6 +190,47 @@ describe('a member in the daemon', () => {
     hear(world, new Uint8Array(3));
     hear(world, intentFrom(99, 0));
     expect(world.reports).toEqual(['reject', 'ignore']);
+  });
+
+  it('penalises nobody for a key or neighbourhood that it cannot know yet', async () => {
+    const world = await decided(live());
+    const newKey = accountSigner(9);
+    const { body } = decode(SignedIntent, intentFrom(OTHER, 0));
+    const intent = encode(SignedIntent, signIntent(rules.genesisRoot, newKey, body));
+    const refusal = {
+      ...SignedFrame.defaultValue().body,
+      from: OTHER,
+      to: OWN,
+      opener: OWN,
+      round: 2,
+      type: 3,
+    };
+    const frame = (change) =>
+      encode(
+        SignedFrame,
+        signFrame(rules.genesisRoot, newKey, { ...refusal, priceMicroEurPerKwh: 0, ...change }),
+      );
+    const sendAll = () => {
+      hear(world, intent);
+      world.member.onIntent({
+        topic: intentTopic(5),
+        messageId: 'm',
+        from: 'peer',
+        bytes: intentFrom(OTHER, 0),
+      });
+      world.member.onFrame('peer', frame({}));
+    };
+
+    sendAll();
+    expect([world.reports.splice(0), world.penalties.splice(0)]).toEqual([['reject', 'reject'], [20]]);
+
+    world.victim.meet('seed', trunk[39].node);
+    sendAll();
+    expect([world.reports.splice(0), world.penalties]).toEqual([['ignore', 'ignore'], []]);
+
+    hear(world, intentFrom(OTHER, 2));
+    world.member.onFrame('peer', frame({ round: 9 }));
+    expect([world.reports, world.penalties]).toEqual([['reject'], [20]]);
   });
 
   it('answers an accepted frame, refuses one that it has no room for, and penalises a forged one', async () => {

@@ -49,7 +49,7 @@ export interface SimulationOptions {
   /** Transactions that a node submits when its tip changes. */
   traffic?: (node: number, core: Core, wallMs: number) => Transaction[];
   /** Handles gossip on topics that the core does not own; `accept` relays it. */
-  onGossip?: (node: number, topic: string, bytes: Uint8Array) => 'accept' | 'ignore' | 'reject';
+  onGossip?: (node: number, topic: string, bytes: Uint8Array, from: number) => 'accept' | 'ignore' | 'reject';
   observer?: Partial<Observer>;
   /** `run` throws its reason. */
   signal?: AbortSignal | undefined;
@@ -177,7 +177,7 @@ function createWorld(options: SimulationOptions): World {
         if (topic === 'tx' || topic === 'block') {
           if (isLight(machine)) return;
           machine.deliver({ type: 'gossip', topic, messageId, from: String(from), bytes });
-        } else if (machine.backlog === null && options.onGossip?.(to, topic, bytes) === 'accept') {
+        } else if (machine.backlog === null && options.onGossip?.(to, topic, bytes, from) === 'accept') {
           network.forward(to, messageId);
         }
       },

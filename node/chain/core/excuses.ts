@@ -1,0 +1,51 @@
+/**
+ * A node that is behind has outdated keys, members and neighbourhoods, so an honest message can look forged to it. It
+ * ignores such a message and penalises nobody. Each peer has an allowance of failed checks, which bounds the work.
+ */
+import { createLru } from '../../platform/util/lru.ts';
+import type { Chain } from './chain.ts';
+import type { Now } from './events.ts';
+import type { SyncStatus } from './sync-status.ts';
+
+/** Failed checks that one peer may cause in each period. */
+const ALLOWANCE = 32;
+const PERIOD_MS = 10_000;
+const MAX_PEERS = 1024;
+
+export interface Excuses {
+  /** Call it when a peer's message has failed a check against the state. Returns whether the peer is excused. */
+  grant(peer: string): boolean;
+  /** Whether the peer has used its allowance, so that its messages are ignored without such a check. */
+  isSpent(peer: string): boolean;
+}
+
+/** Whether the keys and members at the node's tip may differ from those on the network. */
+export function mayBeOutdated(chain: Chain, status: SyncStatus, wallMs: number): boolean {
+  if (status.isBehind) return true;
+
+  // An old tip that peers confirm belongs to a stalled chain, whose keys are current.
+  if (status.state === 'in-sync') return false;
+
+  // Without such a witness, only a recent tip counts: its state announces the key changes of the next step.
+  return wallMs - chain.tip().timestampMs > chain.rules.genesis.params.stepMs;
+}
+
+export function createExcuses(isOutdated: () => boolean, now: () => Now): Excuses {
+  const granted = createLru<string, { count: number; untilMs: number }>(MAX_PEERS);
+
+  const findCurrent = (peer: string) => {
+    const period = granted.get(peer);
+    return period !== undefined && now().monoMs < period.untilMs ? period : undefined;
+  };
+
+  return {
+    grant(peer) {
+      if (!isOutdated()) return false;
+
+      const { count, untilMs } = findCurrent(peer) ?? { count: 0, untilMs: now().monoMs + PERIOD_MS };
+      granted.set(peer, { count: count + 1, untilMs });
+      return true;
+    },
+    isSpent: (peer) => (findCurrent(peer)?.count ?? 0) >= ALLOWANCE && isOutdated(),
+  };
+}
