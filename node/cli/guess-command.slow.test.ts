@@ -2,7 +2,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { loadDeclarations } from './command-groups.ts';
 import { ACTING, READING, VALUE_OPTIONS } from './command-synonyms.ts';
-import { findCommand } from './command-tree.ts';
+import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { enterSandbox, runTyped } from './testing/sandbox.ts';
 
 beforeEach(enterSandbox);
@@ -111,6 +111,34 @@ it.each([
   ['market order buy', 'missing: kwh'],
 ])('explains "%s"', async (typed, text) => {
   expect((await runTyped(typed)).err).toContain(text);
+});
+
+it.each([
+  ['testnet slow n03 300', '300', 'This command needs --delay. See: wattmesh testnet slow --help'],
+  ['testnet throttle n03 100 --kbit 5', '100', 'See: wattmesh testnet throttle --help'],
+  ['testnet chaos split-5-5 42', '42', 'See: wattmesh testnet chaos --help'],
+  ['chain block 3 4', '4', 'See: wattmesh chain block --help'],
+  ['status n03', 'n03', 'Did you mean: wattmesh status --node n03'],
+])('names the surplus word of "%s"', async (typed, word, remedy) => {
+  expect(await runTyped(typed)).toMatchObject({
+    code: 2,
+    err: `error: unknown argument: ${word} (USAGE)\n${remedy}\n`,
+  });
+});
+
+it('names a surplus word of every command, and never suggests that command', async () => {
+  const commands = listDescendants(findCommand(await loadDeclarations(), [])).filter(
+    ({ subcommands, positionals }) => subcommands.length === 0 && !positionals.join().includes('..'),
+  );
+  expect(commands.length).toBeGreaterThan(100);
+
+  for (const command of commands) {
+    const typed = [...command.path, ...command.positionals.map(() => '1'), '77'].join(' ');
+    const { code, err } = await runTyped(typed);
+
+    expect([typed, code, err]).toEqual([typed, 2, expect.stringContaining('unknown argument: 77 ')]);
+    expect(err).not.toMatch(new RegExp(`(mean|or): ${formatCommand(command)}\\s`));
+  }
 });
 
 it('has synonyms only for commands that exist', async () => {

@@ -11,7 +11,12 @@ import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { printLine } from './output.ts';
 import { recordSelection } from './selection.ts';
 import { recordTypedWords } from './typed-flags.ts';
-import { findMeantOption, rejectOtherMeaning, rejectUnknownCommand } from './unknown-command.ts';
+import {
+  findMeantOption,
+  guessOtherMeaning,
+  rejectOtherMeaning,
+  rejectUnknownCommand,
+} from './unknown-command.ts';
 
 const MAX_WIDTH = 110;
 const MISSING_ARGUMENT = 'missing argument';
@@ -41,12 +46,16 @@ function listUnknownFlags(message: string): string[] {
 
 /** A command line that yargs refused, as opposed to an error of the command that it ran. */
 class ParseError extends WattmeshError {
-  constructor(yargsMessage: string) {
+  /** The command's name, and the words that neither an option nor a positional argument took. */
+  readonly looseWords: readonly string[];
+
+  constructor(yargsMessage: string, looseWords: readonly string[]) {
     const oneLine = yargsMessage.replace(/\s*\n\s*/g, ' ').trim();
     const rewrite = MESSAGE_REWRITES.find(([pattern]) => pattern.test(oneLine));
     const message = rewrite === undefined ? oneLine : oneLine.replace(...rewrite);
 
     super({ code: 'USAGE', message, remedy: 'See: wattmesh --help' });
+    this.looseWords = looseWords;
   }
 }
 
@@ -64,6 +73,7 @@ function quoteFlag(argv: readonly string[], name: string): string {
 
 /** A parser for `argv`. If that starts with a command, the others are not loaded. */
 export async function createParser(argv: readonly string[]): Promise<Argv> {
+  let looseWords: string[] = [];
   const parser = yargs([...argv])
     // This locale has no translation file, so the bundle and the sources both use yargs' built-in English.
     .locale('C')
@@ -87,6 +97,9 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     .demandCommand(1, 'missing command')
     .exitProcess(false)
     .showHelpOnFail(false)
+    .middleware((args) => {
+      looseWords = args._.map(String);
+    }, true)
     .check((args) => {
       const broken = Object.entries(args).find(([, value]) => Number.isNaN(value));
       if (broken !== undefined) throw new Error(`${quoteFlag(argv, broken[0])} is not a number`);
@@ -95,7 +108,7 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     }, true)
     .fail((message, error) => {
       if (error instanceof WattmeshError || !message) throw error;
-      throw new ParseError(message);
+      throw new ParseError(message, looseWords);
     });
 
   recordTypedWords(parser, argv);
@@ -121,19 +134,29 @@ async function printHelp(asked: readonly string[]): Promise<void> {
 }
 
 /** Throws USAGE with a remedy from the command tree, unless the words ask for help, as in "billing help close". */
-async function explainMistake(message: string, words: readonly string[]): Promise<void> {
+async function explainMistake({ message, looseWords }: ParseError, words: readonly string[]): Promise<void> {
   const command = findCommand(await loadDeclarations(words[0]), words);
   if (command.subcommands.length > 0 && words[command.path.length] === 'help') return printHelp(words);
   await rejectUnknownCommand(command, words);
-  await rejectOtherMeaning(command, words);
+
+  // yargs reports a missing option first, although the surplus word is often meant as its value.
+  const surplus = command.subcommands.length === 0 ? looseWords.slice(command.path.length) : [];
+  if (surplus.length === 0) await rejectOtherMeaning(command, words);
 
   const help = `See: ${formatCommand(command)} --help`;
-  const unknown = listUnknownFlags(message);
+  const unknown = [...new Set([...listUnknownFlags(message), ...surplus])];
   if (unknown.length > 0) {
     const isRun = /^(simulate run|testnet (run|up))$/.test(command.path.join(' '));
     const setting = unknown.find((name) => isRun && Object.hasOwn(RUN_SETTINGS, name));
     const cause = `unknown argument${unknown.length === 1 ? '' : 's'}: ${unknown.join(', ')}`;
     if (setting !== undefined) throw usageError(cause, RUN_SETTINGS[setting]!);
+
+    const guessed = surplus.length === 0 ? null : await guessOtherMeaning(command, words);
+    if (guessed !== null) throw usageError(cause, guessed);
+
+    const missing = /^missing: (.*)$/.exec(message)?.[1]?.split(', ');
+    if (missing !== undefined)
+      throw usageError(cause, `This command needs --${missing.join(' and --')}. ${help}`);
 
     const option = findMeantOption(unknown[0]!, await (await createParser(command.path)).getHelp());
     throw usageError(cause, option === undefined ? help : `Did you mean --${option}? ${help}`);
@@ -164,6 +187,6 @@ export async function runCommandLine(argv: readonly string[]): Promise<void> {
     await (await createParser(argv)).parseAsync();
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
-    await explainMistake(error.message, listWords(argv));
+    await explainMistake(error, listWords(argv));
   }
 }

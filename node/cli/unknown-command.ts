@@ -83,16 +83,17 @@ export async function rejectUnknownCommand(command: Command, words: readonly str
   throw usageError(`unknown command "${typed}"`, await suggestRemedy(command, word.toLowerCase(), rest));
 }
 
-/** Throws USAGE if the words after a refused command ask for another one, as in "market order list". */
-export async function rejectOtherMeaning(command: Command, words: readonly string[]): Promise<void> {
-  const extra = words.slice(command.path.length);
-  const hasTooMany = extra.length > command.positionals.length && !command.positionals.join().includes('..');
-  if (!hasTooMany && commandWords(extra).length === 0) return;
+/** What the words after a refused command may ask for instead, as in "market order list"; null if nothing else. */
+export async function guessOtherMeaning(command: Command, words: readonly string[]): Promise<string | null> {
+  return guessCommand(await loadRoot(), words, command);
+}
 
-  const guessed = guessCommand(await loadRoot(), words);
-  const isSame = `${guessed} `.includes(`${formatCommand(command)} `);
-  if (guessed !== null && (hasTooMany || !isSame))
-    throw usageError(`unknown command "${words.join(' ')}"`, guessed);
+/** Throws USAGE if a word in the place of a refused command's argument asks for another command. */
+export async function rejectOtherMeaning(command: Command, words: readonly string[]): Promise<void> {
+  if (commandWords(words.slice(command.path.length)).length === 0) return;
+
+  const guessed = await guessOtherMeaning(command, words);
+  if (guessed !== null) throw usageError(`unknown command "${words.join(' ')}"`, guessed);
 }
 
 /** The option in a command's help that `flag` is a synonym or misspelling of. */

@@ -153,6 +153,47 @@ describe('a process', () => {
   });
 });
 
+describe('several nodes', () => {
+  it('are killed and started by one command, each once', async () => {
+    expect(await type('kill n03,meters p-0002 n02')).toContain(
+      'To restart: wattmesh testnet start n03 meters n02',
+    );
+    expect(fakes.listSignals()).toEqual(['SIGKILL n03', 'SIGKILL meters', 'SIGKILL n02']);
+    expect(listAlive()).toEqual(['n01', 'n04', 'n05']);
+
+    await type('start n03, n02 meters');
+    expect([listAlive(), listMarked()]).toEqual([NAMES, []]);
+  });
+
+  it('give a list of the JSON objects of one', async () => {
+    const listFor = (fields) => ['n01', 'n02'].map((node) => ({ node, ...fields }));
+
+    expect(await type('pause n01 n02 --json')).toMatchObject(listFor({ paused: true }));
+    expect(fakes.listSignals()).toEqual(['SIGSTOP n01', 'SIGSTOP n02']);
+    expect(await type('resume n01,n02 --json')).toEqual(listFor({ paused: false }));
+    expect(await type('black-hole n01 n02 --json')).toMatchObject(listFor({ blackHole: true }));
+    expect(Object.keys(readLinks())).toEqual(['n01', 'n02']);
+  });
+
+  it.each(['kill', 'start', 'pause', 'resume', 'black-hole'])(
+    'are not touched by "%s" if one name is unknown',
+    async (verb) => {
+      expect((await attempt(`${verb} n01 n99`)).err).toMatch(/^error: unknown testnet node "n99"/);
+      expect([fakes.listSignals(), listRules(), listMarked()]).toEqual([[], [], []]);
+    },
+  );
+
+  it('are not spared by one that refuses', async () => {
+    await type('kill n01');
+
+    expect(await attempt('kill n01 n02')).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('node n01 is not running'),
+    });
+    expect(fakes.listSignals()).toEqual(['SIGKILL n02']);
+  });
+});
+
 describe('links', () => {
   it.each([
     [

@@ -1,0 +1,124 @@
+/** Implements the faults that take several nodes: `kill`, `start`, `pause`, `resume` and `black-hole`; loaded on demand. */
+
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
+import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
+import type { Injector } from '../../../../testnet/network/injector.ts';
+import { METERS } from '../../../inputs/community/folder.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { printError, printJson, printLine } from '../../output.ts';
+import { withNetwork } from './actions.ts';
+
+interface OnNodes {
+  dir: string | undefined;
+  name: string;
+  more?: readonly string[] | undefined;
+  json?: boolean;
+}
+
+interface NodeFault {
+  /** Whether the simulated meters may be named like a node. */
+  takesMeters?: boolean;
+  /** Acts on one node, and says what has happened to it. */
+  apply(faults: Injector, name: string): Promise<string>;
+  /** The JSON fields beside the node's name. */
+  fields?: Record<string, boolean>;
+  undo?: { verb: string; formatCommand(names: string): string };
+}
+
+/** The names, which spaces or commas separate. */
+function splitNames({ name, more = [] }: OnNodes): string[] {
+  const names = [name, ...more].flatMap((word) => word.split(',')).filter((word) => word !== '');
+  return names.length === 0 ? [name] : names;
+}
+
+/** The nodes' own names, each once. Throws NODE_UNKNOWN. */
+function resolveNames(testnet: Testnet, typed: readonly string[], { takesMeters }: NodeFault): string[] {
+  const resolve = (name: string): string =>
+    takesMeters && name === METERS ? name : requireNode(testnet, name).name;
+  return [...new Set(typed.map(resolve))];
+}
+
+/** A node that refuses, such as one that is already down, does not spare the others. Its error ends the command. */
+async function applyToNodes(args: OnNodes, fault: NodeFault): Promise<void> {
+  const testnet = findTestnet(args.dir);
+  const typed = splitNames(args);
+  const names = resolveNames(testnet, typed, fault);
+  const { undo } = fault;
+
+  const done: string[] = [];
+  const errors: WattmeshError[] = [];
+  await withNetwork(testnet, async ({ faults, start }) => {
+    for (const name of names) {
+      start.signal.throwIfAborted();
+      try {
+        const text = await fault.apply(faults, name);
+        const hint = undo && names.length === 1 ? `; to ${undo.verb}: ${undo.formatCommand(name)}` : '';
+        if (!args.json) printLine(text + hint);
+        done.push(name);
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || start.signal.aborted) throw error;
+        errors.push(error);
+      }
+    }
+  });
+
+  if (done.length > 0) {
+    const results = done.map((node) => ({ node, ...fault.fields }));
+    if (args.json) printJson(typed.length === 1 ? results[0] : results);
+    else if (undo && names.length > 1) printLine(`To ${undo.verb}: ${undo.formatCommand(done.join(' '))}`);
+  }
+
+  for (const error of errors.slice(0, -1)) printError(error);
+  if (errors.length > 0) throw errors.at(-1);
+}
+
+export function kill(args: OnNodes): Promise<void> {
+  return applyToNodes(args, {
+    takesMeters: true,
+    async apply(faults, name) {
+      const { pid, slot } = await faults.kill(name);
+      const how = slot === undefined ? `pid ${pid}` : 'in one process: connections reset, files closed';
+      return `Killed ${name} (${how})`;
+    },
+    undo: { verb: 'restart', formatCommand: (names) => `wattmesh testnet start ${names}` },
+  });
+}
+
+export function start(args: OnNodes): Promise<void> {
+  return applyToNodes(args, {
+    takesMeters: true,
+    apply: async (faults, name) => `${name} is up at ${await faults.start(name)}`,
+  });
+}
+
+export function pause(args: OnNodes): Promise<void> {
+  return applyToNodes(args, {
+    async apply(faults, name) {
+      await faults.pause(name);
+      return `${name} is paused`;
+    },
+    fields: { paused: true },
+    undo: { verb: 'resume', formatCommand: (names) => `wattmesh testnet resume ${names}` },
+  });
+}
+
+export function resume(args: OnNodes): Promise<void> {
+  return applyToNodes(args, {
+    async apply(faults, name) {
+      await faults.resume(name);
+      return `${name} resumed`;
+    },
+    fields: { paused: false },
+  });
+}
+
+export function blackHole(args: OnNodes): Promise<void> {
+  return applyToNodes(args, {
+    async apply(faults, name) {
+      await faults.blackHole(name);
+      return `all bytes to and from ${name} are dropped`;
+    },
+    fields: { blackHole: true },
+    undo: { verb: 'undo', formatCommand: () => 'wattmesh testnet heal' },
+  });
+}
