@@ -29,6 +29,12 @@ export const DE: Words = {
       'Diese Zahlen sind veraltet. Prüfen Sie, ob Ihr Wattmesh-Rechner online ist. Wenn ja, informieren Sie Ihre Gemeinschaft.',
     meter:
       'Ihre Zählerwerte kommen nicht an. Prüfen Sie Strom und WLAN des Lesegeräts. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
+    'meter-count':
+      'Ihr Lesegerät ist eingeschaltet, aber sein Zählerstand steht still oder passt nicht zur angezeigten Leistung; Ihre Rechnung kann daher falsch sein. Wenden Sie sich an die Person, die es eingerichtet hat.',
+    'meter-export':
+      'Ihr Haushalt scheint Strom einzuspeisen, aber Ihr Lesegerät zählt ihn nicht; er wird Ihnen daher nicht vergütet. Wenden Sie sich an die Person, die es eingerichtet hat.',
+    'meter-inputs':
+      'Ihr Lesegerät misst mehrere Leitungen, aber nur eine wird gezählt; Ihre Rechnung kann daher falsch sein. Bitten Sie die Person, die es eingerichtet hat, die richtigen auszuwählen.',
     'readings-late':
       'Ihr Zähler funktioniert, aber einige Werte haben die Gemeinschaft zu spät erreicht. Bis der nächste ankommt, werden sie geschätzt. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online.',
     devices:

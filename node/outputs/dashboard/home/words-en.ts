@@ -10,6 +10,12 @@ const tasks: Record<HomeTask, string> = {
     'These figures are out of date. Check that your Wattmesh computer is online. If it is, tell your community.',
   meter:
     'Your meter readings are not getting through. Check the power and Wi-Fi of your meter reader. If this stays, tell your community.',
+  'meter-count':
+    'Your meter reader is on, but its energy count is stuck or does not match the power it shows, so your bill may be wrong. Tell the person who set it up.',
+  'meter-export':
+    'Your home seems to feed electricity into the grid, but your meter reader does not count it, so you are not paid for it. Tell the person who set it up.',
+  'meter-inputs':
+    'Your meter reader measures several lines, but only one is counted, so your bill may be wrong. Ask the person who set it up to choose the right ones.',
   'readings-late':
     'Your meter works, but some readings reached the community too late. They are estimated until the next one arrives. Keep your Wattmesh computer on and online.',
   devices:

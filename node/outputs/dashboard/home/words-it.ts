@@ -29,6 +29,12 @@ export const IT: Words = {
       'Questi dati non sono aggiornati. Controlli che il computer Wattmesh sia connesso. Se lo è, avvisi la comunità.',
     meter:
       'Le letture del contatore non arrivano. Controlli alimentazione e Wi-Fi del lettore. Se il problema resta, avvisi la comunità.',
+    'meter-count':
+      'Il lettore del contatore è acceso, ma il conteggio dell’energia è fermo o non corrisponde alla potenza indicata, quindi la fattura potrebbe essere errata. Avvisi chi lo ha installato.',
+    'meter-export':
+      'La sua casa sembra immettere energia in rete, ma il lettore del contatore non la conta, quindi non le viene pagata. Avvisi chi lo ha installato.',
+    'meter-inputs':
+      'Il lettore del contatore misura più linee, ma ne viene contata una sola, quindi la fattura potrebbe essere errata. Chieda a chi lo ha installato di scegliere quelle giuste.',
     'readings-late':
       'Il contatore funziona, ma alcune letture sono arrivate alla comunità troppo tardi. Sono stimate fino all’arrivo della prossima. Tenga il computer Wattmesh acceso e connesso.',
     devices:

@@ -1,0 +1,97 @@
+/** Decides which warnings are the household's to act on, and which task each sets on the page "My home". */
+import { isReadingLate } from '../../roles/metering/reading-warnings.ts';
+import type { HomeTask } from '../../rpc/home/document.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+
+/** Every code needs an entry. One without a task goes under the audience that it has instead. */
+const TASK_OF: Record<Warning['code'], HomeTask | null> = {
+  METER_DISCONNECTED: 'meter',
+  READING_REFUSED: 'meter',
+  READING_SUBSTITUTED: 'meter',
+  METER_REGISTER: 'meter-count',
+  METER_EXPORT_MISSING: 'meter-export',
+  METER_INPUTS: 'meter-inputs',
+  METER_TOPIC_SHARED: 'devices',
+  HOME_REPORT_REFUSED: 'devices',
+  HOME_SENSORS_DISAGREE: 'devices',
+  BATTERY_NOT_REPORTING: 'battery-silent',
+  BATTERY_NOT_FOLLOWING: 'battery-ignores',
+  BATTERY_NOT_STEERED: 'battery-unsteered',
+  FINALITY_STALLED: 'unconfirmed',
+  STORE_NO_SPACE: 'disk',
+  CLOCK_WRONG: 'clock',
+  PROTOCOL_UNSUPPORTED: 'update',
+
+  // For the household, but the page reads these from the node's state. A regulator's credit warnings name others too.
+  CREDIT_LOW: null,
+  CREDIT_EXHAUSTED: null,
+  MEMBER_EXPELLED: null,
+  MEMBER_LEFT: null,
+  NO_PEERS: null,
+  SYNC_PRUNED: null,
+  SYNC_STUCK: null,
+  HOME_SIMULATED: null,
+
+  // For whoever set up the meter. One message can raise these, so the household is told only once they cost readings.
+  METER_REFUSED: null,
+  METER_LOGIN_REFUSED: null,
+  METER_STORE_FAILED: null,
+  TRADING_PAUSED: null,
+
+  // For whoever runs this node, or wrote its controller or orders.
+  ADDRESS_UNREACHED: null,
+  RELAY_FAILING: null,
+  PORT_MAPPING_FAILED: null,
+  HOME_PAGE_LISTEN_FAILED: null,
+  CLOCK_DISPUTED: null,
+  COMPACTION_SKIPPED: null,
+  PRUNING_HELD: null,
+  BRANCH_ABANDONED: null,
+  RECOVERY_PENDING: null,
+  WEATHER_FEED_FAILED: null,
+  CONTROLLER_FAILED: null,
+  CONTROLLER_UNIT: null,
+  WRITE_DROPPED: null,
+
+  // For the community's operator.
+  ADMISSIONS_LOW: null,
+  CALENDAR_EXPIRING: null,
+  CALENDAR_MISMATCH: null,
+  INCENTIVES_NOT_ANNOUNCED: null,
+  REGULATOR_TX_DROPPED: null,
+  TARIFF_BAND_UNALIGNED: null,
+  MAIN_METER_SILENT: null,
+  MAIN_METER_WRONG: null,
+  PRICE_CUT: null,
+  PRICE_DEFAULT: null,
+  PRICE_STALE: null,
+
+  // For whoever runs a miner or an oracle.
+  MINER_IDLE: null,
+  MINER_KEY_SHARED: null,
+  MINER_SIGNED_TWICE: null,
+  UPGRADE_FILE: null,
+  ORACLE_KEY: null,
+  PRICES_SIMULATED: null,
+  PRICE_FILE_GAP: null,
+  PRICE_FILE_ENDED: null,
+  PRICE_FILE_ENDS_SOON: null,
+  PRICE_FILE_UNREADABLE: null,
+  PRICE_FEED_MISSING: null,
+  PRICE_FEED_LATE: null,
+  PRICE_FEED_DEPRECATED: null,
+  PRICE_FEED_FLAT: null,
+  PRICE_FEED_FALLBACK: null,
+
+  // For whoever runs a testnet.
+  NETWORK_SPLIT: null,
+  TESTNET_ENDED: null,
+};
+
+function chooseTask(warning: Warning): HomeTask | null {
+  return isReadingLate(warning) ? 'readings-late' : TASK_OF[warning.code];
+}
+
+export function chooseTasks(warnings: readonly Warning[]): HomeTask[] {
+  return warnings.flatMap((warning) => chooseTask(warning) ?? []);
+}
