@@ -254,6 +254,8 @@ export interface Agent {
   decisions(): readonly Decision[];
   /** Log of the latest negotiations, oldest first, bounded. */
   negotiations(): readonly NegotiationDecision[];
+  /** The latest steps whose auction prices the negotiation has learnt; absent for an agent that does not negotiate. */
+  readonly listLearntAuctions?: (() => number[]) | undefined;
   /** Whether the step's negotiation can still read one more intent, or answer one more proposal. */
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
   /** Contracts signed for a step, included or not, Wh. */

@@ -149,6 +149,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     },
     decisions: () => prosumer.decisions,
     negotiations: () => prosumer.bargaining?.decisions() ?? [],
+    listLearntAuctions: prosumer.bargaining?.listLearntAuctions,
     hasRoomFor: (step, what) => prosumer.bargaining?.hasRoomFor(step, what) ?? false,
     contractedWh: (step) => prosumer.bargaining?.contractedWh(step) ?? 0,
     listUnminedContracts: () => prosumer.bargaining?.listUnmined() ?? [],
