@@ -165,10 +165,30 @@ describe('gossip', () => {
 
   it('publishes to a topic that it is not subscribed to', async () => {
     const b = await cluster.node();
-    const a = await cluster.node({ seeds: [b.address()], topics: ['block'], publishTopics: ['tx'] });
+    const a = await cluster.node({ seeds: [b.address()], topics: ['block'], optionalTopics: ['tx'] });
     await until('meshed', inMesh(b, 'block', 1));
     await expect.poll(async () => (await a.network.publish('tx', bytesOf('light'))).recipients).toBe(1);
     await until('arrived', () => b.received.includes('light'));
+  });
+
+  it('forwards an optional topic only while it is subscribed to it', async () => {
+    const hub = await cluster.node({ topics: ['block'], optionalTopics: ['tx'] });
+    const admits = (peerId) => peerId === hub.network.peerId;
+    const a = await cluster.node({ seeds: [hub.address()], admits });
+    const b = await cluster.node({ seeds: [hub.address()], admits });
+    await until('meshed', inMesh(hub, 'block', 2));
+
+    let sent = 0;
+    const countRecipients = async () => (await a.network.publish('tx', bytesOf(`m${sent++}`))).recipients;
+    expect(await countRecipients()).toBe(0);
+
+    hub.network.subscribe({ read: [], forwarded: ['tx'] });
+    await expect.poll(countRecipients).toBe(1);
+    await until('forwarded', () => b.received.includes(`m${sent - 1}`));
+    expect(hub.network.peers().map(({ meshTopics }) => meshTopics)).toEqual([['block'], ['block']]);
+
+    hub.network.subscribe({ read: [], forwarded: [] });
+    await expect.poll(countRecipients).toBe(0);
   });
 });
 

@@ -114,7 +114,7 @@ export async function createNode(
       ping: ping({ timeout: TIMEOUT_MS }),
       gossip: createGossipService({
         names,
-        topics: [...settings.topics, ...settings.publishTopics],
+        topics: [...settings.topics, ...settings.optionalTopics],
         maxMessageBytes: settings.maxMessageBytes,
         heartbeatMs: settings.heartbeatMs,
         maxConnections: settings.maxConnections,

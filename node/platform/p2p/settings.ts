@@ -24,8 +24,7 @@ export function resolveSettings(options: NetworkOptions): Settings {
   const settings: Settings = {
     announce: [],
     now: () => performance.timeOrigin + performance.now(),
-    forwardedTopics: [],
-    publishTopics: [],
+    optionalTopics: [],
     batchedTopics: [],
     urgentTopics: [],
     extraOfferPeers: Number.POSITIVE_INFINITY,

@@ -58,9 +58,10 @@ export function createIntentCheck(options: {
   verifier: Verifier;
   state: () => StateStore;
   excuses: () => Excuses;
+  listChangingKeys: (member: number) => Uint8Array[];
   nowMs: () => number;
 }): (topic: string, bytes: Uint8Array, peerId: string) => IntentBody | 'ignore' | 'reject' {
-  const { genesisRoot, verifier, state, excuses, nowMs } = options;
+  const { genesisRoot, verifier, state, excuses, listChangingKeys, nowMs } = options;
   const byMember = createIntentCounts<number>();
   const byTopic = createIntentCounts<string>();
 
@@ -78,10 +79,12 @@ export function createIntentCheck(options: {
     const publicKey = activeKey(state(), body.account);
     if (publicKey === null || excuses().isSpent(peerId)) return 'ignore';
 
-    const isGenuine =
-      topic === intentTopic(state().member(body.account).neighbourhood) &&
-      verifyIntent(verifier, { genesisRoot, publicKey, intent });
-    if (!isGenuine) return excuses().grant(peerId) ? 'ignore' : 'reject';
+    const isOnTopic = topic === intentTopic(state().member(body.account).neighbourhood);
+    const isSignedBy = (key: Uint8Array) => verifyIntent(verifier, { genesisRoot, publicKey: key, intent });
+    if (!isOnTopic || !isSignedBy(publicKey)) {
+      const isChanging = isOnTopic && listChangingKeys(body.account).some(isSignedBy);
+      return isChanging || excuses().grant(peerId) ? 'ignore' : 'reject';
+    }
 
     if (!isProven(state())) return 'ignore';
     // Old intents must not circulate for ever.

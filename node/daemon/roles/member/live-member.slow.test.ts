@@ -16,7 +16,7 @@ import { PRICING } from '../../../home/agent/pricing.ts';
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
-import { createLiveMember, type LiveMember, NEGOTIATION, topicsOf } from './live-member.ts';
+import { createLiveMember, type LiveMember, NEGOTIATION } from './live-member.ts';
 import type { TipNotice } from './market-events.ts';
 import { createSealedOrders, type SealedFile, type SealedOrders } from './sealed-orders.ts';
 
@@ -72,6 +72,7 @@ function live(household: object | null = { seed: '1' }, sealed?: SealedOrders): 
     async publish(topic: string, bytes: Uint8Array) {
       world.published.push({ topic, intent: decode(SignedIntent, bytes)!.body });
     },
+    subscribe() {},
     report: (_id: string, _from: string, verdict: string) => void world.reports.push(verdict),
     penalise: (_peer: string, points: number) => void world.penalties.push(points),
     async request(
@@ -338,11 +339,11 @@ describe('a member in the daemon', () => {
     expect(world.submitted).toEqual([]);
   });
 
-  it('does not trade without a household', async () => {
+  it('forwards intents, but does not trade, without a household', async () => {
     const world = await decided(live(null));
     expect(world.member.services.agent).toBeNull();
     hear(world, intentFrom(OTHER, 0));
-    expect(world.reports).toEqual(['ignore']);
+    expect(world.reports).toEqual(['accept']);
     expect(world.member.onFrame('peer', new Uint8Array(5))).toBeNull();
     expect(world.penalties).toEqual([]);
     await vi.advanceTimersByTimeAsync(10_000);
@@ -359,17 +360,6 @@ describe('a member in the daemon', () => {
     expect(() => live({ seed: '1', strategyFile: '/nowhere.mjs' })).toThrow(
       expect.objectContaining({ code: 'STRATEGY_FILE' }),
     );
-  });
-});
-
-describe('the topics of a node', () => {
-  it('are those of its neighbourhood and the next', () => {
-    const members = rules.genesis.members.map((member, i) => ({ ...member, neighbourhood: i % 3 }));
-    const genesis = { ...rules.genesis, members };
-    expect(topicsOf(genesis, configOf(null, 1))).toEqual(['intent/1', 'intent/2']);
-    expect(topicsOf(genesis, configOf(null, 2))).toEqual(['intent/2', 'intent/0']);
-    expect(topicsOf(genesis, configOf(null, null))).toEqual(['intent/0', 'intent/1']);
-    expect(topicsOf(rules.genesis, configOf(null, 1))).toEqual(['intent/0']);
   });
 });
 

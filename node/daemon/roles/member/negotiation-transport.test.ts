@@ -62,6 +62,7 @@ function talksOf(account: number, state = createTestState(genesis)): Negotiation
     agent,
     state: () => state,
     excuses: () => ({ grant: () => false, isSpent: () => false }),
+    listChangingKeys: () => [],
     ports: {
       self: () => ({ peerId: '12D3KooWOwn', addresses: ['/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWOwn'] }),
       publish: (topic, bytes) => void published.push({ topic, bytes }),

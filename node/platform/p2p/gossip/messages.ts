@@ -10,6 +10,7 @@ import { POINTS } from '../penalties.ts';
 import type { Settings } from '../settings.ts';
 import { flushWrites } from '../transport/muxer.ts';
 import { takeOverForwarding } from './gossip-forwarding.ts';
+import type { Topics } from './subscriptions.ts';
 
 export interface Messages extends Pick<Network, 'publish' | 'report' | 'meshPeers'> {
   /** Subscribes; called once, after the node has started. */
@@ -23,6 +24,7 @@ export interface MessageParts {
   names: Names;
   node: Node;
   links: Links;
+  topics: Topics;
   counts: NetworkCounts;
   /** Passes a message to the host. Never throws. */
   onMessage: NetworkHandlers['onMessage'];
@@ -62,7 +64,7 @@ export function createMessages(parts: MessageParts): Messages {
     report,
     start() {
       gossip.addEventListener('gossipsub:message', ({ detail }) => receive(parts, report, detail));
-      for (const topic of settings.topics) gossip.subscribe(names.id(topic));
+      parts.topics.start();
     },
     stop,
     publish: (topic, bytes) => publish(parts, topic, bytes),
@@ -92,7 +94,7 @@ function receive(parts: MessageParts, report: Messages['report'], detail: Gossip
   const topic = names.name(msg.topic);
 
   // A topic becomes a label, so a peer must not choose it.
-  if (topic === null || !settings.topics.includes(topic)) report(messageId, from, 'ignore');
+  if (topic === null || !parts.topics.has(topic)) report(messageId, from, 'ignore');
   else if (!links.admit(from)) report(messageId, from, 'ignore', { topic, reason: 'peer-denied' });
   else if (msg.data.length > settings.maxMessageBytes)
     report(messageId, from, 'reject', { topic, reason: 'oversized' });
@@ -106,7 +108,7 @@ async function publish(
 ): Promise<{ recipients: number; duplicate: boolean }> {
   const { settings, names, node } = parts;
   if (node.status !== 'started') throw notRunning();
-  if (!settings.topics.includes(topic) && !settings.publishTopics.includes(topic)) {
+  if (!settings.topics.includes(topic) && !settings.optionalTopics.includes(topic)) {
     throw new WattmeshError({
       code: 'P2P_UNKNOWN_TOPIC',
       message: `The topic ${topic} is not configured.`,
