@@ -36,8 +36,16 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no peers.'
 
+      # Every regulator's node has the list, and one alert stands for all of them.
+      - alert: WattmeshMembersNeedAttention
+        expr: max by (job) (wattmesh_attention_members) > 0
+        for: 5m
+        annotations:
+          summary: "Members that need attention: {{ $value }}. Run wattmesh status on a regulator's node."
+
+      # Leaves the warnings that list members to the alert above.
       - alert: WattmeshWarning
-        expr: wattmesh_warning == 1
+        expr: wattmesh_warning == 1 unless wattmesh_attention_members_by_warning > 0
         for: 5m
         annotations:
           summary: '{{ $labels.instance }} warns of {{ $labels.code }}. Run wattmesh doctor there.'

@@ -101,6 +101,38 @@ tests:
             exp_annotations:
               summary: alone warns of NO_PEERS. Run wattmesh doctor there.
 
+  # Two regulators list one debtor. The second also has a debt of its own, which is not in its list.
+  - interval: 1m
+    input_series:
+      - series: wattmesh_attention_members{job="wattmesh", instance="first"}
+        values: '1x10 0x5'
+      - series: wattmesh_attention_members{job="wattmesh", instance="second"}
+        values: '1x10 0x5'
+      - series: wattmesh_warning{job="wattmesh", instance="first", code="CREDIT_LOW"}
+        values: '1x10 0x5'
+      - series: wattmesh_attention_members_by_warning{job="wattmesh", instance="first", code="CREDIT_LOW"}
+        values: '1x10 0x5'
+      - series: wattmesh_warning{job="wattmesh", instance="second", code="CREDIT_EXHAUSTED"}
+        values: '1x15'
+      - series: wattmesh_attention_members_by_warning{job="wattmesh", instance="second", code="CREDIT_EXHAUSTED"}
+        values: '0x15'
+    alert_rule_test:
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh }
+            exp_annotations:
+              summary: "Members that need attention: 1. Run wattmesh status on a regulator's node."
+      - alertname: WattmeshWarning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: second, code: CREDIT_EXHAUSTED }
+            exp_annotations:
+              summary: second warns of CREDIT_EXHAUSTED. Run wattmesh doctor there.
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 12m
+        exp_alerts: []
+
   - interval: 1m
     input_series:
       - series: wattmesh_clock_offset_seconds{job="wattmesh", instance="fast"}

@@ -4,7 +4,9 @@ import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
 import { toHex } from '../../platform/util/bytes.ts';
+import { findLastReadingMs, sendsReadings } from '../access/last-reading.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
@@ -17,6 +19,7 @@ type ProsumerHandlers = Pick<RpcHandlers, 'prosumer_list' | 'prosumer_listNames'
 type Prosumer = Result<'prosumer_list'>['items'][number];
 
 interface TipContext {
+  genesis: Genesis;
   state: StateStore;
   /** The first step that still takes orders. */
   openStep: number;
@@ -26,6 +29,7 @@ interface TipContext {
 function readTipContext(access: NodeAccess): TipContext {
   const state = tipState(access);
   return {
+    genesis: genesisOf(access),
     state,
     openStep: openSteps(genesisOf(access), access.core.clockMs()).first,
     miners: new Set(state.miners().map((miner) => miner.member)),
@@ -37,7 +41,7 @@ export function memberStatusOf(member: { status: number; suspendedUntilStep: num
   return member.suspendedUntilStep > openStep ? 'suspended' : 'active';
 }
 
-function describeProsumer({ state, openStep, miners }: TipContext, index: number): Prosumer {
+function describeProsumer({ genesis, state, openStep, miners }: TipContext, index: number): Prosumer {
   const member = state.member(index);
   const account = state.account(index);
 
@@ -61,6 +65,8 @@ function describeProsumer({ state, openStep, miners }: TipContext, index: number
     penaltyBps: account.penaltyBps,
     importWh: account.importRegisterWh,
     exportWh: account.exportRegisterWh,
+    sendsReadings: sendsReadings(member),
+    lastReadingMs: findLastReadingMs(genesis, state, index),
   };
 }
 

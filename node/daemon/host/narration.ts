@@ -3,6 +3,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { addressCommands } from '../../platform/util/printed-commands.ts';
 import { shellWord } from '../../platform/util/shell-word.ts';
 import type { NodeAccess } from '../access/node-access.ts';
+import { isAboutMembers, isSameCondition } from '../rpc/attention.ts';
 import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
 
 /** Makes the commands in `text` address the node in `dataDir`. Testnets and regulators are not known here. */
@@ -31,9 +32,9 @@ function describeChanges(before: Standing, now: Standing): string[] {
   if (now.isMining !== before.isMining) lines.push(now.isMining ? 'mining started' : 'mining stopped');
   if (now.pause !== undefined && before.pause === undefined) lines.push(now.pause);
 
-  // A message changes with every step, so a warning is known by its code and remedy.
-  for (const { code, message, remedy } of now.warnings) {
-    const isKnown = before.warnings.some((old) => old.code === code && old.remedy === remedy);
+  for (const warning of now.warnings) {
+    const { code, message, remedy } = warning;
+    const isKnown = before.warnings.some((old) => isSameCondition(old, warning));
     if (!isKnown) lines.push(`warning: ${message} (${code})\n  ${remedy}`);
   }
 
@@ -43,13 +44,17 @@ function describeChanges(before: Standing, now: Standing): string[] {
   return lines;
 }
 
-/** A node that catches up, as after a split, does not judge finality. Its stall has not cleared by that. */
-function keepStall({ core }: NodeAccess, before: Standing, warnings: readonly Warning[]): readonly Warning[] {
-  const stall = before.warnings.find(({ code }) => code === 'FINALITY_STALLED');
-  if (stall === undefined) return warnings;
+/** A node that catches up, as after a split, judges neither finality nor members. They have not recovered by that. */
+function keepUnjudged(
+  { core }: NodeAccess,
+  before: Standing,
+  warnings: readonly Warning[],
+): readonly Warning[] {
+  const unjudged = before.warnings.filter((old) => old.code === 'FINALITY_STALLED' || isAboutMembers(old));
+  if (unjudged.length === 0) return warnings;
 
   const { isBehind, state } = core.sync.status();
-  return isBehind || state === 'catching-up' ? [...warnings, stall] : warnings;
+  return isBehind || state === 'catching-up' ? [...warnings, ...unjudged] : warnings;
 }
 
 /** Returns a listener for the warning monitor's reports, which prints what has changed since the last one. */
@@ -65,7 +70,7 @@ export function createNarrator(
       member: config.member,
       isMining: miner !== null && core.mining() && core.author() !== null,
       // With this setting, the log already writes them to the terminal.
-      warnings: config.log.stderr ? [] : keepStall(access, before, warnings),
+      warnings: config.log.stderr ? [] : keepUnjudged(access, before, warnings),
       pause: notices.find(({ code }) => code === 'TRADING_PAUSED')?.message,
     };
 

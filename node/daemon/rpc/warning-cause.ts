@@ -10,6 +10,6 @@ export interface CausedWarning extends Warning {
 }
 
 /** Keeps the fields that clients get. */
-export function stripWarning({ code, message, remedy }: Warning): Warning {
-  return { code, message, remedy };
+export function stripWarning({ code, message, remedy, members, isWidespread }: Warning): Warning {
+  return { code, message, remedy, ...(members && { members }), ...(isWidespread && { isWidespread }) };
 }

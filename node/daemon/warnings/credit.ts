@@ -44,12 +44,14 @@ export function ownCreditWarnings(state: CreditState, account: number): Warning[
   ];
 }
 
-/** For a regulator's full node: the members other than `own`. */
-export function memberCreditWarnings(state: CreditState, own: number | null): Warning[] {
-  const codes = Array.from({ length: state.memberCount() }, (_, account) =>
-    account === own ? undefined : checkCredit(state, account)?.code,
-  );
+/** For a regulator's full node: those of `accounts` that are near or at their limit. */
+export function memberCreditWarnings(state: CreditState, accounts: readonly number[]): Warning[] {
+  const debtors = accounts.flatMap((account) => {
+    const credit = checkCredit(state, account);
+    return credit === null ? [] : [{ account, ...credit }];
+  });
 
+  const money = (nanoEur: bigint) => amountText(nanoEur, localeOf(state.policy()).currency);
   const conditions = [
     ['CREDIT_EXHAUSTED', 'members that have used up their credit limit and cannot order energy ahead'],
     ['CREDIT_LOW', `members that owe at least ${LOW_PERCENT} % of their credit limit`],
@@ -57,7 +59,14 @@ export function memberCreditWarnings(state: CreditState, own: number | null): Wa
   const remedy = `record their payments with wattmesh billing pay, or raise a limit: ${raiseCommand('MEMBER')}`;
 
   return conditions.flatMap(([code, text]) => {
-    const members = codes.flatMap((found, account) => (found === code ? [account] : []));
-    return members.length === 0 ? [] : [{ code, message: `${text}: ${namesText(members)}`, remedy }];
+    const found = debtors.filter((debtor) => debtor.code === code);
+    if (found.length === 0) return [];
+
+    const nearness = code === 'CREDIT_LOW' ? 'is close to' : 'has used up';
+    const members = found.map(({ account, debtNanoEur, limitNanoEur }) => ({
+      id: accountName(account),
+      problem: `owes ${money(debtNanoEur)}, and ${nearness} its credit limit of ${money(limitNanoEur)}`,
+    }));
+    return [{ code, message: `${text}: ${namesText(found.map(({ account }) => account))}`, remedy, members }];
   });
 }

@@ -30,11 +30,13 @@ export interface FinalityFacts {
   hasPeers: boolean;
 }
 
-/** Formats member names, truncating a long list. */
-export function namesText(members: readonly number[]): string {
-  const names = members.slice(0, MAX_NAMES).map(accountName).join(', ');
-  return members.length > MAX_NAMES ? `${names} and ${members.length - MAX_NAMES} more` : names;
+/** Joins names with commas, truncating a long list. */
+export function joinBriefly(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_NAMES).join(', ');
+  return names.length > MAX_NAMES ? `${shown} and ${names.length - MAX_NAMES} more` : shown;
 }
+
+export const namesText = (members: readonly number[]): string => joinBriefly(members.map(accountName));
 
 function chooseRemedy(lacksQuorum: boolean, hasPeers: boolean): string {
   if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';

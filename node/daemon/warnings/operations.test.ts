@@ -76,7 +76,7 @@ describe('credit', () => {
   it('shows a home its amounts, and a regulator the other members', () => {
     const state = stateOwing(205_919_834_000n, 0n, 170n * EUR, 900n * EUR);
     expect(ownCreditWarnings(state, 0)[0]?.message).toMatch(/owes 205\.92 EUR .* 200\.00 EUR/);
-    expect(memberCreditWarnings(state, 0)).toMatchObject([
+    expect(memberCreditWarnings(state, [1, 2, 3])).toMatchObject([
       { code: 'CREDIT_EXHAUSTED', message: expect.stringMatching(/: p-0003$/) },
       { code: 'CREDIT_LOW', message: expect.stringMatching(/: p-0002$/) },
     ]);

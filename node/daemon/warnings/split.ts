@@ -16,6 +16,9 @@ const CAUSES: Partial<Record<Warning['code'], string>> = {
 };
 
 function blameSplit(warning: CausedWarning): Warning {
+  if (warning.code === 'MEMBERS_UNMETERED' || warning.code === 'MINERS_SILENT')
+    return { ...warning, remedy: REMEDY };
+
   const cause = CAUSES[warning.code];
   if (cause === undefined || warning.cause === 'too-few-oracles') return warning;
 

@@ -35,6 +35,8 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   MINER_SIGNED_TWICE: 'miners',
   CONTROLLER_UNIT: 'controller',
   WRITE_DROPPED: 'writes',
+  MEMBERS_UNMETERED: 'members',
+  MINERS_SILENT: 'miners',
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',

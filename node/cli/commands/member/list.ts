@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { kwhText, moneyText } from '../../../outputs/reports/format.ts';
+import { kwhText, moneyText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -23,17 +23,33 @@ async function listMembers(client: RpcClient): Promise<Omit<Result<'prosumer_lis
   return { items, asOf: page.asOf };
 }
 
+/** A node of an earlier release sends neither field. */
+function describeLastReading(member: Result<'prosumer_list'>['items'][number], timeZone: string): string {
+  const { sendsReadings, lastReadingMs, connectionW } = member;
+  if (lastReadingMs === undefined) return 'unknown';
+  if (!sendsReadings) return connectionW === 0 ? 'no home' : 'no node';
+  return lastReadingMs === null ? 'none yet' : timeText(lastReadingMs, timeZone);
+}
+
 export function listCommand(y: Argv): Argv {
   return y.command(
     'list',
-    'List all members with their balances',
+    'List all members with their balances and last readings',
     (options) => withNodeOptions(options).example('$0 member list --json', 'Print JSON'),
     async (args) => {
       const { client } = await connectToNode(args);
       const members = await listMembers(client);
-      const [homes, { currency }] = await Promise.all([listHomeNames(client), nodeLocale(client)]);
+      const [homes, { currency, timeZone }] = await Promise.all([listHomeNames(client), nodeLocale(client)]);
 
-      const titles = ['MEMBER', 'STATUS', 'MINER', '>SOLAR Wp', '>BATTERY kWh', `>BALANCE ${currency}`];
+      const titles = [
+        'MEMBER',
+        'STATUS',
+        'MINER',
+        '>SOLAR Wp',
+        '>BATTERY kWh',
+        `>BALANCE ${currency}`,
+        'LAST READING',
+      ];
       const rows = members.items.map((member) => [
         displayName(homes, member.id),
         member.status,
@@ -41,6 +57,7 @@ export function listCommand(y: Argv): Argv {
         String(member.pvWp),
         kwhText(member.batteryWh, { decimals: 1 }),
         moneyText(member.balanceNanoEur),
+        describeLastReading(member, timeZone),
       ]);
       printResult(args.json, members, () => tableLines(titles, rows));
     },

@@ -54,6 +54,8 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   WRITE_DROPPED: null,
 
   // For the community's operator.
+  MEMBERS_UNMETERED: null,
+  MINERS_SILENT: null,
   ADMISSIONS_LOW: null,
   CALENDAR_EXPIRING: null,
   CALENDAR_MISMATCH: null,

@@ -39,6 +39,10 @@ function prosumer() {
     penaltyBps: bps(),
     importWh: uint().describe('last settled register value'),
     exportWh: uint(),
+    sendsReadings: z.boolean().optional().describe('false: the member has no node, or only mines'),
+    lastReadingMs: uint()
+      .nullish()
+      .describe('calendar time at which its last settled reading ends; null: none yet'),
   });
 }
 
@@ -62,6 +66,8 @@ const SAMPLE_PROSUMER = {
   penaltyBps: 10_000,
   importWh: 1830,
   exportWh: 0,
+  sendsReadings: true,
+  lastReadingMs: 1_755_226_800_000,
 };
 
 export const prosumerMethods = {

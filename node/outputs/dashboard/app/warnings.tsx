@@ -1,11 +1,13 @@
 /** The testnet's faults, the node's warnings, and the labels of simulated data. */
 import { Link } from 'wouter';
+import { isAboutMembers } from '../../../daemon/rpc/attention.ts';
 import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { capitalise } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useTestnet } from '../rpc/testnet.ts';
+import { Attention } from './attention.tsx';
 import { useHomes } from './names.ts';
 import { Notes } from './notes.tsx';
 
@@ -39,7 +41,9 @@ export function NodeWarnings() {
   const formatRemedy = useRemedyFormat();
 
   // The banner already names a testnet's split.
-  const warnings = data?.warnings?.filter(({ code }) => !(isTestnet && code === 'NETWORK_SPLIT'));
+  const warnings = data?.warnings?.filter(
+    (warning) => !isAboutMembers(warning) && !(isTestnet && warning.code === 'NETWORK_SPLIT'),
+  );
   const notices = data?.notices ?? [];
   const folded = notices.filter(({ code }) => code in LABELS);
   const others = notices.filter((notice) => !folded.includes(notice));
@@ -56,6 +60,7 @@ export function NodeWarnings() {
           <strong>{messages.app.warning}</strong> {message} (<code>{code}</code>). {formatRemedy(remedy)}
         </p>
       ))}
+      <Attention warnings={data?.warnings ?? []} formatRemedy={formatRemedy} />
       {others.map(({ code, message, remedy }) => (
         <p key={code} className="quiet">
           {sentence(message)} {formatRemedy(remedy)}

@@ -10,6 +10,7 @@ export const AUTHORITY_ERRORS = {
   AUTHORITY_UNKNOWN: ['adminRejected', 'The key or member does not have this role.'],
   BLOCK_RECOVERY: ['failure', 'The recovery checkpoint is not a pending miner change of the branch.'],
   INCENTIVES_NOT_ANNOUNCED: ['failure', "This regulator node cannot announce the objective's incentives."],
+  MINERS_SILENT: ['failure', 'Some miners have mined no block for far longer than chance explains.'],
   MINER_IDLE: ['failure', 'The node holds a miner key but does not mine.'],
   MINER_KEY_SHARED: ['failure', "Another running node signs blocks with this node's key."],
   MINER_SIGNED_TWICE: ['failure', 'A miner signed two blocks on one parent.'],

@@ -7,6 +7,10 @@ export const MEMBERSHIP_ERRORS = {
     'The household asks for unusually much credit; name the limit to grant.',
   ],
   AMEND_RANGE: ['adminRejected', 'The change to the member is empty, out of range or not allowed.'],
+  MEMBERS_UNMETERED: [
+    'failure',
+    'The readings of some members have stopped, so they are billed on estimates.',
+  ],
   MEMBER_LEFT: ['rejected', 'The member has left and is no longer settled.'],
   METER_RECORD: ['rejected', 'The opening or closing registers cannot be recorded.'],
   POSTING_DUPLICATE: ['adminRejected', 'The reference or period is already booked; nothing was changed.'],
