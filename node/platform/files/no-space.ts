@@ -1,5 +1,6 @@
 /** Recognises a full disk, whichever layer reports it. */
 import { statfsSync } from 'node:fs';
+import { constants } from 'node:os';
 import { WattmeshError } from '../util/errors.ts';
 
 const CODES: readonly unknown[] = ['STORE_NO_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'];
@@ -8,10 +9,15 @@ const CODES: readonly unknown[] = ['STORE_NO_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'
 export const NO_SPACE_REMEDY =
   "free at least 30 MB on the data folder's disk, or raise its quota; a running node then resumes by itself";
 
+/** The code of a system error. Node has no name for a used-up quota, and gives only its number. */
+export function readSystemCode({ code, errno }: NodeJS.ErrnoException): string | undefined {
+  return errno === -constants.errno.EDQUOT ? 'EDQUOT' : code;
+}
+
 /** Whether an error or one of its causes is a full disk, a used-up quota or a file size limit. */
 export function isLackOfSpace(error: unknown): boolean {
   for (let link = error; link instanceof Error; link = link.cause) {
-    if (CODES.includes((link as NodeJS.ErrnoException).code)) return true;
+    if (CODES.includes(readSystemCode(link))) return true;
   }
   return false;
 }

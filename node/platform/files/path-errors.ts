@@ -1,6 +1,6 @@
 /** Reports unusable paths as errors for the user to fix, wherever they occur. */
 import { WattmeshError } from '../util/errors.ts';
-import { isLackOfSpace } from './no-space.ts';
+import { isLackOfSpace, readSystemCode } from './no-space.ts';
 
 /** Readable reasons by system error code. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -26,7 +26,9 @@ const REMEDIES: Readonly<Record<string, string>> = {
 
 /** Converts a known system error with a path, or a lack of space, to FILE_ACCESS; returns any other error unchanged. */
 export function asPathError(error: unknown): unknown {
-  const { code, path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
+  const failure = (error ?? {}) as NodeJS.ErrnoException;
+  const { path, syscall } = failure;
+  const code = readSystemCode(failure);
   const reason = code === undefined ? undefined : REASONS[code];
   if (reason === undefined || error instanceof WattmeshError) return error;
 

@@ -1,12 +1,13 @@
 /** Opens every LevelDB folder: locks it, checks it and recovers from any damage before LevelDB reads it. */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { threadId } from 'node:worker_threads';
 import { followLinks } from '../files/atomic-write.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
-import { lockedError, storeError } from './store-errors.ts';
+import { causesOf, lockedError, noLocksError, storeError } from './store-errors.ts';
 
 /** The logger methods that a store uses. */
 export type StoreLog = {
@@ -110,9 +111,25 @@ async function openLock(dir: string): Promise<Db> {
     return await openDb(dir);
   } catch (error) {
     const { code } = storeError(error, dir);
+    if (code === 'STORE_LOCKED' && !(await hasLocks(dir))) throw noLocksError(dirname(dir), error);
     if (code !== 'STORE_DAMAGED') throw error;
+
     const names = await readdir(dir);
-    for (const name of names.filter((name) => name !== 'LOCK')) await rm(join(dir, name));
+    for (const name of names.filter((name) => name !== 'LOCK'))
+      await rm(join(dir, name), { recursive: true });
     return openDb(dir);
+  }
+}
+
+/** LevelDB reports every failed lock as taken. Nobody else can hold that of a new database. */
+async function hasLocks(lockDir: string): Promise<boolean> {
+  const dir = join(lockDir, `probe-${process.pid}-${threadId}`);
+  try {
+    await (await openDb(dir)).close();
+    return true;
+  } catch (error) {
+    return !causesOf(error).codes.includes('LEVEL_LOCKED');
+  } finally {
+    await rm(dir, { recursive: true, force: true });
   }
 }

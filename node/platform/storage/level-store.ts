@@ -13,6 +13,7 @@ import {
   isCorruption,
   recordDamagedError,
   storeError,
+  storeReadError,
   writesStoppedError,
 } from './store-errors.ts';
 import { createTableScrub, type ScrubLimits } from './table-scrub.ts';
@@ -136,7 +137,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
       }
     } catch (error) {
       if (isCorruption(error)) onDamage();
-      throw storeError(error, dir);
+      throw storeReadError(error, dir);
     }
   }
 
@@ -174,7 +175,7 @@ interface Reading {
 function pointReads(db: Db, { dir, checkOpen, open, onDamage }: Reading): Pick<Store, 'get' | 'getSync'> {
   function fail(key: Uint8Array, error: unknown): never {
     if (isCorruption(error)) onDamage();
-    throw isCorruption(error) ? recordDamagedError(key, error) : storeError(error, dir);
+    throw isCorruption(error) ? recordDamagedError(key, error) : storeReadError(error, dir);
   }
   function payloadOf(key: Uint8Array, stored: Uint8Array | undefined): Uint8Array | null {
     if (stored === undefined) return null;

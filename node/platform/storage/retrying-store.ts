@@ -6,11 +6,10 @@ import { WattmeshError } from '../util/errors.ts';
 import { createCompactionRetry } from './compaction-retry.ts';
 import type { CompactionSkip, Store, StoreOp } from './interface.ts';
 import { closedError, storeError } from './store-errors.ts';
+import { REOPEN_BYTES } from './write-probe.ts';
 
 /** Maximum bytes of queued writes; further writes are rejected. */
 export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
-/** Opening a LevelDB turns its log (4 MiB) into a table and begins another. */
-const REOPEN_BYTES = 8 * 1024 * 1024;
 /** Free space required for a compaction. */
 const COMPACTION_BYTES = 64 * 1024 * 1024;
 const RETRY_MS = 1000;
