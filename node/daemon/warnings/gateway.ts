@@ -121,19 +121,15 @@ export function meteringWarnings(metering: Metering): MeterWarning[] {
 
   const logins = metering.refusedLogins().map((login) => loginWarning(metering.gateway, login));
   const failed = checkReadingStore(metering);
-  const cause = metering.connectionError();
-
-  // The node itself leaves the broker after a reading that it cannot store, to get it again.
-  const hasLeft = failed.length > 0 && cause === null;
-  const isFirstAttempt = cause === null && !metering.hasDropped();
-  if (metering.isConnected() || isFirstAttempt || hasLeft) return [...failed, ...logins, ...withheld];
+  const failure = metering.connectionError();
+  if (metering.isConnected() || failure === null) return [...failed, ...logins, ...withheld];
 
   return [
     {
       meterId: metering.meterId,
       code: 'METER_DISCONNECTED',
-      message: `the node is not connected to the MQTT broker ${metering.url}${cause === null ? '' : `: ${cause}`}`,
-      remedy: 'start the broker, or correct metering.broker, username and passwordFile',
+      message: `the node is not connected to the MQTT broker ${metering.url}: ${failure.message}`,
+      remedy: failure.remedy,
     },
     ...failed,
     ...withheld,

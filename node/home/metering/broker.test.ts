@@ -162,6 +162,18 @@ describe('the embedded broker', () => {
     });
   });
 
+  it('logs a login that takes over the id of a connected client, and no other', async () => {
+    await withBroker(async ({ join, warnings, broker }) => {
+      await (await join('m1', undefined, 'plug')).endAsync();
+      await until('the client has left', () => broker.stats().connected === 0);
+      await join('m1', undefined, 'plug');
+      expect(warnings).toEqual([]);
+
+      await join('m2', undefined, 'plug');
+      expect(warnings).toMatchObject([{ client: 'plug', username: 'm2', previousUsername: 'm1' }]);
+    });
+  });
+
   it('reports that its port is in use', async () => {
     await withBroker(async ({ broker, gateway }) => {
       const again = startBroker({

@@ -5,6 +5,7 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { type Verifier, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { Broker } from '../../../home/metering/broker.ts';
+import type { ConnectionFailure } from '../../../home/metering/connection-errors.ts';
 import { brokerPassword, brokerSecret } from '../../../home/metering/credentials.ts';
 import { connectGateway, type External } from '../../../home/metering/external.ts';
 import { createGateway, type Gateway } from '../../../home/metering/gateway.ts';
@@ -42,10 +43,8 @@ export interface Metering {
   /** The URL that meters connect to; with an external broker, the URL that this node connects to. */
   readonly url: string;
   isConnected(): boolean;
-  /** Why the latest attempt to reach an external broker failed; null: none did. */
-  connectionError(): string | null;
-  /** Whether a connection to an external broker has failed or ended since the start. */
-  hasDropped(): boolean;
+  /** Why the external broker cannot be reached; null while it can, or before an attempt has failed. */
+  connectionError(): ConnectionFailure | null;
   /** Devices that the embedded broker keeps refusing. */
   refusedLogins(): RefusedLogin[];
   /** Where a meter publishes in vain; absent with an external broker, which delivers only the expected topics. */
@@ -319,7 +318,6 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     mainMeterId: metering.mainMeter?.id,
     url: transport.url,
     isConnected: () => ('isUp' in transport ? transport.isUp() : true),
-    hasDropped: () => 'hasDropped' in transport && transport.hasDropped(),
     connectionError: () => ('lastError' in transport ? transport.lastError() : null),
     refusedLogins: () => ('refusedLogins' in transport ? transport.refusedLogins() : []),
     ...('findUnusedTopic' in transport && { findUnusedTopic: transport.findUnusedTopic }),

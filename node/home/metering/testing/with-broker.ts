@@ -12,7 +12,9 @@ interface World {
   store: ReadingStore;
   gateway: Gateway;
   /** Connects a user, with its own password unless another is given. */
-  join(user: string, password?: string): Promise<MqttClient>;
+  join(user: string, password?: string, clientId?: string): Promise<MqttClient>;
+  /** The fields of the broker's warnings. */
+  warnings: object[];
 }
 
 export async function withBroker(
@@ -23,6 +25,7 @@ export async function withBroker(
   await withFolder(async (dir) => {
     const store = await openStore(dir);
     const gateway = gatewayOf(store, { meters });
+    const warnings: object[] = [];
     const broker = await startBroker({
       host: '127.0.0.1',
       port: 0,
@@ -30,12 +33,16 @@ export async function withBroker(
       meterOf: gateway.meterOf,
       secret: SECRET,
       receive: (message) => receive?.(message, gateway) ?? gateway.receive(message),
-      log: silentLog,
+      log: { ...silentLog, warn: (fields) => void warnings.push(fields) },
       maxClients: 4,
     });
     const clients: MqttClient[] = [];
-    const join = (user: string, password = brokerPassword(SECRET, user)) => {
-      const client = mqtt.connect(broker.url, { username: user, password, reconnectPeriod: 0 });
+    const join = (
+      user: string,
+      password = brokerPassword(SECRET, user),
+      clientId = `client-${clients.length}`,
+    ) => {
+      const client = mqtt.connect(broker.url, { username: user, password, clientId, reconnectPeriod: 0 });
       clients.push(client);
       return new Promise<MqttClient>((resolve, reject) => {
         client.once('connect', () => resolve(client));
@@ -44,7 +51,7 @@ export async function withBroker(
       });
     };
     try {
-      await body({ broker, store, gateway, join });
+      await body({ broker, store, gateway, join, warnings });
     } finally {
       for (const client of clients) client.end(true);
       await broker.close();
