@@ -101,6 +101,20 @@ describe('openObservations', () => {
     expect([at(3), at(4), problems()]).toEqual([null, null, ['PRICE_FILE_ENDED']]);
   });
 
+  it('warns of a service that answers with nulls only', async () => {
+    const server = createServer((_request, response) =>
+      response.end(hourlyAnswer(NOW_MS, { temperature_2m: [null, null] })),
+    );
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const { source } = await open({ weather: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+
+    expect(source!.temperatureCentiCAt(NOW_MS)).toBe(usual.temperatureCentiCAt(NOW_MS));
+    await expect
+      .poll(() => source!.priceProblems!())
+      .toMatchObject([{ code: 'WEATHER_FEED_FAILED', message: expect.stringContaining('no temperature') }]);
+  });
+
   it('queries the configured service for the temperature, and reports a typical one until it responds', async () => {
     const asked: string[] = [];
     const answer = hourlyAnswer(NOW_MS, { temperature_2m: [12.5, 13.5] });

@@ -122,6 +122,13 @@ export function parseHourly(text: string): WeatherHour[] {
   );
 }
 
+/** Throws WEATHER_ANSWER if no hour has a temperature: the service sends nulls where it has no data. */
+export function requireTemperature(hours: WeatherHour[]): WeatherHour[] {
+  if (hours.every(({ temperatureCentiC }) => temperatureCentiC === null))
+    throw answerError('it has no temperature for this place and time');
+  return hours;
+}
+
 /** Parses a current-weather response. Throws WEATHER_ANSWER. */
 export function parseCurrent(text: string): CurrentWeather {
   const { utc_offset_seconds: offsetSeconds, current } = parse(text, CurrentAnswer);
