@@ -75,6 +75,9 @@ const NOTATION = [
 const COLUMNS =
   'A light node serves the methods marked "yes", for its own member only, and refuses the others with `LIGHT_DISABLED`. Calls per minute are shared by all clients without the token; `rpc.callsPerMinute` changes or adds limits.';
 
+const TURNS =
+  'Clients take turns with each other, and with blocks and peers. The tip can therefore change between two calls of one batch. Once a client has disconnected, its remaining calls are not executed.';
+
 const readNamespace = ({ tags }: OpenRpcMethod): string => tags[0]!.name;
 
 function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
@@ -129,6 +132,6 @@ function overviewPage(): string {
       ['Number', 'Name'],
       Object.entries(RPC_CODES).map(([name, number]) => [String(number), name]),
     )}\n\n\`error.data\` is \`{reason, hint}\` and details; \`reason\` is one of the [error codes](errors.md).`,
-    `## Limits\n\n${table(['Limit', 'Value'], limits)}`,
+    `## Limits\n\n${TURNS}\n\n${table(['Limit', 'Value'], limits)}`,
   ]);
 }

@@ -44,6 +44,11 @@ describe('the OpenRPC document', () => {
     }
   });
 
+  it('lists the error numbers that a read returns', () => {
+    const { errors } = openRpcDocument().methods.find(({ name }) => name === 'chain_getBlock');
+    expect(errors.map(({ code }) => code)).toEqual(expect.arrayContaining([-32000, -32001, -32003, -32006]));
+  });
+
   it('has no dangling reference', () => {
     const document = openRpcDocument();
     const found = references(document);

@@ -14,6 +14,11 @@ export interface ContentDescriptor {
   schema: JsonSchema;
 }
 
+interface OpenRpcError {
+  code: number;
+  message: string;
+}
+
 export interface OpenRpcMethod {
   name: string;
   summary: string;
@@ -21,7 +26,7 @@ export interface OpenRpcMethod {
   paramStructure: 'either';
   params: ContentDescriptor[];
   result: ContentDescriptor;
-  errors: { code: number; message: string }[];
+  errors: OpenRpcError[];
   examples: {
     name: string;
     params: { name: string; value: unknown }[];
@@ -112,13 +117,20 @@ function describeEvents(schemas: Record<string, JsonSchema>): ContentDescriptor[
   }));
 }
 
-function errorsOf(method: AnyMethod): { code: number; message: string }[] {
-  const errors: { code: number; message: string }[] = [
-    { code: RPC_CODES.invalidParams, message: 'invalid params' },
-  ];
-  if (method.access !== 'read')
-    errors.push({ code: RPC_CODES.unauthorised, message: 'the token is missing' });
-  return errors;
+/** The errors that a handler or its limits can give any method; `error.data.reason` names the cause. */
+const COMMON_ERRORS: readonly OpenRpcError[] = [
+  { code: RPC_CODES.invalidParams, message: 'invalid params' },
+  { code: RPC_CODES.node, message: 'the node cannot answer the call' },
+  { code: RPC_CODES.notFound, message: 'something that the call names was not found' },
+  { code: RPC_CODES.transactionRejected, message: 'a rule of the chain refuses the transaction' },
+  { code: RPC_CODES.limitExceeded, message: 'a limit was exceeded' },
+  { code: RPC_CODES.disabled, message: 'this node does not offer that' },
+  { code: RPC_CODES.conflict, message: 'the call conflicts with an earlier one' },
+];
+
+function errorsOf(method: AnyMethod): OpenRpcError[] {
+  const needsToken = { code: RPC_CODES.unauthorised, message: 'the token is missing' };
+  return method.access === 'read' ? [...COMMON_ERRORS] : [...COMMON_ERRORS, needsToken];
 }
 
 /**
