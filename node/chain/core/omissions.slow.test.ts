@@ -55,7 +55,7 @@ function noteMined(
   const pending = ages.map(({ transaction, ageMs, bytes }) =>
     pendingOf(transaction, node.timestampMs - ageMs, bytes),
   );
-  omissions.note(node, { transactions, state: execution.state }, () => pending);
+  omissions.note(node, { transactions, ...execution }, () => pending);
 }
 
 /** The omissions attributed to the author. */

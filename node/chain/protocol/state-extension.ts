@@ -3,7 +3,6 @@
 import type { CompositeViewDU } from '@chainsafe/ssz';
 import { Authorities, GENESIS_AUTHORITIES } from './authority-types.ts';
 import { type AnnouncedStep, IncentiveState } from './incentives.ts';
-import { PostingState } from './membership.ts';
 import {
   Balance,
   ClearedStep,
@@ -97,10 +96,6 @@ export function createExtensionMethods(view: StateView, known: Known): Extension
       const kept = StateExtension.fields.clearedSteps.defaultViewDU();
       for (const cleared of clearedSteps().getAllReadonly()) if (cleared.step >= end) kept.push(cleared);
       view.extension.clearedSteps = kept;
-    },
-    postings: () => (isExtended() ? view.extension.postings.toValue() : PostingState.defaultValue()),
-    setPostings(postings) {
-      view.extension.postings = PostingState.toViewDU(postings);
     },
     meterRecords: () => (isExtended() ? view.extension.meters.getAllReadonlyValues() : []),
     setMeterRecords(records) {

@@ -40,9 +40,6 @@ export interface ExtensionMethods {
   /** Total saving of every member; a copy. */
   savingsNanoEur(): bigint[];
   setSavingsNanoEur(savings: readonly bigint[]): void;
-  /** A copy. */
-  postings(): PostingState;
-  setPostings(postings: PostingState): void;
   meterRecords(): readonly Readonly<MeterRecord>[];
   setMeterRecords(records: MeterRecord[]): void;
   nextOwnSteps(): readonly number[];
@@ -56,8 +53,20 @@ export interface ExtensionMethods {
   setOpenLevies(levies: readonly OpenLevy[]): void;
 }
 
+/** `State.extension.postings`, under the same conditions. */
+export interface PostingMethods {
+  /** A copy, with every reference. */
+  postings(): PostingState;
+  setPostings(postings: PostingState): void;
+  policyNextStep(): number;
+  setPolicyNextStep(step: number): void;
+  /** Whether the reference is among the latest `MAX_REFERENCES`. */
+  hasReference(reference: bigint): boolean;
+  pushReference(reference: bigint): void;
+}
+
 /** A mutable state. `fork()` is cheap: the tree is shared until it is written. */
-export interface StateStore extends ExtensionMethods {
+export interface StateStore extends ExtensionMethods, PostingMethods {
   readonly genesisRoot: Uint8Array;
   /** An independent copy. */
   fork(): StateStore;

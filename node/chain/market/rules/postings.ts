@@ -9,7 +9,7 @@ import {
 } from '../../protocol/accounts.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { currencyScale } from '../../protocol/currency-scale.ts';
-import { MAX_REFERENCES, POSTING_KINDS, type Posting, STATUS } from '../../protocol/membership.ts';
+import { POSTING_KINDS, type Posting, STATUS } from '../../protocol/membership.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
 import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
@@ -92,12 +92,14 @@ function createTurnoverCheck({ state, ledger }: BlockContext): (posting: Posting
 
 /** Returns a check that also remembers the entries it has seen. */
 function createDuplicateCheck({ state }: BlockContext): (posting: Posting) => Violation | null {
-  const { references, policyNextStep } = state.postings();
-  const used = new Set<bigint | string>(references);
+  const used = new Set<bigint | string>();
   return (posting) => {
     const byPolicy = isByPolicy(posting);
     const key = byPolicy ? `${posting.kind}/${posting.account}` : posting.reference;
-    if (used.has(key) || (byPolicy && posting.fromStep < policyNextStep)) {
+    const isBooked = byPolicy
+      ? posting.fromStep < state.policyNextStep()
+      : state.hasReference(posting.reference);
+    if (isBooked || used.has(key)) {
       return violation('POSTING_DUPLICATE', `this ${byPolicy ? 'period' : 'reference'} is already booked`);
     }
 
@@ -139,7 +141,6 @@ export const postRule: Rule = decreeRule({
   apply(context, body) {
     const { state, ledger } = context;
     const { entries } = payloadOf(body, 'post');
-    const booked = state.postings();
     const bookedStep = state.market().nextToSettle;
 
     for (const entry of entries) {
@@ -148,9 +149,9 @@ export const postRule: Rule = decreeRule({
       let { amountNanoEur } = entry;
       if (isByPolicy(entry)) {
         amountNanoEur = limitPolicyAmount(context, entry);
-        booked.policyNextStep = Math.max(booked.policyNextStep, untilStep);
+        state.setPolicyNextStep(Math.max(state.policyNextStep(), untilStep));
       } else {
-        booked.references.push(reference);
+        state.pushReference(reference);
       }
 
       ledger.pay(counterparty, account, sign * amountNanoEur);
@@ -163,7 +164,5 @@ export const postRule: Rule = decreeRule({
         posting: { amountNanoEur, reference, bookedStep, importWh, exportWh },
       });
     }
-
-    state.setPostings({ ...booked, references: booked.references.slice(-MAX_REFERENCES) });
   },
 });

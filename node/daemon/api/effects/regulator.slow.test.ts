@@ -9,7 +9,7 @@ import {
 import { CHANGE } from '../../../chain/protocol/membership.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
-import { queuePosition } from '../../access/waiting-writes.ts';
+import { queuePosition } from '../../access/decree-trials.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { findNextSequence, postponeExpiry } from '../regulator/decree-queue.ts';
 import { callersOf } from '../testing/access.ts';

@@ -4,8 +4,9 @@ import type { BlockContext } from '../../../chain/market/context.ts';
 import { applyTransaction } from '../../../chain/market/transactions.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { queuePosition } from '../../access/decree-trials.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
-import { queuePosition, reviewDecrees } from '../../access/waiting-writes.ts';
+import { reviewDecrees } from '../../access/waiting-writes.ts';
 import { nextBlock } from '../../store/chain/next-block.ts';
 
 /** The next block after the regulator's waiting actions. One that it cannot include changes nothing. */

@@ -5,8 +5,9 @@ import { bodyRoot, kindOf, payloadOf, slotKey } from '../../../chain/protocol/co
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import { queuePosition, tryDecrees } from '../../access/decree-trials.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
-import { queuePosition, reviewDecrees, tryDecrees } from '../../access/waiting-writes.ts';
+import { reviewDecrees } from '../../access/waiting-writes.ts';
 import { explainRefusal } from '../writes/refusals.ts';
 
 /** Lists the decrees in the mempool, except those that have become invalid: a new one may take their number. */

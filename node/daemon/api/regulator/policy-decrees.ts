@@ -4,8 +4,8 @@ import { bodyRoot, createBody, kindOf, payloadOf } from '../../../chain/protocol
 import type { PendingPolicy } from '../../../chain/protocol/state.ts';
 import { MAX_PENDING, type Transaction, type TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import { queuePosition } from '../../access/decree-trials.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
-import { queuePosition } from '../../access/waiting-writes.ts';
 import { type PolicySchedule, scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
 import { explainRefusal } from '../writes/refusals.ts';
