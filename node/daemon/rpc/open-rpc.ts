@@ -1,4 +1,5 @@
 /** The OpenRPC 1.2.6 document, generated from the method table (its test tools reject later versions). */
+import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
 import { RPC_CODES } from './errors.ts';
 import type { AnyMethod } from './schema/methods.ts';
@@ -48,17 +49,25 @@ export interface OpenRpcDocument {
   components: { schemas: Record<string, JsonSchema> };
 }
 
-let document: OpenRpcDocument | null = null;
+const schemas: Record<string, JsonSchema> = {};
+const methods: OpenRpcMethod[] = [];
 
-/** Built at the first call. */
-export function openRpcDocument(): OpenRpcDocument {
-  document ??= build();
-  return document;
+/** Describes the first method that has no description yet. Returns false if there is none. */
+function describeNext(): boolean {
+  const name = METHOD_NAMES[methods.length];
+  if (name !== undefined) methods.push(describe(name, findMethod(name)!, schemas));
+  return name !== undefined;
 }
 
-function build(): OpenRpcDocument {
-  const schemas: Record<string, JsonSchema> = {};
-  const methods = METHOD_NAMES.map((name) => describe(name, findMethod(name)!, schemas));
+/** For a running node, which would otherwise stand still during the first call. */
+export async function buildOpenRpcInTurns(): Promise<OpenRpcDocument> {
+  while (describeNext()) await setImmediate();
+  return openRpcDocument();
+}
+
+/** Each method is described once. */
+export function openRpcDocument(): OpenRpcDocument {
+  while (describeNext());
 
   return {
     openrpc: '1.2.6',
