@@ -1,4 +1,23 @@
-/** Headers-first synchronisation: tracks peers' statuses and responses. */
+/**
+ * Headers-first synchronisation: how a full node catches up, among peers that may be slow, pruned or lying.
+ *
+ * A peer's status is only a *claim* of a tip and its work. The node asks a peer that claims more for headers, which are
+ * cheap to check, and then asks for the bodies of the best valid header chain. `sync-requests.ts` plans those requests.
+ * This file records what each answer shows about its peer, and `sync-status.ts` derives the node's status from that.
+ *
+ * - `isNew`: the peer has connected, and its first status request is still open.
+ * - `isDoubted`: it claims a much better chain, but a request for that chain failed or did not show it. Its claim then
+ *   no longer makes this node count as behind. Only valid headers or blocks of such a chain lift the doubt; a new claim
+ *   does not, so a liar gains nothing by repeating itself.
+ * - `isDeferred`: its next header is valid but dated ahead of this node's clock. That is no failure of the peer.
+ * - `isForked`: its last headers began below the block that was asked for, so it is on another branch.
+ *
+ * After a failed or useless answer, the peer's `status` is cleared while its `claim` stays. The peer is then not chosen
+ * for that status until it has reported again.
+ *
+ * A claim never moves the tip: only executed blocks do. A peer has at most one open request of each protocol. The
+ * messages are in docs/protocol.md, section 15.2, and the reasons in docs/adr/0056-sync-status.md.
+ */
 
 import { equalBytes, toHex } from '../../platform/util/bytes.ts';
 import type { Rng } from '../../platform/util/rng.ts';

@@ -1,4 +1,20 @@
-/** Examines peers that may be on a deep fork, one at a time (docs/adr/0039-deep-forks.md). */
+/**
+ * Deep forks: a better branch that leaves the main chain below the states that the node holds in memory, as after a long
+ * partition. Ordinary sync cannot adopt it, and holding it in memory would let an outage's length decide the node's size.
+ *
+ * A peer whose headers fork that deep is queued here, and examined by a task that yields one request at a time:
+ *
+ * 1. The peer's status must claim more work, or a higher justified block.
+ * 2. Its headers must prove the claim (`search.ts`). From here on `isDownloading` holds, and the node counts as behind.
+ * 3. A full node executes the branch's blocks and stores them beside its main chain (`follow.ts`). A light node has no
+ *    blocks to execute, and rewinds to the fork instead (`../light/rewind.ts`).
+ * 4. Once the executed part is better, one batch makes it the stored main chain (`switch.ts`), and the node restarts.
+ *
+ * The task ends as `done`, or as `failed` if the peer did not deliver what it claimed. That peer then backs off.
+ *
+ * Only one peer is examined at a time. Until the last step, a full node goes on with its own branch, and a crash leaves
+ * that branch in place. No final block is ever replaced. The reasons are in docs/adr/0039-deep-forks.md.
+ */
 import type { Violation } from '../../market/violation.ts';
 import type { Protocol } from '../../protocol/wire.ts';
 import type { EffectSink } from '../attempt.ts';

@@ -1,6 +1,20 @@
 /**
- * The core of a light node. Headers, work, finality and fork choice are as on a full node, but block results come from
- * full nodes and are verified against the headers. It uses the same events and effects.
+ * The core of a light node, for a home that cannot store or execute blocks. Headers, work, finality and fork choice are as
+ * on a full node, and so are its events and effects. Everything else comes from full peers, which it does not trust.
+ *
+ * It asks one peer at a time to `follow` the chain (`following.ts`), and each block passes through these states:
+ *
+ * 1. Its header is valid, and its *facts*, which are the receipts and this member's transactions, match the header's
+ *    roots (`check.ts`). It is then in `blocks`, with `reportedBy` naming the peer.
+ * 2. `hasState`: the member's part of the state after it is proven too. A peer sends that only for its tip.
+ * 3. A second peer has reported the member's transactions in it, and `reportedBy` is cleared. A proof shows that a
+ *    transaction is in a block, but only a second report can show that one was left out.
+ *
+ * After a restart the node knows only headers and members, until a peer proves a state (`isProven`).
+ *
+ * Nothing is believed without a proof against a header, and a peer that sends a false one is banned. Reading a part of
+ * the state that was not proven throws `LIGHT_DISABLED`, and never gives a default (`proven-state.ts`). The messages are
+ * in docs/protocol.md, section 15.4.
  */
 
 import { equalBytes } from '../../../platform/util/bytes.ts';

@@ -1,6 +1,21 @@
 /**
- * The outbox: a node's own transactions, durable before they are acknowledged, and offered to peers until their fate is
- * known (docs/adr/0055-outbox.md). It wraps a full or a light core, and is as deterministic.
+ * The outbox keeps the promise that a node makes when it accepts one of its own transactions. A mempool forgets at a
+ * restart and gossip sends only once, so neither can. The outbox wraps a full or a light core, and is as deterministic.
+ *
+ * A submission is checked, saved, and only then sent and acknowledged (`submissions.ts`). Its entry then has a status:
+ *
+ * - `waiting`: in no block. It is offered to each new peer (`offers.ts`), and again after blocks that had room for it
+ *   but left it out (`repeats.ts`).
+ * - `included`, and later `final`: a block of the main chain holds it.
+ * - `expired` or `invalid`: its window closed first, or it broke a rule or lost its slot to another transaction.
+ * - `unknown`: its window closed, and this node cannot see whether a block included it.
+ *
+ * `fates.ts` moves entries between these as the tip changes. A fate that rests on a block is undone if that block leaves
+ * the main chain, and the entry waits again. Once no reorganisation can change the fate, the entry `isSettled`.
+ *
+ * An acknowledged transaction is on disk, and is offered until its fate is known. Waiting entries appear in queries of
+ * the mempool, so no slot is handed out twice. Readings, reveals and cancellations are *urgent*: they are never refused
+ * for a full outbox, and are sent even while the disk fails. The reasons are in docs/adr/0055-outbox.md.
  */
 
 import { transactionBytes } from '../../consensus/apply-block.ts';
