@@ -41,7 +41,7 @@ function requireTestnet(access: NodeAccess): NodeAccess {
   throw new WattmeshError({
     code: 'LAB_DISABLED',
     message: `node ${access.config.name} is not part of a testnet`,
-    remedy: 'ask a node that wattmesh testnet up or wattmesh testnet folder created',
+    remedy: 'ask a node that "testnet up" or "testnet folder" created',
   });
 }
 

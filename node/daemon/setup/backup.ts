@@ -233,7 +233,7 @@ function readBackup(path: string): z.infer<typeof Backup> {
     throw new WattmeshError({
       code: 'CONFIG_MISSING',
       message: `file not found: ${path}`,
-      remedy: 'specify the file that "wattmesh data backup" wrote',
+      remedy: 'specify the file that "data backup" wrote',
     });
   }
 

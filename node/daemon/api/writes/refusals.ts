@@ -18,7 +18,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   POSTING_RANGE: 'nothing was booked; correct the entry, or remove it if an account is at its turnover limit',
   SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
   SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
-  EVIDENCE_NONE: 'use a node on which wattmesh status shows MINER_SIGNED_TWICE, and name that miner',
+  EVIDENCE_NONE: 'use a node on which "status" shows MINER_SIGNED_TWICE, and name that miner',
   EVIDENCE_ENOUGH: 'no more evidence is needed: wattmesh regulator actions lists it',
   INCENTIVE_STEP: 'list the steps that can be announced: wattmesh regulator incentives',
   INCENTIVE_RANGE: 'give the rate in whole currency units per kWh, such as 0.20',

@@ -140,7 +140,7 @@ export async function readKeystoreOfKey(path: string, password: PasswordSource):
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
     message: `${path} contains no ed25519 key`,
-    remedy: 'use a file written by "wattmesh key export" or "wattmesh key new"',
+    remedy: 'use a file written by "key export" or "key new"',
     details: { path },
   });
 }

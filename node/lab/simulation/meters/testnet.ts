@@ -184,7 +184,7 @@ export function testnetHomes(dir: string): NodeHomes {
     throw new WattmeshError({
       code: 'TESTNET_MISSING',
       message: `there is no testnet in ${dir}`,
-      remedy: 'specify the folder that wattmesh testnet up printed',
+      remedy: 'specify the folder that "testnet up" printed',
       details: { dir },
     });
   }
