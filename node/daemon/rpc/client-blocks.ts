@@ -8,6 +8,22 @@ import type { TopicData } from './schema/rpc.ts';
 
 type Block = TopicData<'newBlock'>;
 
+/** The blocks that were delivered before, and that the next one replaces. */
+export type Replaced = Pick<
+  TopicData<'reorg'>,
+  'depth' | 'forkHeight' | 'forkHash' | 'oldHeight' | 'oldHash'
+>;
+type OnBlock = (block: Block, replaced: Replaced | null) => void;
+
+interface FollowOptions {
+  fromHeight: number | undefined;
+  signal: AbortSignal;
+  /** Called whenever the node has no further block. If it finds the node unreachable, that counts as an outage. */
+  onCaughtUp?(): Promise<void>;
+  /** Called before each attempt to connect again. */
+  onOutage?(): void;
+}
+
 const PAGE_BLOCKS = 100;
 const REMEMBERED_BLOCKS = 10_000;
 const RETRY_MS = 500;
@@ -18,7 +34,7 @@ const SILENCE_MS = 5000;
 function createBlockReader(
   client: RpcClient,
   { firstHeight, known }: { firstHeight: number; known: readonly Block[] },
-  deliver: (block: Block) => void,
+  deliver: OnBlock,
 ): (signal: AbortSignal) => Promise<void> {
   const hashes = new Map(known.map(({ height, hash }) => [height, hash]));
   let lastHeight = known[0]?.height ?? firstHeight;
@@ -31,6 +47,14 @@ function createBlockReader(
       `the node replaced more than ${REMEMBERED_BLOCKS} blocks`,
       'subscribe again from an earlier height',
     );
+  };
+
+  const findReplaced = ({ height, parent }: Block): Replaced | null => {
+    const oldHash = hashes.get(lastHeight);
+    if (height > lastHeight || oldHash === undefined) return null;
+
+    const forkHeight = height - 1;
+    return { depth: lastHeight - forkHeight, forkHeight, forkHash: parent, oldHeight: lastHeight, oldHash };
   };
 
   return async (signal) => {
@@ -50,9 +74,10 @@ function createBlockReader(
         if (signal.aborted || (block.height <= lastHeight && hashes.get(block.height) === block.hash))
           continue;
 
+        const replaced = findReplaced(block);
         lastHeight = block.height;
         hashes.set(lastHeight, block.hash).delete(lastHeight - REMEMBERED_BLOCKS);
-        deliver(block);
+        deliver(block, replaced);
       }
 
       from = page.nextFrom;
@@ -83,8 +108,8 @@ function createAlarm(): { ring(): void; sleep(ms: number): Promise<void> } {
 /** Takes over `client`. Rejects if the node cannot serve the first block; `closed` rejects if it later cannot continue. */
 export async function followBlocks(
   client: RpcClient,
-  onBlock: (block: Block) => void,
-  options: { fromHeight: number | undefined; signal: AbortSignal },
+  onBlock: OnBlock,
+  options: FollowOptions,
 ): Promise<Omit<SubscriptionHandle, 'id'>> {
   const { genesisHash } = await client.call('node_info');
   const { fromHeight } = options;
@@ -124,6 +149,7 @@ export async function followBlocks(
 
     while (isOpen && !signal.aborted) {
       await readBlocks(signal);
+      await options.onCaughtUp?.();
       await alarm.sleep(SILENCE_MS);
     }
   };
@@ -136,6 +162,7 @@ export async function followBlocks(
         if (!isOutage(error)) throw error;
       }
 
+      options.onOutage?.();
       client.close();
       await pause(RETRY_MS, signal);
     }

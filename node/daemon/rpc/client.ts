@@ -81,6 +81,7 @@ interface Delivery extends ConnectionOptions {
 const DEFAULT_TIMEOUT_MS = 30_000;
 const MAX_SOCKETS = 16;
 const HTTP_REQUEST_TIMEOUT = 408;
+const HTTP_SERVER_ERROR = 500;
 
 const usesTls = (url: string): boolean => /^https:/i.test(url);
 
@@ -227,9 +228,10 @@ function exchange({ url, ca, agent, headers, timeoutMs, writes }: Delivery, text
       readJson(response, url).then(
         (value) => {
           clearTimeout(timer);
-          // A proxy may report in JSON that it lost the node.
+          // A proxy may report in JSON that it lost the node, and so does a node's web server while it shuts down.
+          const mayBeForeign = isWrite || response.statusCode! >= HTTP_SERVER_ERROR;
           const isForeign =
-            isWrite && !Array.isArray(value) && (value as Partial<Call> | null)?.jsonrpc !== '2.0';
+            mayBeForeign && !Array.isArray(value) && (value as Partial<Call> | null)?.jsonrpc !== '2.0';
           if (isForeign) reject(foreignResponse(response.statusCode!, url, value));
           else resolve(value);
         },

@@ -111,11 +111,26 @@ export function blocksCommand(y: Argv): Argv {
     'List blocks, newest first',
     (options) =>
       withNodeOptions(options)
-        .option('from', heightOption('from', 'Newest block to list: a height, "latest" (default) or "final"'))
+        .option(
+          'from',
+          heightOption(
+            'from',
+            'Newest block to list, or first to follow: a height, "latest" (default) or "final"',
+          ),
+        )
         .option('limit', LIMIT_OPTION)
+        .option('follow', {
+          alias: 'f',
+          type: 'boolean',
+          default: false,
+          describe: 'Instead, print each new block, reorganisation and final block as one line, until Ctrl-C',
+        })
+        .example('$0 chain blocks --follow --node n03', 'Watch the chain of n03 grow')
         .example('$0 chain blocks --from final --limit 5', 'List the five newest irreversible blocks'),
     async (args) => {
-      const { client } = await connectToNode(args);
+      const { client, url } = await connectToNode(args);
+      if (args.follow) return (await import('./follow.ts')).followChain({ ...args, url });
+
       const page = await client.call('chain_getBlocks', { from: args.from, limit: args.limit });
       const homes = await listHomeNames(client);
 

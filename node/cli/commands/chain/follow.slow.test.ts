@@ -1,0 +1,95 @@
+/** What `chain blocks --follow` prints while a node's chain grows, reorganises and is out of reach. */
+import { beforeEach, expect, it, vi } from 'vitest';
+import * as pool from '../../../daemon/rpc/client-pool.ts';
+import { until } from '../../../platform/util/testing/until.ts';
+import { interrupt } from '../../interrupt.ts';
+import { failWith, NODE_URL } from '../../testing/fake-node.ts';
+import { enterSandbox, runTyped } from '../../testing/sandbox.ts';
+
+beforeEach(enterSandbox);
+
+const BLOCK = { author: 'p-0003', timestampMs: 0, transactionCount: 2, tradeCount: 0, tradedWh: 0 };
+
+/** A node whose chain is a list of hashes. */
+function fakeNode() {
+  const node = { chain: ['g', 'a1', 'a2'], finalHeight: 0, isUp: true, ring() {} };
+  const answers = {
+    node_info: () => ({ genesisHash: 'g' }),
+    prosumer_listNames: () => ({ items: [{ node: 'n04', member: 'p-0003', peerId: null }] }),
+    chain_getInfo: ({ chain, finalHeight } = node) => ({
+      height: chain.length - 1,
+      finalHeight,
+      finalHash: chain[finalHeight],
+    }),
+    chain_getBlocks({ from, order }) {
+      const all = node.chain.map((hash, height) => ({
+        ...BLOCK,
+        height,
+        hash,
+        parent: node.chain[height - 1],
+      }));
+      return { items: order === 'asc' ? all.slice(from) : all.reverse(), nextFrom: null };
+    },
+  };
+
+  vi.spyOn(pool, 'clientOf').mockReturnValue({
+    async call(method, params) {
+      if (!node.isUp) throw failWith('NODE_UNREACHABLE');
+      return answers[method](params);
+    },
+    async subscribe(_, onEvent) {
+      node.ring = onEvent;
+      return { closed: new Promise(() => {}), async unsubscribe() {} };
+    },
+    close() {},
+  });
+  return node;
+}
+
+const hasPrinted = (stream, text) =>
+  until(`"${text}" is printed`, () => stream.write.mock.calls.some(([line]) => line.includes(text)));
+
+it('prints each block, reorganisation and final block once, also across an outage', async () => {
+  const node = fakeNode();
+  const command = runTyped(`chain blocks --follow --rpc ${NODE_URL}`);
+  const change = (changed, stream, awaited) => {
+    Object.assign(node, changed).ring();
+    return hasPrinted(stream, awaited);
+  };
+  await hasPrinted(process.stderr, 'following');
+
+  await change({ chain: ['g', 'a1', 'a2', 'a3'], finalHeight: 1 }, process.stdout, 'final');
+  await change({ isUp: false }, process.stderr, 'does not answer');
+  await change(
+    { isUp: true, chain: ['g', 'a1', 'b2', 'b3', 'b4'], finalHeight: 2 },
+    process.stdout,
+    'final  2',
+  );
+  interrupt('the test');
+
+  const { code, lines, err } = await command;
+  const rest = '1970-01-01 00:00:00 UTC n04 (p-0003) 2 tx';
+  expect(lines).toEqual([
+    `block 3 a3 ${rest}`,
+    'final 1 a1',
+    'reorg after block 1: 2 blocks dropped, up to 3 a3',
+    `block 2 b2 ${rest}`,
+    `block 3 b3 ${rest}`,
+    `block 4 b4 ${rest}`,
+    'final 2 b2',
+  ]);
+  expect([code, err.trimEnd().split('\n').at(-1)]).toEqual([0, `${NODE_URL} answers again`]);
+});
+
+it('starts at --from, and prints JSON lines', async () => {
+  fakeNode();
+  const command = runTyped(`chain blocks -f --from 1 --json --rpc ${NODE_URL}`);
+  await hasPrinted(process.stdout, 'a2');
+  interrupt('the test');
+
+  const named = { event: 'block', ...BLOCK, authorName: 'n04' };
+  expect((await command).lines.map((line) => JSON.parse(line))).toEqual([
+    { ...named, height: 1, hash: 'a1', parent: 'g' },
+    { ...named, height: 2, hash: 'a2', parent: 'a1' },
+  ]);
+});
