@@ -1,11 +1,10 @@
 /** The logs of a testnet's nodes, merged by time. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
-import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { readRunningFile } from '../../node/inputs/config/running-file.ts';
-import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { outputPath } from './launcher.ts';
 import {
   createLineReader,
@@ -15,6 +14,7 @@ import {
   matchesFilter,
   parseLogLine,
 } from './log-lines.ts';
+import { createNamer } from './log-names.ts';
 import type { Testnet } from './state.ts';
 
 const FOLLOW_POLL_MS = 250;
@@ -29,16 +29,17 @@ export interface LogsOptions {
   signal: AbortSignal;
 }
 
-/** Maps peer ids to node names. An added node has keys of its own, so it is known only while it runs. */
-function namePeers({ dir, manifest }: Testnet): Map<unknown, string> {
-  const names = new Map<unknown, string>();
-  for (const node of manifest.nodes) {
-    const known =
-      readRunningFile(processFolder(dir, node.name)) ??
-      (node.member === null ? null : identityFromSeed(keySeedsOf(manifest, node).peer));
-    if (known !== null) names.set(known.peerId, node.name);
-  }
-  return names;
+/** Returns a function that gives the namer of the present manifest, which changes when a home joins. */
+function followNames({ dir, manifest }: Testnet): () => ReturnType<typeof createNamer> {
+  let known = manifest;
+  let namer = createNamer({ dir, manifest });
+
+  return () => {
+    const current = readManifest(dir) ?? known;
+    if (!isDeepStrictEqual(current.nodes, known.nodes)) namer = createNamer({ dir, manifest: current });
+    known = current;
+    return namer;
+  };
 }
 
 /** Calls `print` for each line, oldest first; with `follow` until the signal. */
@@ -58,13 +59,13 @@ export async function readLogs(
     }));
   });
 
-  const peerNames = namePeers(testnet);
+  const findNamer = followNames(testnet);
   const collect = (): LogLine[] => {
+    const addNames = findNamer();
     const lines = readers.flatMap((source) =>
       source.reader.read().map((text) => {
         const line = parseLogLine(source.name, text);
-        const peerName = peerNames.get(line.fields.peer ?? line.fields.peerId);
-        if (peerName !== undefined) line.fields = { ...line.fields, peerName };
+        line.fields = addNames(line.fields);
 
         // A non-JSON line sorts after the line that preceded it.
         source.lastMs = line.timeMs || source.lastMs;

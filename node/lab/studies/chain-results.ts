@@ -5,6 +5,7 @@ import { createFlowTally } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import { memberNames } from '../../inputs/community/file/plan.ts';
+import { type NamedNode, nameMembers } from '../../inputs/community/node-names.ts';
 import { blockchainCsv, type MinerPower } from '../../outputs/reports/chain/blockchain-csv.ts';
 import type { ChainData } from '../../outputs/reports/chain/collect.ts';
 import { prosumerCsv, type StepCalendar } from '../../outputs/reports/chain/csv.ts';
@@ -22,6 +23,8 @@ export interface FinishedChain extends Omit<ResultOptions, 'name' | 'batteries'>
   readonly calendar: StepCalendar;
   readonly bidReferences: ReadonlyMap<number, number>;
   readonly powers: MinerPower[];
+  /** On a testnet: its nodes, whose names stand for the members that no community file names. */
+  readonly nodes?: readonly NamedNode[];
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -48,7 +51,7 @@ export type ChainResults = Awaited<ReturnType<typeof measureChain>>;
 /** The files besides `summary.json`, by name. `results` is null if no node returned its whole chain. */
 export function formatChainFiles(chain: FinishedChain, results: ChainResults | null): Record<string, string> {
   const { preset, genesis, data, flowsOf, calendar, powers, bidReferences } = chain;
-  const names = memberNames(chain.community?.plan);
+  const names = nameMembers(memberNames(chain.community?.plan), chain.nodes ?? []);
 
   // Without the homes' own data, most columns of savings.csv would be guesses.
   const hasSavings = results?.summary.outcome?.basis === 'own-home';

@@ -1,8 +1,9 @@
 /** `wattmesh mine`. */
 import type { Argv } from 'yargs';
+import { displayName, findHome } from '../../../chain/protocol/home-names.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -25,11 +26,14 @@ function infoCommand(y: Argv): Argv {
     'Show declared and measured hash rate, and mined and stale blocks',
     (options) => withNodeOptions(options).example('$0 mine info --node n03 --json', 'Print JSON'),
     async (args) => {
-      const info = await (await connectToNode(args)).client.call('mining_getInfo');
+      const { client } = await connectToNode(args);
+      const info = await client.call('mining_getInfo');
+      const homes = args.json ? [] : await listHomeNames(client);
+
       printResult(args.json, info, () =>
         fieldLines([
           ['mining', info.enabled ? 'yes' : 'no'],
-          ['member', info.member],
+          ['member', info.member && displayName(homes, info.member)],
           [
             'hash rate',
             `${info.hashesPerSecond} H/s of ${info.declaredHashesPerSecond ?? 'unlimited'} declared`,
@@ -53,13 +57,20 @@ function omissionsCommand(y: Argv): Argv {
         .example('$0 mine omissions', 'Query the first reachable node')
         .example('$0 mine omissions --node n03 --json', 'Query n03 and print JSON'),
     async (args) => {
-      const result = await (await connectToNode(args)).client.call('mining_getOmissions');
-      printResult(args.json, result, () => [
+      const { client } = await connectToNode(args);
+      const result = await client.call('mining_getOmissions');
+      const homes = await listHomeNames(client);
+      const authors = result.authors.map((one) => ({
+        ...one,
+        authorName: findHome(homes, one.author)?.node,
+      }));
+
+      printResult(args.json, { ...result, authors }, () => [
         `Transactions received at least ${result.toleranceMs / 1000} s before a block that omitted them:`,
         ...tableLines(
           ['author', '>blocks', '>with omissions', '>omitted'],
           result.authors.map(({ author, ...count }) => [
-            author,
+            displayName(homes, author),
             String(count.blocks),
             String(count.blocksWithOmissions),
             String(count.omittedTransactions),

@@ -72,6 +72,15 @@ describe('logs', () => {
     expect(lines[0]).toMatch(/\.012 UTC n03 INFO +line 2$/);
   });
 
+  it('names the nodes of members, and keeps their numbers and ids', async () => {
+    const line = { time: 7, level: 30, msg: 'named', author: 3, final: 2, parties: ['p-0001', 'aggregator'] };
+    appendFileSync(join(dir, 'nodes/n03/node.log'), `${JSON.stringify(line)}\n`);
+
+    expect((await type('logs --grep authorName=n04 --dir', dir)).out).toContain(
+      'named author=3 authorName=n04 final=2 parties=["p-0001","aggregator"] partyNames=["n02"]\n',
+    );
+  });
+
   it('follows all new lines that pass the filter', async () => {
     const messages = readMessages('-f --tail 1 --level warn');
     await until('the old line is printed', () => process.stdout.write.mock.calls.length > 0);

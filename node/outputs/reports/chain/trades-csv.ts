@@ -32,7 +32,7 @@ interface TradeLabels {
   calendar: StepCalendar;
   /** The name of the chain or its preset, which decides what the kinds are called. */
   chainName: string;
-  /** From the community file, by member number. */
+  /** By member number: from the community file, or of a testnet's nodes. */
   names: readonly string[];
 }
 
