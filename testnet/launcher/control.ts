@@ -10,9 +10,10 @@ import { portsOf } from '../../node/inputs/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
-import { type StartOptions, startNode } from './launcher.ts';
+import { isResponding, type StartOptions, startNode } from './launcher.ts';
 import { requireNode } from './locate.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
+import { readPacedMark, requireSupervisorIfPaced, supervisorLogPath } from './paced-mark.ts';
 import {
   isRunning,
   type ProcessRecord,
@@ -133,14 +134,21 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
     options.signal.throwIfAborted();
     const record = readNodeProcess(testnet.dir, name);
     const running = readRunningFile(root);
-    if (record !== null && isRunning(record) && running?.pid === record.pid) return running.url;
+
+    // A node that was killed in a shared process has left a running file with that process's pid.
+    const isStarted = record !== null && isRunning(record) && running?.pid === record.pid;
+    if (isStarted && (await isResponding(running.url))) return running.url;
+
+    requireSupervisorIfPaced(testnet.dir);
     await delay(POLL_MS);
   }
 
+  const ownLog =
+    readPacedMark(testnet.dir) === null ? '' : `; the supervisor's is ${supervisorLogPath(testnet.dir)}`;
   throw new WattmeshError({
     code: 'NODE_START_TIMEOUT',
     message: `the testnet supervisor did not start node ${name}`,
-    remedy: `read its log: wattmesh testnet logs ${name}`,
+    remedy: `read its log: wattmesh testnet logs ${name}${ownLog}`,
     details: { node: name },
   });
 }
@@ -151,6 +159,7 @@ export async function startStoppedNode(
   name: string,
   options: StartOptions,
 ): Promise<string> {
+  requireSupervisorIfPaced(testnet.dir);
   if (name === METERS) return startStoppedMeters(testnet, options);
   const node = requireNode(testnet, name);
   if (runningNodes(testnet.dir, testnet.manifest).has(name)) {

@@ -22,7 +22,8 @@ import { runningMeters } from './meters.ts';
 import { faultsPath, findTestnet, type Testnet } from './state.ts';
 
 /** Files that describe the original's processes. */
-const PROCESS_STATE = /^(?:(?:testnet|process|running)\.json|process-.*\.lock|token|start-requests|slots)$/;
+const PROCESS_STATE =
+  /^(?:(?:testnet|process|running|paced)\.json|process-.*\.lock|token|(?:start|clock)-requests|slots)$/;
 
 function requireStopped({ dir }: Testnet): void {
   if (inspectTestnet(dir).nodesRunning === 0 && runningMeters(dir) === null) return;

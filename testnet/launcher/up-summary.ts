@@ -11,7 +11,12 @@ import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 const MAX_ROWS = 20;
 
 /** Lists the nodes and how to reach them. Only a terminal gets the token, since other output may end up in a log. */
-export function describeUp(manifest: Manifest, nodes: readonly UpNode[], isTerminal: boolean): string[] {
+export function describeUp(
+  manifest: Manifest,
+  nodes: readonly UpNode[],
+  isTerminal: boolean,
+  isPaced = false,
+): string[] {
   const rows = nodes.slice(0, MAX_ROWS).map(({ name, roles, rpc, p2p }) => {
     const member = manifest.nodes.find((node) => node.name === name)?.member ?? null;
     return [
@@ -37,6 +42,7 @@ export function describeUp(manifest: Manifest, nodes: readonly UpNode[], isTermi
     ...(token === null
       ? [dashboardLine(nodes), `Token for the Lab's buttons: ${dataFolder(dataDir).token}`]
       : [`${dashboardLine(nodes)}#token=${token}`]),
+    ...(isPaced ? ['Move time forward: wattmesh testnet advance --steps 3'] : []),
     'Status: wattmesh testnet status    Stop: wattmesh testnet down',
   ];
 }

@@ -15,7 +15,7 @@ import { askTips, type Tip, waitUntil } from './observer.ts';
 import { listRunning, type NetworkParts, sleep } from './parts.ts';
 import { listSides } from './sides.ts';
 
-type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
+export type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
 export type Goal = ChainGoal | { seconds: number };
 
 /** The highest tip that a running full node holds. */
@@ -81,6 +81,13 @@ async function locateTip(genesis: Genesis, tip: Tip): Promise<Position> {
   return { height: tip.info.height, settledStep };
 }
 
+/** Throws TESTNET_STALLED. */
+export async function findPosition(parts: NetworkParts, genesis: Genesis): Promise<Position> {
+  return locateTip(genesis, await findLeader(parts));
+}
+
+type OnTip = (leader: Tip) => void;
+
 interface Target {
   isReached(leader: Tip): Promise<boolean> | boolean;
   /** No block is mined above it. */
@@ -128,7 +135,12 @@ function choosePollMs(parts: NetworkParts): number {
   return parts.clock.pacer ? POLL_MS_PER_NODE * Math.max(1, listFull(parts).length) : REAL_TIME_POLL_MS;
 }
 
-async function runUntil(parts: NetworkParts, { params }: Genesis, target: Target): Promise<void> {
+async function runUntil(
+  parts: NetworkParts,
+  { params }: Genesis,
+  target: Target,
+  onTip?: OnTip,
+): Promise<void> {
   const { clock } = parts;
   const { isReached, lastHeight, nearMs } = target;
   const checkClock = guardClock(parts);
@@ -155,6 +167,7 @@ async function runUntil(parts: NetworkParts, { params }: Genesis, target: Target
     }
 
     checkClock();
+    onTip?.(leader);
     clock.run(undefined, lastHeight, nearMs);
     return false;
   };
@@ -210,8 +223,8 @@ async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number):
   return leader === undefined ? { height: 0, settledStep: -1 } : locateTip(genesis, leader);
 }
 
-/** Leaves a paced clock standing. Throws TESTNET_STALLED. */
-export async function advance(parts: NetworkParts, goal: Goal): Promise<Position> {
+/** Leaves a paced clock standing. `onTip` gets the highest tip while the goal is not reached. Throws TESTNET_STALLED. */
+export async function advance(parts: NetworkParts, goal: Goal, onTip?: OnTip): Promise<Position> {
   const genesis = buildGenesis(parts.testnet.manifest);
   try {
     if ('seconds' in goal) return await passTime(parts, genesis, goal.seconds);
@@ -219,7 +232,7 @@ export async function advance(parts: NetworkParts, goal: Goal): Promise<Position
 
     // The nodes may agree on another branch than the one that reached the goal.
     for (;;) {
-      await runUntil(parts, genesis, target);
+      await runUntil(parts, genesis, target, onTip);
       await awaitFollowers(parts, target.lastHeight);
 
       const leader = await findLeader(parts);

@@ -65,7 +65,7 @@ function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeou
 async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
   await clock.stand();
   const result = await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS);
-  if (clock.pacer) writeClock(testnet.dir, clock.nowMs());
+  if (clock.pacer) writeClock(testnet.dir, clock.pacer.latestMs());
   return result;
 }
 

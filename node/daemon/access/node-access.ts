@@ -17,6 +17,7 @@ import type { SealedOrders } from '../roles/member/sealed-orders.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
 import type { Ending } from '../rpc/schema/ending.ts';
+import type { Result } from '../rpc/schema/methods.ts';
 import type { SyncProgress } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
@@ -42,6 +43,8 @@ export interface NodeAccess {
   readonly version: string;
   readonly startedMs: number;
   readonly nowMs: () => number;
+  /** Absent: chain time is the system's. */
+  readonly pacedClock?: (() => Result<'node_info'>['pacedClock']) | undefined;
   /** The system clock against the peers'; null or absent: not measured. */
   readonly clockOffset?: () => ClockOffset | null;
   readonly core: Core;

@@ -66,6 +66,18 @@ function requireWritable(node: LiveNode): LiveNode {
   });
 }
 
+function watchPacedClock(): NodeAccess['pacedClock'] {
+  if (chainClock.pace() === null) return undefined;
+
+  const since = { chainMs: chainClock.wallMs(), realMs: performance.now() };
+  return () => ({
+    nowMs: chainClock.wallMs(),
+    elapsedMs: chainClock.wallMs() - since.chainMs,
+    realElapsedMs: Math.ceil(performance.now() - since.realMs),
+    singleProcess: chainClock.jumps(),
+  });
+}
+
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
@@ -80,6 +92,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     startedMs,
     bugs: node.assembly.bugs,
     nowMs: chainClock.wallMs,
+    pacedClock: watchPacedClock(),
     clockOffset: node.peerClock.offset,
     core,
     store,

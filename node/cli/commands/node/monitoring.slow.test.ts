@@ -10,6 +10,19 @@ beforeEach(enterSandbox);
 const makeWarning = (code) => ({ code, message: 'cause', remedy: 'remedy' });
 
 describe('status', () => {
+  it('labels each time on a paced testnet, whose chain has another date', async () => {
+    const outbox = { waiting: 1, kinds: ['order'], oldestMs: 2000 };
+    const node_info = { outbox, startedMs: 86_400_000, pacedClock: { nowMs: 3000 } };
+
+    expect((await ask('status', { node_info })).lines).toEqual(
+      expect.arrayContaining([
+        'outbox 1 waiting for a block since 1970-01-01 00:00:02 UTC, chain time (order)',
+        'chain time 1970-01-01 00:00:03 UTC, paced by the testnet',
+        'started 1970-01-02 00:00:00 UTC, real time',
+      ]),
+    );
+  });
+
   it('prints every field, check and warning', async () => {
     const protocol = {
       supportedVersion: 8,
@@ -165,6 +178,16 @@ it('prints the figures of mining', async () => {
     'b 9 2 5',
   ]);
   expect((await ask('mine stop')).out).toContain('mining: no');
+});
+
+it('names the node of a miner that omitted transactions', async () => {
+  const counts = { blocks: 9, blocksWithOmissions: 2, omittedTransactions: 5 };
+  const answers = { mining_getOmissions: { authors: [{ author: 'p-0002', ...counts }] } };
+
+  expect((await ask('mine omissions', answers)).lines).toContain('n03 (p-0002) 9 2 5');
+  expect(JSON.parse((await ask('mine omissions --json', answers)).out).authors).toEqual([
+    { author: 'p-0002', authorName: 'n03', ...counts },
+  ]);
 });
 
 describe('community kpis', () => {

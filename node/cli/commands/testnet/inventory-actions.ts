@@ -15,6 +15,7 @@ import {
   openedFolder,
   resolveLinks,
 } from '../../../../testnet/launcher/locate.ts';
+import { readPacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { findTestnet, livingSupervisor } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
 import { describeStop } from '../../../../testnet/run/run.ts';
@@ -79,7 +80,7 @@ export async function clean({ yes }: { yes: boolean }): Promise<void> {
 /** The most recent testnet, if it runs in the background. */
 export function findResumable(): string | undefined {
   const dir = currentTestnet();
-  if (dir === null || livingSupervisor(dir) !== null) return undefined;
+  if (dir === null || (livingSupervisor(dir) !== null && readPacedMark(dir) === null)) return undefined;
 
   return inspectTestnet(dir).state === 'running' ? dir : undefined;
 }

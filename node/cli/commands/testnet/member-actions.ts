@@ -3,7 +3,9 @@
 import { ignoreCodes } from '../../../../testnet/checks/patient-call.ts';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
+import { requireSupervisorIfPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
+import { hurryDuring } from '../../../../testnet/network/clock-requests.ts';
 import { forgetFaults, joinSide } from '../../../../testnet/network/faults.ts';
 import {
   type Joining,
@@ -51,15 +53,18 @@ function join(
       onCommand,
       onWait: (awaited) => printNote(`Waiting for ${awaited}`),
     };
-    const member = await joinAsMember(joining);
-    if (miner) await joinAsMiner(joining, member);
-    return { member, miner, commands };
+    return hurryDuring(given.testnet.dir, async () => {
+      const member = await joinAsMember(joining);
+      if (miner) await joinAsMiner(joining, member);
+      return { member, miner, commands };
+    });
   });
 }
 
 export async function add(args: AddArguments): Promise<void> {
   const limitMs = 1000 * (checkCount(args.waitSeconds, '--wait-seconds') ?? DEFAULT_WAIT_SECONDS);
   const found = findTestnet(args.dir);
+  requireSupervisorIfPaced(found.dir);
   const regulator = args.member || args.miner ? await requireRegulator(found, args) : null;
 
   const { testnet, node } = await addNode(found, { hasHome: regulator !== null });

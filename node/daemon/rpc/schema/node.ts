@@ -96,7 +96,16 @@ export const nodeMethods = {
         listen: z.array(text(200)),
         dataDir: text(4096),
         pid: uint32(),
-        startedMs: ms(),
+        startedMs: ms().describe('on the system clock'),
+        pacedClock: z
+          .strictObject({
+            nowMs: ms().describe('chain time'),
+            elapsedMs: ms().describe('chain time since the node started'),
+            realElapsedMs: ms().describe('real time since the node started'),
+            singleProcess: z.boolean().describe('all nodes share one process'),
+          })
+          .optional()
+          .describe("a testnet paces this node's clock; absent: chain time is the system's"),
         pricesPublishedUntilMs: ms()
           .nullable()
           .optional()

@@ -1,0 +1,84 @@
+/** What the commands refuse so that a paced testnet keeps its clock, and what they say about it. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
+import { markPaced } from '../../../../testnet/launcher/paced-mark.ts';
+import { ownRecord } from '../../../../testnet/launcher/processes.ts';
+import { type Testnet, writeState } from '../../../../testnet/launcher/state.ts';
+import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock-requests.ts';
+import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
+import { until } from '../../../platform/util/testing/until.ts';
+import { run } from '../../testing/served-chain.ts';
+import { findResumable } from './inventory-actions.ts';
+
+let testnet: Testnet;
+
+beforeEach(() => {
+  ({ testnet } = scriptTestnet());
+  vi.stubEnv('XDG_STATE_HOME', testnet.dir);
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
+
+const type = (line) => run('testnet', ...line.split(' '), '--dir', testnet.dir);
+
+function supervise() {
+  markPaced(testnet, { singleProcess: false });
+  writeState(testnet.dir, { version: 1, startedMs: 0, supervisor: ownRecord(testnet.dir) });
+}
+
+it.each([
+  ['advance', 2, /not created with --paced.*\n.*wattmesh testnet up --paced\n/],
+  ['advance --steps 0', 2, /invalid --steps 0/],
+  ['advance --to-step 1.5', 2, /invalid --to-step 1.5/],
+  ['advance --steps 1 --blocks 1', 2, /blocks.*steps/],
+  ['up --paced --meter n01=tasmota', 2, /--paced cannot be used with --meter/],
+  ['up --single-process --meter n01=tasmota', 2, /--single-process cannot be used with --meter/],
+  ['up --paced', 5, /created without --paced/],
+])('on a testnet in real time, refuses %s', async (line, code, error) => {
+  expect(await type(line)).toMatchObject({ code, out: '', err: expect.stringMatching(error) });
+});
+
+it.each(['advance', 'start n02', 'start meters', 'add'])(
+  'without the supervisor, "%s" starts nothing in real time',
+  async (line) => {
+    markPaced(testnet, { singleProcess: false });
+
+    const { code, err } = await type(line);
+    expect(code).not.toBe(0);
+    expect(err).toContain(`resume it: wattmesh testnet up --dir ${testnet.dir}`);
+    expect(readdirSync(join(testnet.dir, 'nodes'))).not.toContain('x01');
+  },
+);
+
+it('lets a bare up find a paced testnet that runs', () => {
+  supervise();
+  rememberTestnet(testnet.dir);
+
+  expect(findResumable()).toBe(testnet.dir);
+});
+
+it.each([
+  [
+    'advance',
+    { steps: 1 },
+    /^Advanced 2 steps and 13 blocks in .* s: step 4 is settled, and the tip is block 43\.\n$/,
+  ],
+  ['advance --blocks 12', { blocks: 12 }, /^Advanced 2 steps and 13 blocks/],
+  ['advance --to-step 0', { settledStep: 0 }, /^Nothing to do: step 4 is settled/],
+])('"%s" asks for %o, and says what was reached', async (line, goal, text) => {
+  supervise();
+  const command = type(line);
+  await until('the request is written', () => sweepRequests(testnet.dir).length > 0);
+
+  const [request] = sweepRequests(testnet.dir);
+  writeAnswer(request, { result: { height: 43, settledStep: 4, from: { height: 30, settledStep: 2 } } });
+
+  expect(request.goal).toEqual(goal);
+  expect((await command).out).toMatch(text);
+  expect(readdirSync(join(testnet.dir, 'clock-requests'))).toEqual([]);
+});

@@ -1,0 +1,145 @@
+/**
+ * How commands ask the supervisor of a paced testnet for time. A command writes a request file, and the supervisor
+ * keeps an answer file beside it up to date. A request ends when its file, or the process that wrote it, is gone.
+ */
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import { raceSignal } from '../checks/patient-call.ts';
+import { listFolder } from '../launcher/locate.ts';
+import { readPacedMark, requireSupervisorIfPaced } from '../launcher/paced-mark.ts';
+import { isRunning, ownRecord, type ProcessRecord } from '../launcher/processes.ts';
+import { livingSupervisor } from '../launcher/state.ts';
+import type { ChainGoal, Position } from './advance.ts';
+
+const POLL_MS = 50;
+const SUFFIXES = { request: '.request', answer: '.answer' };
+
+export interface ClockRequest {
+  /** The path of its files, without their suffixes. */
+  path: string;
+  /** Null: run faster for as long as the request lasts. */
+  goal: ChainGoal | null;
+  sender: ProcessRecord;
+  /** A request is for one supervisor, and not for its successor. */
+  supervisorPid: number | undefined;
+}
+
+export interface Progress {
+  done: number;
+  total: number;
+}
+
+export interface Advanced extends Position {
+  /** Where the advance began. */
+  from: Position;
+  /** The chain's time at its end, in Unix ms. */
+  chainMs: number;
+}
+
+/** An error in a form that can pass between processes. */
+export type Failure = Pick<WattmeshError, 'code' | 'message' | 'remedy' | 'details'>;
+type Answer = { progress: Progress } | { result: Advanced } | { error: Failure };
+
+const requestsFolder = (dir: string): string => join(dir, 'clock-requests');
+
+/** Null if the other side has not written the file, or has removed it. */
+function readIfPresent<T>(path: string): T | null {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}
+
+export function removeRequest(path: string): void {
+  for (const suffix of Object.values(SUFFIXES)) rmSync(path + suffix, { force: true });
+}
+
+export function isAwaited({ path, sender }: ClockRequest): boolean {
+  return existsSync(path + SUFFIXES.request) && isRunning(sender);
+}
+
+/** For the supervisor: lists the requests that a command still waits for, oldest first, and removes all others. */
+export function sweepRequests(dir: string): ClockRequest[] {
+  const files = listFolder(requestsFolder(dir)).filter((name) => /\.(request|answer)$/.test(name));
+  const paths = new Set(files.sort().map((name) => join(requestsFolder(dir), name.replace(/\.\w+$/, ''))));
+
+  return [...paths].flatMap((path) => {
+    const stored = readIfPresent<Omit<ClockRequest, 'path'>>(path + SUFFIXES.request);
+    if (stored?.supervisorPid === process.pid && isRunning(stored.sender)) return { ...stored, path };
+
+    removeRequest(path);
+    return [];
+  });
+}
+
+export function writeAnswer({ path }: ClockRequest, answer: Answer): void {
+  writeFileAtomic(path + SUFFIXES.answer, JSON.stringify(answer));
+}
+
+/** Keeps a request open during the work. */
+async function withRequest<T>(
+  dir: string,
+  goal: ClockRequest['goal'],
+  work: (path: string) => Promise<T>,
+): Promise<T> {
+  const path = join(requestsFolder(dir), `${Date.now()}-${randomBytes(4).toString('hex')}`);
+  const stored = { goal, sender: ownRecord(dir), supervisorPid: livingSupervisor(dir)?.pid };
+
+  mkdirSync(requestsFolder(dir), { recursive: true });
+  writeFileAtomic(path + SUFFIXES.request, JSON.stringify(stored));
+  try {
+    return await work(path);
+  } finally {
+    removeRequest(path);
+  }
+}
+
+/** Lets a paced testnet's clock run faster during work that waits for the chain. Any other testnet keeps its speed. */
+export function hurryDuring<T>(dir: string, work: () => Promise<T>): Promise<T> {
+  return readPacedMark(dir) === null ? work() : withRequest(dir, null, work);
+}
+
+function requirePaced(dir: string): void {
+  if (readPacedMark(dir) !== null) return requireSupervisorIfPaced(dir);
+
+  throw usageError(
+    'this testnet cannot be advanced, because it was not created with --paced',
+    'create one that can: wattmesh testnet up --paced',
+  );
+}
+
+/** Asks the supervisor to advance, and waits for the result. Throws USAGE, NODE_NOT_RUNNING, TESTNET_STALLED. */
+export async function requestAdvance(
+  dir: string,
+  goal: ChainGoal,
+  { signal, onProgress }: { signal: AbortSignal; onProgress(progress: Progress): void },
+): Promise<Advanced> {
+  requirePaced(dir);
+
+  return withRequest(dir, goal, async (path) => {
+    for (;;) {
+      const answer = readIfPresent<Answer>(path + SUFFIXES.answer);
+      if (answer !== null && 'result' in answer) return answer.result;
+      if (answer !== null && 'error' in answer) throw new WattmeshError(answer.error);
+      if (answer !== null) onProgress(answer.progress);
+
+      requireSupervisorIfPaced(dir);
+      if (!existsSync(path + SUFFIXES.request)) {
+        throw new WattmeshError({
+          code: 'TESTNET_STALLED',
+          message: 'the advance was cut short, by a restart of the testnet or by a full disk',
+          remedy: 'see how far it got: wattmesh testnet status',
+        });
+      }
+
+      await raceSignal(delay(POLL_MS), signal);
+    }
+  });
+}
