@@ -21,15 +21,23 @@ const LOST = 'no transaction was lost';
 const WRITES = 'every acknowledged transaction is in a block, or has a confirmed reason';
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
 const GOSSIP = 'gossip carries blocks and transactions to every full node';
+const INTENTS = 'intents reach their own and the previous neighbourhood';
+const LEARNING = "negotiators learn the auction's prices";
 
 /** The chain time at this many seconds after the genesis. */
 const at = (seconds) => GENESIS_MS + 1000 * seconds;
 const withDetail = (status, text) => ({ status, detail: expect.stringContaining(text) });
 
+/** Each home hears all others, and learns from every auction. */
+function inventIntents() {
+  const step = { listeningMs: at(0), sentMs: at(1), heard: [0, 1, 2, 3, 4], hasLearnt: true };
+  return { steps: [0, 1, 2, 3].map((number) => ({ ...step, step: number })) };
+}
+
 function judge(...plants) {
   const seen = JSON.parse(RECORDING);
-  // The recording's release served no list of bugs.
-  for (const { activity } of seen.nodes) activity.bugs = [];
+  // The recording's release served neither bugs nor intents.
+  for (const { activity } of seen.nodes) Object.assign(activity, { bugs: [], intents: inventIntents() });
   for (const plant of plants) plant(seen);
 
   const checks = [...judgeObservation(seen.observation, seen.manifest.nodes).checks, ...judgeRun(seen)];
@@ -159,6 +167,8 @@ const PLANTS = {
   [WRITES]: acknowledge({ isHeld: false }),
   [FINAL_HEIGHTS]: fall(false),
   [GOSSIP]: deafen('authors', [0, 2, 3]),
+  [INTENTS]: set(({ nodes }) => nodes[1].activity.intents.steps, { heard: [] }),
+  [LEARNING]: set(({ nodes }) => nodes[1].activity.intents.steps, { hasLearnt: false }),
   'the final blocks settle every step': (seen) => seen.steps++,
   'nodes and meters were up for the first step': ({ nodes }) => nodes[1].startsMs.fill(at(25)),
   'proofs hold without a node, changed ones do not': ({ audit }) => audit.detected--,

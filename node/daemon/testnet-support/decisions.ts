@@ -7,6 +7,7 @@ import type { Genesis } from '../../chain/protocol/types.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import type { AgentRecorder } from '../roles/member/options.ts';
 import type { Talk } from '../rpc/schema/lab-activity.ts';
+import { recordIntents } from './intents.ts';
 import type { Journal } from './journal.ts';
 
 type Decision = Parameters<AgentRecorder['onTalks']>[0][number];
@@ -20,6 +21,7 @@ export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecord
   let pausedStep: number | null = null;
 
   return {
+    ...recordIntents(journal),
     onTalks(decisions, openStep) {
       if (openStep <= nextStep) return;
 

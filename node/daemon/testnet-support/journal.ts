@@ -15,6 +15,7 @@ import type {
   DecidedTrade,
   Disturbance,
   HeardGossip,
+  IntentHistory,
   Talk,
 } from '../rpc/schema/lab-activity.ts';
 import type { Result } from '../rpc/schema/methods.ts';
@@ -22,8 +23,8 @@ import { reorganisation } from '../rpc/schema/shared.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
-  /** Releases up to 0.4.0 recorded no version, and no reorganisations. */
-  | { event: 'started'; atMs: number; version?: string }
+  /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
+  | { event: 'started'; atMs: number; version?: string; recordsIntents?: boolean }
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
   /** `ended`: the disturbances whose fault was removed at this time. */
   | { event: 'alive'; atMs: number; ended?: string[] }
@@ -38,6 +39,9 @@ export type JournalEntry =
   | { event: 'paused'; step: number }
   /** The negotiation of steps whose orders have closed. */
   | { event: 'talked'; talks: Talk[] }
+  | { event: 'listened'; intents: Omit<IntentHistory['steps'][number], 'hasLearnt'> }
+  /** The negotiator has learnt the prices of this step's auction. */
+  | { event: 'learnt'; step: number }
   | {
       event: 'refused';
       /** `withheld`: the agent did not sign a trade. It explains the loss of no other. */
@@ -103,7 +107,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
     }
   };
 
-  note({ event: 'started', atMs: startedMs, version: VERSION });
+  note({ event: 'started', atMs: startedMs, version: VERSION, recordsIntents: true });
   return { startedMs, note };
 }
 
@@ -124,6 +128,8 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     decided: z.object({ trade: ofStep }),
     paused: ofStep,
     talked: z.object({ talks: z.array(ofStep) }),
+    listened: z.object({ intents: ofStep.extend({ listeningMs: z.number(), heard: z.array(z.int()) }) }),
+    learnt: ofStep,
     refused: z.object({ refusal: ofStep }),
     tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),
     expired: z.object({ transaction: ofStep }),

@@ -101,7 +101,7 @@ function countAuctions(
     const [a, b] = [negotiators.get(seller), negotiators.get(buyer)];
     if (kind !== 'AUCTION' || !a?.isDefault || !b?.isDefault) return false;
 
-    // A member listens to its own neighbourhood and the next.
+    // Homes with adjacent numbers hear each other in every release. The check of intents judges the whole ring.
     const areNeighbours = [0, 1, zones - 1].includes(Math.abs(a.zone - b.zone));
     return areNeighbours && test(a, step) && test(b, step) && isCalm(market, step, [seller, buyer]);
   });

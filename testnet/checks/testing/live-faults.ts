@@ -101,6 +101,21 @@ export const EDITS: [path: string, from: string, to: string][] = [
     "onFrame(peerId, bytes) {\nif (process.env.PLANT === 'idle-market') return 'busy';",
   ],
   [
+    'node/home/agent/zone-prices.ts',
+    'if (view === null) return;',
+    "if (view === null) return;\nif (process.env.PLANT === 'no-prices') steps.clear();",
+  ],
+  [
+    'node/daemon/roles/member/intent-topics.ts',
+    'const next = ',
+    "const next = process.env.PLANT === 'no-ring' ? (neighbourhood + 1) % (zones.at(-1)! + 1) : ",
+  ],
+  [
+    'node/daemon/roles/member/live-member.ts',
+    'forwarded: forwards ?',
+    "forwarded: forwards && process.env.PLANT !== 'no-forwarding' ?",
+  ],
+  [
     'node/daemon/roles/oracle/oracle.ts',
     'if (observed.has(step)) continue;',
     "if (observed.has(step) || process.env.PLANT === 'idle-market') continue;",
@@ -124,6 +139,7 @@ const CUT_OFF_ORDER = `const step = (await net.advance({ steps: 1 })).settledSte
 const RESTART = "await net.kill('n04'); await net.start('n04');";
 
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
+const NINE_HOMES = 'run --miners 1 --prosumers 8 --warm-up-days 0 --single-process';
 const PACED = 'chaos --miners 3 --prosumers 1 --paced';
 
 export const LIVE_FAULTS: LiveFault[] = [
@@ -198,6 +214,14 @@ export const LIVE_FAULTS: LiveFault[] = [
     plant: 'idle-market',
     size: ['--miners', '1', '--prosumers', '9', '--seed', '7', '--start-hour', '11'],
     fails: ['the oracles reported', 'members negotiated'],
+  },
+  { plant: 'no-prices', command: `${NINE_HOMES} --steps 12`, fails: ['negotiators learn'] },
+  { plant: 'no-ring', command: `${NINE_HOMES} --steps 4`, fails: ['intents reach'] },
+  {
+    plant: 'no-forwarding',
+    // The light homes meet only through the one full node.
+    command: 'chaos storm --plan testnet/checks/testing/star-plan.json',
+    fails: ['intents reach'],
   },
   { plant: 'core-bug', fails: ['no node met a bug'] },
   { plant: 'caught-bug', fails: ['no node met a bug'] },

@@ -22,6 +22,7 @@ import { describeTalk } from '../../testnet-support/decisions.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
 import { listRollbacks } from '../../testnet-support/history.ts';
+import { readIntents } from '../../testnet-support/intents.ts';
 import {
   countBlocks,
   createJournalReader,
@@ -209,7 +210,10 @@ function readActivity(
       ...new Set(entries.flatMap((entry) => (entry.event === 'paused' && isServed(entry) ? entry.step : []))),
     ],
     disturbances: listDisturbances(entries),
-    ...(range.steps > 0 && { history: readHistory(access, entries, range) }),
+    ...(range.steps > 0 && {
+      history: readHistory(access, entries, range),
+      intents: readIntents(entries, isServed),
+    }),
     talks: listTalks(access, entries, range.node).filter(isServed).slice(-MAX_TALKS),
     ...(range.node !== undefined &&
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),

@@ -29,6 +29,8 @@ import {
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { createRng } from '../../../platform/util/rng.ts';
+import { recordDecisions } from '../../testnet-support/decisions.ts';
+import { readIntents } from '../../testnet-support/intents.ts';
 import { createLiveMember } from './live-member.ts';
 
 /** Members 0 to 4 live in these neighbourhoods. Member 5 only mines. */
@@ -62,6 +64,7 @@ function startHome(account, roles = []) {
   const network = { peerId: 'own', addresses: () => [], publish: async () => {} };
   for (const name of ['subscribe', 'report', 'penalise']) network[name] = vi.fn();
 
+  const journal = [{ event: 'started', recordsIntents: true }];
   const settings = { p2p: { port: 0 }, rpc: { port: 0 }, mining: {}, feeds: {}, log: {} };
   const member = createLiveMember({
     config: NodeConfig.parse({ name: 'n01', roles, member: account, household: { seed: '1' }, ...settings }),
@@ -73,6 +76,7 @@ function startHome(account, roles = []) {
     submit: async () => ({ violation: null }),
     nowMs: Date.now,
     log: { debug() {}, warn() {}, error: ({ err }) => expect.unreachable(err.stack) },
+    recorder: recordDecisions({ note: (entry) => journal.push(entry) }, genesis),
     metering: null,
     observations: null,
   });
@@ -81,6 +85,7 @@ function startHome(account, roles = []) {
   return {
     member,
     network,
+    journal,
     state: () => core.chain.execution(core.chain.tip()).state,
     tip: { node: linkHeader(null, block.signedHeader), execution },
     /** Mines blocks on `tip`, the first with these transactions, and gossips them to the node. */
@@ -225,6 +230,24 @@ describe('the price that a negotiation expects', () => {
   it('follows the auction that cleared before it', async () => {
     expect(await expectAfter(cross(LOW))).toBe(LOW);
     expect(await expectAfter(cross(HIGH))).toBe(HIGH);
+  });
+
+  it("is in a testnet's record, with the intents that the home sent and heard", async () => {
+    const home = startHome(1);
+    await home.mine(1, cross(LOW));
+    for (const account of [0, 2]) hear(home, account);
+    await home.mine(23);
+
+    const { steps } = readIntents(home.journal, ({ step }) => step < 2);
+    expect(steps).toMatchObject([
+      { step: 0, heard: [], hasLearnt: true },
+      { step: 1, heard: [2], hasLearnt: false },
+    ]);
+    const published = home.member.services.agent
+      .negotiations()
+      .filter(({ kind, step }) => kind === 'intent' && step < 2);
+    expect(published).not.toEqual([]);
+    expect(steps.filter(({ sentMs }) => sentMs > 0)).toMatchObject(published.map(({ step }) => ({ step })));
   });
 
   it('keeps nothing of an auction that a reorganisation has undone', async () => {

@@ -20,7 +20,7 @@ import type { HouseholdFile } from '../metering/household-file.ts';
 import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
-import type { NegotiationPorts } from './negotiation-transport.ts';
+import type { NegotiationPorts, TransportRecorder } from './negotiation-transport.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 
 export interface MemberKeys {
@@ -33,8 +33,14 @@ export interface MemberKeys {
   feeder?: Signer | null;
 }
 
+/** Keeps the evidence that a home's negotiation gets its inputs. */
+export interface IntentRecorder extends TransportRecorder {
+  /** At each tip of a home that negotiates: the steps that take orders, and the latest auctions that it has learnt. */
+  onNegotiating(open: { first: number; end: number }, learntSteps: readonly number[]): void;
+}
+
 /** Keeps the evidence for a testnet's checks. */
-export interface AgentRecorder {
+export interface AgentRecorder extends IntentRecorder {
   /** An order or contract, before it is sealed, signed or sent. */
   onDecided(account: number, body: TransactionBody): void;
   /** At each tip: the agent's log, and the first step whose orders are still open. */
