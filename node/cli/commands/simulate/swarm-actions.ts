@@ -9,6 +9,7 @@ import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simula
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listLateOptimisationFlags } from '../../../platform/util/runtime-settings.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote, printVerbatim } from '../../output.ts';
 import type { ReplayArguments, SwarmArguments } from './swarm-options.ts';
@@ -60,7 +61,7 @@ export function failureOf(
     return new WattmeshError({
       code: 'CHECK_FAILED',
       message: `${kept.length} of ${seeds} seeds violated an invariant`,
-      remedy: `reproduce a failure: wattmesh simulate replay ${kept[0]}`,
+      remedy: `reproduce a failure: wattmesh simulate replay ${shellWord(kept[0]!)}`,
       details: { plans: kept },
     });
   }

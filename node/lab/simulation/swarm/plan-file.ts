@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import type { Violation } from './checker-types.ts';
 import { minimise } from './minimise.ts';
 import { Plan } from './plan.ts';
@@ -21,7 +22,9 @@ export async function keepPlan(
   const path = join(folder, `${checker}-${plan.seed}.json`);
   writeFileAtomic(path, `${JSON.stringify(smallest.plan)}\n`);
   const { nodes, faults } = smallest.plan;
-  onProgress(`reduced to ${nodes} nodes and ${faults.length} faults: wattmesh simulate replay ${path}`);
+  onProgress(
+    `reduced to ${nodes} nodes and ${faults.length} faults: wattmesh simulate replay ${shellWord(path)}`,
+  );
   return path;
 }
 
