@@ -7,6 +7,7 @@ import { areParts, type ChannelColumns, channelsOf } from './channels.ts';
 import { ChoiceError } from './choices.ts';
 import {
   isDraw,
+  isPart,
   isUnnamed,
   keep,
   namesOf,
@@ -15,7 +16,7 @@ import {
   withoutRepetitions,
 } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { namesPart, namesPlace, namesSubflow, namesTotal } from './headings.ts';
+import { namesPlace, namesSubflow, namesTotal } from './headings.ts';
 import { isZero } from './relations.ts';
 import { CHANNELS, type Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
@@ -115,7 +116,7 @@ function candidates(inquiry: ReadContext, selection: Selection): readonly Column
 /** The owners that name a meter by their form: `house 3`, or one of `b01` to `b17`. */
 function identifiedOwners(columns: readonly Column[]): Set<string> {
   const numbered = groupBy(
-    columns.filter(({ owner, name }) => /\d/.test(owner) && !namesPart(name)),
+    columns.filter((column) => /\d/.test(column.owner) && !isPart(column)),
     ({ owner }) => owner.replace(/\d+/g, ''),
   );
   const series = [...numbered.values()].filter(

@@ -1,7 +1,6 @@
 /** Parses a meter export into compact columns. The text of the file is not retained. */
 
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { HOUR_MS } from '../../platform/util/time.ts';
 import { createOrderProver } from '../tables/date-order.ts';
 import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
@@ -9,19 +8,22 @@ import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
 import { fillSeries } from '../tables/merged-series.ts';
 import { currencyBeside, isMissing, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
-import { type Grid, listOf, TableError, textAt } from '../tables/table.ts';
+import { type Grid, listOf, type Row, TableError, textAt } from '../tables/table.ts';
 import { findStatedZone } from '../tables/time-axis.ts';
 import type { TimeColumns } from '../tables/time-columns.ts';
 import { applyTimeFormat } from '../tables/time-format.ts';
 import { ChoiceError } from './choices.ts';
 import { describeColumn } from './describe.ts';
+import { fillEmptyZeros } from './empty-zeros.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
+import { namesLowTariff } from './headings.ts';
 import { carryDays, joinBlocks } from './layouts/blocks.ts';
 import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
 import { msconsGrid } from './layouts/mscons.ts';
 import { splitCellUnits, stackTables } from './layouts/reshape.ts';
 import { takeMergedReadings } from './merged-readings.ts';
-import { readQuality } from './quality.ts';
+import { compareSheets, listRivalSheets } from './other-sheets.ts';
+import { marksGap, readQuality } from './quality.ts';
 import { isGasEnergy } from './relations.ts';
 import { groupRows, type ValueColumn } from './row-groups.ts';
 import { joinPeriods, type Period } from './series.ts';
@@ -31,6 +33,7 @@ import { findWrongTotal } from './stated-totals.ts';
 import { clockColumn, namesStart, timeColumnsOf, withSerialDates } from './time-cells.ts';
 import { readTimeline, type Timeline } from './timeline.ts';
 import { namesUnit } from './units.ts';
+import { describeUnheaded } from './unread-columns.ts';
 
 export interface UsualZone {
   /** Of timestamps without an offset, unless the source or a heading names a zone. */
@@ -42,6 +45,10 @@ export interface UsualZone {
 export interface QualityRule {
   /** Uses values marked as L3 or invalid and finds meter ids as did the calculation that closed earlier months. */
   readonly keepsUnreliable?: boolean | undefined;
+  /** Leaves every empty cell a gap, as did calculations 1 to 3. */
+  readonly ignoresStillRegisters?: boolean | undefined;
+  /** Takes "hoog" for a meter's name, as did calculations 1 to 3. */
+  readonly ignoresHighTariff?: boolean | undefined;
   /** Ids in use, which count even if they only name the quantity. */
   readonly knownIds?: readonly string[] | undefined;
 }
@@ -77,9 +84,15 @@ function readValues(
 
     const values = new Float64Array(timeline.rowIndex.length);
     const estimated: Period[] = [];
+    const emptyCells: number[] = [];
+    const isEmpty = (row: Row) =>
+      row.merged?.[column.index] === undefined &&
+      !column.statusColumns.some((at) => marksGap(textAt(row, at)));
+
     for (let i = 0; i < values.length; i++) {
       const index = timeline.rowIndex[i]!;
       values[i] = quality.missing.has(index) ? Number.NaN : (numbers[index] ?? Number.NaN);
+      if (numbers[index] === null && isEmpty(part.rows[index]!)) emptyCells.push(i);
       if (quality.estimated.has(index))
         estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
     }
@@ -88,13 +101,15 @@ function readValues(
     const isSigned = values.some((value) => value < 0);
     return {
       values,
+      emptyCells,
       merged,
       estimated: joinPeriods(estimated),
       isSigned,
       notices: [...quality.notices, ...notices],
     };
   } catch (error) {
-    if (error instanceof TableError) return { values: error, estimated: [], isSigned: false, notices: [] };
+    if (error instanceof TableError)
+      return { values: error, emptyCells: [], estimated: [], isSigned: false, notices: [] };
     throw error;
   }
 }
@@ -111,7 +126,13 @@ function readColumns(
   timeZone: string | undefined,
 ): Column[] {
   const { table, layout, times, rows } = content;
-  const source = { ...content, width: rows.valueColumns.length, knownIds: options.knownIds };
+  const names = [...table.names, ...rows.groups.flatMap(({ label, register }) => [label, register])];
+  const source = {
+    ...content,
+    width: rows.valueColumns.length,
+    knownIds: options.knownIds,
+    hasLowTariff: !options.ignoresHighTariff && names.some(namesLowTariff),
+  };
   const proveOrder = rows.groups.length > 1 ? createOrderProver(table.rows, times.date) : undefined;
 
   const columns = rows.groups.flatMap((group) => {
@@ -159,11 +180,15 @@ function readColumns(
   );
 }
 
+/** EDA's reports repeat their readings as totals, and by participation factor. */
+const EDA_COMPANIONS = /^Energiedaten-TF\b|[üu]e?bersicht$|^summ[ae]ry$/i;
+
 function readCells(path: string, sheet: string | undefined) {
   return readDataFile(path, {
     sheet,
     parseEdifact: msconsGrid,
     defaultSheet: 'Energiedaten',
+    companions: EDA_COMPANIONS,
     missing: (cause) =>
       new WattmeshError({
         code: 'PROFILE_FILE_MISSING',
@@ -256,52 +281,6 @@ function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[
     : [];
 }
 
-const isCoarse = ({ timeline: { startMs, endMs } }: Column): boolean =>
-  startMs.every((ms, i) => endMs[i]! - ms > HOUR_MS);
-
-/** Whether `fine` has energy of the same direction and time as `coarse`, in short intervals. */
-function refines(fine: Column, coarse: Column): boolean {
-  const isOutgoing = ({ role }: Column) => role === 'export' || role === 'pv';
-  const { startMs, endMs } = coarse.timeline;
-  const [fromMs, toMs] = [Math.min(startMs[0]!, startMs.at(-1)!), Math.max(endMs[0]!, endMs.at(-1)!)];
-
-  return (
-    ![fine.role, coarse.role].includes('other') &&
-    isOutgoing(fine) === isOutgoing(coarse) &&
-    !isCoarse(fine) &&
-    fine.timeline.startMs.some((ms) => ms >= fromMs && ms < toMs)
-  );
-}
-
-/** Names the other sheets with readings, and one for which day or month totals would stand in. */
-function compareSheets(
-  file: ProfileFile,
-  { sheets }: Grid,
-  parseSheet: (name: string) => ProfileFile,
-): ProfileFile {
-  const others = sheets?.listOthers() ?? [];
-  if (sheets === undefined || others.length === 0) return file;
-
-  const isFiner = (name: string) => {
-    try {
-      return parseSheet(name).columns.some((fine) => file.columns.some((own) => refines(fine, own)));
-    } catch (error) {
-      // The notice names a sheet that cannot be read.
-      if (error instanceof TableError) return false;
-      throw error;
-    }
-  };
-  const finer = file.columns.every(isCoarse) ? others.find(isFiner) : undefined;
-  if (finer !== undefined)
-    return {
-      ...file,
-      finerSheet: `sheet "${sheets.name}" has intervals longer than an hour, and "${finer}" has shorter ones`,
-    };
-
-  const notice = `sheet "${sheets.name}" is read, but not ${listOf(others)}; the option "sheet" chooses one`;
-  return { ...file, notices: [notice, ...file.notices] };
-}
-
 /** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
 export function parseProfile(
   path: string,
@@ -312,7 +291,9 @@ export function parseProfile(
   try {
     const content = readContent(path, cells, options);
     const parseSheet = (sheet: string) => parseProfile(path, { ...options, sheet }, usual);
-    return compareSheets(buildProfile(content, options, usual), content.raw, parseSheet);
+    const file = buildProfile(content, options, usual);
+    const filled = options.ignoresStillRegisters ? file : fillEmptyZeros(file);
+    return 'xml' in cells ? filled : compareSheets(filled, cells, parseSheet);
   } catch (error) {
     if (
       !(error instanceof TableError) ||
@@ -323,7 +304,7 @@ export function parseProfile(
       throw error;
 
     // The first sheet is often a summary.
-    const others = cells.sheets?.listOthers() ?? [];
+    const others = listRivalSheets(cells);
     if (others.length === 0) throw error;
     const problem = `in sheet "${cells.sheets!.name}", ${error.message}; there are also readings in ${listOf(others)}`;
     const { line, remedy, option } = error;
@@ -365,7 +346,7 @@ function buildProfile(content: Content, options: ParseOptions & QualityRule, usu
     headings: table.names,
     columns,
     ignored: content.rows.ignored,
-    notices: [...noticesOf(table, columns), ...content.notices],
+    notices: [...noticesOf(table, columns), ...describeUnheaded(table, layout), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);
   const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');

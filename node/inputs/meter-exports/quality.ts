@@ -22,6 +22,10 @@ export const namesStatus = (heading: string): boolean => STATUS_HEADING.test(wor
 export const isKnownStatus = (text: string): boolean =>
   [ESTIMATED, UNUSABLE, NO_READING, MEASURED].some((pattern) => pattern.test(wordsOf(text)));
 
+/** Whether a status says that its row has no reading. */
+export const marksGap = (text: string): boolean =>
+  text !== '' && [UNUSABLE, NO_READING].some((pattern) => pattern.test(wordsOf(text)));
+
 /** Of the `texts`, the columns that may give the status of one of the `values`. */
 export function findStatusColumns(
   column: number,

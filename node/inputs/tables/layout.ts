@@ -67,7 +67,7 @@ export function findDateColumn(rows: readonly Row[]): number {
   return counts.indexOf(Math.max(1, ...counts));
 }
 
-export function hasDatedRows({ rows }: Grid): boolean {
+export function hasDatedRows({ rows }: Pick<Grid, 'rows'>): boolean {
   const column = findDateColumn(rows);
   return rows.some((row) => isDated(row.cells[column]) && hasValue(row, column));
 }

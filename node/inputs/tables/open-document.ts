@@ -2,9 +2,14 @@
 
 import { DAY_MS } from '../../platform/util/time.ts';
 import { markMerged } from './merged-cells.ts';
-import type { Sheet } from './sheets.ts';
-import { buildSheetRow, readShownNumber, type SheetCell } from './shown-numbers.ts';
-import { checkGridSize, cleanText, type MergedRange, type Row, TableError } from './table.ts';
+import {
+  buildSheetRow,
+  isShownRounded,
+  markRounded,
+  readShownNumber,
+  type SheetCell,
+} from './shown-numbers.ts';
+import { checkGridSize, cleanText, type MergedRange, type Row, type Sheet, TableError } from './table.ts';
 import { type Element, walk } from './xml-parts.ts';
 import { damagedArchive, type Zip } from './zip.ts';
 
@@ -67,7 +72,8 @@ function readCell({ attributes, text }: Element, epochMs: number): SheetCell {
   if (truth !== undefined) return truth.toUpperCase();
 
   const value = Number(attributes.value || Number.NaN);
-  return Number.isFinite(value) ? readShownNumber(value, shown) : shown;
+  if (!Number.isFinite(value)) return shown;
+  return isShownRounded(value, shown) ? markRounded(value) : readShownNumber(value, shown);
 }
 
 /** What an element adds to the text of its parent. Comments and drawings add nothing. */

@@ -1,4 +1,4 @@
-/** Identifiers that a workbook stores as numbers: 7 in the format `0000` is "0007". */
+/** What a workbook shows for a number: 7 in the format `0000` is "0007", and 18.1667 in `0.00` is 18.17. */
 import { type Cell, type Row, rowOf, type ShownNumber } from './table.ts';
 
 const IDENTIFIER = /^(?!CHF|EUR|GBP|USD|Fr\b)(?:\p{L}+[-/. ]*)?\d+(?:[-/ ]\d+)*$/u;
@@ -9,7 +9,35 @@ const ADDITION = /^\D*0 ?\d|.[-/]\d|\p{L}\d{4}/u;
 const QUANTITY =
   /^(?!0\d)[\d\s.,'’]*$|\dE[+-]\d|[\p{Sc}%]|^(?:CHF|EUR|GBP|USD|Fr\.?) | (?:CHF|EUR|GBP|USD)$/u;
 
-export type SheetCell = Cell | ShownNumber;
+/** A number that has more than the two decimals that are shown. */
+interface RoundedNumber {
+  readonly unrounded: number;
+}
+
+export type SheetCell = Cell | ShownNumber | RoundedNumber;
+
+/** Rounds to a whole number as spreadsheets do: on 15 digits, and halves away from zero. */
+export const roundAsShown = (value: number): number =>
+  Math.sign(value) * Math.round(Number(Math.abs(value).toPrecision(15)));
+
+const hasMoreDecimals = (value: number): boolean => Math.round(100 * value) / 100 !== value;
+
+/** For a cell whose format shows two decimals. */
+export const markRounded = (value: number): SheetCell =>
+  hasMoreDecimals(value) ? { unrounded: value } : value;
+
+/** Whether an .xlsx format without its texts shows two decimals of the number itself, whatever its sign. */
+export const showsTwoDecimals = (code: string): boolean =>
+  code
+    .split(';')
+    .slice(0, 2)
+    .every((section) => /\.[0#?]{2}(?![0#?,])/.test(section) && !/%|E[+-]/i.test(section));
+
+/** Whether a text is a number of more decimals, rounded to two. */
+export const isShownRounded = (value: number, shown: string): boolean =>
+  hasMoreDecimals(value) &&
+  /[.,]\d\d\D*$/.test(shown) &&
+  Number(shown.replace(/\D/g, '')) === Math.abs(roundAsShown(100 * value));
 
 // A spreadsheet has rounded a longer number, and readers of ids refuse it.
 const isExact = ({ value, shown }: ShownNumber): boolean =>
@@ -31,15 +59,29 @@ export function readShownNumber(value: number, shown: string): SheetCell {
   return isLabel(number) ? number : preferIdentifier(number);
 }
 
+const isShownNumber = (cell: SheetCell | undefined): cell is ShownNumber =>
+  typeof cell === 'object' && 'shown' in cell;
+
+function toCell(cell: SheetCell): Cell {
+  if (typeof cell !== 'object') return cell;
+  return isShownNumber(cell) ? preferIdentifier(cell) : cell.unrounded;
+}
+
 /** Null if every cell is empty. */
 export function buildSheetRow(line: number, cells: readonly SheetCell[]): Row | null {
-  const row = rowOf(
-    line,
-    cells.map((cell) => (typeof cell === 'object' ? preferIdentifier(cell) : cell)),
-  );
+  const row = rowOf(line, cells.map(toCell));
   if (row === null || !cells.some((cell) => typeof cell === 'object')) return row;
 
-  return { ...row, shownNumbers: cells.map((cell) => (typeof cell === 'object' ? cell : undefined)) };
+  const roundedColumns = cells.flatMap((cell, i) =>
+    typeof cell === 'object' && !isShownNumber(cell) ? i : [],
+  );
+  return {
+    ...row,
+    ...(cells.some(isShownNumber) && {
+      shownNumbers: cells.map((cell) => (isShownNumber(cell) ? cell : undefined)),
+    }),
+    ...(roundedColumns.length > 0 && { roundedColumns }),
+  };
 }
 
 const isPlaceholder = (token: string): boolean => token === '0' || token === '#';

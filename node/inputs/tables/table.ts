@@ -28,8 +28,25 @@ export interface Row {
   readonly multiline?: readonly (Cell | undefined)[];
   /** By column, for a reader that knows which columns hold identifiers. */
   readonly shownNumbers?: readonly (ShownNumber | undefined)[];
+  /** The columns of a workbook whose number has more than the two decimals that its format shows. */
+  readonly roundedColumns?: readonly number[];
   /** By column, the range that a cell belongs to. Its cells share one object; see `fillMerged`. */
   readonly merged?: readonly (MergedRange | undefined)[] | undefined;
+}
+
+export interface Sheet {
+  readonly name: string;
+  readonly isVisible: boolean;
+  readRows(): readonly Row[];
+}
+
+/** A sheet that the reader chose. */
+interface ChosenSheet {
+  readonly name: string;
+  /** Whether its name decided. */
+  readonly isDefault: boolean;
+  /** The other sheets that hold data. They are opened on demand. */
+  listUnread(): readonly Sheet[];
 }
 
 /** The non-empty rows of a CSV file or a sheet. */
@@ -38,8 +55,8 @@ export interface Grid {
   /** Container, encoding and separator in words. */
   readonly description: string;
   readonly separator?: string;
-  /** In a workbook whose sheet was not chosen: its name, and the later ones with dated rows, which are read on demand. */
-  readonly sheets?: { readonly name: string; listOthers(): string[] };
+  /** Set for a workbook, unless the user chose the sheet. */
+  readonly sheets?: ChosenSheet;
 }
 
 export const MAX_ROWS = 1_048_576;

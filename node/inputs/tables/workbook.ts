@@ -2,9 +2,15 @@
 import { posix } from 'node:path';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { markMerged } from './merged-cells.ts';
-import type { Sheet } from './sheets.ts';
-import { buildSheetRow, compileNumberFormat, readShownNumber, type SheetCell } from './shown-numbers.ts';
-import { checkGridSize, cleanText, MAX_ROWS, type MergedRange, type Row } from './table.ts';
+import {
+  buildSheetRow,
+  compileNumberFormat,
+  markRounded,
+  readShownNumber,
+  type SheetCell,
+  showsTwoDecimals,
+} from './shown-numbers.ts';
+import { checkGridSize, cleanText, MAX_ROWS, type MergedRange, type Row, type Sheet } from './table.ts';
 import { type Element, walk } from './xml-parts.ts';
 import { damagedArchive, type Zip } from './zip.ts';
 
@@ -22,7 +28,10 @@ function sharedStrings(zip: Zip, part: string | undefined): string[] {
   return strings;
 }
 
-/** For each cell style, whether it shows a date or a time, and how it shows an identifier. */
+/** The built-in formats of numbers, currencies and accounts with two decimals. */
+const TWO_DECIMAL_FORMATS = [2, 4, 7, 8, 39, 40, 43, 44];
+
+/** For each cell style, whether it shows a date, a time or two decimals, and how it shows an identifier. */
 function readStyles(zip: Zip, part: string | undefined) {
   const codes = new Map<number, string>();
   const ids: number[] = [];
@@ -37,7 +46,8 @@ function readStyles(zip: Zip, part: string | undefined) {
     const code = codes.get(id)?.replace(/"[^"]*"|\[[^\]]*\]|[\\_*]./g, '');
     const isBuiltInDate = (id >= 14 && id <= 22) || (id >= 45 && id <= 47);
     const isDate = code === undefined ? isBuiltInDate : /[dmyh]/i.test(code) && !/#|^0/.test(code);
-    return { isDate, show: formats.get(id) };
+    const hasTwoDecimals = code === undefined ? TWO_DECIMAL_FORMATS.includes(id) : showsTwoDecimals(code);
+    return { isDate, hasTwoDecimals, show: formats.get(id) };
   });
 }
 
@@ -78,7 +88,8 @@ function cellValue(
   }
   if (type !== 'n' || !Number.isFinite(value)) return text;
 
-  const { isDate, show } = book.styles[Number(style)] ?? {};
+  const { isDate, hasTwoDecimals, show } = book.styles[Number(style)] ?? {};
+  if (!isDate && hasTwoDecimals && !show) return markRounded(value);
   if (!isDate) return show ? readShownNumber(value, show(value)) : value;
   if (value < 0 || value > MAX_SERIAL) return value;
   if (value === 1) return '24:00';

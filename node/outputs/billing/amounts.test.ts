@@ -15,7 +15,7 @@ it.each([
 });
 
 const payments = (rows: string, currency = 'EUR') =>
-  parsePayments(csvGrid(`member,amount,reference\n${rows}`, 'UTF-8'), currency, expect.unreachable);
+  parsePayments(csvGrid(`member,amount,reference\n${rows}`, 'UTF-8'), currency, expect.unreachable).entries;
 
 it.each(['1250.10', '"1.250,10"', '"1,250.1"'])('reads the amount %s', (amount) => {
   expect(payments(`3,${amount},007`)).toEqual([

@@ -1,12 +1,13 @@
 /** Tells the totals in a list of payments from the payments. */
 import { isSummaryRow } from '../../inputs/tables/layout.ts';
 import { isCovered } from '../../inputs/tables/merged-cells.ts';
+import { roundAsShown } from '../../inputs/tables/shown-numbers.ts';
 import { type Row, TableError, textAt, wordsOf } from '../../inputs/tables/table.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 
 interface PaymentList {
   readonly columns: Readonly<Record<'member' | 'amount' | 'reference', number>>;
-  readCents(row: Row): number;
+  readAmount(row: Row): { cents: number; unroundedCents: number };
   isMember(text: string): boolean;
   warn(message: string): void;
 }
@@ -25,11 +26,20 @@ const keepOwnCells = (row: Row): Row => ({
 const hasOwnText = (row: Row, pattern: RegExp): boolean =>
   keepOwnCells(row).cells.some((cell) => pattern.test(wordsOf(String(cell))));
 
+const sumCents = (list: PaymentList, rows: readonly Row[]): number =>
+  sumBy(rows, (row) => list.readAmount(row).cents);
+
+/** A workbook adds its numbers before it rounds them, so three times 18.17 may show as 54.50. */
+function holdsSum(list: PaymentList, row: Row, payments: readonly Row[]): boolean {
+  const unroundedCents = sumBy(payments, (payment) => list.readAmount(payment).unroundedCents);
+  return [sumCents(list, payments), roundAsShown(unroundedCents)].includes(list.readAmount(row).cents);
+}
+
 /** Whether a row under a merged member has both a word for total and the sum of one of these groups of payments. */
 function isMergedTotal(list: PaymentList, row: Row, groups: readonly (readonly Row[])[]): boolean {
   if (textAt(row, list.columns.amount) === '') return true;
 
-  const isSum = groups.some((group) => sumBy(group, list.readCents) === list.readCents(row));
+  const isSum = groups.some((group) => holdsSum(list, row, group));
   const isLabelled = hasOwnText(row, TOTAL_LABEL);
 
   if (isSum && !isLabelled)
@@ -59,10 +69,10 @@ function isClosingTotal(list: PaymentList, row: Row, payments: readonly Row[]): 
   const isMember = member !== '' && list.isMember(member);
   if (isMember && !(isPlain && textAt(row, columns.reference) === '')) return false;
 
-  const sum = sumBy(payments, list.readCents);
-  if (list.readCents(row) !== sum) {
+  if (!holdsSum(list, row, payments)) {
     if (isMember) return false;
 
+    const sum = sumCents(list, payments);
     throw new TableError(
       row.line,
       `${isPlain ? 'the row has no member' : `"${member}" is no member`}, and ${amount} is not the total of the rows above, ${(sum / 100).toFixed(2)}`,

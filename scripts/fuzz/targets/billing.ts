@@ -28,7 +28,7 @@ function run(input: Uint8Array): string {
     for (const id of parseRegister(grid).keys()) invariant(/^p-\d+$/.test(id), 'a name has no member');
 
     const checkWarning = (text: string) => invariant(/^line \d+ /.test(text), 'a warning names no line');
-    for (const { amountNanoEur } of parsePayments(grid, 'EUR', checkWarning)) {
+    for (const { amountNanoEur } of parsePayments(grid, 'EUR', checkWarning).entries) {
       invariant(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
     }
     return 'read';

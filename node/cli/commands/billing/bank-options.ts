@@ -9,12 +9,6 @@ const TEXTS = [
   ['sheet', 'Sheet of a workbook'],
 ];
 
-export const CONFIRM_LAYOUT = {
-  type: 'boolean',
-  implies: 'community',
-  describe: 'Save how files of an unknown layout are read, without asking',
-} as const;
-
 export function withBankOptions<T>(y: Argv<T>) {
   const table = {
     group: 'Bank table (a column is a heading, a number or "none"):',
@@ -34,7 +28,11 @@ export function withBankOptions<T>(y: Argv<T>) {
       type: 'boolean',
       describe: '--no-check-balance accepts balances that do not add up',
     })
-    .option('confirm-layout', { ...CONFIRM_LAYOUT, ...table })
+    .option('confirm-layout', {
+      type: 'boolean',
+      implies: 'file',
+      describe: 'Without asking, save an unknown layout, and book a file that has unread columns or sheets',
+    })
     .option('lift-stop', {
       group: 'Decisions:',
       type: 'string',

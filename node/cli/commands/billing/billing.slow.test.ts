@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { decree, testSigner } from '../../../chain/market/testing/helpers.ts';
 import { buildAmendment, POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
 import { queriesOf } from '../../../daemon/api/queries.ts';
@@ -19,12 +19,15 @@ import { billingHandlers } from '../../../daemon/api/statements/billing.ts';
 import { createFixture } from '../../../daemon/api/testing/access.ts';
 import { plannedChain } from '../../../daemon/api/testing/planned-chain.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
+import { csvGrid } from '../../../inputs/tables/csv.ts';
 import type { Caller } from '../../../outputs/billing/activity.ts';
+import { parsePayments } from '../../../outputs/billing/lists.ts';
 import { checkClosable, writeClosed } from '../../../outputs/billing/statements/archive.ts';
 import { readBills } from '../../../outputs/billing/statements/bills.ts';
 import { itemisedStatement } from '../../../outputs/billing/statements/itemised.ts';
 import { collectFrom } from '../../../outputs/reports/chain/collect.ts';
 import { prosumerCsv } from '../../../outputs/reports/chain/csv.ts';
+import * as questions from '../../ask.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-billing-'));
@@ -93,6 +96,8 @@ it('closes a month once, with names as text and cents that add up', async () => 
     err: expect.stringContaining('no name for p-0002'),
   });
   // 1.616 kWh netted for 0.3232, and 2.564 kWh bought for 0.7692.
+  const asList = csvGrid(read('books/2027-10/statements.csv'), 'UTF-8');
+  expect(parsePayments(asList, 'EUR', expect.unreachable).unread).toEqual([]);
   expect(parse(read('books/2027-10/statements.csv'), { columns: true })).toMatchObject([
     {
       number: '2027-10-0000',
@@ -229,6 +234,34 @@ it('records a list of payments, and refuses a repeated one', async () => {
       residualNanoEur: '0',
     });
   }
+});
+
+it('names what it does not read of a list before it posts it, and asks a terminal', async () => {
+  const regulator = testSigner('treasurer');
+  const fixture = await createFixture(7, { regulators: [regulator], threshold: 1, version: 6 });
+  await fixture.run(10_000);
+  const node = await serve(fixture.as({ regulator }));
+  const terminal = vi.spyOn(questions, 'canAsk').mockReturnValue(true);
+  const question = vi.spyOn(questions, 'askYesNo').mockResolvedValue(false);
+  onTestFinished(() => {
+    for (const spy of [terminal, question]) spy.mockRestore();
+    node.close();
+  });
+
+  const list = written('typed.csv', 'member,amount,reference,Type\np-0001,5,tx1,payout\n');
+  const pay = (...flags: string[]) => run('billing', 'pay', '--file', list, ...flags, '--rpc', node.url);
+  const err = expect.stringMatching(/not read: "Type";.*an opposite payment or payout/);
+  expect(await pay()).toMatchObject({ code: 2, err });
+
+  // The chain would refuse a second posting of that reference.
+  expect(await pay('--confirm-layout')).toMatchObject({ code: 0, err });
+  expect(question).toHaveBeenCalledOnce();
+});
+
+it('names the columns of a register that it does not read', async () => {
+  const register = written('register-2.csv', 'member,name,Adress,Notes\np-0000,Roof,1 Lane,new\n');
+  const { err } = await ask('billing', 'preview', '--month', '2027-10', '--register', register);
+  expect(err).toContain('register-2.csv: not read: "Adress";');
 });
 
 it('warns after closing that the month is not backed up', async () => {

@@ -63,7 +63,7 @@ const PREVIEW_GROUPS = {
 const CLOSE_GROUPS = { ...PREVIEW_GROUPS, Revision: ['revise', ...PREVIEW_GROUPS.Revision, 'rebuild'] };
 const PAY_GROUPS = {
   Books: ['community', 'books', 'list', 'dry-run'],
-  'Statement or list': ['file', 'date-order'],
+  'Statement or list': ['file', 'date-order', 'confirm-layout'],
   'One payment': ['member', 'amount', 'reference', 'kind', 'date'],
   Decisions: ['assign', 'order', 'same-as', 'ignore', 'undo', 'not-executed'],
   Node: [...NODE_FLAGS, 'out', 'after', 'request-id'],
@@ -167,7 +167,9 @@ function payCommand(y: Argv): Argv {
         const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
         const { currency } = await nodeLocale((await findBillingNode(args)).client);
         const warn = (message: string) => printNote(`warning: ${message}`);
-        const entries = readList(args.file, (grid) => parsePayments(grid, currency, warn));
+        const { entries, unread } = readList(args.file, (grid) => parsePayments(grid, currency, warn));
+
+        await (await import('./confirm-unread.ts')).confirmUnread(args, args.file, unread, 'chain');
         return propose(args, { kind: 'post', entries });
       }
       const { kind = args.member === 'fund' ? 'deposit' : 'payment', amount, reference } = args;

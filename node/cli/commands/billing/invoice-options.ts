@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { DATE_ORDERS } from '../../../inputs/tables/timestamps.ts';
 import { JSON_OPTION } from '../../options.ts';
-import { CONFIRM_LAYOUT, withBankOptions } from './bank-options.ts';
+import { withBankOptions } from './bank-options.ts';
 
 const BOOKS = {
   type: 'string',
@@ -22,7 +22,12 @@ function withBooksOptions<T>(y: Argv<T>) {
 
 export function withMonthOptions<T>(y: Argv<T>) {
   return withBooksOptions(y)
-    .option('confirm-layout', { ...CONFIRM_LAYOUT, group: 'Meter files:' })
+    .option('confirm-layout', {
+      type: 'boolean',
+      implies: 'community',
+      group: 'Meter files:',
+      describe: 'Save how files of an unknown layout are read, without asking',
+    })
     .option(
       'readings',
       needsCommunity({

@@ -127,10 +127,11 @@ export async function readOfficialFiles(
 
   const asked = await getPeriod(args.month);
   const meters = await readMeters(args, node, asked, register);
+  const warn = (text: string) => printNote(`warning: ${args.prices}: ${text}`);
   const prices =
     args.prices === undefined
       ? undefined
-      : priceSeries(readPriceFile(args.prices, priceReadOptions(args)).prices);
+      : priceSeries(readPriceFile(args.prices, priceReadOptions(args), warn).prices);
   const files: OfficialFiles = { meters, priceOver: prices?.meanOver };
 
   const spans = [...meters.values()].flatMap((official) => Object.values(official).map(periodOf));

@@ -31,6 +31,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { type ConfirmOptions, confirmLayouts } from './confirm-layouts.ts';
+import { confirmUnread } from './confirm-unread.ts';
 import { printBooked, printList } from './payment-output.ts';
 
 type PaymentOptions = BooksOptions &
@@ -76,12 +77,14 @@ async function bookFile(draft: Draft, path: string, args: PaymentOptions): Promi
   if ('statement' in content) {
     // Only a draft so far, so that a statement of another account is refused before anybody is asked.
     const entries = bookStatement(draft, content.statement, path);
+    await confirmUnread(args, path, content.unread ?? [], 'books');
     await confirmLayouts(args, 'bankChoices', content.guess ? [content.guess] : []);
     return entries;
   }
 
   draft.warnings.push(...(content.warnings ?? []));
   bookList(draft, content.list, args.date);
+  await confirmUnread(args, path, content.unread ?? [], 'books');
   return [];
 }
 

@@ -2,15 +2,28 @@
 import { existsSync } from 'node:fs';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { parseRegister, type Register, readList } from '../../../outputs/billing/lists.ts';
+import {
+  describeUnreadRegister,
+  parseRegister,
+  type Register,
+  readList,
+} from '../../../outputs/billing/lists.ts';
 import type { BilledMonth } from '../../../outputs/billing/statements/bills.ts';
-import { printNote } from '../../output.ts';
+import { printNote, printWarning } from '../../output.ts';
+
+function readRegister(path: string): Register {
+  return readList(path, (grid) => {
+    const register = parseRegister(grid);
+    for (const text of describeUnreadRegister(grid)) printWarning(`${path}: ${text}`);
+    return register;
+  });
+}
 
 /** Empty if no file is given and the node has none. Throws BILLING_FILE. */
 export function findRegister(given: string | undefined, dataDir: string | null): Register {
-  if (given !== undefined) return readList(given, parseRegister);
+  if (given !== undefined) return readRegister(given);
   const own = dataDir === null ? null : dataFolder(dataDir).register;
-  return own !== null && existsSync(own) ? readList(own, parseRegister) : new Map();
+  return own !== null && existsSync(own) ? readRegister(own) : new Map();
 }
 
 export function withNames(billed: BilledMonth, register: Register, homes: readonly HomeNames[]): BilledMonth {

@@ -93,3 +93,43 @@ it('writes the invoices and bank files of format 4 again as that release did', a
   for (const [name, bytes] of files.filter(isDocument))
     expect(readFileSync(lane.at(name), 'utf8'), name).toBe(strFromU8(bytes));
 });
+
+/** Left's download has 12 empty cells beside a register that stands still. Right's has the columns laag and hoog. */
+describe('a month that release 0.7.0 closed with calculation 3', () => {
+  const { closed, revised, files } = readArchive('calculation-3.zip');
+
+  async function closeJune(lane, ...flags: string[]) {
+    const { out, ...result } = await lane.billing('close', '--month=2026-06', '--json', ...flags);
+    return { ...result, ...JSON.parse(out) };
+  }
+
+  function restoreEdited(from: string, to: string) {
+    const lane = restoreLane(files);
+    setDay(revised[0].issueDate);
+    lane.write('community.json5', readFileSync(lane.at('community.json5'), 'utf8').replace(from, to));
+    return lane;
+  }
+
+  it('is read as before, also in a revision', async () => {
+    const again = await closeJune(restoreLane(files), '--estimate=similar-days');
+    expect(again).toMatchObject({ code: 0, alreadyClosed: true, bills: closed });
+
+    const lane = restoreEdited('"buyPerKwh": 0.25', '"buyPerKwh": 0.28');
+    const { bills, err } = await closeJune(lane, '--estimate=similar-days', '--revise', '--reprice');
+    expect(bills).toMatchObject(revised);
+    expect(err).toMatch(/keeps the calculation.* empty cell as zero.*--recalculate would correct .*"Left"/);
+  });
+
+  it('gets the zeros and both tariffs with --recalculate', async () => {
+    const lane = restoreEdited('"meter": "tarief"', '"meter": "right"');
+    const { bills } = await closeJune(lane, '--revise', '--recalculate', '--update=Right');
+
+    // The roof covers 120 hours. Left uses 1 kWh in 108 of them, and Right 18 kWh a day.
+    expect(bills).toMatchObject([
+      { name: 'Roof', suppliedKwh: 198 },
+      { name: 'Left', receivedKwh: 108, estimatedSteps: 0 },
+      { name: 'Right', receivedKwh: 90 },
+    ]);
+    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?4/);
+  });
+});

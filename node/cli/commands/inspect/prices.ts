@@ -3,7 +3,7 @@ import type { WholesalePrice } from '../../../inputs/feeds/wholesale/interface.t
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 
 const MAX_GAPS_SHOWN = 10;
 
@@ -52,7 +52,7 @@ function summaryFields(summary: ReturnType<typeof summarize>): [string, string][
 
 /** Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
 export async function inspectPrices(path: string, options: PriceReadOptions, json: boolean): Promise<void> {
-  const { prices, ...detected } = readPriceFile(path, options);
+  const { prices, ...detected } = readPriceFile(path, options, (text) => printWarning(`${path}: ${text}`));
   const summary = summarize(prices);
   printResult(json, { ...detected, ...summary }, () =>
     fieldLines([

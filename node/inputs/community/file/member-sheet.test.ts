@@ -138,6 +138,28 @@ describe("a members' spreadsheet", () => {
     expect([file.members, warnings]).toEqual([[{ number: '1', name: 'A', meter: ['CH1', 'CH2'] }], []]);
   });
 
+  it('warns of another sheet of members, but not of a cover', () => {
+    const cover = [
+      'Front',
+      [
+        ['Name', 'Sunny Lane'],
+        ['Address', '1 Lane'],
+        ['Year', 2026],
+      ],
+    ];
+    const members = [
+      'Members',
+      [
+        ['Name', 'Meters'],
+        ['Roof', 'A1'],
+      ],
+    ];
+
+    expect(read(workbook([cover, members, ['Tenants', [['Name'], ['Flat']]]])).warnings).toEqual([
+      expect.stringContaining('sheet "Members" is read, but not "Tenants";'),
+    ]);
+  });
+
   it('warns of a column that it does not read', () => {
     expect(read('Name,Lefft,# Floor\nA,2026-05-01,2').warnings).toEqual([
       expect.stringContaining('not read: "Lefft";'),

@@ -4,7 +4,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { isCovered } from '../../tables/merged-cells.ts';
 import { isMissing } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
-import { type Cell, cleanText, type Row, TableError, textAt } from '../../tables/table.ts';
+import { type Cell, cleanText, type Grid, type Row, TableError, textAt } from '../../tables/table.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
 import { CELL_READERS, findMemberColumn, MEMBER_COLUMNS } from './member-columns.ts';
 import { createDateReader } from './member-dates.ts';
@@ -218,18 +218,18 @@ function dropSharedNumbers(table: Table): Table {
 
 /** Throws CONFIG_INVALID, and `missing`. */
 export function readMemberSheet(path: string, { missing, timeZone }: SheetOptions): MemberSheet {
+  let grid: Grid;
   let table: Table;
   try {
     const isHeading = (cell: Cell) => findMemberColumn(cell) !== undefined;
-    table = dropSharedNumbers(
-      findTable(path, readGrid(path, { missing, defaultSheet: 'Members', isHeading })),
-    );
+    grid = readGrid(path, { missing, defaultSheet: 'Members', isHeading });
+    table = dropSharedNumbers(findTable(path, grid));
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
     throw invalid(path, error.line, '', error.message, error.remedy);
   }
 
-  const warnings = new Set(warnOfUnread(table));
+  const warnings = new Set(warnOfUnread(table, grid));
   const warn: Warn = (warning) => void warnings.add(warning);
   const readDate = createDateReader(table, timeZone, warn);
   const read = table.rows.map((row) => readRow(table, row, readDate, warn));

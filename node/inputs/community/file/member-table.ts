@@ -1,15 +1,8 @@
 /** Finds the header, the known columns and the members' rows of a spreadsheet. */
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { isCovered } from '../../tables/merged-cells.ts';
-import {
-  columnLetters,
-  type Grid,
-  listOf,
-  type Row,
-  TableError,
-  textAt,
-  wordsOf,
-} from '../../tables/table.ts';
+import { columnLetters, type Grid, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
+import { describeUnreadColumns, describeUnreadSheets, listUnreadColumns } from '../../tables/unread.ts';
 import { findMemberColumn, MEMBER_COLUMNS, type MemberColumn } from './member-columns.ts';
 import { fillMemberRows, joinHeaderRows } from './member-merges.ts';
 import { MAX_LISTED_MEMBERS } from './schema.ts';
@@ -51,7 +44,6 @@ export interface ReadRow {
 const MAX_TITLE_ROWS = 50;
 /** A member can have a row for each meter. */
 const MAX_ROWS = 3 * MAX_LISTED_MEMBERS;
-const REMARKS = /^#|^(?:not[ei]|comment|remar[kq]|[abe]+n?merkung|(?:t[eé]l[eé])?phone|t[eé]l|mobil|natel)/i;
 const TOTAL = /^(?:(?:grand )?totale?|sum|summe|gesamt)$/;
 /** What only a member's row holds, by column. A row of totals may have a count there. */
 const PERSONAL: Readonly<Record<string, RegExp>> = { meter: /./, email: /@/, iban: /^[a-z]{2}\d\d/i };
@@ -222,20 +214,14 @@ export function findTable(path: string, grid: Grid): Table {
   return { path, header, columns, rows };
 }
 
-/** A misspelt heading would otherwise lose its dates or balances silently. */
-export function warnOfUnread({ path, header, columns, rows }: Table): string[] {
-  const filled = new Set(
-    rows.flatMap(({ cells }) => [...cells.keys()].filter((index) => cells[index] !== '')),
+/** A misspelt heading would otherwise lose its dates or balances silently, and a second sheet its members. */
+export function warnOfUnread({ path, header, columns, rows }: Table, grid: Grid): string[] {
+  const unread = listUnreadColumns(header.cells, rows, (column) =>
+    columns.some(({ index }) => index === column),
   );
-  const unread = [...filled]
-    .filter(
-      (index) => !columns.some((column) => column.index === index) && !REMARKS.test(textAt(header, index)),
-    )
-    .map((index) => textAt(header, index) || `column ${columnLetters(index)}`);
 
-  return unread.length === 0
-    ? []
-    : [
-        `${path}: not read: ${listOf(unread)}; use a heading of docs/guides/community-file.md, or start it with # to ignore it`,
-      ];
+  return [
+    ...describeUnreadSheets(grid, 'if a sheet lists members, move its rows to the one that is read'),
+    ...describeUnreadColumns(unread, 'give a column a heading of docs/guides/community-file.md'),
+  ].map((text) => `${path}: ${text}`);
 }

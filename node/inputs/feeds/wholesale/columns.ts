@@ -3,12 +3,15 @@ import { findColumn, type Table, valuesOf } from '../../tables/layout.ts';
 import { isNumeric } from '../../tables/numbers.ts';
 import { listOf, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
 import { narrow } from '../../tables/time-columns.ts';
+import { listUnreadColumns } from '../../tables/unread.ts';
 import { optionName, type PriceReadOptions, wantedZone } from './options.ts';
 import { currencyIn, withoutUnit } from './units.ts';
 import { chooseZone, isZone, zoneNamedIn } from './zones.ts';
 
 const ZONE_COLUMN =
   /^(?:(?:bidding|price|delivery|market) ?)?(?:zon[ae]|area|bzn|country|region|gebotszone|map)(?: ?(?:name|code))?$/;
+const SEQUENCE_COLUMN = /^sequence$/;
+const MARKET_COLUMN = /^(?:mercato|market)$/;
 const PRICE = /price|prezz|preis|prix|precio|preco|prijs|pris\b|hinta|\bcena\b|\bspot\b/;
 const NOT_A_PRICE =
   /\b(?:[kmg]wh?|volum\w*|quantit\w*|load|demand|temp\w*|id|index|unnamed|year|month|sequence)\b/;
@@ -32,7 +35,7 @@ export function selectRows(
   const wanted = wantedZone(options);
   const namesColumn = wanted !== undefined && table.names.some((name) => isZone(name, wanted));
   const zone = zones.length === 0 ? undefined : chooseZone(zones, namesColumn ? undefined : wanted);
-  const [sequence, market] = [findColumn(table, /^sequence$/), findColumn(table, /^(?:mercato|market)$/)];
+  const [sequence, market] = [findColumn(table, SEQUENCE_COLUMN), findColumn(table, MARKET_COLUMN)];
   const rows = narrow<Row>(
     zones.length > 1 ? table.rows.filter((row) => textAt(row, zoneColumn) === zone) : table.rows,
     (row) => !/[2-9]/.test(textAt(row, sequence)),
@@ -45,6 +48,22 @@ const labelsOf = (columns: readonly Column[]): string =>
   listOf(columns.map(({ name, index }) => name || String(index + 1)));
 const isPrice = ({ name, words }: Column): boolean =>
   PRICE.test(words) || /^pun\b/.test(words) || currencyIn(name) !== undefined;
+
+const isPlausible = (column: Column): boolean =>
+  isPrice(column) || RATE.test(column.name) || !NOT_A_PRICE.test(column.words);
+const isOtherProduct = ({ words }: Column): boolean => OTHER_PRODUCT.test(words.replace(/eur t co2/, ''));
+const isRowNumber = ({ rows }: Table, { index }: Column): boolean =>
+  index === 0 && rows.every(({ cells }, i) => Number(cells[0]) - i === Number(rows[0]!.cells[0]));
+
+/** Whether a column holds the same prices as another, also in another unit. */
+const repeats = ({ rows }: Table, { name, words, index }: Column, other: Column): boolean =>
+  (words !== other.words && withoutUnit(name) === withoutUnit(other.name)) ||
+  rows.every(({ cells }) => cells[index] === cells[other.index]);
+
+function describeColumn({ names }: Table, index: number): Column {
+  const name = names[index] ?? '';
+  return { index, name, words: wordsOf(name) };
+}
 
 /** The columns that the options allow. */
 function requestedColumns(
@@ -93,7 +112,7 @@ export function choosePriceColumn(
 ): number {
   const { rows, headerLine } = table;
   const all = table.names
-    .map((name, index) => ({ index, name, words: wordsOf(name) }))
+    .map((_, index) => describeColumn(table, index))
     .filter(({ index }) => !timeColumns.includes(index));
   if (all.length === 0) {
     throw new TableError(
@@ -103,10 +122,6 @@ export function choosePriceColumn(
     );
   }
   const hasNumbers = ({ index }: Column) => rows.some(({ cells }) => isNumeric(cells[index]));
-  const isRowNumber = ({ index }: Column) =>
-    index === 0 && rows.every(({ cells }, i) => Number(cells[0]) - i === Number(rows[0]!.cells[0]));
-  const isPlausible = (column: Column) =>
-    isPrice(column) || RATE.test(column.name) || !NOT_A_PRICE.test(column.words);
   const isBareZone = (column: Column) =>
     !isPrice(column) && isPlausible(column) && zoneNamedIn(column.name) !== undefined && hasNumbers(column);
   const candidates = narrow(
@@ -115,10 +130,10 @@ export function choosePriceColumn(
     ({ words }) => /^pun\b/.test(words),
     isPlausible,
     (column) => isPrice(column) || (hasNumbers(column) && all.some(isBareZone)),
-    ({ words }) => !OTHER_PRODUCT.test(words.replace(/eur t co2/, '')),
+    (column) => !isOtherProduct(column),
     hasNumbers,
     ({ name }) => (currencyIn(name) ?? 'EUR') === 'EUR',
-    (column) => !isRowNumber(column),
+    (column) => !isRowNumber(table, column),
     ({ name }) => /^(?:pun|price|prezzo|preis|prix|precio|value)$/.test(withoutUnit(name)),
     (column) => PRICE.test(column.words) || /[km]wh/.test(column.words) || all.some(isBareZone),
     ({ name, words }) => DAY_AHEAD.test(words) || zoneNamedIn(name) !== undefined || all.some(isBareZone),
@@ -129,9 +144,34 @@ export function choosePriceColumn(
     throw new TableError(headerLine, `no column is marked as a price: ${labelsOf(all)}`, remedy);
   }
   // There is no ambiguity if the columns hold the same price in other units, or zones whose prices agree.
-  const isSame = ({ name, words, index }: Column) =>
-    (words !== first.words && withoutUnit(name) === withoutUnit(first.name)) ||
-    rows.every(({ cells }) => cells[index] === cells[first.index]);
-  if (candidates.every(isSame)) return first.index;
+  if (candidates.every((column) => repeats(table, column, first))) return first.index;
   throw new TableError(headerLine, `several columns could hold the price: ${labelsOf(candidates)}`, remedy);
+}
+
+/**
+ * The filled columns that are not read. `doubtful` are those that may hold a price or a part of it: their numbers are
+ * not evidently of another quantity, zone or market. `used` are the columns of times and units.
+ */
+export function listOtherColumns(table: Table, priceColumn: number, used: readonly number[]) {
+  const read = [
+    ...used,
+    ...[ZONE_COLUMN, SEQUENCE_COLUMN, MARKET_COLUMN].map((own) => findColumn(table, own)),
+  ];
+  const price = describeColumn(table, priceColumn);
+  const isRead = (column: Column) =>
+    read.includes(column.index) || isRowNumber(table, column) || repeats(table, column, price);
+
+  const isDoubtful = (column: Column) =>
+    isPlausible(column) &&
+    !isOtherProduct(column) &&
+    (zoneNamedIn(column.name) ?? zoneNamedIn(price.name)) === zoneNamedIn(price.name) &&
+    (currencyIn(column.name) ?? 'EUR') === 'EUR' &&
+    table.rows.some(({ cells }) => isNumeric(cells[column.index]));
+
+  const list = (isListed: (column: Column) => boolean) =>
+    listUnreadColumns(table.names, table.rows, (index) => !isListed(describeColumn(table, index)));
+  return {
+    unread: list((column) => !isRead(column)),
+    doubtful: list((column) => !isRead(column) && isDoubtful(column)),
+  };
 }

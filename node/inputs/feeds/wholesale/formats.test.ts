@@ -133,7 +133,8 @@ describe('ambiguous files', () => {
   it.each(['retail_price,spot_price', 'wind,day_ahead', 'volume,value'])(
     'finds the wholesale price in %s',
     (names) => {
-      expect(values(`time,${names}\n${AT},250,50`)).toEqual([50]);
+      const { prices } = readPriceFile(fileWith(`time,${names}\n${AT},250,50`), {}, () => {});
+      expect(prices).toMatchObject([{ priceMicroEurPerKwh: 50_000 }]);
     },
   );
 

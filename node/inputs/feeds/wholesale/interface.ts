@@ -28,6 +28,9 @@ export interface PriceFileContent {
   readonly prices: WholesalePrice[];
 }
 
+/** Receives a doubt about a file's reading. */
+export type Warn = (message: string) => void;
+
 const LENGTHS_MS = [QUARTER_MS, HOUR_MS / 2, HOUR_MS];
 /** A longer file has a mistyped year, and forecasts allocate every day between its ends. */
 const MAX_YEARS = 50;

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import { workbook } from '../../tables/testing/workbook.ts';
-import { loadEpfFile, loadWholesaleFile } from './load.ts';
+import { loadEpfFile, loadWholesaleFile, readPriceFile } from './load.ts';
 import { priceSeries } from './series.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-wholesale-'));
@@ -33,6 +33,32 @@ async function errorOf(action: () => unknown): Promise<WattmeshError> {
 const GME_HEADER = ['   Data/Date\n(YYYYMMDD)', 'Ora\n/Hour', 'PUN ', 'NORD'];
 const gmeDay = (date: string | number, hours: number): (string | number)[][] =>
   Array.from({ length: hours }, (_, i) => [date, i + 1, 100 + i + 0.5, 200 + i]);
+
+describe('what is not read', () => {
+  function listUnread(content: string | Buffer, options = {}) {
+    const warnings: string[] = [];
+    const { notes } = readPriceFile(fileWith(content), { priceUnit: 'EUR/MWh', ...options }, (text) =>
+      warnings.push(text),
+    );
+    return [notes, warnings].map((texts) => texts.map((text) => text.split(';')[0]).join());
+  }
+
+  it("is a sheet of other prices, but none of GME's other sheets", () => {
+    const names = ['Prezzi-Prices', 'Vendite-Sales', 'April'];
+    const bytes = workbook(names.map((name) => [name, [GME_HEADER, ...gmeDay(20250331, 24)]]));
+
+    expect(listUnread(bytes)).toEqual(Array(2).fill('sheet "Prezzi-Prices" is read, but not "April"'));
+    expect(listUnread(bytes, { priceSheet: 'April' })).toEqual(['', '']);
+  });
+
+  it('is a note for any column, and a warning if it may be a part of the price', () => {
+    const rows = [0, 1].map((hour) => `2025-01-15T0${hour}:00Z,8${hour},${hour + 2},300${hour},late`);
+    const text = ['time,price_eur_mwh,Markup,Solar (MW),Note', ...rows].join('\n');
+
+    expect(listUnread(text)).toEqual(['not read: "Markup", "Solar (MW)"', 'not read: "Markup"']);
+    expect(listUnread(text, { priceColumn: 'price_eur_mwh' })).toEqual(['', '']);
+  });
+});
 
 describe('GME workbooks', () => {
   it('finds the sheet of prices, with dates as numbers or text, 23 and 25 hours', async () => {

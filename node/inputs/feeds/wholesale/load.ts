@@ -3,9 +3,10 @@
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { readDataFile, readGrid } from '../../tables/read.ts';
 import { checkGridSize, type Grid, TableError, type TableOption } from '../../tables/table.ts';
+import { describeUnreadSheets } from '../../tables/unread.ts';
 import { entsoePrices } from './entsoe.ts';
 import { type EpfHour, epfHours } from './epf.ts';
-import type { PriceFileContent, WholesalePrice } from './interface.ts';
+import type { PriceFileContent, Warn, WholesalePrice } from './interface.ts';
 import { OMIE, omieGrid } from './omie.ts';
 import { optionName, type PriceReadOptions } from './options.ts';
 import { tablePrices } from './table-prices.ts';
@@ -22,11 +23,18 @@ const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
   series: 'price',
 };
 
+/** The other sheets of GME's yearly workbooks hold volumes and indexes of competition. */
+const GME_COMPANIONS = /^(?:Vendite|Acquisti|Q invendute|HHI|IOR|ITM|Legenda)\b/i;
+const SHEET_REMEDY = `move the rows of a sheet to the one that is read, or choose it with ${optionName('priceSheet')}`;
+
+const warnProcess: Warn = (message) => process.emitWarning(`price file, ${message}`);
+
 const fileOptions = (path: string, { priceSheet, priceTimeFormat }: PriceReadOptions) => ({
   sheet: priceSheet,
   timeFormat: priceTimeFormat,
   holdsRates: true,
   defaultSheet: 'Prezzi-Prices',
+  companions: GME_COMPANIONS,
   missing: (cause: unknown) =>
     new WattmeshError({
       code: 'PRICE_FILE_MISSING',
@@ -66,16 +74,27 @@ function withFileErrors<T>(path: string, read: () => T): T {
 }
 
 /** The prices of a file and how they were read. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
-export function readPriceFile(path: string, options: PriceReadOptions = {}): PriceFileContent {
+export function readPriceFile(
+  path: string,
+  options: PriceReadOptions = {},
+  warn: Warn = warnProcess,
+): PriceFileContent {
   return withFileErrors(path, () => {
     const content = readDataFile(path, fileOptions(path, options));
     if ('xml' in content) {
       const document = parseXml(content.xml);
       const [dataSet] = children(document, 'NewDataSet');
-      return dataSet === undefined ? entsoePrices(document, options) : tablePrices(gmeGrid(dataSet), options);
+      return dataSet === undefined
+        ? entsoePrices(document, options)
+        : tablePrices(gmeGrid(dataSet), options, warn);
     }
+
+    const sheets = describeUnreadSheets(content, SHEET_REMEDY);
+    for (const warning of sheets) warn(warning);
+
     const omie = omieGrid(content);
-    return omie === null ? tablePrices(content, options) : tablePrices(omie, options, OMIE);
+    const read = omie === null ? tablePrices(content, options, warn) : tablePrices(omie, options, warn, OMIE);
+    return { ...read, notes: [...sheets, ...read.notes] };
   });
 }
 
@@ -89,5 +108,9 @@ export async function loadWholesaleFile(
 
 /** Hours of a file in the epftoolbox layout; throws like `readPriceFile`. */
 export function loadEpfFile(path: string, options: PriceReadOptions = {}): EpfHour[] {
-  return withFileErrors(path, () => epfHours(readGrid(path, fileOptions(path, options)), options));
+  return withFileErrors(path, () => {
+    const grid = readGrid(path, fileOptions(path, options));
+    for (const warning of describeUnreadSheets(grid, SHEET_REMEDY)) warnProcess(warning);
+    return epfHours(grid, options);
+  });
 }

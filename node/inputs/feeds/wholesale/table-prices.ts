@@ -6,8 +6,9 @@ import { currencyBeside, readNumbers } from '../../tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
 import { readTimeAxis, type TimeOptions } from '../../tables/time-axis.ts';
 import { findTimeColumns, type TimeColumns } from '../../tables/time-columns.ts';
-import { choosePriceColumn, selectRows } from './columns.ts';
-import { ordered, type PriceFileContent, priceOf } from './interface.ts';
+import { describeUnreadColumns } from '../../tables/unread.ts';
+import { choosePriceColumn, listOtherColumns, selectRows } from './columns.ts';
+import { ordered, type PriceFileContent, priceOf, type Warn } from './interface.ts';
 import { optionName, type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
 import { checkAssumedUnit, checkCurrency, currencyIn, EUR_PER_MWH, statedUnit } from './units.ts';
 import { zoneNamedIn } from './zones.ts';
@@ -20,6 +21,9 @@ export interface Format extends TimeOptions {
 
 const GME: Format = { name: 'GME', timeZone: 'Europe/Rome', dateOrder: 'dmy' };
 const UNIT_TITLE = /(?:\/ ?|per )[km]wh|pri[cxs]|pre[izc]|currenc|valuta|währung|\b(?:in|unit|einheit)\b/i;
+const UNIT_COLUMN =
+  /^(?:price )?(?:units?|unita|unite|unidad|einheit|eenheid|uom)(?: of measure\w*| di misura)?$/;
+const CURRENCY_COLUMN = /^(?:currency|valuta|wahrung|devise|moneda)(?: code| unit)?$/;
 const MAX_LINES_NOTED = 10;
 
 function recognize(table: Table, columns: TimeColumns, options: PriceReadOptions): Format {
@@ -49,11 +53,8 @@ function unitReader(
   given: PriceUnit | undefined,
 ): (row: Row) => PriceUnit | undefined {
   const name = table.names[column]!;
-  const unitColumn = findColumn(
-    table,
-    /^(?:price )?(?:units?|unita|unite|unidad|einheit|eenheid|uom)(?: of measure\w*| di misura)?$/,
-  );
-  const currencyColumn = findColumn(table, /^(?:currency|valuta|wahrung|devise|moneda)(?: code| unit)?$/);
+  const unitColumn = findColumn(table, UNIT_COLUMN);
+  const currencyColumn = findColumn(table, CURRENCY_COLUMN);
   const title = table.titles
     .filter(
       (text) =>
@@ -92,8 +93,23 @@ function notesOn(table: Table, isUnitAssumed: boolean): string[] {
   return notes;
 }
 
-/** A row without a price is a gap. Throws TableError. */
-export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?: Format): PriceFileContent {
+/** Returns a note on the columns that are not read, and warns of those that may hold a price. */
+function noteOtherColumns(table: Table, column: number, times: TimeColumns, warn: Warn): string[] {
+  const used = [...times.all, findColumn(table, UNIT_COLUMN), findColumn(table, CURRENCY_COLUMN)];
+  const { unread, doubtful } = listOtherColumns(table, column, used);
+  const remedy = `the prices are those under "${table.names[column] || column + 1}". Choose a column with ${optionName('priceColumn')}`;
+
+  for (const warning of describeUnreadColumns(doubtful, remedy)) warn(warning);
+  return describeUnreadColumns(unread, remedy);
+}
+
+/** A row without a price is a gap. Only `inspect prices` shows the notes, so a doubt also goes to `warn`. Throws TableError. */
+export function tablePrices(
+  grid: Grid,
+  options: PriceReadOptions,
+  warn: Warn,
+  knownFormat?: Format,
+): PriceFileContent {
   const whole = findTable(dayRowsToTimes(grid));
   const { table, zone } = selectRows(whole, options);
   const columns = findTimeColumns(table);
@@ -118,13 +134,15 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
   const dateOrder =
     options.priceDateOrder ?? (isPart ? createOrderProver(whole.rows, columns.date)(table.rows) : undefined);
 
-  // Only `inspect prices` shows the notes, so a doubt is also a warning.
   const doubts: string[] = [];
-  const warn = (message: string): void => {
+  const doubt = (message: string): void => {
     doubts.push(message);
-    process.emitWarning(`price file, ${message}`);
+    warn(message);
   };
-  const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format, warn);
+  const axis = readTimeAxis(table, columns, { timeZone: options.priceTimeZone, dateOrder }, format, doubt);
+
+  // A publisher's other columns are other zones, and a user who chose one has seen them.
+  const isOpen = format.name === 'table' && (options.priceColumn ?? wantedZone(options)) === undefined;
 
   const padding = new Set(entries.filter(({ index, value }) => value === 0 && !axis.exists(index)));
   const prices = entries
@@ -149,6 +167,7 @@ export function tablePrices(grid: Grid, options: PriceReadOptions, knownFormat?:
       ...notesOn(table, unitless.length > 0),
       ...axis.notices,
       ...doubts,
+      ...(isOpen ? noteOtherColumns(table, column, columns, warn) : []),
       ...(padding.size > 0 ? [`zeros skipped as padding, at times that do not exist: ${padding.size}`] : []),
     ],
     prices: ordered(prices),

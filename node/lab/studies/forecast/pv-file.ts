@@ -7,6 +7,11 @@ import { readGrid } from '../../../inputs/tables/read.ts';
 import { TableError } from '../../../inputs/tables/table.ts';
 import { readTimeAxis } from '../../../inputs/tables/time-axis.ts';
 import { findTimeColumns, type TimeColumns } from '../../../inputs/tables/time-columns.ts';
+import {
+  describeUnreadColumns,
+  describeUnreadSheets,
+  listUnreadColumns,
+} from '../../../inputs/tables/unread.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 
@@ -28,9 +33,11 @@ const MAX_DAYS = 40 * 366;
 const REMEDY =
   'use a table with a column of hourly times like 2023-06-01T09:10Z and, for every roof, a column of kW per kW peak like 0.25';
 
+const warn = (message: string): void => process.emitWarning(`PV file, ${message}`);
+
 /** The timestamp of each row, oldest first. Gaps are allowed, but all rows must have the same minute. */
 function readStamps(table: Table, columns: TimeColumns) {
-  const axis = readTimeAxis(table, columns, {}, {}, (message) => process.emitWarning(`PV file, ${message}`));
+  const axis = readTimeAxis(table, columns, {}, {}, warn);
   const stamps = table.rows
     .map(({ line }, index) => ({ line, index, utcMs: axis.periodAt(index).startMs }))
     .sort((a, b) => a.utcMs - b.utcMs);
@@ -64,6 +71,21 @@ const holdsRemarks = (table: Table, column: number): boolean =>
   !table.rows.some(({ cells }) => isNumeric(cells[column])) &&
   !valuesOf(table, column).every(isMissing);
 
+/** Every column of numbers with a heading is a roof. The rows may be numbered on the left of their times. */
+function warnOfUnread(table: Table): void {
+  const { names, rows, dateColumn } = table;
+  const isRead = (column: number) =>
+    column <= dateColumn || Boolean(names[column]) || holdsRemarks(table, column);
+
+  for (const warning of describeUnreadSheets(table, 'move the rows of a sheet to the one that is read'))
+    warn(warning);
+  for (const warning of describeUnreadColumns(
+    listUnreadColumns(names, rows, isRead),
+    'give a column a heading',
+  ))
+    warn(warning);
+}
+
 function pvFileOf(table: Table): PvFile {
   const columns = findTimeColumns(table);
   const roofColumns = [...table.names.keys()].filter(
@@ -74,6 +96,8 @@ function pvFileOf(table: Table): PvFile {
   const short = table.rows.find(({ fields }) => fields !== undefined && fields <= roofColumns.at(-1)!);
   if (short !== undefined)
     throw new TableError(short.line, `expected ${table.names.length} columns, found ${short.fields}`, REMEDY);
+
+  warnOfUnread(table);
 
   const stamps = readStamps(table, columns);
   const [first, last] = [stamps[0]!, stamps.at(-1)!];

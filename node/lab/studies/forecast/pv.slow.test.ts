@@ -7,6 +7,7 @@ import { main } from '../../../cli/main.ts';
 import { makeSky, TEST_SITE } from '../../../home/forecast/pv/testing/sky.ts';
 import { clearSkyAt } from '../../../home/forecast/solar.ts';
 import { hourlyAnswer } from '../../../inputs/feeds/weather/testing/service.ts';
+import { workbook } from '../../../inputs/tables/testing/workbook.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { dataFile } from '../../../platform/util/testing/data-file.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
@@ -63,6 +64,25 @@ describe('readPvFile', () => {
       Number.NaN,
     ]);
     expect([shed[22], shed[24], shed[25]]).toEqual([0.25, Number.NaN, 0]);
+  });
+
+  it('names a second sheet, and a column without a heading', () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    const rows = [
+      ['utc', 'roof'],
+      ['2023-01-01T10:00Z', 0.5, 0.25],
+    ];
+    readPvFile(
+      fileWith(
+        workbook([
+          ['2023', rows],
+          ['2024', rows],
+        ]),
+      ),
+    );
+
+    expect(warn.mock.calls.join()).toMatch(/but not "2024".*not read: "column C"/);
+    warn.mockRestore();
   });
 
   it('reads a spreadsheet export in local time, newest first', () => {

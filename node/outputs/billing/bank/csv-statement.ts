@@ -5,7 +5,7 @@ import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { sumCents } from '../cents.ts';
-import { centsIn } from '../lists.ts';
+import { centsIn } from '../list-amounts.ts';
 import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
 import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';

@@ -1,6 +1,6 @@
 /** The wholesale prices of a month that is billed from files. Synthetic prices are never used. */
 import { dirname, resolve } from 'node:path';
-import { readAt } from '../../../inputs/community/file/measurements.ts';
+import { readAt, type Warn } from '../../../inputs/community/file/measurements.ts';
 import { priceOptionsOf } from '../../../inputs/community/file/prices.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
@@ -18,6 +18,7 @@ export function wholesalePrices(
   source: CommunitySource,
   terms: BillingTerms,
   startsMs: readonly number[],
+  warn: Warn,
 ): number[] | null {
   const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
   const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
@@ -32,7 +33,7 @@ export function wholesalePrices(
       'add prices: {file: "prices.csv"}',
     );
   }
-  return readWholesale(source, terms, startsMs);
+  return readWholesale(source, terms, startsMs, warn);
 }
 
 /** From the file's `prices`, which must be set. Throws CONFIG_INVALID, PRICE_FILE_*. */
@@ -40,18 +41,25 @@ export function readWholesale(
   source: CommunitySource,
   terms: BillingTerms,
   startsMs: readonly number[],
+  warn: Warn,
 ): number[] {
   const prices = source.file.prices!;
   const path = resolve(dirname(source.path), prices.file);
-  const series = priceSeries(
-    readAt(source, ['prices'], () => readPriceFile(path, priceOptionsOf(prices))).prices,
-  );
+
+  const doubts: string[] = [];
+  const read = () =>
+    readPriceFile(path, priceOptionsOf(prices), (text) => doubts.push(`${prices.file}: ${text}`));
+  const series = priceSeries(readAt(source, ['prices'], read).prices);
+  for (const doubt of doubts) warn(doubt);
+
   return startsMs.map((startMs) => {
     const price = series.meanOver(startMs, terms.stepMinutes * MINUTE_MS);
     if (price !== null) return price;
+
+    // The month may be on a sheet that is not read, and an error ends the command before its warnings.
     throw source.fail(
       ['prices'],
-      `${prices.file} has no price for ${minuteText(startMs, terms.timeZone)}`,
+      [`${prices.file} has no price for ${minuteText(startMs, terms.timeZone)}`, ...doubts].join('\n'),
       'download the whole month',
     );
   });

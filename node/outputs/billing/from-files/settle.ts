@@ -97,10 +97,13 @@ export function settleDays(
     { length: (days.endMs - days.startMs) / stepMs },
     (_, step) => days.startMs + step * stepMs,
   );
-  const wholesale = wholesalePrices(source, terms, startsMs);
+
+  const doubts: string[] = [];
+  const warn = (doubt: string) => void doubts.push(doubt);
+  const wholesale = wholesalePrices(source, terms, startsMs, warn);
   const tariff = toChainTariff(terms.tariff, { timeZone, currency, startMs: days.startMs });
   const calendar = { params: { calendarStartMs: days.startMs, stepNominalMs: stepMs } };
-  const suppliers = memberSuppliers(source, terms, members, { calendar, startsMs, wholesale });
+  const suppliers = memberSuppliers(source, terms, members, { calendar, startsMs, wholesale }, warn);
 
   const points = members.flatMap(({ readings }, owner) =>
     readings.points.map((_, i) => ({ owner, isFirst: i === 0, cancelledWh: 0, cancelledNanoEur: 0n })),
@@ -154,6 +157,6 @@ export function settleDays(
   return {
     wholesale,
     parts,
-    notices: [cut, notices, savingNotices(members, suppliers, wholesale !== null)].flat(),
+    notices: [doubts, cut, notices, savingNotices(members, suppliers, wholesale !== null)].flat(),
   };
 }

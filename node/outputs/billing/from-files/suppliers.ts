@@ -1,6 +1,7 @@
 /** Members' own tariffs and monthly charges. Suppliers bill them, so they change only the saving that an invoice shows. */
 
 import type { StepCalendar } from '../../../chain/market/windows.ts';
+import type { Warn } from '../../../inputs/community/file/measurements.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { needsWholesalePrices, offChainKeyOf } from '../../../inputs/tariffs/schema.ts';
 import { createSupplierBill, supplierTermsOf } from '../../../inputs/tariffs/supplier.ts';
@@ -14,13 +15,16 @@ export function memberSuppliers(
   terms: BillingTerms,
   members: readonly BilledMember[],
   month: { calendar: StepCalendar; startsMs: readonly number[]; wholesale: readonly number[] | null },
+  warn: Warn,
 ) {
   const { timeZone, currency, model } = terms;
   const isIndexed = ({ entry }: BilledMember) =>
     entry.tariff !== undefined && needsWholesalePrices(entry.tariff);
   const hasPrices = source.file.prices !== undefined;
   const wholesale =
-    hasPrices && members.some(isIndexed) ? readWholesale(source, terms, month.startsMs) : month.wholesale;
+    hasPrices && members.some(isIndexed)
+      ? readWholesale(source, terms, month.startsMs, warn)
+      : month.wholesale;
   return members.map((member) => {
     const tariff = member.entry.tariff ?? (offChainKeyOf(terms.tariff) && terms.tariff);
     if (!tariff || model !== 'own-suppliers') return undefined;

@@ -85,6 +85,6 @@ export function settleMonth(
     root: hashInputs(members, terms, prices),
     totals: members.map((member, i) => sumParts(member, byMember[i]!, terms.timeZone)),
     settled: byMember.map((parts) => parts.map(({ settled }) => settled)),
-    notices: results.flatMap(({ notices }) => notices),
+    notices: [...new Set(results.flatMap(({ notices }) => notices))],
   };
 }

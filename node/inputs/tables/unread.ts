@@ -1,0 +1,118 @@
+/** The rule for every table: a filled column or sheet is either read or named. */
+import { findDateColumn, hasDatedRows, isSummaryRow } from './layout.ts';
+import { findHeadingRow } from './layout-name.ts';
+import { isNumeric } from './numbers.ts';
+import {
+  type Cell,
+  columnLetters,
+  type Grid,
+  listOf,
+  type Row,
+  type Sheet,
+  TableError,
+  wordsOf,
+} from './table.ts';
+import { isDated } from './timestamps.ts';
+
+/** Set for a list, whose rows need not have dates. */
+export type IsHeading = ((cell: Cell) => boolean) | undefined;
+
+const REMARKS = /^#|^(?:not[ei]|comment|remar[kq]|[abe]+n?merkung|(?:t[eé]l[eé])?phone|t[eé]l|mobil|natel)/i;
+const NOTE_SHEET =
+  /^(?:notes?|notizen|comments?|remar[kq]\w*|[abe]+n?merkung\w*|hinweise?|read ?me|info\w*|cover|deckblatt|legend[ae]?|help|instructions?)\b/;
+
+export const HEADING_ROWS = 50;
+/** A sheet of notes may mention a few dates and numbers. */
+const MAX_DATED_NOTES = 10;
+/** A cover sheet has labels and their values. A table has at least so many columns and rows, with its headings. */
+const MIN_TABLE_SIZE = 3;
+
+/** Whether a column holds notes or phone numbers, or is marked with # to be ignored. */
+export const isRemark = (heading: string): boolean => REMARKS.test(heading);
+
+/** The headings of the filled columns that are neither read nor remarks. A column without one goes by its letter. */
+export function listUnreadColumns(
+  headings: readonly Cell[],
+  rows: readonly Row[],
+  isRead: (column: number) => boolean,
+): string[] {
+  const filled = new Set<number>();
+  for (const { cells, merged } of rows) {
+    for (const [column, cell] of cells.entries()) {
+      // A cell that is merged across columns belongs to the first of them.
+      if (cell !== '' && (merged?.[column]?.column ?? column) === column) filled.add(column);
+    }
+  }
+
+  return [...filled]
+    .filter((column) => !isRead(column))
+    .sort((a, b) => a - b)
+    .map((column) => String(headings[column] ?? '') || `column ${columnLetters(column)}`)
+    .filter((heading) => !isRemark(heading));
+}
+
+/** One warning, or none. `remedy` says how to have a column read. */
+export function describeUnreadColumns(headings: readonly string[], remedy: string): string[] {
+  if (headings.length === 0) return [];
+  return [`not read: ${listOf(headings)}; ${remedy}, or start its heading with # to ignore it`];
+}
+
+const countFilled = ({ cells }: Row): number => cells.filter((cell) => cell !== '').length;
+
+function countDatedRows(rows: readonly Row[]): number {
+  const column = findDateColumn(rows);
+  return rows.filter(({ cells }) => isDated(cells[column]) && cells.some(isNumeric)).length;
+}
+
+/** The position of the row with a list's known headings, or with those of the sheet that is read; -1 without one. */
+function findHeadings(rows: readonly Row[], read: readonly Row[], isHeading: IsHeading): number {
+  const headings = findHeadingRow(read)?.cells.join();
+
+  return rows.slice(0, HEADING_ROWS).findIndex((row, i) => {
+    if (row.cells.join() === headings) return true;
+
+    // One known word is only a label, unless it tops a sheet by itself.
+    const known = isHeading ? row.cells.filter(isHeading).length : 0;
+    return known > 1 || (known === 1 && i === 0 && countFilled(row) === 1);
+  });
+}
+
+function hasData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
+  const rows = sheet.readRows();
+
+  // A sheet that is prepared for a later month has only its headings and a total.
+  const header = findHeadings(rows, read, isHeading);
+  if (header >= 0) return rows.slice(header + 1).some((row) => countFilled(row) > 2 || !isSummaryRow(row));
+
+  if (NOTE_SHEET.test(wordsOf(sheet.name))) return countDatedRows(rows) > MAX_DATED_NOTES;
+  if (hasDatedRows({ rows })) return true;
+
+  // Hidden tables of another kind serve formulas and drop-down lists.
+  const wide = rows.filter((row) => countFilled(row) >= MIN_TABLE_SIZE);
+  return isHeading !== undefined && sheet.isVisible && wide.length >= MIN_TABLE_SIZE;
+}
+
+/** False for notes, a cover, an empty sheet, and one whose name starts with #. `read` are the rows of the chosen sheet. */
+export function holdsData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
+  if (sheet.name.startsWith('#')) return false;
+
+  try {
+    return hasData(sheet, read, isHeading);
+  } catch (error) {
+    // A sheet that is too large or damaged may hold data too. It fails if it is chosen.
+    if (error instanceof TableError) return true;
+    throw error;
+  }
+}
+
+/** One warning, or none. `remedy` says how to have a sheet read. */
+export function describeUnreadSheets({ sheets }: Pick<Grid, 'sheets'>, remedy: string): string[] {
+  const unread = sheets?.listUnread() ?? [];
+  if (sheets === undefined || unread.length === 0) return [];
+
+  const names = listOf(unread.map(({ name }) => name));
+  const hidden = unread.some(({ isVisible }) => !isVisible) ? ' (hidden sheets included)' : '';
+  return [
+    `sheet "${sheets.name}" is read, but not ${names}${hidden}; ${remedy}, or start its name with # to ignore it`,
+  ];
+}

@@ -1,0 +1,65 @@
+/** Amounts of money in the cells of lists and bank tables. */
+import { hasMinorUnit } from '../../chain/protocol/locale.ts';
+import { parseNumber } from '../../inputs/tables/numbers.ts';
+import { roundAsShown } from '../../inputs/tables/shown-numbers.ts';
+import { type Row, TableError, textAt } from '../../inputs/tables/table.ts';
+import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
+
+/** Times the currency's scale. */
+const MAX_AMOUNT = 1_000_000;
+
+/** Either decimal mark is accepted. `1,250` could be either, and is null unless the currency has no decimals. */
+function parseCents(text: string, currency: string): number | null {
+  const amounts = [...new Set([parseNumber(text, 'point'), parseNumber(text, 'comma')])]
+    .filter(Number.isFinite)
+    .sort((a, b) => Math.abs(b) - Math.abs(a));
+  const exact = (amounts[0] ?? Number.NaN) * 100;
+  const cents = Math.round(exact);
+
+  // The error of a float grows with its size.
+  const isWhole = Math.abs(exact - cents) < 1e-6 + Math.abs(exact) * 1e-15;
+  return !isWhole || (amounts.length > 1 && hasMinorUnit(currency)) ? null : cents;
+}
+
+/** Throws TableError. */
+export function centsIn(row: Row, text: string, currency: string): number {
+  const cents = parseCents(text, currency);
+  if (cents === null)
+    throw new TableError(
+      row.line,
+      `"${text}" is not a clear amount`,
+      'write it with two decimals, such as 1250.00',
+    );
+
+  const limit = MAX_AMOUNT * scaleOfCurrency(currency);
+  if (Math.abs(cents) <= limit * 100) return cents;
+  throw new TableError(
+    row.line,
+    `"${text}" exceeds the largest supported amount, ${limit / 1e6} million ${currency}`,
+    "correct it, or remove the row if it is no member's payment",
+  );
+}
+
+/**
+ * Reads an amount of a list. A workbook's number with more decimals counts as shown, if its format shows two; the
+ * workbook's own totals add `unroundedCents`. Throws TableError.
+ */
+export function readListAmount(
+  row: Row,
+  column: number,
+  currency: string,
+): { cents: number; unroundedCents: number } {
+  const [cell, text] = [row.cells[column], textAt(row, column)];
+
+  if (
+    typeof cell === 'number' &&
+    row.roundedColumns?.includes(column) &&
+    parseCents(text, currency) === null
+  ) {
+    const shown = (roundAsShown(100 * cell) / 100).toFixed(2);
+    return { cents: centsIn(row, shown, currency), unroundedCents: 100 * cell };
+  }
+
+  const cents = centsIn(row, text, currency);
+  return { cents, unroundedCents: cents };
+}
