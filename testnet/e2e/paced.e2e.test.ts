@@ -35,11 +35,11 @@ it('advances to a bill, outlives killed miners and its supervisor, and passes it
   const followed = text(follower.child.stdout);
   onTestFinished(() => follower.child.kill());
 
-  const order = await type('market order buy --kwh 1 --max 0.5 --node n03');
+  const order = await type('market order buy --kwh 1 --max 0.18 --node n03');
   expect((await type(`testnet advance --to-step ${order.step}`)).settledStep).toBeGreaterThanOrEqual(
     order.step,
   );
-  expect((await wattmesh('chain', 'tx', order.id)).out).toMatch(/^ *billed /im);
+  expect((await wattmesh('chain', 'tx', order.id)).out).toMatch(/^\[x\] billed /m);
   await noteTime();
 
   // Two of four miners mine on, but make nothing final.

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { createRpcClient, type RpcClientOptions } from './client.ts';
+import { isOutage } from './client-errors.ts';
 import { notFound } from './errors.ts';
 import { SAMPLE_SUMMARY } from './schema/samples.ts';
 import { exampleHandlers, startTestServer } from './testing/server.ts';
@@ -96,6 +97,17 @@ describe('createRpcClient', () => {
         remedy: expect.stringContaining('start the node'),
       });
     }
+  });
+
+  it('takes the answer of a web server that is shutting down for an outage', async () => {
+    const closing = createServer((_, response) =>
+      response.writeHead(503).end('{"error":"Service Unavailable"}'),
+    );
+    await new Promise<void>((resolve) => closing.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => void closing.close());
+
+    const rpc = client({ url: `http://127.0.0.1:${(closing.address() as AddressInfo).port}` });
+    expect(await rpc.call('chain_getInfo').catch(isOutage)).toBe(true);
   });
 
   it('reports a foreign server and a missing response', async () => {
