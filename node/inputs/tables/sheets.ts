@@ -21,12 +21,16 @@ function readSheet(sheet: Sheet, all: readonly Sheet[]): Grid {
   return { rows: sheet.readRows(), description: `workbook, sheet "${sheet.name}"${among}` };
 }
 
+const isMarked = ({ name }: Sheet): boolean => name.startsWith('#');
+
 /** Adds the sheets that are left unread by a choice which the user did not make. */
 function withUnread(grid: Grid, chosen: Sheet, all: readonly Sheet[], choice: SheetChoice): Grid {
   const isDefault = chosen.name.toLowerCase() === choice.defaultSheet?.toLowerCase();
-  const others = all.filter(
-    (sheet) => sheet !== chosen && !(isDefault && choice.companions?.test(sheet.name)),
-  );
+  const isCompanion = ({ name }: Sheet) => isDefault && choice.companions?.test(name);
+
+  // If the chosen sheet has a # too, it may only number the sheets.
+  const isIgnored = (sheet: Sheet) => isMarked(sheet) && !isMarked(chosen);
+  const others = all.filter((sheet) => sheet !== chosen && !isCompanion(sheet) && !isIgnored(sheet));
 
   let unread: Sheet[] | undefined;
   const listUnread = () => {

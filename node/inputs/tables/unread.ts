@@ -92,10 +92,8 @@ function hasData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): bool
   return isHeading !== undefined && sheet.isVisible && wide.length >= MIN_TABLE_SIZE;
 }
 
-/** False for notes, a cover, an empty sheet, and one whose name starts with #. `read` are the rows of the chosen sheet. */
+/** False for notes, a cover, and an empty sheet. `read` are the rows of the chosen sheet. */
 export function holdsData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
-  if (sheet.name.startsWith('#')) return false;
-
   try {
     return hasData(sheet, read, isHeading);
   } catch (error) {

@@ -101,15 +101,34 @@ describe('sheets', () => {
     ['August', [JULY[0], ['Total', 0]]],
     ['# June', JULY],
   ])('is quiet about the sheet %s', (name, rows) => {
-    for (const list of [JULY, [HEADER, ['Left', 60, 'a']]].slice(0, /Notes|#/.test(name) ? 1 : 2)) {
-      const { list: payments, unread } = read(
+    const { list, unread } = read(
+      workbook([
+        ['July', JULY],
+        [name, rows],
+      ]),
+    );
+    expect([list.length, unread]).toEqual([1, undefined]);
+  });
+
+  it('finds a list without dates behind a cover', () => {
+    const { list, unread } = read(
+      workbook([
+        ['Front', [['Year', 2026]]],
+        ['July', [HEADER, ['Left', 60, 'a']]],
+      ]),
+    );
+    expect([list.length, unread]).toEqual([1, undefined]);
+  });
+
+  it('names sheets that are numbered with #', () => {
+    expect(
+      listUnread(
         workbook([
-          ['July', list],
-          [name, rows],
+          ['#1', JULY],
+          ['#2', JULY],
         ]),
-      );
-      expect([payments.length, unread]).toEqual([1, undefined]);
-    }
+      ),
+    ).toEqual(['sheet "#1" is read, but not "#2"']);
   });
 
   it('names the other sheets if the first is no table of payments, or none has dates', () => {
