@@ -8,9 +8,9 @@ import type { Node } from '../node.ts';
 import type { Links } from '../peers/links.ts';
 import { POINTS } from '../penalties.ts';
 import type { Settings } from '../settings.ts';
+import type { Topics } from '../subscriptions.ts';
 import { flushWrites } from '../transport/muxer.ts';
 import { takeOverForwarding } from './gossip-forwarding.ts';
-import type { Topics } from './subscriptions.ts';
 
 export interface Messages extends Pick<Network, 'publish' | 'report' | 'meshPeers'> {
   /** Subscribes; called once, after the node has started. */

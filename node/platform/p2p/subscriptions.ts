@@ -1,7 +1,7 @@
-import type { Subscriptions } from '../interface.ts';
-import type { Names } from '../names.ts';
-import type { Node } from '../node.ts';
-import type { Settings } from '../settings.ts';
+import type { Subscriptions } from './interface.ts';
+import type { Names } from './names.ts';
+import type { Node } from './node.ts';
+import type { Settings } from './settings.ts';
 
 /** The topics that a node is subscribed to now: its lasting ones, and those that the host has chosen. */
 export interface Topics {
