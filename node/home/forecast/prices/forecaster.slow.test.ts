@@ -75,7 +75,7 @@ describe('createPriceForecaster', () => {
     expect(own).toBeLessThan(week);
   });
 
-  it('gives 24 hours in a row from any hour, integers with ascending quantiles', () => {
+  it('gives 24 hours in a row from any hour, as integers', () => {
     const prices = observed(24 * 92);
     const forecaster = fed(prices.slice(0, 24 * 70));
     for (let i = 24 * 70; i < prices.length; i += 1) {
@@ -84,16 +84,12 @@ describe('createPriceForecaster', () => {
         expect(forecast.map(({ startUtcMs }) => startUtcMs)).toEqual(
           Array.from({ length: 24 }, (_, k) => START + (i + k) * HOUR_MS),
         );
-        for (const { priceMicroEurPerKwh, quantilesMicroEurPerKwh } of forecast) {
-          expect([priceMicroEurPerKwh, ...quantilesMicroEurPerKwh].every(Number.isSafeInteger)).toBe(true);
-          expect(quantilesMicroEurPerKwh).toHaveLength(9);
-          expect(quantilesMicroEurPerKwh).toEqual([...quantilesMicroEurPerKwh].sort((a, b) => a - b));
-        }
+        expect(forecast.every(({ priceMicroEurPerKwh }) => Number.isSafeInteger(priceMicroEurPerKwh))).toBe(
+          true,
+        );
       }
       forecaster.observe(prices[i]!);
     }
-    const [next] = forecaster.forecast();
-    expect(next!.quantilesMicroEurPerKwh[8]).toBeGreaterThan(next!.quantilesMicroEurPerKwh[0]!);
   });
 
   it("beats last week's prices, and improves when given the previous hour", () => {

@@ -3,7 +3,6 @@ import { centralEuropeanTime } from '../../../platform/util/calendar.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { ModelOptions } from './calibration.ts';
 import { type HolidayCalendar, holidaysOf } from './holidays.ts';
-import { createIntervals } from './intervals.ts';
 import { createLiveTable } from './live-table.ts';
 import { centralEuropeanClock, HOURS, type LocalPeriod, type PriceTable, slotMeans } from './market-days.ts';
 import { createPriceModel, historyDays, LIVE_OPTIONS } from './model.ts';
@@ -29,8 +28,6 @@ export interface ObservedPrice {
 export interface PriceForecast {
   readonly startUtcMs: number;
   readonly priceMicroEurPerKwh: number;
-  /** By level 10 %, 20 %, ... 90 %, ascending; equal to the price while there are no errors to learn from. */
-  readonly quantilesMicroEurPerKwh: readonly number[];
 }
 
 export interface PriceForecasterOptions {
@@ -139,7 +136,6 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
   const models = options.models ?? LIVE_OPTIONS;
   const newModel = () => (models.length === 0 ? null : createPriceModel(live.table, holidays, models));
   let model = newModel();
-  const intervals = createIntervals();
   let endMs: number | null = null;
   let today: { readonly row: number; readonly hours: readonly number[] } | null = null;
   /** Cached forecast; null until requested. */
@@ -147,15 +143,10 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
 
   const typical = typicalByRow(live.table, options.typicalEurPerMwh);
 
-  /** Closes days before `row` and learns from the error of the one that was forecast. */
+  /** Closes days before `row` and drops the forecast of such a day. */
   const finishDays = (row: number): void => {
     live.finish(row);
-    if (today === null || today.row >= row) return;
-
-    const known = knownHours(live.table.periods[today.row]!);
-    const { hours } = today;
-    intervals.observe(known.map((price, hour) => (price === null ? Number.NaN : price - hours[hour]!)));
-    today = null;
+    if (today !== null && today.row < row) today = null;
   };
 
   const forgetOldDays = (): void => {
@@ -195,14 +186,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
       const hour = Math.floor(msOfDay / HOUR_MS);
       const isToday = day - live.table.firstDay === row;
       const point = (isToday ? expected : next)[hour]!;
-
-      // Error scale of an autoregression k hours after the last known one; 1 for the next day.
-      const share =
-        isToday && lastKnown >= 0 ? Math.sqrt(1 - ERROR_DECAY ** (2 * Math.max(1, hour - lastKnown))) : 1;
-      const quantiles = intervals
-        .quantiles(hour, point)
-        .map((price) => microEur(point + share * (price - point)));
-      return { startUtcMs, priceMicroEurPerKwh: microEur(point), quantilesMicroEurPerKwh: quantiles };
+      return { startUtcMs, priceMicroEurPerKwh: microEur(point) };
     });
   };
 
