@@ -178,6 +178,13 @@ export async function findNode(options: NodeOptions): Promise<Target> {
   return { ...candidate, client };
 }
 
+/** The node that `testnet open` serves for the selected testnet; null if there is none. */
+export async function findOpenedNode(options: NodeOptions): Promise<Target | null> {
+  const opened = openedFolder(locateTestnet(NodeNames, options.dir).dir);
+  const [served] = existsSync(opened) ? inOptionalTestnet(opened) : [];
+  return served === undefined ? null : findNode({ ...options, node: basename(served.dataDir!) });
+}
+
 /** The rest of the target's testnet, with a short timeout. Empty if the user chose the target. */
 export function listOtherNodes(options: NodeOptions, target: Target): { name: string; client: RpcClient }[] {
   if (options.rpc || options.node || options['data-dir'] || process.env.WATTMESH_RPC) return [];

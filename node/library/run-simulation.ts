@@ -17,14 +17,17 @@ async function runStudy(options: SimulateOptions, notices: Notices) {
   };
   if (marketOnly) return (await simulateMarket({ ...input, onProgress }, signal)).summary;
 
-  const folder = out === undefined ? null : makeOutFolder(out);
+  const folder = out === undefined ? undefined : makeOutFolder(out);
   const { simulateFully } = await import('./full-simulation.ts');
-  const { summary, files } = await simulateFully(input, {
-    ...notices,
-    signal,
-    follow: (run) => run(onProgress),
-  });
-  if (folder !== null) writeOutFiles(folder, files);
+  const { summary, files } = await simulateFully(
+    { ...input, decisionsFolder: folder },
+    {
+      ...notices,
+      signal,
+      follow: (run) => run(onProgress),
+    },
+  );
+  if (folder !== undefined) writeOutFiles(folder, files);
   requireChecks(summary);
   return summary;
 }

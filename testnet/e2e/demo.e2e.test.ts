@@ -153,6 +153,14 @@ it.runIf(findBrowser() !== null)(
       reorgs,
     });
 
+    // The served node answers for the seller of the report's trade too, with the token only.
+    const { tradeId, step, seller } = JSON.parse(readFileSync(join(dir, 'negotiation.json'), 'utf8'));
+    const asked = ['--dir', dir, '--node', seller.home, '--step', String(step), '--json'];
+    const decisions = JSON.parse((await wattmesh('prosumer', 'decisions', ...asked)).stdout);
+    expect(decisions).toMatchObject({ steps: [{ step, side: 'ask' }], missingSteps: [] });
+    expect(decisions.negotiations).toContainEqual(expect.objectContaining({ kind: 'included', tradeId }));
+    await expect(callOf({ url })('prosumer_getDecisions', {})).rejects.toThrow(/token/);
+
     const browser = await launchBrowser(findBrowser()!);
     onTestFinished(() => browser.close(), LIMIT_MS);
     const page = await browser.newPage();

@@ -179,7 +179,7 @@ describe('negotiation between processes', () => {
 
       const silentFrom = (await lastIntent())!.step;
       daemons[SILENT]!.child.kill('SIGSTOP');
-      expect(reason).toMatch(/^(?:no response within \d+ ms|the connection failed)$/);
+      expect(reason).toMatch(/^(?:no response within \d+ ms|refused or unreachable: .*)$/);
       await untilChain(daemons[0]!, 'others trade', async () => {
         const trades = await contractsFrom(silentFrom);
         return trades.some(({ seller }) => seller === nameOf(0));

@@ -20,7 +20,9 @@ const COMMAND = fileURLToPath(new URL('../../scripts/wattmesh.mjs', import.meta.
 const LIMIT_MS = 300_000;
 const FILES = [
   'blockchain_stats.csv',
+  'decisions.csv',
   'kpis.csv',
+  'negotiation.json',
   'prosumer_stats.csv',
   'savings.csv',
   'shared_energy.csv',

@@ -25,6 +25,9 @@ import { faultsPath, findTestnet, type Testnet } from './state.ts';
 const PROCESS_STATE =
   /^(?:(?:testnet|process|running|paced)\.json|process-.*\.lock|token|(?:start|clock)-requests|slots)$/;
 
+/** What a node that is shown on its own reads from the folders of the others. */
+const ALWAYS_COPIED = /\.json$|^decisions\.jsonl$/;
+
 function requireStopped({ dir }: Testnet): void {
   if (inspectTestnet(dir).nodesRunning === 0 && runningMeters(dir) === null) return;
 
@@ -98,7 +101,7 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
 /**
  * Copies a stopped testnet, and moves the copy to free ports.
  *
- * With `only`, the other nodes keep just their JSON files, and cannot run. Throws TESTNET_MISSING,
+ * With `only`, the other nodes keep just their JSON files and decisions, and cannot run. Throws TESTNET_MISSING,
  * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY.
  */
 export async function copyTestnet(from: string, to: string, only?: string): Promise<Testnet> {
@@ -110,7 +113,7 @@ export async function copyTestnet(from: string, to: string, only?: string): Prom
   const isWanted = (name: string): boolean => only === undefined || name === only;
   const isCopied = (path: string): boolean => {
     const [top, name, file] = relative(source, path).split(sep);
-    if (top === 'nodes' && file !== undefined && !isWanted(name!) && !file.endsWith('.json')) return false;
+    if (top === 'nodes' && file !== undefined && !isWanted(name!) && !ALWAYS_COPIED.test(file)) return false;
     return (
       !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
     );

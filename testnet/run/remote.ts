@@ -23,7 +23,7 @@ import { wasDecidedByFile } from './policy.ts';
 import { awaitRecovery, concludeRun, type FinishedRun } from './results.ts';
 import { awaitLastStep } from './watch.ts';
 
-export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
+export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder' | 'localDir'> {
   /** Of any full node. */
   url: string;
   /** Default: those of the testnet's description, or else the preset's. */
@@ -190,6 +190,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     output,
     measureEffect: () => measureOwnEffect(run, options),
     feeder: options.feeder,
+    localDir: options.localDir,
     localCopies: { prices: options.prices },
     unknownTariffs,
     isPartial: final === null,

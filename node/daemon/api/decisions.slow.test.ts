@@ -1,7 +1,10 @@
+import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Agent, Decision } from '../../home/agent/interface.ts';
 import type { NegotiationDecision } from '../../home/agent/negotiation/decisions.ts';
+import { scratchFile } from '../../platform/files/testing/scratch.ts';
 import { renderMetrics } from '../host/metrics.ts';
+import { openDecisionFile } from '../roles/member/decision-file.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
 let fixture: Fixture;
@@ -80,6 +83,46 @@ describe('prosumer_getDecisions', () => {
     expect(await ask({ kind: 'step', limit: 1 })).toEqual([[4], [], false]);
     expect(await ask({ kind: 'step' })).toEqual([numbers, [], true]);
     expect(await ask({ kind: 'negotiation', limit: 1 })).toEqual([[], [4], false]);
+  });
+
+  it("answers for a stopped testnet from the home's record, and names the steps that it lacks", async () => {
+    const ended = await createFixture(6);
+    await ended.run(120_000);
+    expect((await ended.call('market_getStep', { step: 3 })).settled).toBe(true);
+
+    const { dir } = scratchFile();
+    const sink = openDecisionFile(join(dir, 'decisions.jsonl'), { onLost: expect.unreachable });
+    const controller = { name: 'mine', calls: 3, changed: 2, limited: 1, fallbacks: 0, firstFault: null };
+    const talk = {
+      atMs: 12,
+      step: 0,
+      kind: 'propose',
+      partner: 'p-0002',
+      energyWh: 40,
+      priceMicroEurPerKwh: -7,
+      reason: 'cheap',
+      others: [{ member: 'p-0003', reason: 'dear' }],
+    };
+    const base = { isWhole: true, negotiations: [], hasOwnTariff: false, controller };
+    sink.append({ ...base, step: 0, plan: stepDecision(0), negotiations: [talk] });
+    sink.append({ ...base, step: 1, plan: stepDecision(1), isWhole: false });
+    sink.append({ ...base, step: 3, plan: stepDecision(3) });
+
+    const { call } = ended.as({ dataDir: dir, config: { ...ended.access.config, member: 0, review: true } });
+    expect(await call('prosumer_getDecisions', { untilStep: 4 })).toEqual({
+      steps: [0, 1, 3].map(stepDecision),
+      negotiations: [talk],
+      controller,
+      missingSteps: [{ fromStep: 1, untilStep: 3 }],
+      complete: true,
+      asOf: expect.anything(),
+    });
+    expect((await call('prosumer_getDecisions', { fromStep: 3, untilStep: 4 })).missingSteps).toEqual([]);
+  });
+
+  it("does not give a running node's decisions as another home's", async () => {
+    const { message } = await nodeOf([], []).fail('prosumer_getDecisions', { home: 'p-0002' });
+    expect(message).toContain('a running node knows only its own decisions');
   });
 
   it('is refused by a node without an agent', async () => {

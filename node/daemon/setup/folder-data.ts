@@ -37,6 +37,7 @@ const CONTENT = [
   ['headers', "a light node's headers and proven data", 'until deleted'],
   ['abandoned', 'transactions and readings of branches lost after an outage', 'until deleted'],
   ['simulated', 'steps with simulated meter readings', 'until deleted'],
+  ['decisions', "a testnet home's decisions, with reasons that quote its limits", 'until deleted'],
   ['weather', "an oracle's cached weather data", 'until deleted'],
   ['billingCache', 'readings and trades of recently billed months, from the chain', 'the newest 64 MiB'],
   ['homeSteps', "each step's load, solar output, battery charge and set-point", 'the last 31 recorded days'],

@@ -1,10 +1,14 @@
-/** Records what a testnet's agent decided, negotiated and was refused, for the checks of its orders and negotiation. */
+/** Records what a testnet's agent decided, negotiated and was refused, for a run's checks and results. */
 import { listParties } from '../../chain/market/parties.ts';
 import { orderWindow, stepAt } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../chain/protocol/codec.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
+import { MIB } from '../../platform/files/read-file.ts';
+import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
+import { openDecisionFile } from '../roles/member/decision-file.ts';
+import type { DecisionSink } from '../roles/member/decision-record.ts';
 import type { AgentRecorder } from '../roles/member/options.ts';
 import type { Talk } from '../rpc/schema/lab-activity.ts';
 import { recordIntents } from './intents.ts';
@@ -14,6 +18,18 @@ type Decision = Parameters<AgentRecorder['onTalks']>[0][number];
 
 export function describeTalk({ step, kind, account }: Decision): Talk {
   return { step, kind, ...(account !== null && { partner: accountName(account) }) };
+}
+
+/** A testnet may be left running. */
+const MAX_RECORD_BYTES = 32 * MIB;
+
+/** Reasons quote private limits, so they get a file of their own: the journal is served without a token. */
+export function openDecisionRecord(path: string, log: Pick<Logger, 'warn'>): DecisionSink {
+  return openDecisionFile(path, {
+    maxBytes: MAX_RECORD_BYTES,
+    onLost: (err, step) =>
+      log.warn({ err, step }, "cannot record the agent's decisions: reports will lack this step"),
+  });
 }
 
 export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecorder {

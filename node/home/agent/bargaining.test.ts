@@ -175,7 +175,7 @@ describe('failures', () => {
     const { to } = untilSent(buyer)!;
     const nowMs = START_MS + 2000;
     buyer.step({ type: 'failed', nowMs, step: STEP, account: to }, viewAt(nowMs));
-    expect(reasons(buyer, 'lapsed')).toEqual(['the connection failed']);
+    expect(reasons(buyer, 'lapsed')).toEqual(['refused or unreachable: the partner did not read the offer']);
     expect(untilSent(buyer, nowMs)).toBeNull();
   });
 

@@ -167,6 +167,8 @@ export type { BatteryGuide };
 /** One decision with its reasons, for people to inspect. */
 export interface Decision {
   step: number;
+  /** When a node's agent made it, on the node's clock; absent in a market-only study. */
+  atMs?: number;
   /** Forecast of load, PV and battery for the step. */
   loadWh: number;
   pvWh: number;

@@ -237,6 +237,7 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
 
     prosumer.decidedUntil = step + 1;
     const decision = prosumer.trader.decide(step, view);
+    decision.atMs = nowMs;
 
     // A suspended member may not trade, but its battery still needs the plan that was just made.
     if (view.suspendedUntilStep > step) continue;

@@ -49,6 +49,8 @@ export interface DataFolder {
   readonly communitySteps: string;
   /** JSON lines: the main meter's register at recent steps, and why it is not followed, mode 0600. */
   readonly mainMeterSteps: string;
+  /** JSON lines, on a testnet's own nodes only: the agent's decisions and their reasons, mode 0600. */
+  readonly decisions: string;
   /** The node's client id at an external MQTT broker. */
   readonly mqttClientId: string;
   /** Exists while the meter is silent or too slow for trading. */
@@ -101,6 +103,7 @@ export function dataFolder(root: string): DataFolder {
     homeSteps: join(root, 'home-steps.jsonl'),
     communitySteps: join(root, 'community-steps.jsonl'),
     mainMeterSteps: join(root, 'main-meter-steps.jsonl'),
+    decisions: join(root, 'decisions.jsonl'),
     mqttClientId: join(root, 'mqtt-client-id'),
     meterGap: join(root, 'meter-gap'),
     weather: join(root, 'weather'),

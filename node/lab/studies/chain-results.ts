@@ -48,10 +48,18 @@ export async function measureChain(
 
 export type ChainResults = Awaited<ReturnType<typeof measureChain>>;
 
+/** The names in a run's CSV files, by member number. */
+export function listMemberNames({
+  community,
+  nodes = [],
+}: Pick<FinishedChain, 'community' | 'nodes'>): string[] {
+  return nameMembers(memberNames(community?.plan), nodes);
+}
+
 /** The files besides `summary.json`, by name. `results` is null if no node returned its whole chain. */
 export function formatChainFiles(chain: FinishedChain, results: ChainResults | null): Record<string, string> {
   const { preset, genesis, data, flowsOf, calendar, powers, bidReferences } = chain;
-  const names = nameMembers(memberNames(chain.community?.plan), chain.nodes ?? []);
+  const names = listMemberNames(chain);
 
   // Without the homes' own data, most columns of savings.csv would be guesses.
   const hasSavings = results?.summary.outcome?.basis === 'own-home';

@@ -10,6 +10,7 @@ import { executeBlock } from '../../../node/chain/market/pipeline.ts';
 import { encode } from '../../../node/chain/protocol/codec.ts';
 import { genesisFromJson, genesisToJson } from '../../../node/chain/protocol/genesis-file.ts';
 import { Genesis } from '../../../node/chain/protocol/types.ts';
+import { readDecisionFile } from '../../../node/daemon/roles/member/decision-file.ts';
 import { createHouseholdFile } from '../../../node/daemon/roles/metering/household-file.ts';
 import { createJournalReader } from '../../../node/daemon/testnet-support/journal.ts';
 import { createHousehold } from '../../../node/home/household/household.ts';
@@ -337,6 +338,25 @@ function openJournal(): OpenTarget {
   };
 }
 
+function openDecisions(): OpenTarget {
+  const { path, remove } = fileIn('decisions.jsonl');
+  const record = { step: 2, isWhole: true, plan: null, negotiations: [], hasOwnTariff: false };
+  return {
+    seeds: bytesOfTexts([[2, 2, 3].map((step) => `${JSON.stringify({ ...record, step })}\n`).join('')]),
+    words: bytesOfTexts([...JSON_WORDS, '\n']),
+    run(input) {
+      writeFileSync(path, input);
+      const steps = [...readDecisionFile(path)].map(({ step }) => step);
+      invariant(
+        steps.every((step, i) => i === 0 || steps[i - 1]! < step),
+        'a step is repeated or out of order',
+      );
+      return steps.length > 0 ? 'read' : 'damaged';
+    },
+    close: remove,
+  };
+}
+
 const target = (
   name: string,
   about: string,
@@ -380,6 +400,11 @@ export const fileTargets: readonly Target[] = [
     mustReach: ['read', 'damaged'],
     briefRuns: 200,
     open: openJournal,
+  }),
+  target('file-decisions', 'decisions.jsonl: ascending steps, without the damaged lines', {
+    mustReach: ['read', 'damaged'],
+    briefRuns: 200,
+    open: openDecisions,
   }),
   target('file-running', 'running.json: read, or as if there were none', {
     mustReach: ['read', 'refused'],

@@ -1,6 +1,8 @@
+import { resolve } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { ask, readExample } from '../../testing/fake-node.ts';
-import { enterSandbox } from '../../testing/sandbox.ts';
+import { openedFolder, rememberTestnet } from '../../../../testnet/launcher/locate.ts';
+import { ask, markRunning, readExample, runWithNodes } from '../../testing/fake-node.ts';
+import { enterSandbox, writeFiles } from '../../testing/sandbox.ts';
 
 beforeEach(enterSandbox);
 
@@ -16,4 +18,24 @@ it("names a testnet's chosen and rejected partners by their nodes", async () => 
 
   expect(out).toContain('n02 (p-0001)');
   expect(out).toMatch(/not +n03 \(p-0002\) +too far/);
+});
+
+it('asks the node of "testnet open" for any home, and names the steps that its record lacks', async () => {
+  const manifest = { seed: '1', nodes: [0, 1].map((member) => ({ name: `n0${member + 1}`, member })) };
+  const opened = openedFolder('ended');
+  writeFiles({ 'ended/manifest.json': manifest, [`${opened}/manifest.json`]: manifest });
+  rememberTestnet(resolve('ended'));
+  markRunning(`${opened}/nodes/n01`, 'http://copy.invalid');
+
+  const missingSteps = [
+    { fromStep: 2, untilStep: 3 },
+    { fromStep: 5, untilStep: 8 },
+  ];
+  const answer = ({ home }) => ({
+    ...readExample('prosumer_getDecisions'),
+    missingSteps: home === 'n02' ? missingSteps : [],
+  });
+  const { out } = await runWithNodes('prosumer decisions --node n02', { prosumer_getDecisions: answer });
+
+  expect(out).toContain('The record lacks decisions of step 2, steps 5 to 7');
 });

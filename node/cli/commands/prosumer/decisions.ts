@@ -5,9 +5,10 @@ import { displayName, type HomeNames } from '../../../chain/protocol/home-names.
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
-import { withNodeOptions } from '../../options.ts';
+import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 type Decisions = Result<'prosumer_getDecisions'>;
@@ -71,21 +72,55 @@ function negotiationLines(
   );
 }
 
-function linesOf(
-  { steps, negotiations, complete }: Decisions,
-  currency: string,
-  homes: HomeNames[],
-): string[] {
-  if (steps.length + negotiations.length === 0)
+function missingLines({ missingSteps = [] }: Decisions): string[] {
+  if (missingSteps.length === 0) return [];
+
+  const ranges = missingSteps.map(({ fromStep, untilStep }) =>
+    untilStep === fromStep + 1 ? `step ${fromStep}` : `steps ${fromStep} to ${untilStep - 1}`,
+  );
+  return [
+    `The record lacks decisions of ${ranges.join(', ')}: the node was down, restarted or kept no record.`,
+  ];
+}
+
+function emptyLines(decisions: Decisions): string[] {
+  if (decisions.missingSteps === undefined)
     return ['No decisions yet; the history is cleared when the node restarts.'];
+  return decisions.missingSteps.length > 0
+    ? missingLines(decisions)
+    : ['The home made no decisions in these steps.'];
+}
+
+function linesOf(decisions: Decisions, currency: string, homes: HomeNames[]): string[] {
+  const { steps, negotiations, complete } = decisions;
+  if (steps.length + negotiations.length === 0) return emptyLines(decisions);
+
+  const notes = [
+    ...missingLines(decisions),
+    ...(complete ? [] : ['More results are available: use --step or --limit.']),
+  ];
   return [
     `Steps: forecast, battery and planned trades (kWh, ${currency}/kWh)`,
     ...stepLines(steps),
     '',
     `Negotiations (prices in reasons: micro${currency}/kWh)`,
     ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency, homes)),
-    ...(complete ? [] : ['', 'More results are available: use --step or --limit.']),
+    ...(notes.length === 0 ? [] : ['', ...notes]),
   ];
+}
+
+/** `testnet open` starts one node, which answers for every home of the testnet. */
+async function connectToHome(options: NodeOptions) {
+  try {
+    return { client: (await connectToNode(options)).client };
+  } catch (error) {
+    const home = options['data-dir'] === undefined ? options.node : undefined;
+    if (home === undefined || !hasCode(error, 'NODE_NONE')) throw error;
+
+    const opened = await (await import('../../target.ts')).findOpenedNode(options);
+    if (opened === null) throw error;
+    return { client: opened.client, home };
+  }
 }
 
 export function decisionsCommand(y: Argv): Argv {
@@ -99,10 +134,10 @@ export function decisionsCommand(y: Argv): Argv {
         .example('$0 prosumer decisions --node n03', 'Query a testnet node')
         .example('$0 prosumer decisions --data-dir ./home --step 7 --json', 'Show one step as JSON'),
     async (args) => {
-      const { client } = await connectToNode(args);
+      const { client, home } = await connectToHome(args);
       const { step, limit } = args;
       const wanted = step === undefined ? { limit } : { fromStep: step, untilStep: step + 1, limit: 500 };
-      const result = await client.call('prosumer_getDecisions', wanted);
+      const result = await client.call('prosumer_getDecisions', { ...wanted, ...(home && { home }) });
       const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
       printResult(args.json, result, () => linesOf(result, currency, homes));
       if (result.steps.length + result.negotiations.length === 0) await noteFutureStep(client, step);

@@ -37,11 +37,18 @@ export async function run(args: SimulateArguments): Promise<void> {
   const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);
   const folder = makeOutFolder(args.out);
   const startedMs = performance.now();
-  const { summary, files } = await withInterrupt((signal) =>
-    simulateFully({ ...input, steps, effect: true }, { ...PRINTED, signal, follow: withProgress }),
+  const { summary, files, writtenPaths } = await withInterrupt((signal) =>
+    simulateFully(
+      { ...input, steps, effect: true, decisionsFolder: folder },
+      { ...PRINTED, signal, follow: withProgress },
+    ),
   );
   const print = args.json ? printNote : printLine;
-  const paths = [...writeOutFiles(folder, files), ...(await writeEffectChart(folder, summary))];
+  const paths = [
+    ...writeOutFiles(folder, files),
+    ...writtenPaths,
+    ...(await writeEffectChart(folder, summary)),
+  ];
 
   if (args.verbose) {
     const savings = savingsLines(summary.savings, { listMembers: community !== null });

@@ -42,6 +42,7 @@ interface ReportArguments {
 interface Target {
   url: string;
   out: string;
+  localDir?: string;
   community?: Manifest['community'];
   policyFile: string | undefined;
   prices: string | undefined;
@@ -66,6 +67,7 @@ function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments)
   return {
     url: `http://127.0.0.1:${node.rpcPort}`,
     out: out ?? dir,
+    localDir: dir,
     community,
     policyFile,
     prices: source?.file,
@@ -152,6 +154,7 @@ export async function report(args: ReportArguments): Promise<void> {
   const summary = await withInterrupt((signal) =>
     reportTestnet({
       url: target.url,
+      localDir: target.localDir,
       community: copy?.plan ?? target.community,
       feeder: copy?.feeder,
       all: args.all,

@@ -170,7 +170,9 @@ describe('a member in the daemon', () => {
     ]);
     expect(decode(SignedFrame, world.requests[0]!.bytes)!.body).toMatchObject({ from: OWN, to: OTHER });
     const lapsed = world.member.services.agent!.negotiations().filter(({ kind }) => kind === 'lapsed');
-    expect(lapsed).toMatchObject([{ account: OTHER, reason: 'the connection failed' }]);
+    expect(lapsed).toMatchObject([
+      { account: OTHER, reason: 'refused or unreachable: the partner did not read the offer' },
+    ]);
     expect(world.submitted.map(({ body }) => kindOf(body))).toEqual(['order']);
   });
 

@@ -20,6 +20,7 @@ import type { HouseholdFile } from '../metering/household-file.ts';
 import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
+import type { DecisionSink } from './decision-record.ts';
 import type { NegotiationPorts, TransportRecorder } from './negotiation-transport.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 
@@ -84,6 +85,8 @@ export interface MemberServicesOptions {
   /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
   recorder?: AgentRecorder | undefined;
+  /** Absent: the agent's decisions stay in its memory, as in every real home. */
+  decisions?: DecisionSink | undefined;
   /** Called when an order or contract of the agent is withheld because it would break a rule. */
   onRefused?: (violation: Violation, step: number) => void;
   /** Called when the agent throws or its order cannot be sealed, ending its turn. If absent, errors propagate. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { accountName, asOf, int32, limitParam, ms, text, uint32 } from './common.ts';
+import { accountName, asOf, hash, int32, limitParam, ms, text, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
 
@@ -25,9 +25,10 @@ const NEGOTIATION_DECISION_KINDS = [
   'end',
 ] as const;
 
-function stepDecision() {
+export function stepDecision() {
   return z.strictObject({
     step: uint32(),
+    atMs: ms().optional(),
     loadWh: uint32().describe('forecast'),
     pvWh: uint32().describe('forecast'),
     storedBeforeWh: uint32(),
@@ -42,18 +43,37 @@ function stepDecision() {
   });
 }
 
-function negotiationDecision() {
+export function negotiationDecision() {
   return z.strictObject({
     atMs: ms(),
     step: uint32(),
     kind: z.enum(NEGOTIATION_DECISION_KINDS),
     partner: accountName().nullable(),
+    dialogue: z.string().optional().describe('names a dialogue within its step, alike for both homes'),
     energyWh: uint32().nullable(),
     priceMicroEurPerKwh: int32().nullable(),
     reason: text(),
     others: z
       .array(z.strictObject({ member: accountName(), reason: text() }))
       .describe('rejected partners, with reasons'),
+    tradeId: hash()
+      .optional()
+      .describe("only from a stopped testnet's record: the trade that this decision led to"),
+  });
+}
+
+export function controllerTally() {
+  return z.strictObject({
+    name: z.string(),
+    calls: z.int(),
+    changed: z.int().describe('results that replaced the proposal'),
+    limited: z.int().describe('those of them that a limit cut'),
+    fallbacks: z.int().describe('calls that failed, so that the proposal applied'),
+    firstFault: z.strictObject({ member: z.string(), step: z.int(), message: z.string() }).nullable(),
+    unitWarning: z
+      .string()
+      .optional()
+      .describe('about limits or energies that seemed to have the wrong unit'),
   });
 }
 
@@ -68,26 +88,23 @@ export const decisionMethods = {
         untilStep: uint32().optional().describe('end step, exclusive'),
         limit: limitParam().describe('maximum per kind'),
         kind: z.enum(DECISION_KINDS).optional().describe('default: both'),
+        home: z
+          .string()
+          .max(128)
+          .optional()
+          .describe('only on the node of "testnet open": any home of that testnet; default: its own'),
       }),
     result: () =>
       z.strictObject({
         steps: z.array(stepDecision()).describe('oldest first'),
         negotiations: z.array(negotiationDecision()).describe('oldest first'),
-        controller: z
-          .strictObject({
-            name: z.string(),
-            calls: z.int(),
-            changed: z.int().describe('results that replaced the proposal'),
-            limited: z.int().describe('those of them that a limit cut'),
-            fallbacks: z.int().describe('calls that failed, so that the proposal applied'),
-            firstFault: z.strictObject({ member: z.string(), step: z.int(), message: z.string() }).nullable(),
-            unitWarning: z
-              .string()
-              .optional()
-              .describe('about limits or energies that seemed to have the wrong unit'),
-          })
+        controller: controllerTally()
           .optional()
           .describe("the controller plug-in's calls since the node started"),
+        missingSteps: z
+          .array(z.strictObject({ fromStep: uint32(), untilStep: uint32().describe('exclusive') }))
+          .optional()
+          .describe("only from a stopped testnet's record: the steps that it lacks, wholly or in part"),
         complete: z.boolean().describe('false: truncated by the limit'),
         asOf: asOf(),
       }),

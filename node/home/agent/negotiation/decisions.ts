@@ -25,6 +25,8 @@ export interface NegotiationDecision {
   readonly kind: NegotiationDecisionKind;
   /** The other member, or null. */
   readonly account: number | null;
+  /** Names the dialogue within the step, alike for both members; absent outside a dialogue. */
+  readonly dialogue?: string;
   readonly energyWh: number | null;
   readonly priceMicroEurPerKwh: number | null;
   readonly reason: string;

@@ -32,6 +32,8 @@ const NEVER = BPS_ONE + 1;
 
 const keyOf = ({ opener, number }: { opener: number; number: number }) => `${opener}/${number}`;
 
+const dialogueFacts = ({ partner, key }: Dialogue) => ({ account: partner, dialogue: key });
+
 const offerFacts = (offer: OfferMessage) => ({
   energyWh: offer.energyWh,
   priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
@@ -54,7 +56,7 @@ export function lapse(session: Session, dialogue: Dialogue, reason: string): voi
   release(session, dialogue);
   dialogue.phase = 'lapsed';
   session.intents.leaveOut(dialogue.partner, NEVER, reason);
-  decide(session, { kind: 'lapsed', account: dialogue.partner, reason, ...offerFacts(dialogue.offer) });
+  decide(session, { kind: 'lapsed', ...dialogueFacts(dialogue), reason, ...offerFacts(dialogue.offer) });
 }
 
 function reject(
@@ -100,12 +102,12 @@ function makeOffer(
   return true;
 }
 
-/** Opens a dialogue with a checked first offer. */
+/** Opens a dialogue with a checked first offer. Returns its key, or null if no sequence is left. */
 export function propose(
   session: Session,
   partner: Partner,
   terms: { energyWh: number; priceMicroEurPerKwh: number },
-): boolean {
+): string | null {
   const { account: opener } = session.options;
   const number = session.opened;
   const dialogue: Dialogue = {
@@ -119,11 +121,11 @@ export function propose(
     deadlineMs: 0,
   };
 
-  if (!makeOffer(session, dialogue, { round: 1, ...terms })) return false;
+  if (!makeOffer(session, dialogue, { round: 1, ...terms })) return null;
 
   session.opened++;
   session.dialogues.set(dialogue.key, dialogue);
-  return true;
+  return dialogue.key;
 }
 
 /** Checks a message's step, sender, dialogue and turn. Returns the fault, or null. */
@@ -173,7 +175,11 @@ export function handlePropose(session: Session, from: number, offer: OfferMessag
   if (crossing !== undefined && from < session.options.account) {
     release(session, crossing);
     crossing.phase = 'lapsed';
-    decide(session, { kind: 'lapsed', account: from, reason: 'proposals crossed: the lower account leads' });
+    decide(session, {
+      kind: 'lapsed',
+      ...dialogueFacts(crossing),
+      reason: 'proposals crossed: the lower account leads',
+    });
   }
 
   const dialogue: Dialogue = {
@@ -196,7 +202,11 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
 
   if (dialogue.phase === 'lapsed') {
     end(session, dialogue);
-    decide(session, { kind: 'reject', account: from, reason: 'the counter-offer came too late' });
+    decide(session, {
+      kind: 'reject',
+      ...dialogueFacts(dialogue),
+      reason: 'the counter-offer came too late',
+    });
     reject(session, from, offer, 'late');
     return;
   }
@@ -222,7 +232,7 @@ function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void
 
   const refuse = (reason: RejectReason, why: string, kind: 'reject' | 'fault' = 'reject') => {
     end(session, dialogue);
-    decide(session, { kind, account: from, ...offerFacts(offer), reason: why });
+    decide(session, { kind, ...dialogueFacts(dialogue), ...offerFacts(offer), reason: why });
     reject(session, from, offer, reason);
   };
 
@@ -280,7 +290,7 @@ function respond(
 
   decide(session, {
     kind: 'counter',
-    account: dialogue.partner,
+    ...dialogueFacts(dialogue),
     energyWh,
     priceMicroEurPerKwh,
     reason: counter.reason,
@@ -293,7 +303,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
 
   const decline = (kind: 'fault' | 'reject', why: string): void => {
     end(session, dialogue);
-    decide(session, { kind, account: dialogue.partner, reason: why });
+    decide(session, { kind, ...dialogueFacts(dialogue), reason: why });
     reject(session, dialogue.partner, offer, 'no-agreement');
   };
   if (dialogue.sequence === null) return decline('fault', 'trade quota exhausted');
@@ -305,7 +315,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
   commitments.sign(terms);
   dialogue.phase = 'signed';
   session.unavailable = 0;
-  decide(session, { kind: 'accept', account: dialogue.partner, ...offerFacts(offer), reason });
+  decide(session, { kind: 'accept', ...dialogueFacts(dialogue), ...offerFacts(offer), reason });
 
   send(session, dialogue.partner, {
     type: 'accept',
@@ -340,7 +350,7 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   release(session, dialogue);
   const decline = (reason: RejectReason, why: string) => {
     end(session, dialogue);
-    decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
+    decide(session, { kind: 'reject', ...dialogueFacts(dialogue), ...offerFacts(offer), reason: why });
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
 
@@ -360,7 +370,7 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   const isSeller = terms.seller === options.account;
   decide(session, {
     kind: 'contract',
-    account: from,
+    ...dialogueFacts(dialogue),
     ...offerFacts(offer),
     reason: wasOpen ? 'both have signed' : 'accepted late, the energy was still free',
   });
@@ -384,7 +394,7 @@ export function handleReject(session: Session, from: number, message: RejectMess
 
   if (dialogue.phase === 'signed') {
     const reason = `did not countersign: ${message.reason}; the energy stays reserved, as the signature is still valid`;
-    return decide(session, { kind: 'answer', account: from, reason });
+    return decide(session, { kind: 'answer', ...dialogueFacts(dialogue), reason });
   }
 
   if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)
@@ -396,7 +406,7 @@ export function handleReject(session: Session, from: number, message: RejectMess
 
   decide(session, {
     kind: 'answer',
-    account: from,
+    ...dialogueFacts(dialogue),
     ...offerFacts(dialogue.offer),
     reason: `rejected: ${message.reason}`,
   });

@@ -234,7 +234,9 @@ describe('a failing dialogue', () => {
     const { driver } = proposing();
     expect(reasonsOf(driver.event({ type: 'failed', nowMs: driver.nowMs, account: 3 }))).toEqual([]);
     const effects = driver.event({ type: 'failed', nowMs: driver.nowMs, account: BUYER });
-    expect(reasonsOf(effects)).toEqual(['lapsed: the connection failed']);
+    expect(reasonsOf(effects)).toEqual([
+      'lapsed: refused or unreachable: the partner did not read the offer',
+    ]);
     expect(driver.negotiator.freeWh()).toBe(1_000);
   });
 
@@ -510,6 +512,7 @@ describe('the record', () => {
     expect(driver.negotiator.decisions().at(-1)).toEqual({
       atMs: driver.nowMs,
       step: STEP,
+      dialogue: `${SELLER}/0`,
       kind: 'propose',
       account: BUYER,
       energyWh: 600,

@@ -139,7 +139,7 @@ function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
     case 'failed':
       for (const dialogue of session.dialogues.values()) {
         if (dialogue.partner !== event.account || dialogue.phase !== 'open') continue;
-        lapse(session, dialogue, 'the connection failed');
+        lapse(session, dialogue, 'refused or unreachable: the partner did not read the offer');
         session.unavailable++;
       }
       pace.strangers.delete(event.account);
@@ -405,14 +405,14 @@ function approach(
   const { energyWh, priceMicroEurPerKwh, reason } = offer.value;
   if (energyWh === 0) return wait(session, pace, { kind: 'wait', reason });
 
-  if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
-    return wait(session, pace, { kind: 'wait', reason: 'trade quota exhausted' });
-  }
+  const dialogue = propose(session, partner, { energyWh, priceMicroEurPerKwh });
+  if (dialogue === null) return wait(session, pace, { kind: 'wait', reason: 'trade quota exhausted' });
 
   if (session.intents.isStranger(partner.account)) pace.strangers.add(partner.account);
   decide(session, {
     kind: 'propose',
     account: partner.account,
+    dialogue,
     energyWh,
     priceMicroEurPerKwh,
     reason: `${given.why}; ${reason}`,

@@ -51,6 +51,7 @@ import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import { keyFiguresHtml } from './key-figures.ts';
 import { createNamer, withNames } from './names.ts';
+import { negotiationHtml } from './negotiation.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 import { regulatorHtml, sanctionsHtml } from './regulator.ts';
 
@@ -329,6 +330,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     sanctionsHtml(regulator, nameOf),
     peaksHtml(input),
     feederHtml(input, show),
+    input.kind === 'run' ? negotiationHtml(input.negotiation, data, nameOf) : '',
     '<h2>Market and chain</h2>',
     show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
     savings && isStudy ? show(drawSharedEnergy(savings)) : '',

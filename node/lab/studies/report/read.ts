@@ -16,6 +16,7 @@ import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
+import type { ShownNegotiation } from '../decisions/negotiation.ts';
 import type { FeederDrawing } from '../feeder/drawing-data.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import type { MarketOnlySummary } from '../summary.ts';
@@ -60,6 +61,8 @@ export type ReportInput =
       summary: RunSummary;
       figures: ChartData;
       kpis: KpiRow[];
+      /** Absent if nothing was negotiated, and in the results of earlier releases. */
+      negotiation?: ShownNegotiation | undefined;
       feeder?: FeederDrawing | undefined;
     }
   | {
@@ -131,6 +134,9 @@ export function readReportInput(path: string): ReportInput {
     summary,
     figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner, hasSeedLabels },
     kpis: readKpis(folder),
+    negotiation: existsSync(join(folder, 'negotiation.json'))
+      ? readJson(folder, 'negotiation.json')
+      : undefined,
     feeder,
   };
 }

@@ -1,0 +1,84 @@
+/** `decisions.csv`: one row per decision of a home, with its reason. */
+
+import { accountFromName } from '../../../chain/protocol/accounts.ts';
+import type { RecordedPlan, StepRecord } from '../../../daemon/roles/member/decision-record.ts';
+import type { StepCalendar } from '../../../outputs/reports/chain/csv.ts';
+import { csvText } from '../../../platform/files/csv-output.ts';
+
+const COLUMNS = [
+  'step',
+  'step_start_utc',
+  'time_utc',
+  'home',
+  'partner',
+  'event',
+  'energy_wh',
+  'price_micro_eur_per_kwh',
+  'reason',
+  'trade_id',
+  'home_name',
+  'partner_name',
+] as const;
+
+export const DECISIONS_HEADER = csvText(COLUMNS, []);
+
+const PLAN_EVENTS = { bid: 'plan-buy', ask: 'plan-sell', none: 'plan-none' } as const;
+const MISSING_REASON =
+  'the record lacks decisions of this step: the node stopped, restarted or could not write';
+
+/** A home's record of one step, with the trades' ids. */
+export interface HomeStep extends Omit<StepRecord, 'step' | 'controller'> {
+  home: string;
+}
+
+interface Entry {
+  home: string;
+  kind: string;
+  reason: string;
+  atMs?: number | undefined;
+  partner?: string | null;
+  energyWh?: number | null;
+  priceMicroEurPerKwh?: number | null;
+  tradeId?: string | undefined;
+}
+
+function describePlan(home: string, plan: RecordedPlan): Entry {
+  const { atMs, side, energyWh, limitMicroEurPerKwh, reason } = plan;
+  const priceMicroEurPerKwh = side === 'none' ? null : limitMicroEurPerKwh;
+  return { home, atMs, kind: PLAN_EVENTS[side], energyWh, priceMicroEurPerKwh, reason };
+}
+
+function listEntries({ home, isWhole, plan, negotiations }: HomeStep): Entry[] {
+  return [
+    ...(isWhole ? [] : [{ home, kind: 'missing', reason: MISSING_REASON }]),
+    ...(plan === null ? [] : [describePlan(home, plan)]),
+    ...negotiations.map((talk) => ({ ...talk, home })),
+  ];
+}
+
+/** The rows of one step in the order of time, without the header. `names` are by member number. */
+export function formatStepDecisions(
+  step: number,
+  homes: readonly HomeStep[],
+  { calendar, names }: { calendar: StepCalendar; names: readonly string[] },
+): string {
+  const startUtc = new Date(calendar.startMs + step * calendar.stepMs).toISOString();
+  const entries = homes.flatMap(listEntries).sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+  const findName = (member: string | null | undefined) => member && names[accountFromName(member)!];
+
+  const rows = entries.map((entry) => [
+    step,
+    startUtc,
+    entry.atMs === undefined ? null : new Date(entry.atMs).toISOString(),
+    entry.home,
+    entry.partner,
+    entry.kind,
+    entry.energyWh,
+    entry.priceMicroEurPerKwh,
+    entry.reason,
+    entry.tradeId,
+    findName(entry.home),
+    findName(entry.partner),
+  ]);
+  return csvText(COLUMNS, rows, { header: false });
+}
