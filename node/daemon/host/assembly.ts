@@ -45,7 +45,7 @@ export interface StartOptions {
   /** Called when an operator requests a shutdown. */
   onShutdown: () => void;
   /** Called on a fatal error, after the node has stopped. */
-  onFatal: (error: unknown) => void;
+  onFatal: (error: unknown, tipHeight?: number) => void;
 }
 
 export interface Assembly {

@@ -51,3 +51,9 @@ export function createRestarts(
     },
   };
 }
+
+/** Stops a running node whose core, miner or version guard has failed. */
+export function stopOnFatal({ log, bugs, unwind, options }: Assembly, error: unknown): void {
+  log.fatal(markBug(error), 'fatal node error');
+  void unwind().then(() => options.onFatal(error, bugs.tipHeight()));
+}

@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { expect, it, onTestFinished } from 'vitest';
 import { markBug } from '../util/bugs.ts';
 import { assert, WattmeshError } from '../util/errors.ts';
-import { readBugs, recordBugs } from './bug-record.ts';
+import { readBugEntries, readBugs, recordBugs } from './bug-record.ts';
 
 function makeFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'wattmesh-bugs-'));
@@ -86,6 +86,17 @@ it('serves a bug that cannot be saved, and saves it later', () => {
   mkdirSync(folder);
   bugs.flush();
   expect(readBugs(folder)).toMatchObject([{ error: 'TypeError: planted' }]);
+});
+
+it('records a stop also when the list is full', () => {
+  const folder = makeFolder();
+  const { log } = startLog(folder);
+  for (let i = 0; i < 32; i++) log.error(markBug(`bug ${i}`), 'handler failed');
+  log.fatal(markBug('the last'), 'fatal node error');
+
+  expect(readBugEntries(folder).slice(31)).toMatchObject([
+    { error: 'the last', stoppedAtMs: expect.any(Number) },
+  ]);
 });
 
 it('keeps at most 32 bugs', () => {

@@ -6,6 +6,7 @@ import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
+import { checkBugs } from './bugs.ts';
 import {
   checkConfig,
   checkDisk,
@@ -46,6 +47,7 @@ export async function findAll(place: Place): Promise<Finding[]> {
     await checkTimer(),
     checkMemory(),
     ...(await checkConfig(place, url !== null)),
+    ...checkBugs(place),
     ...(await checkWarnings(place, url, Date.now())),
     ...checkPrograms(place),
   ];
