@@ -1,7 +1,11 @@
-/** Checks that an agent paused only around a gap in its home's readings. No other check misses orders never decided. */
+/**
+ * Checks that an agent paused only around a gap in its home's readings, or for a register that missed energy. No other
+ * check misses orders never decided.
+ */
 import { deliveryStartMs } from '../../node/chain/market/windows.ts';
 import { accountName } from '../../node/chain/protocol/accounts.ts';
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
+import { HOUR_MS } from '../../node/platform/util/time.ts';
 import { blame, type Charge, listDuring, type MarketEvidence } from './causes.ts';
 import { type Activity, listActivities } from './records.ts';
 
@@ -9,6 +13,8 @@ import { type Activity, listActivities } from './records.ts';
 const EXACT_STEPS = 3;
 /** Readings this late can still settle exactly, but the agent could not know that they would come. */
 const LATE_STEPS = 1.25;
+/** A register shows that it works by counting 100 Wh, which takes this long at the least power that is compared. */
+const RECOVERY_MS = 2 * HOUR_MS;
 
 /** Returns a test of whether a step lies in a gap: the chain has no exact reading, or the meter was late. */
 function findGaps({ genesis, data }: MarketEvidence, home: Activity): (step: number) => boolean {
@@ -35,11 +41,32 @@ function findGaps({ genesis, data }: MarketEvidence, home: Activity): (step: num
   };
 }
 
+/**
+ * Lists the steps in which the node found that its device's register missed energy, and the chain bears that out: in the
+ * step or shortly before, the register rose by no more than the node says. A simulated meter always counts.
+ */
+function listShortSteps({ genesis, data }: MarketEvidence, { node, activity }: Activity): number[] {
+  if (!activity.hasDevice && !node.meter) return [];
+
+  const member = accountName(node.member!);
+  const lines = data.settlements.filter((line) => line.member === member && !line.substituted);
+  const recoverySteps = EXACT_STEPS + Math.ceil(RECOVERY_MS / genesis.params.stepMs);
+
+  return (activity.shortfalls ?? []).flatMap(({ step, register, countedWh, shownWh }) => {
+    const isShort = countedWh === 0 || 2 * countedWh < shownWh;
+    const isBorneOut = lines.some(
+      (line) => line.step <= step && line.step >= step - recoverySteps && line[register] <= countedWh,
+    );
+    return isShort && isBorneOut ? step : [];
+  });
+}
+
 /** Describes the first of a home's paused steps that no gap explains. */
 function chargeHome(evidence: MarketEvidence, home: Activity, paused: readonly number[]): Charge[] {
   const isGap = findGaps(evidence, home);
+  const short = new Set(listShortSteps(evidence, home));
   const isExplained = (step: number): boolean =>
-    Array.from({ length: EXACT_STEPS + 1 }, (_, back) => step - back).some(isGap);
+    short.has(step) || Array.from({ length: EXACT_STEPS + 1 }, (_, back) => step - back).some(isGap);
 
   const step = paused.find((each) => !isExplained(each));
   if (step === undefined) return [];

@@ -529,6 +529,21 @@ describe('a pause', () => {
     const late = disturb(index, 'meter', { fromSeconds: 30, untilSeconds: 30 + seconds });
     expect(judge(pause(2), late).get(PAUSES).status).toBe(status);
   });
+
+  it.each([
+    ['the chain shows no energy', {}, 'passed'],
+    ['the chain shows a tenth of the energy', { importWh: 120, countedWh: 120 }, 'passed'],
+    ['the chain shows more than the node says', { importWh: 1 }, 'failed'],
+    ['the node itself counted half', { countedWh: 600 }, 'failed'],
+    ['the node found it in another step', { step: 1 }, 'failed'],
+    ['the home is simulated', { hasDevice: false }, 'failed'],
+  ])('for a register that misses energy is judged when %s', (_, given, status) => {
+    const { importWh = 0, hasDevice = true, ...claim } = given;
+    const shortfalls = [{ step: 3, register: 'importWh', countedWh: 0, shownWh: 1200, ...claim }];
+    const claimed = set(({ nodes }) => nodes[1].activity, { shortfalls, hasDevice });
+
+    expect(judge(pause(3), claimed, set(linesOfN02, { importWh })).get(PAUSES).status).toBe(status);
+  });
 });
 
 describe('evidence that could not be read', () => {

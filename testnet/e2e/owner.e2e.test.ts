@@ -113,6 +113,44 @@ it('an agent trades only while its meter gives exact readings, and says why not'
   );
 });
 
+it('an agent pauses for a stuck register, tells its household, and the verdict accepts that', async () => {
+  const metering = { meters: [{ id: 'p-0001', payload: 'tasmota', device: 'plug' }] };
+  const net = await start({
+    preset: 'pilot-15min',
+    prosumers: 2,
+    agents: true,
+    nodeSettings: { n02: { metering } },
+  });
+  const home = net.node('n02');
+
+  const folder = ['--data-dir', join(net.dir, 'nodes', 'n02')];
+  const password = (await wattmesh('meters', 'password', 'p-0001', ...folder)).out.trim();
+  const device = await connectAsync((await home.call('meters_list')).broker, {
+    username: 'p-0001',
+    password,
+  });
+  onTestFinished(() => device.endAsync(true));
+
+  // The pause must outlast the steps that the verdict grants a device for its first readings.
+  const isOver = async () => (await home.call('lab_getActivity', { steps: 99 })).pausedSteps.includes(6);
+  for (let tick = 0; tick < 30 && !(await isOver()); tick++) {
+    await device.publishAsync('tele/plug/SENSOR', '{"ENERGY": {"Total": 100, "Power": 1500}}', { qos: 1 });
+    await net.advance({ seconds: 450 });
+  }
+
+  const { steps } = await home.call('prosumer_getDecisions', { fromStep: 8 });
+  expect(steps.map(({ reason }) => reason)).toContain(
+    "trading is paused: the meter's register counts nothing",
+  );
+  expect((await (await fetch(`${home.url}/home.json`)).json()).tasks).toEqual(['meter-count']);
+
+  const { checks } = await net.check();
+  expect(checks.find(({ name }) => name.startsWith('agents paused only'))).toMatchObject({
+    status: 'passed',
+  });
+  expect(await isOver()).toBe(true);
+});
+
 it("an agent leaves its owner's sealed order alone, also on light nodes", async () => {
   const net = await start({ preset: 'pilot-15min', seed: 611, prosumers: 2, agents: true, startHour: 2 });
   await net.advance({ blocks: 8 });

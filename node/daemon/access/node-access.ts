@@ -16,6 +16,7 @@ import type { ClockOffset } from '../roles/clock/offset.ts';
 import type { SealedOrders } from '../roles/member/sealed-orders.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
+import type { MeterCondition } from '../roles/metering/trading-pause.ts';
 import type { Ending } from '../rpc/schema/ending.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import type { SyncProgress } from '../rpc/schema/node.ts';
@@ -66,6 +67,8 @@ export interface NodeAccess {
   readonly lastReading?: () => SubmittedReading | null;
   /** Why the chain would not credit the member's trades now; null: it would. */
   readonly findMeterFault?: () => string | null;
+  /** Absent: this node watches no meter. */
+  readonly readMeterCondition?: (() => MeterCondition) | undefined;
   /** Current problems of the oracle's price file. */
   readonly priceProblems?: () => readonly Warning[];
   /** Absent: this node runs no controller plug-in. */

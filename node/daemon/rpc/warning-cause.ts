@@ -2,11 +2,26 @@
 import type { Warning } from './schema/warnings.ts';
 
 export interface CausedWarning extends Warning {
-  /**
-   * `too-few-oracles`: the chain has too few in all, whichever can be reached. `reading-late`: the meter reports, but no
-   * block included its reading in time.
-   */
-  cause?: 'too-few-oracles' | 'reading-late' | undefined;
+  cause?: // The chain has too few oracles in all, whichever can be reached.
+    | 'too-few-oracles'
+    // The meter reports, but no block included its reading in time.
+    | 'reading-late'
+    // The device talks, but the node or the chain cannot use what it sends.
+    | 'reading-refused'
+    // The device talks, but sends its register too rarely.
+    | 'register-rare'
+    // The device has only just begun to report, so nobody knows yet whether it is gone or slow.
+    | 'meter-new'
+    // The battery is not steered because the meter gives no readings.
+    | 'no-readings'
+    | undefined;
+  /** The meter that it is about, which need not be the member's own. */
+  meterId?: string;
+}
+
+/** Whether a warning is about the feeder's meter, a main meter or another one that is not billed. */
+export function isAboutOtherMeter({ meterId }: CausedWarning, ownId: string | undefined): boolean {
+  return meterId !== undefined && meterId !== ownId;
 }
 
 /** Keeps the fields that clients get. */

@@ -34,7 +34,7 @@ export function openDecisionRecord(path: string, log: Pick<Logger, 'warn'>): Dec
 
 export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecorder {
   let nextStep = 0;
-  let pausedStep: number | null = null;
+  let paused: { step: number; isShort: boolean } | null = null;
 
   return {
     ...recordIntents(journal),
@@ -56,10 +56,17 @@ export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecord
       if (chainClock.wallMs() > untilMs + (untilMs - fromMs))
         journal.note({ event: 'refused', refusal: { kind, step: body.step, code: 'TX_EXPIRED' } });
     },
-    onPaused() {
+    onPaused(found) {
       const step = Math.max(0, stepAt(genesis, chainClock.wallMs()));
-      if (step !== pausedStep) journal.note({ event: 'paused', step });
-      pausedStep = step;
+      if (step === paused?.step && (paused.isShort || found === null)) return;
+      paused = { step, isShort: found !== null };
+
+      const shortfall = found && {
+        register: found.register,
+        countedWh: found.countedWh,
+        shownWh: found.shownWh,
+      };
+      journal.note({ event: 'paused', step, ...(shortfall && { shortfall }) });
     },
     onRefused: (refusal) => journal.note({ event: 'refused', refusal }),
   };

@@ -16,6 +16,7 @@ import type {
   Disturbance,
   HeardGossip,
   IntentHistory,
+  Shortfall,
   Talk,
 } from '../rpc/schema/lab-activity.ts';
 import type { Result } from '../rpc/schema/methods.ts';
@@ -36,7 +37,7 @@ export type JournalEntry =
   | ({ event: 'disturbed' } & Disturbance)
   | { event: 'decided'; trade: DecidedTrade }
   /** The agent was paused while this step was delivered. The time before step 0 counts towards it. */
-  | { event: 'paused'; step: number }
+  | { event: 'paused'; step: number; shortfall?: Omit<Shortfall, 'step'> }
   /** The negotiation of steps whose orders have closed. */
   | { event: 'talked'; talks: Talk[] }
   | { event: 'listened'; intents: Omit<IntentHistory['steps'][number], 'hasLearnt'> }

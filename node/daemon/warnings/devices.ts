@@ -23,7 +23,9 @@ export function deviceWarnings(metering: Metering | undefined): Warning[] {
   const { gateway, meterId } = metering;
   const warnings = [
     ...checkSharedTopics(metering),
-    ...gateway.meters.flatMap((meter) => gateway.findProblems(meter)),
+    ...gateway.meters.flatMap((meter) =>
+      gateway.findProblems(meter).map((problem) => ({ ...problem, meterId: meter.meterId })),
+    ),
     ...metering.batteryWarnings(),
   ];
 

@@ -1,30 +1,50 @@
 /** Tells the owner that the agent has paused, in the meter's warning or else in a notice. */
+import type { NodeAccess } from '../access/node-access.ts';
+import { PUBLISH_REMEDY } from '../roles/metering/reading-warnings.ts';
+import { type PauseCause, pausesWithoutReadings } from '../roles/metering/trading-pause.ts';
 import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
+import { isAboutOtherMeter } from '../rpc/warning-cause.ts';
 
-const METER_CODES: readonly Warning['code'][] = [
+const GAP_CODES: readonly Warning['code'][] = [
   'READING_SUBSTITUTED',
   'READING_REFUSED',
   'METER_DISCONNECTED',
 ];
 
-const REMEDY =
-  'trading resumes by itself once every step gets a reading; a member who is settled on official readings can trade on with household.tradeWithoutReadings';
+/** The remedy of the notice. */
+const REMEDIES: Record<PauseCause, string> = {
+  silent: 'check that the meter is on and connected, and let it publish at least twice per step',
+  rare: PUBLISH_REMEDY,
+  refused: "wattmesh meters list shows what became of the meter's messages",
+  shortfall: 'check that the device reports its energy',
+};
 
-/** `reason` is null while the agent trades. */
-export function announcePause({ warnings, notices }: WarningReport, reason: string | null): WarningReport {
-  if (reason === null) return { warnings, notices };
+const OVERRIDE =
+  'a member who is settled on official readings can trade on with household.tradeWithoutReadings';
 
-  const [meter] = METER_CODES.flatMap((code) => warnings.filter((warning) => warning.code === code));
+export function announcePause({ warnings, notices }: WarningReport, access: NodeAccess): WarningReport {
+  const { config, metering } = access;
+  const reason = access.findMeterFault?.() ?? null;
+  if (reason === null || config.review || !pausesWithoutReadings(config)) return { warnings, notices };
+
+  const cause = access.readMeterCondition?.().pauseCause ?? 'silent';
+  const isShort = cause === 'shortfall';
+  const end = isShort ? 'the register counts again' : 'every step gets a reading';
+  const outlook = `trading resumes by itself once ${end}; ${OVERRIDE}`;
+
+  const own = warnings.filter((warning) => !isAboutOtherMeter(warning, metering?.meterId));
+  const codes = isShort ? ['METER_REGISTER'] : GAP_CODES;
+  const [meter] = codes.flatMap((code) => own.filter((warning) => warning.code === code));
   if (meter === undefined) {
     const message = `trading is paused: ${reason}`;
-    const remedy = `let the meter publish at least twice per step; ${REMEDY}`;
+    const remedy = `${REMEDIES[cause]}; ${outlook}`;
     return { warnings, notices: [...notices, { code: 'TRADING_PAUSED', message, remedy }] };
   }
 
   const extended = {
-    code: meter.code,
+    ...meter,
     message: `${meter.message}; trading is paused`,
-    remedy: `${meter.remedy}; ${REMEDY}`,
+    remedy: `${meter.remedy}; ${outlook}`,
   };
   return { warnings: warnings.map((warning) => (warning === meter ? extended : warning)), notices };
 }

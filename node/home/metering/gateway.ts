@@ -3,9 +3,11 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { QUARTER_MS } from '../../platform/util/time.ts';
 import { createAssembler } from './assemble.ts';
 import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
+import { createDiagnosis, type MismatchMemory } from './diagnosis.ts';
 import { readMessage, type Telemetry } from './mappings.ts';
 import { createRouter, type MeterSource } from './meter-source.ts';
 import type { Figures } from './payload.ts';
+import type { Mismatch } from './power-check.ts';
 import {
   isRefused,
   type MessageOutcome,
@@ -17,9 +19,8 @@ import {
   type StoredReading,
 } from './reading.ts';
 import type { ReadingStore } from './reading-store.ts';
-import { RegisterWatch } from './register-watch.ts';
 import type { CounterEvent } from './registers.ts';
-import { type SetupProblem, setupProblems } from './setup-problems.ts';
+import type { SetupProblem } from './setup-problems.ts';
 
 export interface Message {
   readonly topic: string;
@@ -52,6 +53,8 @@ export interface GatewayOptions {
   readonly maxAheadMs?: number;
   /** Age above which a reading counts as delayed; a constant lag above it indicates a wrong clock. */
   readonly delayedMs?: number;
+  /** Absent: a restart forgets them. */
+  readonly mismatches?: MismatchMemory;
 }
 
 export interface Gateway {
@@ -70,12 +73,16 @@ export interface Gateway {
   onReading(listener: (reading: StoredReading, outcome: Stored) => void): () => void;
   /** Calls back for each refused message; returns a function that unsubscribes. */
   onRefused(listener: (refusal: RefusalEvent) => void): () => void;
+  /** Calls back for each message that a meter has just sent, whatever it holds; returns a function that unsubscribes. */
+  onMessage(listener: (meterId: string, outcome: MessageOutcome) => void): () => void;
   /** Without `maxPowerW`, the power limit is twice the connection, and at least `DEFAULT_MAX_POWER_W`. */
   limitsOf(meter: MeterSource): Limits;
   /** The newest power of a meter, also from a message without registers; null: it sent none lately. */
   readPowerW(meterId: string): number | null;
   /** Signs that a meter's energy is not counted in full. */
   findProblems(meter: MeterSource): SetupProblem[];
+  /** The evidence that a meter's registers count nothing, or far less than its power shows; null: there is none. */
+  findShortfall(meterId: string): Mismatch | null;
   setConnection(meterId: string, connectionW: number): void;
   /** Accepts a native meter under a second id too; its readings are stored under the first. */
   addAlias(meter: MeterSource, alias: string): void;
@@ -211,21 +218,9 @@ function createIngester(
   };
 }
 
-/** Watches the registers of real devices. Native meters may be simulated, and run on another clock. */
-function createDiagnosis({ store, meters, nowMs, wallMs = nowMs }: GatewayOptions) {
-  const devices = meters.filter(({ map }) => map !== 'wattmesh');
-  const watches = new Map(devices.map((meter) => [meter.meterId, new RegisterWatch(meter)]));
-
-  return {
-    observe({ meterId }: MeterSource, telemetry: Telemetry): void {
-      watches.get(meterId)?.observe(telemetry, store.head(meterId), store.tracking(meterId)?.state, wallMs());
-    },
-    /** A wrong setting also makes the registers look wrong, and is the better explanation. */
-    findProblems(meter: MeterSource): SetupProblem[] {
-      const problems = setupProblems(meter, store.tracking(meter.meterId), nowMs());
-      return problems.length > 0 ? problems : (watches.get(meter.meterId)?.findProblems() ?? []);
-    },
-  };
+function subscribe<Listener>(listeners: Set<Listener>, listener: Listener): () => void {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
 }
 
 export function createGateway(options: GatewayOptions): Gateway {
@@ -234,6 +229,7 @@ export function createGateway(options: GatewayOptions): Gateway {
   const aliases = new Map<string, { meter: MeterSource; renamed: MeterSource }>();
   const connections = new Map<string, number>();
   const listeners = new Set<(refusal: RefusalEvent) => void>();
+  const hearers = new Set<Parameters<Gateway['onMessage']>[0]>();
   const meterOf = (topic: string) => aliases.get(topic)?.renamed ?? route(topic);
 
   const limitsOf = ({ meterId, maxPowerW }: MeterSource): Limits => ({
@@ -243,7 +239,12 @@ export function createGateway(options: GatewayOptions): Gateway {
 
   const powers = createPowerLog(options);
   const take = createIngester(options, limitsOf, powers);
-  const { observe, findProblems } = createDiagnosis(options);
+  const { observe, ...diagnosis } = createDiagnosis({
+    ...options,
+    wallMs,
+    limitsOf,
+    readPowerW: powers.read,
+  });
 
   async function putAside(message: Message, meterId: string | null, reason: Refusal): Promise<void> {
     const refusal = { atMs: nowMs(), topic: message.topic.slice(0, KEPT_TOPIC_CHARS), reason };
@@ -277,7 +278,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     meterOf,
     limitsOf,
     readPowerW: powers.read,
-    findProblems,
+    ...diagnosis,
     setConnection: (meterId, connectionW) => void connections.set(meterId, connectionW),
     addAlias(meter, alias) {
       const topic = readingTopic(alias);
@@ -289,13 +290,12 @@ export function createGateway(options: GatewayOptions): Gateway {
     async receive(message) {
       const meter = aliases.get(message.topic)?.meter ?? route(message.topic);
       const receipt = await classify(message, meter);
+      if (meter !== null && !message.retain) for (const hear of hearers) hear(meter.meterId, receipt.outcome);
       if (isRefused(receipt.outcome)) await putAside(message, meter?.meterId ?? null, receipt.outcome);
       return receipt;
     },
     onReading: (listener) => store.onStored(listener),
-    onRefused(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onRefused: (listener) => subscribe(listeners, listener),
+    onMessage: (listener) => subscribe(hearers, listener),
   };
 }

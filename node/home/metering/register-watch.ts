@@ -1,27 +1,38 @@
 /** Compares a device's registers with the other fields of its messages, to find energy that is not counted. Pure. */
-import { HOUR_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { isCounted, withoutParts } from './inputs.ts';
-import type { Telemetry } from './mappings.ts';
+import { isPower, type Telemetry } from './mappings.ts';
 import type { MeterSource } from './meter-source.ts';
+import { type Mismatch, PowerCheck, sumRegisters } from './power-check.ts';
 import type { Reading } from './reading.ts';
+import type { Tracking } from './records.ts';
 import type { RegisterState } from './registers.ts';
 import type { SetupProblem } from './setup-problems.ts';
 
-/** Some registers move only by whole kWh, or once an hour. */
-const MIN_COMPARED_WH = 1100;
-const MIN_COMPARED_MS = HOUR_MS;
-/** Samples of power miss what happens between them, so only a large difference counts. */
-const MAX_FACTOR = 4;
 /** Messages before an invalid register or a rising key is more than chance. */
 const MIN_MESSAGES = 5;
 const MAX_KEYS = 200;
 const MAX_NAMED_KEYS = 6;
 const NO_ENERGY = /time|date|seen|elapsed|seq|(?:^|\.)(?:ts?|up|id)$|_ts$/i;
 
-/** The energy that the power implies, at least and at most, and what the registers counted meanwhile. */
-const EMPTY_WINDOW = { ms: 0, leastWh: 0, mostWh: 0, countedWh: 0 };
+/** What the gateway knows of a meter once a message has been counted. */
+export interface Counted {
+  /** The newest reading. */
+  readonly head: Reading | null;
+  readonly tracking: Tracking | null;
+  /** The newest power, also from a message without registers. */
+  readonly powerW: number | null;
+  readonly maxPowerW: number;
+  /** Real time. */
+  readonly atMs: number;
+}
 
-const sumRegisters = (reading: Reading | null): number => (reading ? reading.importWh + reading.exportWh : 0);
+/** A run of messages in which a counted register was invalid. */
+interface InvalidRun {
+  readonly path: string;
+  readonly count: number;
+  /** For an import register: the meter's import when the run began. */
+  readonly importWh: number | null;
+}
 
 function listNumbers(json: unknown, path: readonly string[] = []): [path: string, value: number][] {
   if (typeof json === 'number' || (typeof json === 'string' && Number(json)))
@@ -30,28 +41,42 @@ function listNumbers(json: unknown, path: readonly string[] = []): [path: string
   return Object.entries(json).flatMap(([key, child]) => listNumbers(child, [...path, key]));
 }
 
-/** Keeps its findings in memory: after a restart they take as long to appear as at first. */
 export class RegisterWatch {
   readonly #meter: MeterSource;
-  #last: { readonly reading: Reading; readonly atMs: number } | null = null;
-  #window = { ...EMPTY_WINDOW };
-  #mismatch: typeof EMPTY_WINDOW | null = null;
-  /** By channel, the run of messages in which a counted register was invalid. */
-  readonly #invalid = new Map<string, { path: string; count: number }>();
+  readonly #power: PowerCheck;
+  #head: Reading | null = null;
+  #clockMs: number | null = null;
+  #wasUncounted = false;
+  /** By channel. */
+  readonly #invalid = new Map<string, InvalidRun>();
   /** The numbers in the messages since the registers last moved. One that has fallen has NaN rises. */
   readonly #keys = new Map<string, { value: number; rises: number }>();
 
-  constructor(meter: MeterSource) {
+  /** `known` is the mismatch from before a restart. */
+  constructor(meter: MeterSource, known: Mismatch | null) {
+    // Phases that are not netted count more than their net power, and so does a meter that is simulated at speed.
+    this.#power = new PowerCheck(known, meter.netPhases !== false && meter.map !== 'wattmesh');
     this.#meter = meter;
   }
 
-  /** Takes a message after it was counted: `head` is the newest reading. `atMs` is real time. */
-  observe(telemetry: Telemetry, head: Reading | null, state: RegisterState | undefined, atMs: number): void {
-    if (sumRegisters(head) !== sumRegisters(this.#last?.reading ?? null)) this.#keys.clear();
+  get mismatch(): Mismatch | null {
+    return this.#power.mismatch;
+  }
+
+  observe(telemetry: Telemetry, counted: Counted): void {
+    const { head, tracking, atMs } = counted;
+    if ((head ? sumRegisters(head) : 0) !== this.#sumHead()) this.#keys.clear();
     else this.#trackKeys(telemetry.json);
 
-    this.#trackInvalid(telemetry, state);
-    if (head !== null && head !== this.#last?.reading) this.#comparePower(head, atMs);
+    this.#trackInvalid(telemetry, tracking?.state, head?.importWh ?? 0);
+    this.#samplePower(telemetry, counted);
+    this.#head = head;
+    this.#clockMs = telemetry.clockMs;
+
+    const isUncounted = this.#isUncounted();
+    if (isUncounted) this.#power.noteUncounted(atMs);
+    else if (this.#wasUncounted) this.#power.withdrawUncounted();
+    this.#wasUncounted = isUncounted;
   }
 
   /** The most specific finding, if any. */
@@ -60,27 +85,47 @@ export class RegisterWatch {
       { code: 'METER_REGISTER', message: `meter ${this.#meter.meterId} ${text}`, remedy },
     ];
 
-    const invalid = [...this.#invalid.values()].find(({ count }) => count >= MIN_MESSAGES);
+    const invalid = this.#listInvalid()[0];
     if (invalid !== undefined) {
       const text = `keeps sending a negative or invalid "${invalid.path}", so that energy is not counted`;
       return problem(text, "reset the device's energy counters, or update its firmware");
     }
 
-    const rising = [...this.#keys].filter(([, { rises }]) => rises >= MIN_MESSAGES).slice(0, MAX_NAMED_KEYS);
-    const countsNothing = sumRegisters(this.#last?.reading ?? null) === 0 || this.#mismatch?.countedWh === 0;
-    if (rising.length > 0 && countsNothing) {
+    const { mismatch } = this;
+    const rising = this.#listRising().slice(0, MAX_NAMED_KEYS);
+    if (rising.length > 0 && mismatch?.countedWh === 0) {
       return problem(
-        `counts no energy, but these unused values rise: ${rising.map(([path]) => JSON.stringify(path)).join(', ')}`,
+        `counts no energy, but these unused values rise: ${rising.map((path) => JSON.stringify(path)).join(', ')}`,
         'name those that are its registers in a mapping in metering.meters (--mapping of inspect telemetry)',
       );
     }
 
-    if (this.#mismatch === null) return [];
-    const { leastWh, mostWh, countedWh } = this.#mismatch;
+    if (mismatch === null) return [];
+    const { shownWh, countedWh } = mismatch;
     return problem(
-      `counted ${countedWh} Wh while its power added up to about ${Math.round((leastWh + mostWh) / 2)} Wh`,
+      shownWh === 0
+        ? 'counts no energy'
+        : `counted ${countedWh} Wh while its power added up to about ${shownWh} Wh`,
       'check that the device reports its energy, and in which unit; a stuck register may need the device to be reconfigured or updated',
     );
+  }
+
+  #sumHead(): number {
+    return this.#head === null ? 0 : sumRegisters(this.#head);
+  }
+
+  #listInvalid(): InvalidRun[] {
+    return [...this.#invalid.values()].filter(({ count }) => count >= MIN_MESSAGES);
+  }
+
+  #listRising(): string[] {
+    return [...this.#keys].flatMap(([path, { rises }]) => (rises >= MIN_MESSAGES ? [path] : []));
+  }
+
+  /** Whether the messages show, even without a power, that nothing is counted. */
+  #isUncounted(): boolean {
+    if (this.#sumHead() === 0 && this.#listRising().length > 0) return true;
+    return this.#listInvalid().some(({ importWh }) => importWh === (this.#head?.importWh ?? 0));
   }
 
   #trackKeys(json: unknown): void {
@@ -93,39 +138,42 @@ export class RegisterWatch {
     }
   }
 
-  #trackInvalid({ samples, invalid = [] }: Telemetry, state: RegisterState | undefined): void {
+  #trackInvalid(
+    { samples, invalid = [] }: Telemetry,
+    state: RegisterState | undefined,
+    importWh: number,
+  ): void {
     for (const { channel } of samples) this.#invalid.delete(channel);
 
     const choice = state ?? { inputs: this.#meter.inputs ?? undefined, isThreePhase: false };
     const needed = withoutParts(invalid, (total) => state?.counters[total] !== undefined);
     for (const register of invalid) {
-      const { channel, path } = register;
-      const count = (this.#invalid.get(channel)?.count ?? 0) + 1;
+      const { channel, path, quantity } = register;
+      const run = this.#invalid.get(channel) ?? {
+        path,
+        count: 0,
+        importWh: quantity === 'import' ? importWh : null,
+      };
       if (needed.includes(register) && isCounted(register, choice))
-        this.#invalid.set(channel, { path, count });
+        this.#invalid.set(channel, { ...run, count: run.count + 1 });
       else this.#invalid.delete(channel);
     }
   }
 
-  #comparePower(reading: Reading, atMs: number): void {
-    const last = this.#last;
-    this.#last = { reading, atMs };
-    if (last === null || atMs < last.atMs || atMs - last.atMs > QUARTER_MS) return;
+  #samplePower(
+    { samples, clockMs }: Telemetry,
+    { head, tracking, maxPowerW, atMs, ...newest }: Counted,
+  ): void {
+    if (head === null || samples.length === 0) return;
 
-    // Some devices report power without a sign, so both directions are added.
-    const energies = [last.reading, reading].map(
-      ({ powerW }) => (Math.abs(powerW) * (atMs - last.atMs)) / HOUR_MS,
-    );
-    this.#window.ms += atMs - last.atMs;
-    this.#window.leastWh += Math.min(...energies);
-    this.#window.mostWh += Math.max(...energies);
-    this.#window.countedWh += sumRegisters(reading) - sumRegisters(last.reading);
+    // A refused or late message says nothing about the present. A frozen reader repeats even its timestamp.
+    const hasRegister = !samples.every(isPower);
+    const isRepeated = clockMs !== null && clockMs === this.#clockMs;
+    if (hasRegister && head === this.#head && !isRepeated) return;
 
-    const { ms, leastWh, mostWh, countedWh } = this.#window;
-    if (ms < MIN_COMPARED_MS || Math.max(leastWh, countedWh) < MIN_COMPARED_WH) return;
-    // Phases that are not netted count more than their net power.
-    const isTooMuch = mostWh > 0 && this.#meter.netPhases !== false && countedWh > MAX_FACTOR * mostWh;
-    this.#mismatch = isTooMuch || MAX_FACTOR * countedWh < leastWh ? this.#window : null;
-    this.#window = { ...EMPTY_WINDOW };
+    // Export without a register has a warning of its own, and leaves the import right.
+    const powerW = hasRegister ? head.powerW : (newest.powerW ?? 0);
+    const countableW = tracking?.unmeteredExport ? Math.max(0, powerW) : powerW;
+    this.#power.observe({ registers: head, hasRegister, powerW: countableW, maxPowerW, atMs });
   }
 }

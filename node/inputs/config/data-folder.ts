@@ -55,6 +55,8 @@ export interface DataFolder {
   readonly mqttClientId: string;
   /** Exists while the meter is silent or too slow for trading. */
   readonly meterGap: string;
+  /** Faults of the meters' registers, and recent pauses of trading. */
+  readonly meterNotes: string;
   /** An oracle's cache of weather service responses. */
   readonly weather: string;
   /** A miner's signed upgrade file. */
@@ -106,6 +108,7 @@ export function dataFolder(root: string): DataFolder {
     decisions: join(root, 'decisions.jsonl'),
     mqttClientId: join(root, 'mqtt-client-id'),
     meterGap: join(root, 'meter-gap'),
+    meterNotes: join(root, 'meter-notes.json'),
     weather: join(root, 'weather'),
     checkpoints: join(root, 'checkpoints.json'),
     upgrade: join(root, 'upgrade.json'),

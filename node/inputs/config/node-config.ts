@@ -250,7 +250,7 @@ export const NodeConfig = z.strictObject({
       }),
       tradeWithoutReadings: z.boolean().optional().meta({
         description:
-          'true: the agent trades on while the meter gives no exact readings, which loses money unless the member is settled on official readings; absent: it pauses.',
+          'true: the agent trades on while the meter gives no exact readings or its register misses energy, which loses money unless the member is settled on official readings; absent: it pauses.',
       }),
       pricing: z.enum(['zero-intelligence', 'truthful', 'seed']).default('zero-intelligence').meta({
         description: 'Pricing strategy: between the tariffs, at true value, or as in the Prosumers project.',

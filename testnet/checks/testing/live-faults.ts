@@ -51,7 +51,7 @@ export const EDITS: [path: string, from: string, to: string][] = [
   [
     'node/daemon/roles/metering/trading-pause.ts',
     'if (isOver()) return null;',
-    "if (isOver()) return null;\nif (process.env.PLANT === 'needless-pause' && account === 1) return 'planted';",
+    "if (isOver()) return null;\nif (process.env.PLANT === 'needless-pause' && account === 1) return { cause: 'silent', reason: 'planted' };",
   ],
   [
     'node/daemon/roles/metering/meter-cadence.ts',

@@ -64,7 +64,13 @@ export function deleteData(
   if (args.what === 'log') rmSync(folder.previousLog, { force: true });
   else {
     deleteReadings(folder.readings);
-    for (const file of [folder.solar, folder.homeSteps, folder.communitySteps, folder.mainMeterSteps]) {
+    for (const file of [
+      folder.solar,
+      folder.homeSteps,
+      folder.communitySteps,
+      folder.mainMeterSteps,
+      folder.meterNotes,
+    ]) {
       removeTemporaryFiles(file);
       rmSync(file, { force: true });
     }

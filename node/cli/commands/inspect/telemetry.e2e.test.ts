@@ -27,7 +27,7 @@ describe('inspect telemetry', () => {
     [
       'a stuck register',
       () => ({ energy: 7, power: 1200 }),
-      'counted 0 Wh while its power added up to about 1200 Wh',
+      'counted 0 Wh while its power added up to about 1300 Wh',
     ],
     ['a stuck export register', () => ({ energy: 7, produced_energy: 2, power: -1200 }), 'counted 0 Wh'],
     ['a register that counts tenfold', (n) => ({ energy: 7 + n, power: 1200 }), 'counted 12000 Wh'],

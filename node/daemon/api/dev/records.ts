@@ -209,6 +209,11 @@ function readActivity(
     pausedSteps: [
       ...new Set(entries.flatMap((entry) => (entry.event === 'paused' && isServed(entry) ? entry.step : []))),
     ],
+    shortfalls: entries
+      .flatMap((entry) =>
+        entry.event === 'paused' && entry.shortfall ? { step: entry.step, ...entry.shortfall } : [],
+      )
+      .filter(isServed),
     disturbances: listDisturbances(entries),
     ...(range.steps > 0 && {
       history: readHistory(access, entries, range),

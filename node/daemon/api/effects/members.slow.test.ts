@@ -121,7 +121,7 @@ it.each([
 
 it.each([
   ['METER_DISCONNECTED', 'meter'],
-  ['READING_REFUSED', 'meter'],
+  ['READING_REFUSED', 'readings-refused'],
   ['METER_TOPIC_SHARED', 'devices'],
   ['HOME_REPORT_REFUSED', 'devices'],
   ['HOME_SENSORS_DISAGREE', 'devices'],

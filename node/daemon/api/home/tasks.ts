@@ -1,12 +1,13 @@
 /** Decides which warnings are the household's to act on, and which task each sets on the page "My home". */
-import { isReadingLate } from '../../roles/metering/reading-warnings.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
 import type { HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
+import { type CausedWarning, isAboutOtherMeter } from '../../rpc/warning-cause.ts';
 
 /** Every code needs an entry. One without a task goes under the audience that it has instead. */
 const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   METER_DISCONNECTED: 'meter',
-  READING_REFUSED: 'meter',
+  READING_REFUSED: 'readings-refused',
   READING_SUBSTITUTED: 'meter',
   METER_REGISTER: 'meter-count',
   METER_EXPORT_MISSING: 'meter-export',
@@ -31,12 +32,12 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   SYNC_PRUNED: null,
   SYNC_STUCK: null,
   HOME_SIMULATED: null,
+  TRADING_PAUSED: null,
 
   // For whoever set up the meter. One message can raise these, so the household is told only once they cost readings.
   METER_REFUSED: null,
   METER_LOGIN_REFUSED: null,
   METER_STORE_FAILED: null,
-  TRADING_PAUSED: null,
 
   // For whoever runs this node, or wrote its controller or orders.
   ADDRESS_UNREACHED: null,
@@ -90,10 +91,43 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   TESTNET_ENDED: null,
 };
 
-function chooseTask(warning: Warning): HomeTask | null {
-  return isReadingLate(warning) ? 'readings-late' : TASK_OF[warning.code];
+/** A known cause overrides the code. A rare register comes and goes, so only a long pause makes it a task. */
+const TASK_OF_CAUSE: Record<NonNullable<CausedWarning['cause']>, HomeTask | null> = {
+  'reading-late': 'readings-late',
+  'reading-refused': 'readings-refused',
+  'register-rare': null,
+  'meter-new': null,
+  'no-readings': null,
+  'too-few-oracles': null,
+};
+
+/** The tasks that would only repeat another task's cause. */
+const EXPLAINED_BY: Partial<Record<HomeTask, readonly HomeTask[]>> = {
+  'readings-refused': ['disk', 'meter'],
+  'readings-late': ['disk', 'meter', 'meter-rare'],
+  'meter-count': ['meter', 'readings-refused'],
+  'meter-rare': ['meter', 'readings-refused', 'meter-count'],
+};
+
+/** With these, a home's own sensors disagree with its meter although they are right. */
+const MISCOUNTING: readonly Warning['code'][] = ['METER_REGISTER', 'METER_EXPORT_MISSING', 'METER_INPUTS'];
+
+type MeterAccess = Pick<NodeAccess, 'config' | 'metering' | 'readMeterCondition'>;
+
+function choosePauseTask({ config, readMeterCondition }: MeterAccess): HomeTask | null {
+  const longPause = readMeterCondition?.().longPause ?? null;
+  if (longPause === null || config.review || config.household?.tradeWithoutReadings) return null;
+  return longPause === 'rare' ? 'meter-rare' : 'meter';
 }
 
-export function chooseTasks(warnings: readonly Warning[]): HomeTask[] {
-  return warnings.flatMap((warning) => chooseTask(warning) ?? []);
+export function chooseTasks(warnings: readonly CausedWarning[], access: MeterAccess): HomeTask[] {
+  const own = warnings.filter((warning) => !isAboutOtherMeter(warning, access.metering?.meterId));
+  const isMiscounting = own.some(({ code }) => MISCOUNTING.includes(code));
+
+  const warned = own
+    .filter(({ code }) => !(isMiscounting && code === 'HOME_SENSORS_DISAGREE'))
+    .map(({ code, cause }) => (cause === undefined ? TASK_OF[code] : TASK_OF_CAUSE[cause]));
+  const tasks = new Set([...warned, choosePauseTask(access)].filter((task) => task !== null));
+
+  return [...tasks].filter((task) => !EXPLAINED_BY[task]?.some((other) => tasks.has(other)));
 }

@@ -14,6 +14,7 @@ import type { NegotiationDecision } from '../../../home/agent/negotiation/decisi
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../../home/agent/outlook.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
+import type { Mismatch } from '../../../home/metering/power-check.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
@@ -46,8 +47,8 @@ export interface AgentRecorder extends IntentRecorder {
   onDecided(account: number, body: TransactionBody): void;
   /** At each tip: the agent's log, and the first step whose orders are still open. */
   onTalks(decisions: readonly NegotiationDecision[], openStep: number): void;
-  /** At each tip at which the agent is paused. */
-  onPaused(): void;
+  /** At each tip at which the agent is paused, with the evidence if the meter's register misses energy. */
+  onPaused(shortfall: Mismatch | null): void;
   onRefused(refusal: { kind: TransactionKind | 'withheld'; step: number; code: string }): void;
 }
 

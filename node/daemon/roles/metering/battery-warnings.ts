@@ -8,6 +8,7 @@ import { homeTopic } from '../../../home/metering/home-link.ts';
 import { calendarText } from '../../../platform/time/local-time.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
+import type { CausedWarning } from '../../rpc/warning-cause.ts';
 
 /** Times are UTC ms of the calendar. */
 export interface BatteryFacts {
@@ -92,18 +93,23 @@ function describeObstacle(facts: BatteryFacts, obstacle: BatteryObstacle): Warni
   };
 }
 
-export function checkBattery(facts: BatteryFacts): Warning[] {
+export function checkBattery(facts: BatteryFacts): CausedWarning[] {
   const { genesis, meterId, nowMs, reportMs, pvMissingSinceMs, conflict } = facts;
   if (conflict !== null) return [CONFLICTS[conflict]];
 
   const runningSteps = (nowMs - facts.startedMs) / genesis.params.stepNominalMs;
   const isDue = ({ cause }: BatteryObstacle): boolean =>
     cause === 'ignored' || runningSteps > (cause === 'unreported' && reportMs === null ? 1 : STARTING_STEPS);
-  const warnings = facts.obstacles.filter(isDue).map((obstacle) => describeObstacle(facts, obstacle));
+  const warnings: CausedWarning[] = facts.obstacles
+    .filter(isDue)
+    .map((obstacle) => describeObstacle(facts, obstacle));
 
   if (facts.isMeterSilent && runningSteps > STARTING_STEPS) {
     const cause = `meter ${meterId} has sent no reading for over an hour`;
-    warnings.push(notSteered(cause, 'check the device with wattmesh meters list'));
+    warnings.push({
+      ...notSteered(cause, 'check the device with wattmesh meters list'),
+      cause: 'no-readings',
+    });
   }
 
   warnings.push(...(facts.mainMeterWarnings ?? []));

@@ -2,9 +2,9 @@
 import type { PauseMark } from './pause-mark.ts';
 
 /** A step is closed half a step after its end, so a longer gap can leave one without a reading. */
-const MAX_GAP_STEPS = 1.5;
+export const MAX_GAP_STEPS = 1.5;
 /** Messages closer together than this may be parts of one report, or a queue that drains. */
-const REPORT_STEPS = 0.25;
+export const REPORT_STEPS = 0.25;
 
 /** `slow`: it has reported after a gap, but not yet a second time. */
 export type Cadence = 'steady' | 'silent' | 'slow';

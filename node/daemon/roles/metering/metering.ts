@@ -30,6 +30,7 @@ import type { Warning } from '../../rpc/schema/warnings.ts';
 import { gatewayClock, type MeterClock } from '../clock/meter-clock.ts';
 import { chooseClientId } from './client-id.ts';
 import { createHomeReports, createSharedTopics, startOutputs } from './home-devices.ts';
+import { type MeterNotes, openMeterNotes } from './meter-notes.ts';
 import { createPauseMark, type PauseMark } from './pause-mark.ts';
 import { openStepLogs, type StepLogs } from './step-log.ts';
 
@@ -60,6 +61,8 @@ export interface Metering {
   /** What the member's agent has learnt from. */
   readonly stepLogs: StepLogs;
   readonly pauseMark: PauseMark;
+  /** Absent: a restart forgets them. */
+  readonly notes?: MeterNotes;
   /** By meter: why its latest step got no reading. */
   readonly stepProblems: Map<string, WattmeshError>;
   /** Called once the chain knows the member. A joiner's default meter then also accepts the member's name. */
@@ -235,7 +238,11 @@ async function startEmbeddedBroker(
   return broker;
 }
 
-async function openGateway(options: MeteringOptions, meters: readonly MeterSource[]): Promise<Gateway> {
+async function openGateway(
+  options: MeteringOptions,
+  meters: readonly MeterSource[],
+  notes: MeterNotes,
+): Promise<Gateway> {
   const { nowMs, speed, log } = options;
   const ids = meters.map(({ meterId }) => meterId);
   const store = await openReadingStore({
@@ -255,6 +262,10 @@ async function openGateway(options: MeteringOptions, meters: readonly MeterSourc
       verifySignature(options.verifier, { publicKey, message, signature }),
     maxAheadMs: MAX_AHEAD_MS * speed,
     delayedMs: DELAYED_MS * speed,
+    mismatches: {
+      load: () => notes.read().mismatches ?? {},
+      save: (mismatches) => notes.write({ mismatches }),
+    },
   });
 
   gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
@@ -281,7 +292,8 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   const meters = meterSources(config, metering, options.meterKey);
   const ids = meters.map(({ meterId }) => meterId);
   const tls = readBrokerTls(metering, options.dataDir);
-  const gateway = await openGateway(options, meters);
+  const notes = openMeterNotes(dataFolder(options.dataDir).meterNotes, log);
+  const gateway = await openGateway(options, meters, notes);
   const { store } = gateway;
 
   const ownNames = new Set([ids[0]!]);
@@ -329,6 +341,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     batteryWarnings: () => [],
     stepLogs: openStepLogs(dataFolder(options.dataDir), log),
     pauseMark: createPauseMark(dataFolder(options.dataDir).meterGap, log),
+    notes,
     nowMs,
     stepProblems: new Map(),
     admit(account, connectionW) {

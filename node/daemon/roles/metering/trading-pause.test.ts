@@ -21,7 +21,8 @@ async function openHome({ version = 6, payload = 'tasmota', member = 0, ...chang
 
   const metering = {
     meterId: 'own',
-    store: { latest: () => latest, lastClose: () => null },
+    store: { latest: () => latest, lastClose: () => null, failure: () => null },
+    gateway: { onMessage: () => () => {}, findShortfall: () => null },
     stepProblems: new Map(),
     pauseMark: createPauseMark(join(await temporaryFolder(), 'mark'), { warn: expect.unreachable }),
     nowMs: () => Math.round(calendarMs(genesis, now)),

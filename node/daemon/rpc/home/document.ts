@@ -49,6 +49,8 @@ export type HomeTask =
   | 'meter-count'
   | 'meter-export'
   | 'meter-inputs'
+  | 'meter-rare'
+  | 'readings-refused'
   | 'readings-late'
   | 'devices'
   | 'battery-silent'

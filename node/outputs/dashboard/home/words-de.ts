@@ -35,6 +35,10 @@ export const DE: Words = {
       'Ihr Haushalt scheint Strom einzuspeisen, aber Ihr Lesegerät zählt ihn nicht; er wird Ihnen daher nicht vergütet. Wenden Sie sich an die Person, die es eingerichtet hat.',
     'meter-inputs':
       'Ihr Lesegerät misst mehrere Leitungen, aber nur eine wird gezählt; Ihre Rechnung kann daher falsch sein. Bitten Sie die Person, die es eingerichtet hat, die richtigen auszuwählen.',
+    'meter-rare':
+      'Ihr Lesegerät ist online, sendet den Zählerstand aber zu selten; Ihr Haushalt kann daher oft nicht handeln. Bitten Sie die Person, die es eingerichtet hat, es jede Minute senden zu lassen. Dieser Hinweis kann danach noch einen Tag bleiben.',
+    'readings-refused':
+      'Ihre Zählerwerte sind nicht verwendbar; Ihr Strom wird daher vorerst geschätzt. Wenden Sie sich an die Person, die Ihr Lesegerät eingerichtet hat. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
     'readings-late':
       'Ihr Zähler funktioniert, aber einige Werte haben die Gemeinschaft zu spät erreicht. Bis der nächste ankommt, werden sie geschätzt. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online.',
     devices:

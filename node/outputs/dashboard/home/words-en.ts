@@ -16,6 +16,10 @@ const tasks: Record<HomeTask, string> = {
     'Your home seems to feed electricity into the grid, but your meter reader does not count it, so you are not paid for it. Tell the person who set it up.',
   'meter-inputs':
     'Your meter reader measures several lines, but only one is counted, so your bill may be wrong. Ask the person who set it up to choose the right ones.',
+  'meter-rare':
+    'Your meter reader is online, but sends its energy count too rarely, so your home often cannot trade. Ask the person who set it up to make it report every minute. This note can stay for a day after that.',
+  'readings-refused':
+    'Your meter readings cannot be used, so your electricity is estimated for now. Tell the person who set up your meter reader. If this stays, tell your community.',
   'readings-late':
     'Your meter works, but some readings reached the community too late. They are estimated until the next one arrives. Keep your Wattmesh computer on and online.',
   devices:

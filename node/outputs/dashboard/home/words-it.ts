@@ -35,6 +35,10 @@ export const IT: Words = {
       'La sua casa sembra immettere energia in rete, ma il lettore del contatore non la conta, quindi non le viene pagata. Avvisi chi lo ha installato.',
     'meter-inputs':
       'Il lettore del contatore misura più linee, ma ne viene contata una sola, quindi la fattura potrebbe essere errata. Chieda a chi lo ha installato di scegliere quelle giuste.',
+    'meter-rare':
+      'Il lettore del contatore è in rete, ma invia il conteggio dell’energia troppo di rado, quindi spesso la sua casa non può fare scambi. Chieda a chi lo ha installato di impostare un invio al minuto. Questo avviso può restare ancora per un giorno.',
+    'readings-refused':
+      'Le letture del contatore non sono utilizzabili, quindi per ora la sua energia è stimata. Avvisi chi ha installato il lettore. Se il problema resta, avvisi la comunità.',
     'readings-late':
       'Il contatore funziona, ma alcune letture sono arrivate alla comunità troppo tardi. Sono stimate fino all’arrivo della prossima. Tenga il computer Wattmesh acceso e connesso.',
     devices:

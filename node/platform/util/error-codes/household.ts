@@ -83,7 +83,10 @@ export const HOUSEHOLD_ERRORS = {
   PROFILE_FILE_MISSING: ['failure', 'A meter export cannot be opened.'],
   READING_REFUSED: ['rejected', "The chain's rules refuse the member's reading."],
   READING_SUBSTITUTED: ['rejected', 'Steps were billed with substitute values.'],
-  TRADING_PAUSED: ['rejected', 'The agent does not trade until the meter gives a reading for every step.'],
+  TRADING_PAUSED: [
+    'rejected',
+    'The agent does not trade until the meter gives a reading for every step, and counts its energy.',
+  ],
   SEALED_FILE: ['rejected', 'The sealed orders file is corrupt; unrevealed deposits are lost.'],
   SEALED_NOT_KEPT: ['rejected', 'A sealed order could not be saved and was not submitted.'],
   STRATEGY_FILE: ['usage', 'The file does not export a negotiation strategy.'],

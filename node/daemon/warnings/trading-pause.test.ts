@@ -1,0 +1,56 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { openWatchedHome } from './testing/watched-home.ts';
+
+const ZIGBEE = { payload: 'zigbee2mqtt', device: 'meter' };
+const send = (payload) => [['zigbee2mqtt/meter', payload]];
+
+it('pauses for a stuck register, also after a restart, and resumes once it counts', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  const stuck = () => send({ energy: 7, power: 1200 });
+  const paused = {
+    reason: "the meter's register counts nothing",
+    shown: [
+      { code: 'METER_REGISTER', message: expect.stringMatching(/0 Wh .* 1300 Wh; trading is paused$/) },
+    ],
+    tasks: ['meter-count'],
+  };
+
+  expect((await home.run(60, stuck)).reason).toBe(null);
+  expect(await home.run(65, stuck)).toMatchObject(paused);
+  expect(await home.restart()).toMatchObject(paused);
+  expect(await home.run(80, stuck)).toMatchObject(paused);
+
+  const counting = (minute) => send({ energy: 7 + (minute - 80) / 50, power: 1200 });
+  expect(await home.run(95, counting)).toMatchObject(paused);
+  expect(await home.run(100, counting)).toEqual({ reason: null, shown: [], tasks: [] });
+  expect((await home.restart()).reason).toBe(null);
+});
+
+it('tells a device that sends only its power from one that is gone', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  const talking = (minute) => send({ power: 20, ...(minute <= 30 && { energy: 7 }) });
+
+  const rare = await home.run(90, talking);
+  expect(rare.reason).toBe('the meter is online, but sends its energy register too rarely');
+  expect(rare.shown).toMatchObject([
+    {
+      code: 'READING_SUBSTITUTED',
+      message: expect.stringContaining('is online, but sends its energy register too rarely'),
+      remedy: expect.stringContaining('meters.md#what-trading-needs'),
+    },
+  ]);
+  expect(await home.restart()).toMatchObject({ reason: rare.reason, tasks: [] });
+
+  expect((await home.run(120, () => [])).reason).toBe('the meter is silent');
+  expect(home.taskChanges).toEqual([['meter', 115]]);
+});
+
+it('starts with damaged notes about its meter', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  await home.run(10, () => send({ energy: 7 }));
+
+  writeFileSync(join(home.dataDir, 'meter-notes.json'), '{"mismatches": {"main": 7');
+  expect(await home.restart()).toEqual({ reason: null, shown: [], tasks: [] });
+});
