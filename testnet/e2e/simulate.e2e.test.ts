@@ -78,6 +78,9 @@ describe('wattmesh simulate run', () => {
       const summary = JSON.parse(second.out) as SimulationSummary;
       expect(summary).toEqual(JSON.parse(readFileSync(join(a, 'summary.json'), 'utf8')));
       expect(summary).toMatchObject({ ok: true, preset: 'demo', seed: '7', steps: 1 });
+      const [top] = readFileSync(join(a, 'report.html'), 'utf8').split('<div class="cards">');
+      expect(top).toContain(`All ${summary.nodes.length} nodes agree on ${summary.blocks} final blocks`);
+      expect(top).toMatch(/<b>Checks: (all )?\d+ passed/);
       expect(first.out).toContain(`Trace ${summary.simulation.traceHash}`);
       expect(first.out).toContain('residual 0 Wh, 0 nanoEUR');
       const header = (name: string) => readFileSync(join(a, name), 'utf8').split('\n')[0];

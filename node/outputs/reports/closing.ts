@@ -1,5 +1,6 @@
 /** The closing summary of a simulation or testnet. A topic gets a line only if it went wrong or the user asked for it. */
 
+import { listNames } from '../../platform/util/list-names.ts';
 import { countText } from '../../platform/util/text.ts';
 import { type Check, countChecks, formatCheck, mergeInconclusive } from './chain/check.ts';
 import { describeMemberChanges, describeOmissions } from './chain/coverage.ts';
@@ -42,7 +43,11 @@ export function formatTopics(topics: Topics): string[] {
   );
 }
 
-function describeAgreement({ nodes, blocks, blocksPerMiner }: Summary): string {
+interface Agreement extends Pick<Summary, 'blocks' | 'blocksPerMiner'> {
+  nodes: readonly { hash?: string | null; stateRoot?: string | null }[];
+}
+
+export function describeAgreement({ nodes, blocks, blocksPerMiner }: Agreement): string {
   const states = nodes.flatMap(({ hash, stateRoot }) => (hash && stateRoot ? `${hash} ${stateRoot}` : []));
   if (states.length === 0 || blocks === 0) return 'No final block could be read.';
   if (new Set(states).size > 1) return 'The nodes disagree on the final blocks.';
@@ -54,11 +59,16 @@ function describeAgreement({ nodes, blocks, blocksPerMiner }: Summary): string {
   return nodes.length === 1 ? `One node holds ${chain}.` : `All ${nodes.length} nodes agree on ${chain}.`;
 }
 
+const MAX_NAMED_SKIPS = 2;
+
 function describeChecks(checks: readonly Check[]): string[] {
   const failures = mergeInconclusive(checks)
     .filter(({ ok }) => !ok)
     .map((check) => formatCheck(check).trim());
-  return [`${countChecks(checks).replace('all', 'All')}.`, ...failures];
+
+  const skipped = checks.filter(({ status }) => status === 'skipped').map(({ name }) => name);
+  const named = skipped.length === 0 ? '' : `: ${listNames(skipped, MAX_NAMED_SKIPS)}`;
+  return [`${countChecks(checks).replace('all', 'All')}${named}.`, ...failures];
 }
 
 /** The topics of a run on real or simulated nodes. */

@@ -54,6 +54,7 @@ import { createNamer, withNames } from './names.ts';
 import { negotiationHtml } from './negotiation.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 import { regulatorHtml, sanctionsHtml } from './regulator.ts';
+import { verdictHtml } from './verdict.ts';
 
 const money = (nanoEur: number, data: ChartData): string =>
   withCurrency(String(Math.round(nanoEur)), currencyOf(data));
@@ -322,6 +323,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
   const firstPage = savings && isStudy ? firstPageOf(savings, input.summary) : undefined;
 
   const sections = [
+    input.kind === 'run' ? verdictHtml(input.summary) : '',
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
     leadHtml(input),
     controllerHtml(input),

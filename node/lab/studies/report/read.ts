@@ -42,7 +42,7 @@ export interface RunSummary {
   warmUpDays?: number;
   priceForecasts?: ChartData['forecasts'];
   blocksPerMiner?: ChartData['blocksPerMiner'];
-  nodes?: { name: string }[];
+  nodes?: { name: string; hash?: string | null; stateRoot?: string | null }[];
   coverage?: Coverage;
   checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;

@@ -42,12 +42,14 @@ function Block({ block }: { block: StripBlock }) {
   );
 }
 
-export function BlockStrip() {
+export function BlockStrip({ isShown }: { isShown: boolean }) {
   const { blocks } = useLive();
   const past = useRpc('chain_getBlocks', { limit: STRIP }, { fresh: 'never' });
   useEffect(() => {
     if (past.data !== undefined) readBlocks(past.data.items);
   }, [past.data]);
+  if (!isShown) return null;
+
   return (
     <footer className="strip">
       <h2 className="visually-hidden">{text.blocks}</h2>

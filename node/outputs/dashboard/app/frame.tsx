@@ -58,7 +58,8 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
         {children}
         <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
       </main>
-      <BlockStrip />
+      {/* The Ledger draws the chain itself. */}
+      <BlockStrip isShown={page !== 'ledger'} />
     </>
   );
 }

@@ -157,8 +157,39 @@ function Cell<T>({ column, row }: { column: Column<T>; row: T }) {
   );
 }
 
-/** Rows shown until the user asks for all, which keeps large tables fast. */
-const FIRST_ROWS = 100;
+const PAGE_ROWS = 25;
+
+/** Turns the pages of a long table, or shows all of its rows. */
+function Pager(given: { page: number; rows: number; onPage: (page: number | 'all') => void }) {
+  const { page, rows, onPage } = given;
+  const text = messages.app;
+  const last = Math.min(rows, (page + 1) * PAGE_ROWS);
+
+  return (
+    <p className="steps pager">
+      <button
+        type="button"
+        onClick={() => onPage(page - 1)}
+        disabled={page === 0}
+        aria-label={text.previousRows}
+      >
+        ◀
+      </button>
+      <span>{text.shownRows(page * PAGE_ROWS + 1, last, rows)}</span>
+      <button
+        type="button"
+        onClick={() => onPage(page + 1)}
+        disabled={last === rows}
+        aria-label={text.nextRows}
+      >
+        ▶
+      </button>
+      <button type="button" onClick={() => startTransition(() => onPage('all'))}>
+        {text.showAll(rows)}
+      </button>
+    </p>
+  );
+}
 
 /** A table without its empty columns, or a placeholder message if there are no rows. */
 export function Table<T>(given: {
@@ -169,10 +200,15 @@ export function Table<T>(given: {
   empty?: string;
 }) {
   const { caption, rows, keyOf } = given;
-  const [all, setAll] = useState(false);
+  const [chosen, setChosen] = useState<number | 'all'>(0);
   if (rows.length === 0) return <p className="quiet">{given.empty ?? messages.app.noData}</p>;
 
   const columns = dropEmptyColumns(given.columns, rows);
+  const isPaged = chosen !== 'all' && rows.length > PAGE_ROWS;
+  // The rows may have become fewer since the page was chosen.
+  const page = isPaged ? Math.min(chosen, Math.ceil(rows.length / PAGE_ROWS) - 1) : 0;
+  const first = page * PAGE_ROWS;
+
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
     <section className="scroll" aria-label={caption} tabIndex={0}>
@@ -186,8 +222,8 @@ export function Table<T>(given: {
           </tr>
         </thead>
         <tbody>
-          {(all ? rows : rows.slice(0, FIRST_ROWS)).map((row, place) => (
-            <tr key={keyOf(row, place)}>
+          {(isPaged ? rows.slice(first, first + PAGE_ROWS) : rows).map((row, place) => (
+            <tr key={keyOf(row, first + place)}>
               {columns.map((column) => (
                 <Cell key={column.title} column={column} row={row} />
               ))}
@@ -195,11 +231,7 @@ export function Table<T>(given: {
           ))}
         </tbody>
       </table>
-      {!all && rows.length > FIRST_ROWS && (
-        <button type="button" onClick={() => startTransition(() => setAll(true))}>
-          {messages.app.showAll(rows.length)}
-        </button>
-      )}
+      {isPaged && <Pager page={page} rows={rows.length} onPage={setChosen} />}
     </section>
   );
 }

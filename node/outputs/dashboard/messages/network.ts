@@ -12,6 +12,7 @@ export const network = {
   tree: 'Block tree',
   treeCaption: (final: string) =>
     `Each block names its miner. Filled blocks, up to ${final}, are final on at least one node.`,
+  deletedBlocks: 'Finality has deleted some dropped blocks, so their miners are unknown.',
   forksAt: (height: string) => `The side branch on the left forks at block ${height}.`,
   finalMark: 'final',
   genesis: 'genesis',
@@ -28,6 +29,7 @@ export const network = {
   noTestnet: 'This node is not part of a running testnet; its own peers and blocks are all that it knows.',
   parts: {
     network: 'Network',
+    finality: 'Finality',
     peers: 'Peers',
     sync: 'Sync',
     chain: 'Chain',
@@ -88,6 +90,9 @@ export const network = {
   hashes: 'Hash rate (H/s)',
   shareOfHashes: 'Hash rate share',
   omitted: 'Omitted',
+  omittedHint:
+    'Omitted counts the transactions that this node already held when a miner left them out of a block with room. Honest miners omit what has not reached them, as after a split or a restart. Only a count that keeps growing for one miner suggests censorship.',
+  unknownMiner: 'unknown',
   thisNode: 'this node',
   node: 'Node',
   links: 'Connections',

@@ -76,7 +76,6 @@ function Blocks({ from }: { from: string | null }) {
               { title: text.hash, cell: ({ hash }) => <HashLink what="block" hash={hash} /> },
               { title: text.author, cell: ({ author }) => <AccountLink account={author} /> },
               { title: `${text.time} (UTC)`, cell: ({ timestampMs }) => clockCell(timestampMs) },
-              { title: text.zeros, numeric: true, cell: ({ leadingZeros }) => count(leadingZeros) },
               { title: text.transactions, numeric: true, cell: (row) => count(row.transactionCount) },
               { title: text.trades, numeric: true, cell: ({ tradeCount }) => count(tradeCount) },
               { title: messages.live.energy, unit: 'kWh', value: ({ tradedWh }) => tradedWh },

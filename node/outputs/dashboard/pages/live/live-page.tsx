@@ -138,7 +138,7 @@ function Prices() {
 }
 
 function NewestTrades() {
-  const trades = useRpc('market_listTrades', { limit: 12 });
+  const trades = useRpc('market_listTrades', { limit: 6 });
   return (
     <Await query={trades}>
       {({ items }) => (

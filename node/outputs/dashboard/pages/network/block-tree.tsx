@@ -7,7 +7,7 @@ import { useSize } from '../../charts/size.ts';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { chooseTone, Legend } from './marks.tsx';
-import { type Lane, layOutTree, type Row } from './tree-layout.ts';
+import { isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
 
 const text = messages.network;
 /** Sizes in em. */
@@ -59,14 +59,16 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
     rowHeight: size.em * Math.min(MAX_ROW_HEIGHT, HEIGHT / rows.length),
     finalHeight,
     commonHeight: Math.min(...forks),
-    nameMiner: (author) => (author && nodes.find(({ member }) => member === author)?.name) ?? author ?? '?',
+    nameMiner: (author) =>
+      (author && nodes.find(({ member }) => member === author)?.name) ?? author ?? text.unknownMiner,
   };
+  const hasGaps = lanes.some(({ branch }) => branch.dropped && !isWhole(branch));
   const blocks = branches.flatMap((branch) => branch.blocks.map((block) => ({ ...block, branch })));
 
   return (
     <div ref={ref}>
       <Chart
-        caption={text.treeCaption(count(finalHeight))}
+        caption={[text.treeCaption(count(finalHeight)), ...(hasGaps ? [text.deletedBlocks] : [])].join(' ')}
         rows={blocks.sort((a, b) => b.height - a.height)}
         columns={[
           { title: text.height, numeric: true, cell: ({ height }) => count(height) },
@@ -135,16 +137,17 @@ function Branch({
     if (high < low) return null;
 
     const block = high === low ? blocks.find(({ height }) => height === high) : undefined;
-    const miner = block && (high === 0 ? text.genesis : grid.nameMiner(block.author));
-    const label = miner ?? text.moreBlocks(count(high - low + 1));
+    const isBox = block !== undefined || (dropped && high === low);
+    const miner = high === 0 ? text.genesis : grid.nameMiner(block?.author ?? null);
+    const label = isBox ? miner : text.moreBlocks(count(high - low + 1));
     const isFinal = !dropped && high <= finalHeight;
     const isCommon = !dropped && Number.isFinite(commonHeight) && high <= commonHeight;
-    const width = block === undefined ? 0.94 * laneWidth : 0.7 * laneWidth;
+    const width = (isBox ? 0.7 : 0.94) * laneWidth;
 
     return (
       <g
         key={block?.hash ?? high}
-        className={[block ? 'block' : 'more', isFinal && 'final', isCommon && 'tone-5']
+        className={[isBox ? 'block' : 'more', isFinal && 'final', isCommon && 'tone-5']
           .filter(Boolean)
           .join(' ')}
         transform={`translate(${x},${findY(grid, high)})`}

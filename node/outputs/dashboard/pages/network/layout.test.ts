@@ -66,4 +66,21 @@ describe('the block tree', () => {
       [499, 1],
     ]);
   });
+
+  it.each([
+    [72, 2],
+    [73, 1],
+  ])(
+    'with block %i final, has %i lanes beside a dropped branch of which only the ends are known',
+    (final, count) => {
+      const fork = { height: 43, hash: 'a43' };
+      const lost = { dropped: true, race: false, fork, blocks: [{ height: 48, hash: 'b48', author: null }] };
+
+      const { lanes } = layOutTree(
+        [{ dropped: false, fork: null, blocks: blocks('a', 90, 40) }, lost],
+        final,
+      );
+      expect(lanes).toHaveLength(count);
+    },
+  );
 });

@@ -74,6 +74,7 @@ export function Miners() {
               ]}
             />
             {allHashes > 0 && <p className="quiet">{text.minersHint}</p>}
+            {omitted.size > 0 && <p className="quiet">{text.omittedHint}</p>}
           </>
         );
       }}

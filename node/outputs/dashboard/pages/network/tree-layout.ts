@@ -16,6 +16,15 @@ export interface Lane {
 const MAX_ROWS = 15;
 /** Of the branches that were dropped after a fault, the newest ones stay in view. */
 const MAX_DROPPED = 2;
+/** A dropped branch with unknown blocks leaves the picture once the final block is this far above its tip. */
+const PARTIAL_BRANCH_HEIGHTS = 24;
+
+/** Whether each of its blocks was read. Finality deletes a dropped branch from the nodes, which keep only its ends. */
+export function isWhole({ blocks, fork }: LabBranch): boolean {
+  return (
+    blocks.length === blocks[0]!.height - (fork?.height ?? 0) && blocks.every(({ author }) => author !== null)
+  );
+}
 
 function toRows(shown: ReadonlySet<number>): Row[] {
   const heights = [...shown].sort((a, b) => b - a);
@@ -46,7 +55,10 @@ export function layOutTree(
   branches: readonly LabBranch[],
   finalHeight: number,
 ): { rows: Row[]; lanes: Lane[] } {
-  const lost = branches.filter(({ dropped, race }) => dropped && !race).slice(0, MAX_DROPPED);
+  const isOld = ({ blocks }: LabBranch): boolean => finalHeight - blocks[0]!.height > PARTIAL_BRANCH_HEIGHTS;
+  const lost = branches
+    .filter((branch) => branch.dropped && !branch.race && (isWhole(branch) || !isOld(branch)))
+    .slice(0, MAX_DROPPED);
   const lasting = [...branches.filter(({ dropped }) => !dropped), ...lost];
   const rows = chooseRows(lasting, finalHeight);
 
