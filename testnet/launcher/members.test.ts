@@ -3,23 +3,40 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
-import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { createManifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { writeDataFolders } from '../setup/folders.ts';
+import { holdPorts } from '../setup/ports.ts';
 import { addNode, newNodeName, removeNode, updateNode } from './members.ts';
 import { findTestnet } from './state.ts';
 
-it('keeps the genesis when a miner joins and nodes are removed, and reuses no keys', async () => {
+async function createFolder(portBase) {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-members-'));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const manifest = createManifest({
     preset: 'demo',
     seed: '7',
     timeMs: 0,
-    portBase: 21_000,
+    portBase,
     miners: 3,
     members: 3,
   });
   await writeDataFolders(dir, manifest);
+  return { dir, manifest };
+}
+
+it("gives an added node the next free ports after the testnet's own", async () => {
+  // Below the ranges that launchers draw.
+  const first = await createFolder(19_300);
+  const last = Math.max(...first.manifest.nodes.flatMap(portsOf));
+  const { testnet, node } = await addNode(first);
+  expect(portsOf(node)).toEqual([last + 1, last + 2]);
+
+  onTestFinished((await holdPorts([last + 4])).releaseAll);
+  expect(portsOf((await addNode(testnet)).node)).toEqual([last + 5, last + 6]);
+});
+
+it('keeps the genesis when a miner joins and nodes are removed, and reuses no keys', async () => {
+  const { dir, manifest } = await createFolder(21_000);
 
   const { testnet } = await addNode({ dir, manifest }, { hasHome: true });
   updateNode(testnet, 'x01', { member: 3, roles: ['miner', 'prosumer'] });

@@ -3,14 +3,19 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { type Manifest, type ManifestNode, nameAddedNode } from '../../node/inputs/community/manifest.ts';
+import {
+  type Manifest,
+  type ManifestNode,
+  nameAddedNode,
+  portsOf,
+} from '../../node/inputs/community/manifest.ts';
 import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { drawNewHome, writeNewcomerFolder } from '../setup/newcomer.ts';
-import { reservePorts } from '../setup/ports.ts';
+import { reservePortsAfter } from '../setup/ports.ts';
 import { shutDownNode } from './control.ts';
 import { requireNode } from './locate.ts';
 import type { Testnet } from './state.ts';
@@ -63,7 +68,7 @@ export async function addNode(
   { hasHome = false } = {},
 ): Promise<{ testnet: Testnet; node: ManifestNode }> {
   const { dir } = testnet;
-  const ports = await reservePorts(2);
+  const ports = await reservePortsAfter(Math.max(...testnet.manifest.nodes.flatMap(portsOf)), 2);
   await ports.releaseAll();
 
   const manifest = readManifest(dir) ?? testnet.manifest;

@@ -93,6 +93,8 @@ function listPorts(first: number, count: number): number[] {
   return Array.from({ length: count }, (_, i) => first + i);
 }
 
+const findBlock = (port: number): number => Math.floor((port - FIRST_PORT) / BLOCK_PORTS);
+
 /** Claims and reserves a random range, or returns the busy port. */
 async function claimRange(count: number): Promise<PortRange | number> {
   const blocks = Math.ceil(count / BLOCK_PORTS);
@@ -138,4 +140,28 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
   }
 
   throw portBusyError(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
+}
+
+/** Whether a launcher has claimed the block of one of these ports, and may be about to bind it. */
+async function isAnyClaimed(ports: readonly number[]): Promise<boolean> {
+  for (const port of ports.filter((each) => each >= FIRST_PORT && each <= LAST_PORT)) {
+    if (!(await isPortFree(LAST_PORT + 1 + findBlock(port)))) return true;
+  }
+  return false;
+}
+
+/** Reserves the first `count` contiguous free ports after a testnet's `last` one; a random range if none are near. */
+export async function reservePortsAfter(last: number, count: number): Promise<PortRange> {
+  for (let base = last + 1; base <= last + ATTEMPTS && base + count - 1 <= 65_535; base++) {
+    const ports = listPorts(base, count);
+
+    // The claim on the block of `last` is that testnet's own.
+    const foreign = ports.filter((port) => findBlock(port) !== findBlock(last));
+    if (await isAnyClaimed(foreign)) continue;
+
+    const held = await tryHoldPorts(ports);
+    if (typeof held !== 'number') return createRange(base, held);
+  }
+
+  return reservePorts(count);
 }

@@ -85,6 +85,16 @@ export function findResumable(): string | undefined {
   return inspectTestnet(dir).state === 'running' ? dir : undefined;
 }
 
+/** Names the most recent testnet if it is stopped, because a new one is about to take its place. */
+export function describeStopped(): string | null {
+  const dir = currentTestnet();
+  if (dir === null) return null;
+
+  const { state, nodes } = inspectTestnet(dir);
+  if (state !== 'stopped' || nodes === 0) return null;
+  return `This creates a new testnet. To resume the stopped one instead: wattmesh testnet up --dir ${shellWord(dir)}`;
+}
+
 /** A line for each testnet besides `dir` that has a process. */
 export function describeOthers(dir: string | null): string[] {
   return listTestnets()
