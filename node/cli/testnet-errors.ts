@@ -1,7 +1,7 @@
 /** Restates an error about an address, port or folder that belongs to one of the user's testnets. */
 import { currentTestnet, listTestnetFolders, resolveLinks } from '../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
-import { readProcessState } from '../daemon/testnet-support/survey.ts';
+import { readProcessState } from '../daemon/testnet-support/listing.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { type ManifestNode, portsOf } from '../inputs/community/manifest.ts';
 import { WattmeshError } from '../platform/util/errors.ts';

@@ -52,7 +52,7 @@ describe('chaos', () => {
       await Promise.all(['n04', 'n05', 'n06', 'n10'].map(stop));
 
       expect(await exit).toBe(7);
-      expect(seen.replace(/\s+/g, ' ')).toContain('6 miners are mining, and finality needs 7');
+      expect(seen.replace(/\s+/g, ' ')).toContain('6 miners run, and 7 are needed');
     },
     LIMIT_MS,
   );

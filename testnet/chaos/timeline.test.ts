@@ -9,7 +9,7 @@ for (let height = 1; height < 30; height++) {
 }
 
 /** One word per node and second. `a5@1` is an answer to the question of second 1. */
-function build(lanes, finals = []) {
+function build(lanes, finals = [], miners = []) {
   const readWord = (word, second) => {
     if (word === 'down' || word === 'silent') return word;
     const [hash, asked = second] = word.split('@');
@@ -23,12 +23,12 @@ function build(lanes, finals = []) {
 
   const samples = lanes[0].split(' ').map((_, second) => ({
     chainMs: 5000 + 1000 * second,
-    fault: { 5: 'kill n02', 8: 'start n02' }[second],
+    fault: { 5: { text: 'kill n02' }, 8: { text: 'start n02' } }[second],
     nodes: Object.fromEntries(
       lanes.map((lane, i) => [`n0${i + 1}`, readWord(lane.split(' ')[second], second)]),
     ),
   }));
-  return buildTimeline({ samples, parents }, { startMs: 5000, stallMs: 2000 });
+  return buildTimeline({ samples, parents }, { startMs: 5000, stallMs: 2000, miners });
 }
 
 const listStates = (...lanes) =>
@@ -59,5 +59,15 @@ it('finds when finality stalled and resumed, but takes no passing pause after th
   expect(build([finals.map(() => 'a20').join(' ')], finals).stalls).toEqual([
     { fromMs: 6000, untilMs: 9000, hasEnded: true },
     { fromMs: 14_000, untilMs: 19_000, hasEnded: false },
+  ]);
+});
+
+it('gives a period to each count of miners', () => {
+  const samples = [4, 4, 2, 4].map((miners, i) => ({ chainMs: 5000 + 1000 * i, miners, quorum: 3 }));
+
+  expect(build(['a1 a2 a3 a4 a5'], [], samples).miners).toEqual([
+    { fromMs: 0, untilMs: 2000, miners: 4, quorum: 3 },
+    { fromMs: 2000, untilMs: 3000, miners: 2, quorum: 3 },
+    { fromMs: 3000, untilMs: 4000, miners: 4, quorum: 3 },
   ]);
 });

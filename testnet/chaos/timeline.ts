@@ -1,5 +1,7 @@
 /** Turns the observer's samples into what a report draws. All times are chain ms from the scenario's start. Pure. */
+import type { MinerCount } from '../../node/daemon/testnet-support/quorum.ts';
 import { MAX_LAG } from '../network/conditions.ts';
+import type { FaultEvent } from '../network/injector.ts';
 import type { Observer, Sample, SeenTip } from '../network/observer.ts';
 
 export type NodeState = 'tip' | 'behind' | 'forked' | 'down' | 'silent';
@@ -9,6 +11,10 @@ export interface Period {
   untilMs: number;
 }
 
+export interface MinerSample extends MinerCount {
+  chainMs: number;
+}
+
 export interface Timeline {
   endMs: number;
   lanes: { name: string; periods: (Period & { state: NodeState })[] }[];
@@ -16,7 +22,9 @@ export interface Timeline {
   heights: { atMs: number; top: number; final: number }[];
   /** The long times without a new final block. */
   stalls: (Period & { hasEnded: boolean })[];
-  faults: { atMs: number; text: string }[];
+  /** The running miners and the quorum, which are the same throughout each period. */
+  miners: (Period & MinerCount)[];
+  faults: (FaultEvent & { atMs: number })[];
 }
 
 type Observed = Pick<Observer, 'samples' | 'parents'>;
@@ -112,16 +120,35 @@ function listStalls(
     .filter((pause) => pause.untilMs - pause.fromMs > (isAmidFaults(pause) ? 1 : 2) * leastMs);
 }
 
+function listMinerPeriods(
+  samples: readonly MinerSample[],
+  startMs: number,
+  endMs: number,
+): Timeline['miners'] {
+  const changes = samples.filter(
+    ({ miners, quorum }, i) => miners !== samples[i - 1]?.miners || quorum !== samples[i - 1]?.quorum,
+  );
+  const toMs = (sample: MinerSample | undefined): number =>
+    Math.min(endMs, (sample?.chainMs ?? Infinity) - startMs);
+
+  return changes.map((change, i) => ({
+    fromMs: toMs(change),
+    untilMs: toMs(changes[i + 1]),
+    miners: change.miners,
+    quorum: change.quorum,
+  }));
+}
+
 /** During the faults, finality has stalled if no block became final for more than `stallMs`. */
 export function buildTimeline(
   observed: Observed,
-  { startMs, stallMs }: { startMs: number; stallMs: number },
+  { startMs, stallMs, miners }: { startMs: number; stallMs: number; miners: readonly MinerSample[] },
 ): Timeline {
   const samples = observed.samples.map((sample) => ({ ...sample, chainMs: sample.chainMs - startMs }));
   const endMs = samples.at(-1)?.chainMs ?? 0;
   const heights = listHeights(samples);
   const faults = samples.flatMap(({ chainMs, fault }) =>
-    fault === undefined ? [] : { atMs: chainMs, text: fault },
+    fault === undefined ? [] : { ...fault, atMs: chainMs },
   );
 
   return {
@@ -129,6 +156,7 @@ export function buildTimeline(
     lanes: listLanes({ samples, parents: observed.parents }),
     heights,
     stalls: listStalls({ heights, faults, endMs }, stallMs),
+    miners: listMinerPeriods(miners, startMs, endMs),
     faults,
   };
 }

@@ -1,4 +1,5 @@
 /** Checks that a block mined after the last fault is final on every running node. */
+import { describeCount } from '../../node/daemon/testnet-support/quorum.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 
@@ -21,6 +22,8 @@ export interface FinalityEvidence {
   isUnawaited?: boolean | undefined;
   /** Seats of members that have no node in the testnet, and may be mining. */
   guestMiners?: number;
+  /** The testnet's own statement that finality has stopped. */
+  stall?: string | undefined;
 }
 
 /** Says that fewer miners than a quorum are mining; null unless the answers prove it. */
@@ -32,7 +35,7 @@ export function describeShortage({
   const quorum = Math.max(0, ...nodes.map(({ state }) => state?.quorum ?? 0));
   if (mining + guestMiners >= quorum) return null;
 
-  return `${mining === 1 ? '1 miner is' : `${mining} miners are`} mining, and finality needs ${quorum}`;
+  return describeCount({ miners: mining + guestMiners, quorum });
 }
 
 export function listBehind({ nodes, afterHeight }: FinalityEvidence): NodeFinality[] {
@@ -40,7 +43,7 @@ export function listBehind({ nodes, afterHeight }: FinalityEvidence): NodeFinali
 }
 
 export function checkFinality(evidence: FinalityEvidence): Check {
-  const { afterHeight, nodes, waitedMs } = evidence;
+  const { afterHeight, nodes, waitedMs, stall } = evidence;
   const behind = listBehind(evidence);
   const names = behind.map(({ name }) => name);
   const silent = nodes.flatMap(({ name, state }) => (state === null ? name : []));
@@ -52,18 +55,22 @@ export function checkFinality(evidence: FinalityEvidence): Check {
 
   if (evidence.isUnawaited && behind.length > 0 && shortage === null) {
     return concludeCheck(FINALITY, {
-      skip: 'a fault is recent or still in force, and --all waits for no new block',
+      skip: stall ?? 'a fault is recent or still in force, and --all waits for no new block',
     });
   }
 
   if (evidence.wasCutShort && behind.length > 0 && shortage === null) {
-    return concludeCheck(FINALITY, { unread: `${failure}; wait longer with --wait-seconds` });
+    return concludeCheck(FINALITY, { unread: stall ?? `${failure}; wait longer with --wait-seconds` });
   }
+
+  // Without a wait, only the shortage is evidence.
+  const waited = shortage === null ? failure : `${failure}: ${shortage}`;
+  const cause = stall ?? (evidence.isUnawaited ? shortage : null) ?? waited;
 
   return concludeCheck(FINALITY, {
     observed: nodes.length,
     evidence: `block ${finalHeight} is final on ${nodes.length} nodes, and was mined after any fault`,
-    failure: behind.length > 0 && (shortage === null ? failure : `${failure}: ${shortage}`),
+    failure: behind.length > 0 && cause,
     unread: silent.length > 0 && `no response from ${listNames(silent)}`,
     nodes: names,
     heights: behind.map(({ state }) => state!.finalHeight),

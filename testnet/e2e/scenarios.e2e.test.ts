@@ -77,7 +77,7 @@ it('fails a scenario that throws and leaves too few miners, and says why', async
     { name: 'the scenario ran to its end', detail: 'Error: my assertion' },
     {
       name: 'finality returns',
-      detail: expect.stringContaining('2 miners are mining, and finality needs 3'),
+      detail: expect.stringContaining('2 miners run, and 3 are needed'),
     },
   ]);
   expect((await call('n03', 'mining_getInfo')).enabled).toBe(true);

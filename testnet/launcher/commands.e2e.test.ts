@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { interrupt } from '../../node/cli/interrupt.ts';
 import { run } from '../../node/cli/testing/served-chain.ts';
 import * as chainCopy from '../../node/daemon/store/chain/chain-copy.ts';
-import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
+import { readProcessState } from '../../node/daemon/testnet-support/listing.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { freePort } from '../../node/platform/util/testing/port.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
@@ -102,6 +102,17 @@ describe('up', () => {
     });
     expect((await attempt('testnet up --dir DIR --meter n04=tasmota')).err).toContain('TESTNET_EXISTS');
     expect((await attempt(`testnet up ${SMALL} --dir DIR/nodes`)).err).toContain('is not empty');
+  });
+
+  it('names the stopped testnet that a new one leaves behind', async () => {
+    expect((await attempt(`testnet up ${SMALL} --dir DIR`)).err).not.toContain('resume');
+    await type('testnet down');
+
+    const { code, err } = await attempt(`testnet up ${SMALL}`);
+    expect([code, err]).toEqual([
+      0,
+      expect.stringContaining(`stopped one instead: wattmesh testnet up --dir ${dir}\n`),
+    ]);
   });
 
   it('restarts only what is down, and drops the faults only if every node was', async () => {

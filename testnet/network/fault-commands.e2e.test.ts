@@ -194,6 +194,71 @@ describe('several nodes', () => {
   });
 });
 
+describe('a fault that stops finality', () => {
+  const STOPPED = 'finality has stopped: 2 miners run, and 3 are needed; to restore it: wattmesh';
+
+  /** Gives these members a seat in the answers of the miners' nodes, and lets `idle` say that it does not mine. */
+  function seat(members, idle) {
+    const authorities = { miners: members.map((member) => ({ member })), asOf: { height: 9 } };
+    for (const [i, name] of ['n01', 'n02', 'n03'].entries()) {
+      const path = join(nodeFolder(dir, name), 'answers.json');
+      const mining = { member: `p-000${i}`, enabled: name !== idle };
+      writeFileSync(
+        path,
+        JSON.stringify({
+          regulator_getAuthorities: authorities,
+          mining_getInfo: mining,
+          mining_stop: mining,
+        }),
+      );
+      onTestFinished(() => rmSync(path, { force: true }));
+    }
+  }
+
+  it.each([
+    ['kill n01', `${STOPPED} testnet start n01 --dir ${dir}`],
+    ['pause n02', `${STOPPED} testnet resume n02 --dir ${dir}`],
+    ['black-hole n03', 'finality has stopped: 2 miners run in the largest connected group, and 3 are needed'],
+    ['partition n01,n02', 'to restore it: wattmesh testnet heal'],
+    ['connect n01,n02', 'to restore it: wattmesh testnet heal'],
+  ])('is named by "%s" and by "status"', async (line, sentence) => {
+    seat(['p-0000', 'p-0001', 'p-0002']);
+    expect(await type('status')).not.toContain('finality');
+
+    expect(await type(line)).toContain(sentence);
+    expect(await type('status')).toContain(sentence);
+    expect((await type('status --json')).finalityStall).toMatchObject({ miners: 2, quorum: 3 });
+  });
+
+  it('is named by "mine stop"', async () => {
+    seat(['p-0000', 'p-0001', 'p-0002'], 'n02');
+
+    const { out } = await run('mine', 'stop', '--node', 'n02', '--dir', dir);
+    expect(out).toContain(`${STOPPED} mine start --node n02 --dir ${dir}`);
+  });
+
+  it("is not named while a guest's seat keeps the quorum", async () => {
+    seat(['p-0000', 'p-0001', 'p-0002', 'p-0042']);
+
+    expect(await type('kill n01')).not.toContain('finality');
+    expect((await type('pause n02 --json')).finalityStall).toMatchObject({ miners: 2, quorum: 3 });
+    expect(await type('start n01')).not.toContain('finality');
+  });
+});
+
+it('"add --member" and "report" name the nodes that are missing', async () => {
+  await type('pause n03');
+  expect((await attempt('add --member')).err).toMatch(
+    /regulator's node n03 is paused.*\nresume it: .* resume n03/,
+  );
+
+  await type('kill n01 n02 n03');
+  for (const line of ['add --member', 'report'])
+    expect((await attempt(line)).err).toMatch(
+      /no full node is running.*\nstart them: wattmesh testnet up --dir/,
+    );
+});
+
 describe('links', () => {
   it.each([
     [

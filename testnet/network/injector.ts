@@ -32,6 +32,8 @@ export interface FaultEvent {
   fault: string | null;
   text: string;
   node?: string;
+  /** What was done to `node`, such as `kill`, if that says all that a short label needs. */
+  action?: string;
 }
 
 /** Names are the nodes' own; `kill` and `start` also take `meters`. Throws NODE_NOT_RUNNING, NODE_RUNNING, NODE_SHARED. */
@@ -160,7 +162,7 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
   const { links, skewsMs } = readFaults(testnet.dir);
   if (name in links || name in skewsMs) await insist(state, [name]);
   await updateCutOff(testnet, cutOff, 'returned');
-  report({ fault: null, text: `start ${name}` });
+  report({ fault: null, text: `start ${name}`, node: name, action: 'start' });
   return url;
 }
 
@@ -180,12 +182,12 @@ function createProcessFaults(
     async kill(node) {
       await prepareStop(state, node);
       const record = await killNode(testnet, node);
-      report({ fault: 'kill', text: `kill ${node}`, node });
+      report({ fault: 'kill', text: `kill ${node}`, node, action: 'kill' });
       return record;
     },
     async stop(node) {
       await stopNode(state, node);
-      report({ fault: 'stop', text: `stop ${node}`, node });
+      report({ fault: 'stop', text: `stop ${node}`, node, action: 'stop' });
     },
     start: (node, options) => startNode(state, node, options?.resync ?? false),
     async pause(node) {
@@ -194,14 +196,14 @@ function createProcessFaults(
       faults.pauseNode(testnet, node);
       if (wasRunning) paused.add(node);
       await updateCutOff(testnet, cutOff, 'left');
-      report({ fault: 'pause', text: `pause ${node}`, node });
+      report({ fault: 'pause', text: `pause ${node}`, node, action: 'pause' });
     },
     async resume(node) {
       paused.delete(node);
       const cutOff = faults.listCutOff(testnet);
       await retry(state, 'RPC_TIMEOUT', () => faults.resumeNode(testnet, node));
       await updateCutOff(testnet, cutOff, 'returned');
-      report({ fault: null, text: `resume ${node}` });
+      report({ fault: null, text: `resume ${node}`, node, action: 'resume' });
     },
     async corrupt(node, options) {
       if (hasProcess(testnet, node)) await stopNode(state, node);
@@ -209,7 +211,7 @@ function createProcessFaults(
       markCorrupted(processFolder(testnet.dir, node));
 
       const places = flips.map(({ file, offset }) => `${file}@${offset}`).join(' ');
-      report({ fault: 'corrupt', text: `corrupt ${node}: ${places}`, node });
+      report({ fault: 'corrupt', text: `corrupt ${node}: ${places}`, node, action: 'corrupt' });
       return flips;
     },
     async setMining(node, isOn) {
@@ -220,10 +222,8 @@ function createProcessFaults(
       });
       if (isOn) idle.delete(node);
 
-      report({
-        fault: isOn ? 'mining-on' : 'mining-off',
-        text: `${isOn ? 'start' : 'stop'} mining on ${node}`,
-      });
+      const action = `${isOn ? 'start' : 'stop'} mining on`;
+      report({ fault: isOn ? 'mining-on' : 'mining-off', text: `${action} ${node}`, node, action });
       return result;
     },
   };
@@ -273,7 +273,7 @@ function createStoredFaults(
     },
     async blackHole(node) {
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.blackHoleNode(testnet, node)));
-      report({ fault: 'black-hole', text: `black hole at ${node}` });
+      report({ fault: 'black-hole', text: `black hole at ${node}`, node, action: 'black hole at' });
     },
     async skew(node, skewMs) {
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.skewNode(testnet, node, skewMs)));

@@ -2,24 +2,74 @@
 
 import { accountFromName } from '../../node/chain/protocol/accounts.ts';
 import { rulesOfVersion } from '../../node/chain/protocol/versions.ts';
+import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
+import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { describeStall } from '../../node/daemon/testnet-support/quorum.ts';
+import { askStall } from '../../node/daemon/testnet-support/quorum-facts.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { ignoreSilence } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
 import { updateNode } from '../launcher/members.ts';
-import type { Testnet } from '../launcher/state.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { waitUntil } from './observer.ts';
+import { describeOutage, hasFullNode, listRunning } from './parts.ts';
+import { listSides } from './sides.ts';
 
 export interface Joining {
   testnet: Testnet;
   /** The newcomer's node, and the regulator's. */
   name: string;
   regulator: string;
+  /** Whether it is to become a miner too. */
+  miner: boolean;
   signal: AbortSignal;
   /** The limit of each wait. */
   limitMs: number;
   /** Receives each command that does what has just been done, without the program's name. */
   onCommand(words: string, node: string): void;
   onWait(awaited: string): void;
+  /** Receives a fault that the joining cannot get past, with its remedy. */
+  onObstacle(text: string): void;
+}
+
+/** What the joining waits for, and the commands that would still be missing if it gave up there. */
+interface Stage {
+  awaited: string;
+  remaining: string[];
+}
+
+/** Explains why the regulator's node can send nothing; null if it runs. */
+function describeAbsence(testnet: Testnet, regulator: string): { message: string; remedy: string } | null {
+  if (listRunning(testnet).some(({ name }) => name === regulator)) return null;
+  if (!hasFullNode(testnet)) return describeOutage(testnet);
+
+  const isPaused = runningNodes(testnet.dir, testnet.manifest).has(regulator);
+  return {
+    message: `the regulator's node ${regulator} is ${isPaused ? 'paused' : 'not running'}, so nobody can admit a member`,
+    remedy: isPaused
+      ? `resume it: wattmesh testnet resume ${regulator}`
+      : `start it: wattmesh testnet start ${regulator}`,
+  };
+}
+
+/** Names the fault that keeps the newcomer from being admitted, and its remedy; null if none is known. */
+async function findObstacle({ testnet, name, regulator }: Joining): Promise<string | null> {
+  const absence = describeAbsence(testnet, regulator);
+  if (absence !== null) return `${absence.message}; ${absence.remedy}`;
+
+  const side = listSides(testnet).find((names) => names.includes(name));
+  if (side !== undefined && !side.includes(regulator)) {
+    const skewed = [name, regulator].find(
+      (node) => Math.abs(readFaults(testnet.dir).skewsMs[node] ?? 0) > TOLERATED_SKEW_MS,
+    );
+    if (skewed !== undefined)
+      return `the clock of ${skewed} is skewed; to reset it: wattmesh testnet skew ${skewed} 0`;
+
+    return `the regulator's node ${regulator} is on another side of the split than ${name}; to join them: wattmesh testnet heal`;
+  }
+
+  const stall = await askStall(testnet.dir);
+  return stall && describeStall(stall);
 }
 
 /**
@@ -36,6 +86,10 @@ export async function requireRegulator(testnet: Testnet, { miner }: { miner: boo
     });
   }
 
+  const absence = describeAbsence(testnet, name);
+  if (absence !== null)
+    throw new WattmeshError({ code: 'NODE_NOT_RUNNING', ...absence, details: { node: name } });
+
   const { protocol } = await adminCall(testnet, name)('node_info', {});
   const version = protocol?.activated?.at(-1)?.version ?? testnet.manifest.protocol;
   if (!miner || rulesOfVersion(version).changesAuthorities) return name;
@@ -48,7 +102,11 @@ export async function requireRegulator(testnet: Testnet, { miner }: { miner: boo
 }
 
 /** Waits until `holds` gives true. Throws TESTNET_STALLED, NODE_NOT_RUNNING. */
-async function waitFor(joining: Joining, awaited: string, holds: () => Promise<boolean>): Promise<void> {
+async function waitFor(
+  joining: Joining,
+  { awaited, remaining }: Stage,
+  holds: () => Promise<boolean>,
+): Promise<void> {
   const { name, signal, limitMs } = joining;
   const endMs = performance.now() + limitMs;
   joining.onWait(awaited);
@@ -57,12 +115,23 @@ async function waitFor(joining: Joining, awaited: string, holds: () => Promise<b
   const finding = await waitUntil(condition, { signal, givesUp: () => performance.now() > endMs });
   if (finding.awaited === null) return;
 
+  const first = (await findObstacle(joining)) ?? 'look for a fault: wattmesh testnet status';
+  const then =
+    remaining.length === 0
+      ? ['The rest then happens by itself.']
+      : ['Then send the rest:', ...remaining.map((command) => `  ${command}`)];
   throw new WattmeshError({
     code: 'TESTNET_STALLED',
     message: `gave up waiting for ${awaited} after ${limitMs / 1000} s; ${name} keeps running, and what was sent still counts`,
-    remedy: `look for a fault with "wattmesh testnet status", and for the next step with "wattmesh member status --node ${name}"`,
+    remedy: [first, ...then].join('\n'),
     details: { node: name },
   });
+}
+
+/** The commands from the admission on. Capitals stand for what an earlier command will print. */
+function listDecrees({ regulator, miner }: Joining, registration: string): string[] {
+  const decrees = [`admit ${registration}`, ...(miner ? ['miner add MEMBER'] : [])];
+  return decrees.map((words) => `wattmesh regulator ${words} --node ${regulator}`);
 }
 
 /** Waits until the newcomer holds the block that is the regulator's tip now. */
@@ -70,7 +139,8 @@ async function awaitSync(joining: Joining): Promise<void> {
   const { testnet, name, regulator } = joining;
   const { height } = await adminCall(testnet, regulator)('chain_getInfo', {});
 
-  await waitFor(joining, `${name} to be in sync`, async () => {
+  const remaining = [`wattmesh member register --node ${name}`, ...listDecrees(joining, 'REGISTRATION')];
+  await waitFor(joining, { awaited: `${name} to be in sync`, remaining }, async () => {
     const call = adminCall(testnet, name);
     const [info, { sync }] = await Promise.all([call('chain_getInfo', {}), call('node_health', {})]);
     return info.height >= height && sync?.state === 'in-sync';
@@ -80,11 +150,15 @@ async function awaitSync(joining: Joining): Promise<void> {
 /** Registers the node's home, and has it admitted. Returns its member id. Throws TESTNET_STALLED, and any refusal. */
 export async function joinAsMember(joining: Joining): Promise<string> {
   const { testnet, name, regulator, onCommand } = joining;
+  const obstacle = await findObstacle(joining);
+  if (obstacle !== null) joining.onObstacle(obstacle);
+
   await awaitSync(joining);
 
   const { registration } = await adminCall(testnet, name)('member_register', {});
   onCommand('member register', name);
-  await waitFor(joining, 'the registration to reach a block', async () => {
+  const decrees = listDecrees(joining, registration);
+  await waitFor(joining, { awaited: 'the registration to reach a block', remaining: decrees }, async () => {
     const { items } = await adminCall(testnet, regulator)('regulator_listRegistrations', {});
     return items.some(({ id }) => id === registration);
   });
@@ -94,7 +168,7 @@ export async function joinAsMember(joining: Joining): Promise<string> {
 
   // Until the admission is final, another branch may give the home another number.
   let noted: string | null = null;
-  await waitFor(joining, 'the admission to be final', async () => {
+  await waitFor(joining, { awaited: 'the admission to be final', remaining: decrees.slice(1) }, async () => {
     const call = adminCall(testnet, name);
     const { member } = await call('member_status', {});
     if (member !== noted)
@@ -116,7 +190,7 @@ export async function joinAsMiner(joining: Joining, member: string): Promise<voi
   updateNode(testnet, name, { roles: ['miner', 'prosumer'] });
   onCommand(`regulator miner add ${member}`, regulator);
 
-  await waitFor(joining, 'the seat to be in force', async () => {
+  await waitFor(joining, { awaited: 'the seat to be in force', remaining: [] }, async () => {
     const { miners } = await adminCall(testnet, name)('regulator_getAuthorities', {});
     return miners.some((miner) => miner.member === member);
   });

@@ -4,6 +4,7 @@ import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
@@ -33,6 +34,32 @@ export function listRunning(testnet: Testnet): NodeAddress[] {
   const running = runningNodes(testnet.dir, testnet.manifest);
   const stopped = listStopped(testnet.dir, testnet.manifest.nodes);
   return listAddresses(testnet).filter(({ name }) => running.has(name) && !stopped.includes(name));
+}
+
+export function hasFullNode(testnet: Testnet): boolean {
+  return listRunning(testnet).some(({ isLight }) => !isLight);
+}
+
+/** Describes a testnet of which no full node runs. */
+export function nameOutage(testnet: Testnet): string {
+  return `no ${listRunning(testnet).length === 0 ? '' : 'full '}node is running`;
+}
+
+/** Like `nameOutage`, with the command that ends it. */
+export function describeOutage(testnet: Testnet): { message: string; remedy: string } {
+  const { dir, manifest } = testnet;
+  const processes = runningNodes(dir, manifest);
+  const paused = listAddresses(testnet).flatMap(({ name, isLight }) =>
+    processes.has(name) && !isLight ? name : [],
+  );
+
+  return {
+    message: `${nameOutage(testnet)} in ${dir}`,
+    remedy:
+      paused.length > 0
+        ? `resume them: wattmesh testnet resume ${paused.join(' ')}`
+        : `start them: wattmesh testnet up --dir ${shellWord(dir)}`,
+  };
 }
 
 /** Waits in real time; rejects with the reason of an interruption. */

@@ -2,25 +2,18 @@
 import { readFileSync } from 'node:fs';
 import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { canLink, findComponents, listCutPeers } from '../../node/daemon/testnet-support/reach.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
-import { ANY_PEER, isCutting } from '../../node/platform/p2p/faults/link-rules.ts';
+import { ANY_PEER } from '../../node/platform/p2p/faults/link-rules.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
 import { requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
-
-interface Vertex {
-  name: string;
-  peerId: string;
-  isLight: boolean;
-  /** The peer ids that its rules keep it from. */
-  cutOff: ReadonlySet<string>;
-}
 
 /** The peer id of a node, running or not. The key of a node that was added does not derive from the seed. */
 export function readPeerId(testnet: Testnet, name: string): string {
@@ -35,26 +28,6 @@ export function readPeerId(testnet: Testnet, name: string): string {
   return identityFromSeed(fromHex(peer)!).peerId;
 }
 
-const allows = (from: Vertex, to: Vertex): boolean =>
-  !from.cutOff.has(to.peerId) && !from.cutOff.has(ANY_PEER);
-const canLink = (a: Vertex, b: Vertex): boolean => allows(a, b) && allows(b, a);
-
-function findComponents(vertices: readonly Vertex[]): Vertex[][] {
-  const left = new Set(vertices);
-  const components: Vertex[][] = [];
-
-  for (const first of left) {
-    const component = [first];
-    left.delete(first);
-    for (const member of component) {
-      for (const other of left) if (canLink(member, other) && left.delete(other)) component.push(other);
-    }
-    components.push(component);
-  }
-
-  return components;
-}
-
 /** The groups of nodes that can follow one chain. Stopped and paused nodes relay nothing, and belong to none. */
 export function listSides(testnet: Testnet): string[][] {
   const absent = listStopped(testnet.dir, testnet.manifest.nodes);
@@ -62,9 +35,9 @@ export function listSides(testnet: Testnet): string[][] {
   const nodes = testnet.manifest.nodes.filter(({ name }) => !absent.includes(name));
   if (Object.keys({ ...links, ...skewsMs }).length === 0) return [nodes.map(({ name }) => name)];
 
-  const vertices = nodes.map(({ name, roles }): Vertex => {
+  const vertices = nodes.map(({ name, roles }) => {
     const isSkewed = Math.abs(skewsMs[name] ?? 0) > TOLERATED_SKEW_MS;
-    const cutOff = isSkewed ? [ANY_PEER] : links[name]?.filter(isCutting).flatMap(({ peers }) => peers);
+    const cutOff = isSkewed ? [ANY_PEER] : listCutPeers({ links }, name);
     return {
       name,
       peerId: readPeerId(testnet, name),
@@ -74,14 +47,17 @@ export function listSides(testnet: Testnet): string[][] {
   });
 
   // A light node relays no blocks, so it joins no two sides. Between two, it may follow either.
-  const sides = findComponents(vertices.filter(({ isLight }) => !isLight));
-  const stranded: Vertex[] = [];
+  const sides = findComponents(
+    vertices.filter(({ isLight }) => !isLight),
+    canLink,
+  );
+  const stranded: typeof vertices = [];
   for (const light of vertices.filter(({ isLight }) => isLight)) {
     const reached = sides.filter((side) => side.some((node) => !node.isLight && canLink(node, light)));
     (reached.length === 1 ? reached[0]! : stranded).push(light);
   }
 
-  return [...sides, ...findComponents(stranded)].map((side) => side.map(({ name }) => name));
+  return [...sides, ...findComponents(stranded, canLink)].map((side) => side.map(({ name }) => name));
 }
 
 /** The nodes whose links, cut or not, still lead to every miner that runs. */

@@ -70,6 +70,29 @@ it.each([
   },
 );
 
+const STALL = { message: 'finality has stopped', remedy: 'start them' };
+
+it.each([
+  [
+    { groups: [['n01'], ['n02']], finalityStall: STALL },
+    /^warning: finality has stopped; start them$/,
+    STALL.message,
+  ],
+  [
+    { groups: [['n01', 'n02'], ['n03']] },
+    /^warning: the network is split \(n01, n02 \| n03\).* heal$/,
+    undefined,
+  ],
+])('says first what is in the way of %j', async (network, warning, stall) => {
+  const net = scriptTestnet();
+  net.nodes.n01.answers.lab_getNodes = () => network;
+  const line = vi.fn();
+
+  const [, { finality }] = await report(net, { all: true, output: { line } });
+  expect(line.mock.calls[0][0]).toMatch(warning);
+  expect(finality.stall).toBe(stall);
+});
+
 it.each([
   [30, 2],
   [29, 1],

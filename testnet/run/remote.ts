@@ -1,6 +1,8 @@
 /** `testnet report`: finds a running testnet through one of its nodes, and waits until its steps are final. */
 
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { FinalityStall } from '../../node/daemon/rpc/schema/lab.ts';
+import { describeStall } from '../../node/daemon/testnet-support/quorum.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import type { CommunityPlan } from '../../node/inputs/community/file/plan.ts';
 import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts';
@@ -14,6 +16,7 @@ import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { smallAmountText } from '../../node/outputs/reports/format.ts';
 import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
@@ -130,6 +133,22 @@ async function askStopped({ addresses, startOptions: { signal } }: FinishedRun):
   return [];
 }
 
+/** Asks the given node what keeps blocks from becoming final on every node. Earlier releases name no stall. */
+async function askObstacle({
+  url,
+  signal,
+}: RemoteOptions): Promise<{ stall?: FinalityStall; text: string } | null> {
+  const network = await raceSignal(callAt(url)('lab_getNodes', {}).catch(ignoreSilence), signal);
+  const { finalityStall: stall, groups = [] } = network ?? {};
+  if (stall !== undefined) return { stall, text: describeStall(stall) };
+  if (groups.length < 2) return null;
+
+  const sides = groups.map((names) => listNames(names)).join(' | ');
+  return {
+    text: `the network is split (${sides}), so new blocks cannot become final on every node; to end a partition: wattmesh testnet heal`,
+  };
+}
+
 function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
   const { timeMs } = run.testnet.manifest;
   if (Date.now() < timeMs) run.output.line(`Waiting for the genesis time, ${new Date(timeMs).toISOString()}`);
@@ -167,11 +186,19 @@ function explainFund({ outcome }: Summary): string[] {
   return [`note: the saving does not count ${amount} that the fund has not paid out yet`];
 }
 
-/** Checks a testnet that keeps running, and writes its result files. Throws NODE_UNREACHABLE, LAB_DISABLED. */
-export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
+/**
+ * Checks a testnet that keeps running, and writes its result files. Also returns a stall that lasted until the checks.
+ * Throws NODE_UNREACHABLE, LAB_DISABLED.
+ */
+export async function reportTestnet(
+  options: RemoteOptions,
+): Promise<{ summary: Summary; stall: FinalityStall | undefined }> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
   const { manifest, addresses, unknownTariffs, ...served } = await discoverTestnet(options);
+  const obstacle = await askObstacle(options);
+  if (obstacle !== null) output.line(`warning: ${obstacle.text}`);
+
   const stopped: string[] = [];
   const preset = presetOf(manifest);
   const final = options.all
@@ -212,10 +239,12 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     isUnawaited: final !== null,
   });
 
+  const { stall } = (final ? obstacle : await askObstacle(options)) ?? {};
+
   const restartLimitMs = final ? 0 : Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
   const summary = await concludeRun(run, {
     finished,
-    finality,
+    finality: { ...finality, stall: stall?.message },
     usage: null,
     clockRate: 1,
     wasLaunched: false,
@@ -223,5 +252,5 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   });
 
   if (final) for (const line of explainFund(summary)) output.line(line);
-  return summary;
+  return { summary, stall };
 }

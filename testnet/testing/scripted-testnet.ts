@@ -67,6 +67,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     chain_getBlocks: listBlocks,
     chain_getHeaders: listBlocks,
     lab_getActivity: () => ({ disturbances: [] }),
+    lab_getNodes: () => ({ groups: [] }),
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
     prosumer_list: () => ({ items: [] }),

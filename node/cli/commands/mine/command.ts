@@ -13,9 +13,14 @@ function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
     verb === 'start' ? 'Start mining' : 'Stop mining; the node keeps following the chain',
     (options) => withNodeOptions(options).example(`$0 mine ${verb} --node n03`, 'Target a testnet node'),
     async (args) => {
-      const { client, url } = await connectToNode(args);
+      const { client, url, dataDir } = await connectToNode(args);
       const result = await client.call(verb === 'start' ? 'mining_start' : 'mining_stop');
-      printResult(args.json, result, () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`]);
+
+      const { findOwningTestnet, printWithEffect } = await import('../../finality-stall.ts');
+      const lines = () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`];
+      const dir = findOwningTestnet(dataDir);
+      if (dir === null) printResult(args.json, result, lines);
+      else await printWithEffect({ dir }, args.json, result, lines);
     },
   );
 }

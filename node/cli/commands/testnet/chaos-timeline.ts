@@ -1,10 +1,12 @@
-/** Draws a scenario's timeline as one SVG: the faults, the top and final heights, and a lane for each node. */
+/** Draws a scenario's timeline as one SVG: the faults, the top and final heights, the running miners, and a lane for each node. */
 import type { NodeState, Period, Timeline } from '../../../../testnet/chaos/timeline.ts';
+import { describeCount } from '../../../daemon/testnet-support/quorum.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 
 /** In pixels. */
 const WIDTH = 900;
 const PLOT = { left: 48, right: 826, height: 170 };
+const MINERS_HEIGHT = 72;
 const ROW = 18;
 const CHARACTER = 7;
 /** Like faults that are closer than this share a label. */
@@ -25,6 +27,7 @@ const STYLE = `.timeline{min-width:44rem;font-size:12px}.timeline text{fill:var(
 .timeline .end{text-anchor:end}.timeline .middle{text-anchor:middle}.timeline .inside{fill:#fff}
 .timeline path{fill:none}.grid{stroke:var(--line)}.fault{stroke:var(--quiet);stroke-dasharray:3 3}
 .top{stroke:var(--quiet);stroke-width:1.5}.final{stroke:var(--auction);stroke-width:2.5}.stall{fill:var(--warn-ground)}
+.miners{stroke:var(--ink);stroke-width:2}.quorum{stroke:var(--loss);stroke-width:1.5;stroke-dasharray:6 3}.shortage{fill:var(--loss);opacity:.18}
 .tip{fill:var(--shared);opacity:.3}.behind{fill:var(--solar)}.forked{fill:var(--load)}.down{fill:var(--loss)}.silent{fill:var(--reference)}
 .timeline .label{paint-order:stroke;stroke:var(--surface);stroke-width:4}`;
 
@@ -66,9 +69,9 @@ function listTicks(low: number, high: number, most: number): number[] {
 /** Gives a series of one action on several nodes a single label, such as "kill 9 nodes". */
 function labelFaults({ faults }: Timeline, toX: Scale): Label[] {
   const series: { x: number; lastX: number; action: string; nodes: string[] }[] = [];
-  for (const { atMs, text } of faults) {
-    const [brief = text] = text.split(':');
-    const [, action = brief, ...nodes] = /^([a-z ]+) ([a-z]\d+)$/.exec(brief) ?? [];
+  for (const fault of faults) {
+    const { atMs, text, action = text } = fault;
+    const nodes = fault.action === undefined ? [] : [fault.node!];
     const [x, last] = [toX(atMs), series.at(-1)];
 
     if (last?.action === action && x - last.lastX < NEAR) {
@@ -139,6 +142,50 @@ function drawHeights({ heights }: Timeline, toX: Scale, y: number): string[] {
   ];
 }
 
+/** Draws the running miners against the quorum, and shades the times when they are too few. */
+function drawMiners({ miners: periods }: Timeline, toX: Scale, y: number): string[] {
+  const [first, last] = [periods[0], periods.at(-1)];
+  if (!first || !last) return [];
+
+  // The top row is for the title.
+  const most = Math.max(...periods.flatMap(({ miners, quorum }) => [miners, quorum]));
+  const toY = (count: number) => round(y + MINERS_HEIGHT - ((MINERS_HEIGHT - ROW) * count) / most);
+
+  const shortages = periods
+    .filter(({ miners, quorum }) => miners < quorum)
+    .map((period) =>
+      drawPeriod(toX, period, {
+        y: y + ROW,
+        height: MINERS_HEIGHT - ROW,
+        style: 'shortage',
+        title: describeCount(period),
+      }),
+    );
+  const curves = (['miners', 'quorum'] as const).map((name) => {
+    const steps = periods.map((period) => `V${toY(period[name])}H${toX(period.untilMs)}`);
+    return `<path class="${name}" d="M${toX(first.fromMs)} ${toY(first[name])}${steps.join('')}"/>`;
+  });
+
+  const quorumY = toY(last.quorum);
+  const minersY = toY(last.miners);
+  const apartY =
+    last.miners < last.quorum ? Math.max(minersY, quorumY + 14) : Math.min(minersY, quorumY - 14);
+  return [
+    `<path class="grid" d="M${PLOT.left} ${toY(0)}H${PLOT.right}"/>`,
+    ...shortages,
+    ...curves,
+    drawText(
+      PLOT.left,
+      y + 11,
+      'running miners that reach each other, and the quorum that finality needs',
+      'label',
+    ),
+    ...[0, most].map((count) => drawText(PLOT.left - 6, toY(count) + 4, String(count), 'end')),
+    drawText(PLOT.right + 5, apartY + 4, `miners ${last.miners}`),
+    drawText(PLOT.right + 5, quorumY + 4, `quorum ${last.quorum}`),
+  ];
+}
+
 function drawLane({ name, periods }: Timeline['lanes'][number], toX: Scale, y: number): string[] {
   const bars = periods.flatMap(({ state, ...period }) => {
     const bar = drawPeriod(toX, period, {
@@ -176,7 +223,8 @@ export function drawTimeline(timeline: Timeline): string {
   const labels = placeLabels(faults, MAX_LABEL_ROWS);
 
   const plotY = ROW * Math.max(0, ...labels.map(({ row }) => row + 1));
-  const lanesY = plotY + PLOT.height + 12;
+  const minersY = plotY + PLOT.height + 8;
+  const lanesY = minersY + MINERS_HEIGHT + 12;
   const axisY = lanesY + ROW * lanes.length;
 
   const parts = [
@@ -185,6 +233,7 @@ export function drawTimeline(timeline: Timeline): string {
     ...drawStalls(timeline, toX, plotY),
     ...labels.map(({ x }) => `<path class="fault" d="M${x} ${plotY + ROW}V${lanesY}"/>`),
     ...drawHeights(timeline, toX, plotY),
+    ...drawMiners(timeline, toX, minersY),
     ...lanes.flatMap((lane, i) => drawLane(lane, toX, lanesY + ROW * i)),
     ...listTicks(0, endMs / 1000, 14).map((tick) =>
       drawText(toX(1000 * tick), axisY + 12, String(tick), 'middle'),
@@ -195,7 +244,7 @@ export function drawTimeline(timeline: Timeline): string {
   const unlabelled = faults.length - labels.length;
   const caption = `<figcaption>Faults without room for a label: ${unlabelled}. The events below list them all.</figcaption>`;
   return `<style>${STYLE}</style><figure class="wide" tabindex="0">
-<svg class="timeline" viewBox="0 0 ${WIDTH} ${axisY + 2.5 * ROW}" role="img" aria-label="Timeline of the faults, the heights and each node's state">
+<svg class="timeline" viewBox="0 0 ${WIDTH} ${axisY + 2.5 * ROW}" role="img" aria-label="Timeline of the faults, the heights, the running miners and each node's state">
 ${parts.join('\n')}
 </svg>${unlabelled > 0 ? caption : ''}</figure>`;
 }

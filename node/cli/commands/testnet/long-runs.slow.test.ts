@@ -8,7 +8,7 @@ import * as chaos from '../../../../testnet/chaos/run.ts';
 import * as remote from '../../../../testnet/run/remote.ts';
 import * as local from '../../../../testnet/run/run.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
-import { checkThat } from '../../../outputs/reports/chain/check.ts';
+import { checkThat, concludeCheck } from '../../../outputs/reports/chain/check.ts';
 import { run } from '../../testing/served-chain.ts';
 
 const PASSED = checkThat('first', true, 'held');
@@ -28,7 +28,7 @@ const type = (line) => run('testnet', ...line.split(' ').map((word) => word.repl
 function finishWith(checks) {
   const summary = { preset: 'demo', nodes: [], outcome: null, checks };
   vi.spyOn(local, 'runTestnet').mockResolvedValue({ summary, dir });
-  vi.spyOn(remote, 'reportTestnet').mockResolvedValue(summary);
+  vi.spyOn(remote, 'reportTestnet').mockResolvedValue({ summary });
   return summary;
 }
 
@@ -98,6 +98,16 @@ describe('run and report', () => {
   );
 });
 
+it('"report" names a skipped check, and gives the remedy of a stall', async () => {
+  const summary = finishWith([FAILED, concludeCheck('third', { skip: 'nothing to see' })]);
+  remote.reportTestnet.mockResolvedValue({ summary, stall: { remedy: 'start the miners' } });
+
+  expect(await type('report --dir DIR')).toMatchObject({
+    out: expect.stringContaining('1 failed, 1 skipped: third.'),
+    err: expect.stringContaining('(CHECK_FAILED)\nstart the miners'),
+  });
+});
+
 describe('chaos', () => {
   function endWith({ checks = [PASSED], valueMs = 1240 } = {}) {
     const report = makeReport({
@@ -113,7 +123,7 @@ describe('chaos', () => {
       observation: { accounts: null, questions: [] },
       calibration: { sane: true },
     });
-    const timeline = { endMs: 9000, lanes: [], heights: [], stalls: [], faults: [] };
+    const timeline = { endMs: 9000, lanes: [], heights: [], stalls: [], miners: [], faults: [] };
     const events = [{ atMs: 2500, chainMs: 8000, text: 'kill n01' }];
     return vi.spyOn(chaos, 'runChaos').mockResolvedValue({ report, timeline, events });
   }
@@ -183,7 +193,7 @@ it('"heal --wait" prints the outcome, and keeps it in the folder', async () => {
   const result = { silent: [], outcome: { height: 9, transactions: [{ id: 'aa' }] } };
   vi.spyOn(healing, 'healAndWait').mockResolvedValue(result);
 
-  expect(JSON.parse((await type('heal --wait --json --dir DIR')).out)).toEqual(result);
+  expect(JSON.parse((await type('heal --wait --json --dir DIR')).out)).toMatchObject(result);
   expect(JSON.parse(readFileSync(join(dir, 'last-heal.json'), 'utf8'))).toEqual(result.outcome);
 });
 

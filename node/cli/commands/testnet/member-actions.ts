@@ -18,6 +18,7 @@ import { listRunning } from '../../../../testnet/network/parts.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
+import { printWithEffect } from '../../finality-stall.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount } from '../../options.ts';
 import { printLine, printNote, printResult, printWarning } from '../../output.ts';
@@ -49,9 +50,11 @@ function join(
   return withInterrupt(async (signal) => {
     const joining: Joining = {
       ...given,
+      miner,
       signal,
       onCommand,
       onWait: (awaited) => printNote(`Waiting for ${awaited}`),
+      onObstacle: printWarning,
     };
     return hurryDuring(given.testnet.dir, async () => {
       const member = await joinAsMember(joining);
@@ -127,6 +130,6 @@ export async function rm({
   const rest = await removeNode(testnet, node.name);
   forgetFaults(testnet.dir, node.name);
 
-  printResult(json, { removed: node.name }, () => [`Removed ${node.name} and its data`]);
+  await printWithEffect(rest, json, { removed: node.name }, () => [`Removed ${node.name} and its data`]);
   for (const text of await listRemains(rest, node)) printWarning(text);
 }

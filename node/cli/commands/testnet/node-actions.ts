@@ -5,7 +5,8 @@ import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts
 import type { Injector } from '../../../../testnet/network/injector.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { printError, printJson, printLine } from '../../output.ts';
+import { askEffect } from '../../finality-stall.ts';
+import { printError, printLine, printResult } from '../../output.ts';
 import { withNetwork } from './actions.ts';
 
 interface OnNodes {
@@ -63,9 +64,13 @@ async function applyToNodes(args: OnNodes, fault: NodeFault): Promise<void> {
   });
 
   if (done.length > 0) {
-    const results = done.map((node) => ({ node, ...fault.fields }));
-    if (args.json) printJson(typed.length === 1 ? results[0] : results);
-    else if (undo && names.length > 1) printLine(`To ${undo.verb}: ${undo.formatCommand(done.join(' '))}`);
+    const effect = await askEffect(testnet.dir);
+    const results = done.map((node) => ({ node, ...fault.fields, ...effect.fields }));
+
+    // The effect names a command of its own.
+    const needsHint = undo && names.length > 1 && effect.lines.length === 0;
+    const lines = needsHint ? [`To ${undo.verb}: ${undo.formatCommand(done.join(' '))}`] : effect.lines;
+    printResult(args.json ?? false, typed.length === 1 ? results[0] : results, () => lines);
   }
 
   for (const error of errors.slice(0, -1)) printError(error);

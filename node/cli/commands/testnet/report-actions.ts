@@ -1,7 +1,8 @@
 /** Implements `testnet report`; loaded on demand. */
 
 import { resolve } from 'node:path';
-import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
+import { findTestnet } from '../../../../testnet/launcher/state.ts';
+import { describeOutage, listRunning } from '../../../../testnet/network/parts.ts';
 import { reportTestnet } from '../../../../testnet/run/remote.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import type { Manifest } from '../../../inputs/community/manifest.ts';
@@ -58,14 +59,17 @@ function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments)
     return { url, out: out ?? 'testnet-report', policyFile: policyFile && resolve(policyFile), prices };
   }
 
-  const { dir, manifest } = findTestnet(given);
-  const running = runningNodes(dir, manifest);
-  const node = manifest.nodes.find(({ name, roles }) => running.has(name) && !roles.includes('light'));
-  if (node === undefined)
-    throw usageError(`no full node of ${dir} is running`, `start them: wattmesh testnet up --dir ${dir}`);
+  const testnet = findTestnet(given);
+  const node = listRunning(testnet).find(({ isLight }) => !isLight);
+  if (node === undefined) {
+    const { message, remedy } = describeOutage(testnet);
+    throw usageError(message, remedy);
+  }
+
+  const { dir, manifest } = testnet;
   const { community, policyFile, prices: source } = manifest;
   return {
-    url: `http://127.0.0.1:${node.rpcPort}`,
+    url: node.url,
     out: out ?? dir,
     localDir: dir,
     community,
@@ -151,7 +155,7 @@ export async function report(args: ReportArguments): Promise<void> {
   const copy = await loadCommunityOption({ community: args.community, prices: args.prices }, printWarning);
   const dir = makeOutFolder(target.out);
 
-  const summary = await withInterrupt((signal) =>
+  const { summary, stall } = await withInterrupt((signal) =>
     reportTestnet({
       url: target.url,
       localDir: target.localDir,
@@ -168,5 +172,5 @@ export async function report(args: ReportArguments): Promise<void> {
       measureEffect: (manifest, reported) => measureEffect(manifest, { ...target, steps: reported }, signal),
     }),
   );
-  concludeRun(summary, { ...args, dir, options: null, remedy: "read the nodes' logs" });
+  concludeRun(summary, { ...args, dir, options: null, remedy: stall?.remedy ?? "read the nodes' logs" });
 }

@@ -29,8 +29,8 @@ import {
   type JournalContent,
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
+import { readProcessState } from '../../testnet-support/listing.ts';
 import { listAttacks, listStopped } from '../../testnet-support/stop-marks.ts';
-import { readProcessState } from '../../testnet-support/survey.ts';
 import { findAccount } from '../queries.ts';
 
 type HomeModel = NonNullable<ReturnType<typeof readHomeModel>>;

@@ -60,6 +60,15 @@ function labBranch() {
   });
 }
 
+function finalityStall() {
+  return z.strictObject({
+    miners: uint32().describe('the most running miners that reach each other'),
+    quorum: uint32(),
+    message: text(),
+    remedy: text(8000),
+  });
+}
+
 function labNetwork() {
   return z.strictObject({
     nodes: z.array(labNode()),
@@ -76,9 +85,13 @@ function labNetwork() {
     branches: z.array(labBranch()).describe('those that nodes follow, then the dropped ones'),
     finalHeight: uint32().describe('the highest of any node'),
     faults: z.array(z.string()).describe('active faults in words'),
+    finalityStall: finalityStall()
+      .optional()
+      .describe('present while too few miners run to make blocks final'),
   });
 }
 
+export type FinalityStall = z.infer<ReturnType<typeof finalityStall>>;
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
 export type LabGuest = NonNullable<LabNetwork['guests']>[number];
 export type LabBranch = z.infer<ReturnType<typeof labBranch>>;

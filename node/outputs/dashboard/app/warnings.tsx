@@ -24,7 +24,8 @@ function useRemedyFormat(): (remedy: string) => string {
 }
 
 export function FaultBanner({ hasLink }: { hasLink: boolean }) {
-  const faults = useTestnet().data?.faults ?? [];
+  const { faults: causes = [], finalityStall: stall } = useTestnet().data ?? {};
+  const faults = stall === undefined ? causes : [...causes, `${stall.message}; ${stall.remedy}`];
   if (faults.length === 0) return null;
 
   return (

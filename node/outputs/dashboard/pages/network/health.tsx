@@ -3,6 +3,7 @@ import { Await, Table } from '../../app/parts.tsx';
 import { calendar, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { useTestnet } from '../../rpc/testnet.ts';
 import { DETAILS_PACE } from './details-pace.ts';
 
 const text = messages.network;
@@ -15,6 +16,7 @@ interface Check {
 
 export function Health() {
   const health = useRpc('node_health', {}, DETAILS_PACE);
+  const stall = useTestnet().data?.finalityStall;
   const others = [...useMeterChecks(), ...useOracleChecks()];
   return (
     <Await query={health}>
@@ -22,6 +24,7 @@ export function Health() {
         const split = warnings.filter(({ code }) => code === 'NETWORK_SPLIT');
         const rows = [
           ...split.map(({ message }) => ({ name: 'network', ok: false, detail: message })),
+          ...(stall ? [{ name: 'finality', ok: false, detail: stall.message }] : []),
           ...checks,
           ...others,
         ];

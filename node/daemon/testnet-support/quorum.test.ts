@@ -1,0 +1,80 @@
+import { expect, it } from 'vitest';
+import { describeStall, findStall } from './quorum.ts';
+
+const cut = (name, peers, effect = { drop: true }) => ({ name, peers, ...effect });
+const nameNodes = (count) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
+
+/** One letter for each node's state. Every node has a seat, unless `seats` says otherwise. */
+function judge(states, more = {}) {
+  const names = nameNodes(states.length);
+  const nodes = names.map((name, i) => ({
+    name,
+    member: `m-${name}`,
+    peerId: states[i] === 's' ? null : name,
+    state: { r: 'running', i: 'idle', p: 'paused', d: 'down', s: 'down' }[states[i]],
+  }));
+  const members = nodes.map(({ member }) => member);
+
+  const stall = findStall({ nodes, seats: members, ownMembers: members, links: {}, isLocal: true, ...more });
+  return stall && describeStall(stall).replace('finality has stopped: ', '');
+}
+
+function split(...sides) {
+  const cutOthers = (side) => [cut('partition', sides.filter((other) => other !== side).flat())];
+  return Object.fromEntries(sides.flatMap((side) => side.map((name) => [name, cutOthers(side)])));
+}
+
+it.each(['rrrr', 'drrr', 'prrr', 'irrr', 'dddrrrrrrrr'])('says nothing while %s has a quorum', (states) => {
+  expect(judge(states)).toBeNull();
+});
+
+it.each([
+  ['ddddrrrrrrr', '7 miners run, and 8 are needed; to restore it: wattmesh testnet start n1 n2 n3 n4'],
+  ['pprr', '2 miners run, and 3 are needed; to restore it: wattmesh testnet resume n1 n2'],
+  ['iirr', '2 miners run, and 3 are needed; to restore it: wattmesh mine start --node n1'],
+  ['dirr', '2 miners run, and 3 are needed; to restore it: wattmesh testnet start n1'],
+  [
+    'dpr',
+    '1 miner runs, and 3 are needed; to restore it: wattmesh testnet start n1, then wattmesh testnet resume n2',
+  ],
+])('names the numbers and the commands for %s', (states, sentence) => {
+  expect(judge(states)).toBe(sentence);
+});
+
+it('counts the largest connected group', () => {
+  const healed =
+    '2 miners run in the largest connected group, and 3 are needed; to restore it: wattmesh testnet heal';
+  const hole = [cut('black-hole', ['*'], { blackHole: true })];
+
+  expect(judge('rrrr', { links: split(['n1'], ['n2', 'n3', 'n4']) })).toBeNull();
+  expect(judge('rrrr', { links: split(['n1', 'n2'], ['n3', 'n4']) })).toBe(healed);
+  expect(judge('rrrr', { links: { n1: hole, n2: hole } })).toBe(healed);
+  expect(judge('rrrr', { links: { n1: [cut('slow', ['*'], {})], n2: hole } })).toBeNull();
+});
+
+it('lets an idle miner relay, but not a dead one', () => {
+  const line = { n1: [cut('topology', ['n3', 'n4'])], n4: [cut('topology', ['n2'])] };
+
+  expect(judge('rirr', { links: line })).toBeNull();
+  expect(judge('rdrr', { links: line })).toMatch(/^2 miners run in the largest/);
+});
+
+it('does not promise that nodes of unknown id reach each other across a partition', () => {
+  expect(judge('srrs', { links: split(['n1', 'n2'], ['n3', 'n4']) })).toMatch(/start n1 n4, then .* heal$/);
+});
+
+it("counts the chain's seats: a guest's as running, on its side, and a removed node's as lost", () => {
+  const seats = ['m-n1', 'm-n2', 'm-n3', 'other'];
+  const links = split(['n1', 'n2'], ['n3']);
+  links.n3.push(cut('guests', []));
+
+  expect(judge('rrrdd', { seats: seats.slice(0, 3) })).toBeNull();
+  expect(judge('drr', { seats })).toBeNull();
+  expect(judge('rrr', { seats, links })).toBeNull();
+  expect(judge('drr', { seats, links })).toMatch(/^2 miners run in the largest/);
+  expect(judge('rr', { seats, ownMembers: seats })).toMatch(/^2 miners run, and 3 .* were removed/);
+});
+
+it('offers no command for nodes on other machines', () => {
+  expect(judge('ddrr', { isLocal: false })).toMatch(/to restore it: start n1, n2$/);
+});

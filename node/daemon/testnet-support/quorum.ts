@@ -1,0 +1,144 @@
+/**
+ * Whether a testnet's miners can still make blocks final, and the one sentence that says that they cannot. It judges from
+ * what commands have done, not from connections, which take time to form and to close. Pure.
+ */
+import { quorumOf } from '../../chain/consensus/finality.ts';
+import { listNames } from '../../platform/util/list-names.ts';
+import type { FinalityStall } from '../rpc/schema/lab.ts';
+import { type Faults, isGuestRule } from './faults-file.ts';
+import { canLink, findComponents, listCutPeers } from './reach.ts';
+
+/** A full node. Light nodes neither mine nor relay blocks. */
+export interface QuorumNode {
+  name: string;
+  member: string | null;
+  /** Null: it was shut down, which deletes the record of its id. */
+  peerId: string | null;
+  /** `idle`: it runs, and was told to stop mining. */
+  state: 'running' | 'idle' | 'paused' | 'down';
+}
+
+export interface QuorumFacts extends Pick<Faults, 'links'> {
+  nodes: readonly QuorumNode[];
+  /** The members that have a miner's seat now. */
+  seats: readonly string[];
+  /** The members whose nodes the testnet started, even if it has removed them. Any other is a guest. */
+  ownMembers: readonly string[];
+  /** Whether the testnet's commands can start its nodes, which they cannot under Compose or Helm. */
+  isLocal: boolean;
+}
+
+export interface MinerCount {
+  /** The most running miners that reach each other. */
+  miners: number;
+  quorum: number;
+}
+
+/** A command, and what holds after it. */
+interface Remedy {
+  command: string;
+  apply(facts: QuorumFacts): QuorumFacts;
+}
+
+const GUESTS = 'guests';
+
+/** Counts the running miners of each connected group. Guests count as running, wherever the faults let them connect. */
+function countByGroup({ nodes, seats, ownMembers, links }: QuorumFacts): number[] {
+  const vertices = nodes
+    .filter(({ state }) => state === 'running' || state === 'idle')
+    .map(({ name, member, peerId, state }) => ({
+      peerId: peerId ?? '',
+      cutOff: new Set([
+        ...listCutPeers({ links }, name),
+        ...(links[name]?.some(isGuestRule) ? [GUESTS] : []),
+      ]),
+      miners: state === 'running' && member !== null && seats.includes(member) ? 1 : 0,
+    }));
+
+  const guests = seats.filter((member) => !ownMembers.includes(member)).length;
+  if (guests > 0) vertices.push({ peerId: GUESTS, cutOff: new Set(), miners: guests });
+
+  // Any cut may concern a node whose id is unknown.
+  for (const { cutOff } of vertices) if (cutOff.size > 0) cutOff.add('');
+
+  return findComponents(vertices, canLink).map((group) => group.reduce((sum, { miners }) => sum + miners, 0));
+}
+
+export function countMiners(facts: QuorumFacts): MinerCount {
+  return { miners: Math.max(0, ...countByGroup(facts)), quorum: quorumOf(facts.seats.length) };
+}
+
+function hasQuorum(facts: QuorumFacts): boolean {
+  const { miners, quorum } = countMiners(facts);
+  return miners >= quorum;
+}
+
+function bringBack(command: string, names: readonly string[]): Remedy[] {
+  const apply: Remedy['apply'] = (facts) => ({
+    ...facts,
+    nodes: facts.nodes.map((node) => (names.includes(node.name) ? { ...node, state: 'running' } : node)),
+  });
+  return names.length === 0 ? [] : [{ command, apply }];
+}
+
+function listRemedies({ nodes, seats, isLocal }: QuorumFacts): Remedy[] {
+  const listMiners = (wanted: QuorumNode['state']): string[] =>
+    nodes.flatMap(({ name, member, state }) =>
+      state === wanted && seats.includes(member ?? '') ? name : [],
+    );
+  const [down, paused, idle] = [listMiners('down'), listMiners('paused'), listMiners('idle')];
+
+  if (!isLocal) {
+    return [
+      ...bringBack(`start ${listNames(down)}`, down),
+      ...bringBack(`let ${listNames(idle)} mine again`, idle),
+    ];
+  }
+
+  return [
+    ...bringBack(`wattmesh testnet start ${down.join(' ')}`, down),
+    ...bringBack(`wattmesh testnet resume ${paused.join(' ')}`, paused),
+    { command: 'wattmesh testnet heal', apply: (facts) => ({ ...facts, links: {} }) },
+    ...idle.flatMap((name) => bringBack(`wattmesh mine start --node ${name}`, [name])),
+  ];
+}
+
+/** Names the commands that restore a quorum, without any that is not needed. */
+function chooseRemedy(facts: QuorumFacts): string {
+  const suffice = (remedies: readonly Remedy[]): boolean =>
+    hasQuorum(remedies.reduce((state, { apply }) => apply(state), facts));
+
+  let needed = listRemedies(facts);
+  if (!suffice(needed))
+    return 'too many miners were removed; see "Recovering finality" in docs/guides/membership.md';
+
+  for (const remedy of needed.toReversed()) {
+    const others = needed.filter((other) => other !== remedy);
+    if (suffice(others)) needed = others;
+  }
+  return `to restore it: ${needed.map(({ command }) => command).join(', then ')}`;
+}
+
+/** Such as "6 miners run, and 8 are needed". */
+export function describeCount({ miners, quorum }: MinerCount, isSplit = false): string {
+  const running = miners === 1 ? '1 miner runs' : `${miners} miners run`;
+  const needed = quorum === 1 ? '1 is needed' : `${quorum} are needed`;
+  return `${running}${isSplit ? ' in the largest connected group' : ''}, and ${needed}`;
+}
+
+/** Null while a quorum remains. */
+export function findStall(facts: QuorumFacts): FinalityStall | null {
+  const count = countMiners(facts);
+  if (count.miners >= count.quorum) return null;
+
+  const isSplit = countByGroup(facts).filter((miners) => miners > 0).length > 1;
+  return {
+    ...count,
+    message: `finality has stopped: ${describeCount(count, isSplit)}`,
+    remedy: chooseRemedy(facts),
+  };
+}
+
+export function describeStall({ message, remedy }: FinalityStall): string {
+  return `${message}; ${remedy}`;
+}

@@ -1,0 +1,34 @@
+/** Which nodes of a testnet may reach each other under its stored link faults. */
+import { ANY_PEER, isCutting } from '../../platform/p2p/faults/link-rules.ts';
+import type { Faults } from './faults-file.ts';
+
+interface Vertex {
+  peerId: string;
+  /** The peer ids that its rules keep it from. */
+  cutOff: ReadonlySet<string>;
+}
+
+export function listCutPeers({ links }: Pick<Faults, 'links'>, name: string): string[] {
+  return links[name]?.filter(isCutting).flatMap(({ peers }) => peers) ?? [];
+}
+
+const allows = (from: Vertex, to: Vertex): boolean =>
+  !from.cutOff.has(to.peerId) && !from.cutOff.has(ANY_PEER);
+
+export const canLink = (a: Vertex, b: Vertex): boolean => allows(a, b) && allows(b, a);
+
+export function findComponents<V>(vertices: readonly V[], isLinked: (a: V, b: V) => boolean): V[][] {
+  const left = new Set(vertices);
+  const components: V[][] = [];
+
+  for (const first of left) {
+    const component = [first];
+    left.delete(first);
+    for (const member of component) {
+      for (const other of left) if (isLinked(member, other) && left.delete(other)) component.push(other);
+    }
+    components.push(component);
+  }
+
+  return components;
+}
