@@ -6,6 +6,7 @@ import { currentTestnet, openedFolder, rememberTestnet } from '../../../../testn
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { writeNodeProcess, writeState } from '../../../../testnet/launcher/state.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { until } from '../../../platform/util/testing/until.ts';
 import * as ask from '../../ask.ts';
 import { interrupt } from '../../interrupt.ts';
@@ -25,6 +26,15 @@ afterEach(() => {
 });
 
 const type = (line, ...more) => run('testnet', ...line.split(' ').filter(Boolean), ...more);
+
+it('quotes the folder in the hint of a report on a stopped testnet', async () => {
+  const spaced = join(dir, 'my net');
+  mkdirSync(spaced);
+  for (const name of readdirSync(dir).filter((own) => own.endsWith('.json')))
+    writeFileSync(join(spaced, name), readFileSync(join(dir, name)));
+
+  expect((await type('report --dir', spaced)).err).toContain(`testnet up --dir ${shellWord(spaced)}`);
+});
 
 describe('logs', () => {
   const log = (path, time, level, msg) =>
