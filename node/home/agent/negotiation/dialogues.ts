@@ -1,4 +1,16 @@
-/** A member's dialogues: offers, counter-offers, acceptances and contracts. See `negotiator.ts` for the handshake. */
+/**
+ * A member's dialogues: offers, counter-offers, acceptances and contracts.
+ *
+ *     opener                                responder
+ *     propose (round 1)            ->
+ *                                  <-       counter (round 2)          offers bind nobody
+ *     counter (round 3)            ->
+ *                                  <-       counter (round 4)
+ *     accept + signature           ->       countersigns, submits      either side, after any round; or reject
+ *
+ * Every offer carries its author's sequence, so that an accept completes the terms. An offer that is well formed but
+ * infeasible gets a counter-offer for the remainder, or a reject.
+ */
 import { ASK } from '../../../chain/market/clearing/interface.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';

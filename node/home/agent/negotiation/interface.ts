@@ -171,6 +171,13 @@ export interface MessageCount {
   readonly dropped: number;
 }
 
+/**
+ * The caller delivers `included` for the blocks up to a height before the `tick` with that height, ticks soon after
+ * other events and after `idleUntilMs`, and never calls with a time before the last one.
+ *
+ * An invalid message is logged as `ignore`; if it replaces an awaited response, the dialogue lapses. A strategy that
+ * throws or returns an invalid result is logged as `fault`. One that never returns must be run in a worker.
+ */
 export interface Negotiator {
   /** Valid directly after a tick: further ticks at that height have no effect before this time. */
   idleUntilMs(): number;
@@ -185,8 +192,8 @@ export interface Negotiator {
   contracts(): readonly Readonly<SignedContract>[];
   messages(): MessageCount;
   /**
-   * Whether the budget allows one more intent, or one more proposal and its response. If not, the caller unsubscribes
-   * from the topics or refuses the stream; messages delivered anyway are dropped unread.
+   * Whether the budget allows one more intent, or one more proposal and its response. If not, the caller keeps the
+   * intent back or refuses the proposal; messages delivered anyway are dropped unread.
    */
   hasRoomFor(what: 'intent' | 'proposal'): boolean;
   /** The latest decisions, oldest first, bounded. */

@@ -1,42 +1,22 @@
 /**
- * Self-organised negotiation of one member for one step, as a pure state machine.
+ * One member's negotiation for one step, as a pure state machine. It must find partners and agree on prices with no
+ * coordinator, although any message can be lost, any partner can lie, and either node can crash.
  *
- * A member gossips an intent (side and energy, no price), picks partners from the intents it hears, and talks to one
- * partner per dialogue over a direct stream:
+ * The clock moves the negotiation through three stages:
+ * - Gathering, its first tenth: it publishes an intent, and reads the others' to adjust the price that it expects.
+ * - Bargaining, until `endMs`: it proposes to one partner at a time, in the order that its strategy chooses.
+ * - Ended: what it has not signed goes to the auction. A signed contract is then included by a block, or becomes void.
  *
- *     opener                                responder
- *     propose (round 1)            ->
- *                                  <-       counter (round 2)          offers bind nobody
- *     counter (round 3)            ->
- *                                  <-       counter (round 4)
- *     accept + signature           ->       countersigns, submits      or the other way round, after any round; or reject
+ * Messages move each dialogue (`dialogues.ts`). An own offer makes it `open`, and holds the energy. An acceptance makes
+ * it `signed`, and a rejection `ended`. Silence makes it `lapsed`, which frees the energy but honours a late accept.
  *
- * **Handshake.** Every offer carries its author's sequence, so that an accept completes the terms:
- * the accepting party adds its sequence and its signature over the contract, and is bound from then on. The author of the
- * offer countersigns and submits the contract transaction with both signatures. There is no third message; the answer is
- * the chain.
+ * What must always hold:
+ * - Held, signed and included energy together never exceed the imbalance, and are all on one side (`commitments.ts`).
+ * - No price is beyond the member's limit, whatever the strategy returns (`guard.ts`).
+ * - No message frees signed energy. Only the chain does, when the contract can no longer be included.
+ * - It sends and reads at most `messageBudget` messages, and never runs out within a dialogue (`message-budget.ts`).
  *
- * **Contract life.** A contract is valid until its step's order window closes, however many blocks that takes. Only a
- * partner's proposal can limit it to a height.
- *
- * **Crash recovery.** Before the accept nothing is signed or binding, and an unanswered dialogue lapses. Between accept
- * and inclusion one or both signatures exist. Each signer keeps the energy reserved while the contract is valid. No
- * message from the other side shortens this, because it cannot revoke a signature. A restarted member has lost its
- * record of signed contracts, so it signs nothing for the steps that were open (`isQuiet`). A party that withholds its
- * countersignature gains a free option until the window closes.
- *
- * **Bounds.** Held by offers + signed + included <= imbalance, always; one side only; no price beyond the member's limit;
- * at most `messageBudget` messages sent and read. An offer reserves budget for its response and the reply; an intent or
- * a proposal beyond the budget is dropped unread (`messages().dropped`), and its sender's dialogue lapses.
- *
- * **Error handling.** A message that is malformed, replayed, out of turn, unknown, for another step or in another
- * member's name is ignored and logged as `ignore`; if it replaces an awaited response, the dialogue also lapses. A
- * well-formed but infeasible offer (too much energy, no time, bad expiry) gets a counter-offer for the remainder or a
- * reject. A strategy that throws or returns an invalid result means no agreement, logged as `fault`. A strategy that
- * never returns cannot be interrupted here: run third-party strategies in a worker.
- *
- * The caller delivers `included` for the blocks up to a height before the `tick` with that height, ticks soon after
- * other events and after `idleUntilMs`, and never calls with a time before the last one.
+ * See docs/protocol.md (15.5) for the messages, ADR 16 for signatures and restarts, and ADR 60 for who hears whom.
  */
 
 import { BID } from '../../../chain/market/clearing/interface.ts';
