@@ -219,7 +219,7 @@ export const LIVE_FAULTS: LiveFault[] = [
   { plant: 'no-ring', command: `${NINE_HOMES} --steps 4`, fails: ['intents reach'] },
   {
     plant: 'no-forwarding',
-    // The light homes meet only through the one full node.
+    // The light homes meet only through the one full node, which reads two of the three neighbourhoods.
     command: 'chaos storm --plan testnet/checks/testing/star-plan.json',
     fails: ['intents reach'],
   },
