@@ -1,6 +1,5 @@
 /** Applies decrees to a copy of the tip's state, one after another, and keeps that copy for the next question. */
 
-import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { DECREE_SEQUENCES } from '../../chain/core/mempool.ts';
 import type { Core } from '../../chain/core/node.ts';
 import type { BlockContext } from '../../chain/market/context.ts';
@@ -15,7 +14,7 @@ import { type NodeAccess, tipState } from './node-access.ts';
 
 /** The decrees tried on one tip, in their order. Those that failed have left no trace in `context`. */
 interface Trial {
-  readonly tip: HeaderNode;
+  readonly tip: ReturnType<Core['chain']['tip']>;
   readonly context: BlockContext;
   readonly tried: { body: TransactionBody; broken: Violation | null }[];
 }
