@@ -54,7 +54,7 @@ function tabulateMoves({ seller, buyer, moves }: ShownNegotiation, data: ChartDa
   if (rows.length === 0) return '';
 
   const columns = ['home', 'decision', 'kWh', `${currencyOf(data)}/kWh`, 'reason'];
-  return `<div class="prose">${tableHtml({ columns, rows })}</div>`;
+  return tableHtml({ columns, rows });
 }
 
 function explainOmissions({ home, isRecorded, hasOwnTariff }: Party, nameOf: NameOf): string[] {

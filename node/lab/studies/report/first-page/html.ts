@@ -19,6 +19,7 @@ td:first-child,th:first-child,.prose tr>:last-child{text-align:left}.prose td:la
 .cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:var(--ink)}
 .cards p{margin:0;padding:.6rem .8rem;border:1px solid var(--line);border-radius:6px;background:var(--ground);font-size:.85rem;color:var(--quiet)}
 .fold{border-top:1px solid var(--line);padding:.6rem 0}.fold>summary{font-weight:bold}summary{cursor:pointer}.whole{break-inside:avoid}.whole td+td{white-space:nowrap}.whole table{margin:.6rem 0}.whole p{margin:.4rem 0}
+#negotiation td{white-space:nowrap}#negotiation tr>:is(:nth-child(2),:last-child){text-align:left}#negotiation td:last-child{white-space:normal;min-width:14rem;overflow-wrap:anywhere}
 .first h1{font-size:1.6rem;line-height:1.25;margin-bottom:.25rem}.first h2{font-size:1.15rem;margin:1.25rem 0 .4rem}
 .first p,.first ul{margin:.4rem 0}.first ul{padding-left:1.2rem;font-size:.9rem}.first .note{color:var(--quiet);font-size:.85rem}.first .headline{font-size:1.25rem;font-weight:bold}
 .result,.caution{border-left:4px solid var(--accent);padding:.1rem 0 .1rem 1rem;margin:1rem 0}.caution{border-color:var(--bad)}
