@@ -37,6 +37,12 @@ async function inBrowser(
 const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> | void> = {
   'policy-effect.svg': ({ dir }, path) => copyFileSync(join(dir, 'results/policy-effect.svg'), path),
 
+  'negotiation.png': ({ dir }, path) =>
+    inBrowser(900, 900, async (page) => {
+      await page.goto(pathToFileURL(join(dir, 'results/report.html')).href);
+      await page.locator('#negotiation').screenshot({ path });
+    }),
+
   'plan.png': ({ dir }, path) =>
     inBrowser(900, 900, async (page) => {
       await page.goto(pathToFileURL(join(dir, 'plan/report.html')).href);

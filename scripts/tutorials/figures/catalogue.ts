@@ -1,5 +1,6 @@
 /** Every set of figures, under the name that `npm run tutorials` takes. */
 import { engines, inverter, predictions, winterBattery } from './guides.ts';
+import { strategySavings, winterNetting } from './negotiation.ts';
 import { peaks } from './peaks.ts';
 import { contracts, effects } from './policies.ts';
 import { clearingRules, misreporting, negotiation, perfectForecasts } from './rules.ts';
@@ -20,6 +21,8 @@ export const ALL_FIGURES: Record<string, FigureSet> = {
   'clearing-rules': clearingRules,
   'perfect-forecasts': perfectForecasts,
   negotiation,
+  'strategy-savings': strategySavings,
+  'winter-netting': winterNetting,
   misreporting,
   ...months,
   'full-day': fullDay,

@@ -28,9 +28,8 @@ const mostMessages = (outcomes: readonly MarketMeasures[]) =>
   Math.max(...outcomes.map((outcome) => outcome.mostMessages));
 
 describe('welfare of 100 truthful prosumers over 10 seeds', () => {
-  // Over 30 seeds (scripts/negotiation.mjs) 0.96 alone and 0.99 with the auction; at most 56 messages, 34 in the mean.
   it.each([
-    ['the public prices of six earlier steps', { pastSteps: 6 }],
+    ['the auction prices of two earlier steps', { pastSteps: 2 }],
     ['nothing but the tariff', { pastSteps: 0 }],
   ])('is near the optimum when they know %s', (_name, variant) => {
     const outcomes = runs(10, variant);
@@ -43,12 +42,11 @@ describe('welfare of 100 truthful prosumers over 10 seeds', () => {
 
 describe('welfare under other circumstances, 5 seeds each', () => {
   it.each([
-    ['two sellers to one buyer', { sellersPercent: 65, pastSteps: 0 }],
+    ['two sellers to one buyer', { sellersPercent: 65 }],
     ['one price known', { pastSteps: 1 }],
     ['5 % of the messages lost', { lossPercent: 5 }],
     ['5 % of the members fall silent', { silentPercent: 5 }],
     ['intents of two more neighbourhoods', { otherZones: 2 }],
-    ['nobody sees the blocks', { readsBlocks: false }],
     ['everybody has the tariff as limit', { limits: 'tariff' as const }],
   ])('%s', (_name, variant) => {
     const outcomes = runs(5, variant);

@@ -33,7 +33,7 @@ export interface Scenario {
   /** Sellers among the members, percent. */
   sellersPercent: number;
   strategy: NegotiationStrategy;
-  /** Earlier steps whose public clearing prices are known; 0: only the tariff. */
+  /** Steps that are played first. Members learn the prices of the auctions that followed their negotiations. */
   pastSteps: number;
   /** Share of direct messages and of gossip deliveries that get lost, percent. */
   lossPercent: number;
@@ -41,8 +41,6 @@ export interface Scenario {
   silentPercent: number;
   /** Neighbourhoods other than its own whose intents a member reads. */
   otherZones: number;
-  /** Whether members see other members' contracts in blocks; light nodes do not. */
-  readsBlocks: boolean;
   /** Limits spread over the tariff range, or equal to the tariff for all members. */
   limits: 'spread' | 'tariff';
 }
@@ -50,11 +48,10 @@ export interface Scenario {
 export const STANDARD: Omit<Scenario, 'seed' | 'strategy'> = {
   members: 100,
   sellersPercent: 50,
-  pastSteps: 6,
+  pastSteps: 0,
   lossPercent: 1,
   silentPercent: 0,
   otherZones: 1,
-  readsBlocks: true,
   limits: 'spread',
 };
 
@@ -67,6 +64,8 @@ export interface MarketMeasures {
   meanMessages: number;
   dropped: number;
   contracts: number;
+  /** By zone, of the auction that follows the negotiation; null: none. */
+  auctionPrices: readonly (number | null)[];
 }
 
 /** Values and costs uniform in the tariff, 50..2 000 Wh, as in the reference measurements of the other rules. */
@@ -102,18 +101,6 @@ function clear(prosumers: readonly Prosumer[]) {
     welfare += clearing.filledWh[i]! * (side === BID ? limit : -limit);
   for (const net of clearing.zoneNetImportWh) welfare -= Math.abs(net) * LEG_FEE;
   return { welfare, prices: clearing.zonePriceMicroEurPerKwh };
-}
-
-/** Expected price per zone, from the public prices of earlier, independent steps. */
-function expectations(rng: Rng, scenario: Scenario): number[] {
-  const memories = Array.from({ length: ZONES }, createPriceMemory);
-  for (let step = 0; step < scenario.pastSteps; step++) {
-    const { prices } = clear(drawProsumers(rng, scenario));
-    for (const [zone, price] of prices.entries()) {
-      if (price !== null) memories[zone]!.learn({ step, hour: 0, priceMicroEurPerKwh: price }, TARIFF);
-    }
-  }
-  return memories.map((memory) => memory.expected({ step: Number.POSITIVE_INFINITY, hour: 0 }, TARIFF));
 }
 
 interface World {
@@ -187,10 +174,9 @@ function mineBlock(world: World): void {
   for (const [key, terms] of world.pool) {
     world.pool.delete(key);
     world.chain.set(key, terms);
-    for (const [account, negotiator] of world.negotiators.entries()) {
-      if (world.scenario.readsBlocks || account === terms.seller || account === terms.buyer)
-        negotiator.step({ type: 'included', nowMs: world.scheduler.nowMs(), terms });
-    }
+    // A node tells its agent only of its own contracts.
+    for (const account of [terms.seller, terms.buyer])
+      world.negotiators[account]!.step({ type: 'included', nowMs: world.scheduler.nowMs(), terms });
   }
 }
 
@@ -226,11 +212,25 @@ function optionsOf(world: World, account: number, expected: readonly number[]): 
   };
 }
 
-/** Runs one step of a community and measures it. */
+/** Runs a community's earlier steps, and measures the next. Each step draws its homes' energies and limits anew. */
 export function runMarket(scenario: Scenario): MarketMeasures {
+  const memories = Array.from({ length: ZONES }, createPriceMemory);
+  const listExpected = (step: number) => memories.map((memory) => memory.expected({ step, hour: 0 }, TARIFF));
+
+  for (let step = 0; step < scenario.pastSteps; step++) {
+    const seed = deriveSeed(scenario.seed, `past-${step}`);
+    const { auctionPrices } = runStep({ ...scenario, seed }, listExpected(step));
+    for (const [zone, price] of auctionPrices.entries()) {
+      if (price !== null) memories[zone]!.learn({ step, hour: 0, priceMicroEurPerKwh: price }, TARIFF);
+    }
+  }
+
+  return runStep(scenario, listExpected(scenario.pastSteps));
+}
+
+function runStep(scenario: Scenario, expected: readonly number[]): MarketMeasures {
   const rng = createRng(deriveSeed(scenario.seed, 'market'));
   const prosumers = drawProsumers(rng, scenario);
-  const expected = expectations(createRng(deriveSeed(scenario.seed, 'past')), scenario);
   const scheduler = createScheduler();
   const world: World = {
     scenario,
@@ -280,12 +280,14 @@ function measure(world: World): MarketMeasures {
     welfare += energyWh * (bid.limitMicroEurPerKwh - ask.limitMicroEurPerKwh - fee);
   }
   const optimum = clear(prosumers).welfare;
+  const auction = clear(rest);
   return {
     negotiated: welfare / optimum,
-    withAuction: (welfare + clear(rest).welfare) / optimum,
+    withAuction: (welfare + auction.welfare) / optimum,
     mostMessages: Math.max(...world.messages),
     meanMessages: world.messages.reduce((sum, count) => sum + count, 0) / prosumers.length,
     dropped: negotiators.reduce((sum, negotiator) => sum + negotiator.messages().dropped, 0),
     contracts: chain.size,
+    auctionPrices: auction.prices,
   };
 }
