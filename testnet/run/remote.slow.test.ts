@@ -23,6 +23,7 @@ async function report({ testnet, addresses, nodes }, options, served) {
     withheldTariffs: 0,
     ...served,
   });
+  nodes.n01.answers.node_info ??= () => ({});
   vi.spyOn(recovery, 'awaitFinality').mockResolvedValue({});
   const concludeRun = vi.spyOn(results, 'concludeRun').mockResolvedValue({});
 
@@ -30,6 +31,16 @@ async function report({ testnet, addresses, nodes }, options, served) {
   await reportTestnet({ url: urls[0], dir: 'out', waitMs: 0, signal, output: { line() {} }, ...options });
   return concludeRun.mock.lastCall;
 }
+
+it('states the rate of a paced clock, and waits in its time', async () => {
+  const net = scriptTestnet();
+  const pacedClock = { nowMs: 5000, elapsedMs: 9000, realElapsedMs: 2000, singleProcess: true };
+  net.nodes.n01.answers.node_info = () => ({ pacedClock });
+
+  const [, ending] = await report(net, { steps: 2, waitMs: undefined });
+  expect(ending).toMatchObject({ clockRate: 4.5, singleProcess: true });
+  expect(recovery.awaitFinality.mock.lastCall[0].nowMs()).toBeLessThan(Date.parse('1971'));
+});
 
 // Steps 0 and 1 are final.
 it.each([

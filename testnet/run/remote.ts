@@ -23,6 +23,7 @@ import { durationText } from '../launcher/view.ts';
 import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
 import { findFinalSteps } from './final-steps.ts';
 import { wasDecidedByFile } from './policy.ts';
+import { followRemoteClock } from './remote-clock.ts';
 import { awaitRecovery, concludeRun, type FinishedRun } from './results.ts';
 import { awaitLastStep } from './watch.ts';
 
@@ -56,15 +57,20 @@ const RESTART_LIMIT_MS = 180_000;
 
 const callAt = (url: string): RpcCall => callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
 
-/** Waits for the condition, at most until `untilMs`, and prints each change of what it waits for. */
+interface Deadline {
+  nowMs(): number;
+  untilMs: number;
+}
+
+/** Waits for the condition, at most until the deadline, and prints each change of what it waits for. */
 function waitAloud<F extends Finding>(
   condition: Condition<F>,
-  untilMs: number,
+  { nowMs, untilMs }: Deadline,
   { output, signal }: RemoteOptions,
 ): Promise<F> {
   let shown: string | null = null;
   const givesUp = ({ awaited }: Finding): boolean => {
-    if (Date.now() >= untilMs) return true;
+    if (nowMs() >= untilMs) return true;
 
     if (awaited !== shown) output.line(`Waiting for ${awaited}`);
     shown = awaited;
@@ -103,7 +109,7 @@ async function discoverTestnet(options: RemoteOptions): Promise<{
     return { awaited: found === null ? `the node at ${url}` : null, found };
   };
 
-  const { found } = await waitAloud(poll, Date.now() + waitMs, options);
+  const { found } = await waitAloud(poll, { nowMs: Date.now, untilMs: Date.now() + waitMs }, options);
   if (found === null) {
     throw new WattmeshError({
       code: 'NODE_UNREACHABLE',
@@ -149,13 +155,17 @@ async function askObstacle({
   };
 }
 
-function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
+function waitUntilFinal(
+  run: FinishedRun,
+  { nowMs, untilMs }: Deadline,
+  options: RemoteOptions,
+): Promise<Check> {
   const { timeMs } = run.testnet.manifest;
   if (Date.now() < timeMs) run.output.line(`Waiting for the genesis time, ${new Date(timeMs).toISOString()}`);
 
   return awaitLastStep(run, {
     until: (condition, limitMs = Number.POSITIVE_INFINITY) =>
-      waitAloud(condition, Math.min(untilMs, Date.now() + limitMs), options),
+      waitAloud(condition, { nowMs, untilMs: Math.min(untilMs, nowMs() + limitMs) }, options),
     async listRunning() {
       const stopped = await askStopped(run);
       return run.addresses.filter(({ name }) => !stopped.includes(name));
@@ -225,28 +235,33 @@ export async function reportTestnet(
     startOptions: { signal },
   };
 
+  // The user's limit is in real time, and the run's own length in chain time.
+  const clock = await followRemoteClock([options, ...addresses]);
+  const nowMs = waitMs === undefined ? clock.nowMs : Date.now;
   const untilMs =
     waitMs === undefined
-      ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
+      ? Math.max(nowMs(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
       : beganMs + waitMs;
+
   const finished = final
     ? checkThat(`step ${steps - 1} settled and final`, true, `by block ${final.height}`)
-    : await waitUntilFinal(run, untilMs, options);
+    : await waitUntilFinal(run, { nowMs, untilMs }, options);
   stopped.push(...(await askStopped(run)));
   const finality = await awaitRecovery(run, {
-    nowMs: Date.now,
-    limitMs: untilMs - Date.now(),
+    nowMs,
+    limitMs: untilMs - nowMs(),
     isUnawaited: final !== null,
   });
 
   const { stall } = (final ? obstacle : await askObstacle(options)) ?? {};
 
-  const restartLimitMs = final ? 0 : Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
+  const restartLimitMs = final ? 0 : Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - nowMs()));
   const summary = await concludeRun(run, {
     finished,
     finality: { ...finality, stall: stall?.message },
     usage: null,
-    clockRate: 1,
+    clockRate: clock.meanRate(),
+    singleProcess: clock.singleProcess,
     wasLaunched: false,
     restartLimitMs,
   });

@@ -5,7 +5,8 @@ import { type Advanced, type Progress, requestAdvance } from '../../../../testne
 import { countText } from '../../../platform/util/text.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printWithEffect } from '../../finality-stall.ts';
+import { printNote } from '../../output.ts';
 
 interface AdvanceArguments {
   dir: string | undefined;
@@ -67,5 +68,7 @@ export async function advance(args: AdvanceArguments): Promise<void> {
   );
 
   const durationMs = Math.round(performance.now() - startMs);
-  printResult(args.json, { ...advanced, durationMs }, () => [describeAdvance(goal, advanced, durationMs)]);
+  await printWithEffect({ dir }, args.json, { ...advanced, durationMs }, () => [
+    describeAdvance(goal, advanced, durationMs),
+  ]);
 }

@@ -66,7 +66,7 @@ it.each([
   [
     'advance',
     { steps: 1 },
-    /^Advanced 2 steps and 13 blocks in .* s: step 4 is settled, and the tip is block 43\.\n$/,
+    /^Advanced 2 steps and 13 blocks in .* s: step 4 is settled, and the tip is block 43\.\nfinality has stopped: 0 miners run/,
   ],
   ['advance --blocks 12', { blocks: 12 }, /^Advanced 2 steps and 13 blocks/],
   ['advance --to-step 0', { settledStep: 0 }, /^Nothing to do: step 4 is settled/],
