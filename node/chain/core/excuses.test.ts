@@ -81,6 +81,19 @@ describe('a node that is behind', () => {
 });
 
 describe('a node with an old tip', () => {
+  it('believes a sender that claims more than its other peers, until that sender fails to prove it', () => {
+    const victim = createVictim();
+    victim.grow(2);
+    victim.wait(DAY_MS);
+    victim.meet('also-away', trunk[1].node);
+    victim.meet('seed', trunk[39].node);
+    expect(victim.core.sync.status().state).toBe('in-sync');
+    expect(victim.batch([withNewKey(order(1))], 'seed')).toMatchObject({ verdict: 'ignore', penalties: [] });
+
+    victim.answer('seed', 'headers', null);
+    expect(victim.batch([withNewKey(order(1))], 'seed').verdict).toBe('reject');
+  });
+
   it('penalises nobody until a peer has confirmed the tip, and then bans a forger on the stalled chain', () => {
     const victim = createVictim();
     victim.grow(2);

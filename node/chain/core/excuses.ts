@@ -5,7 +5,7 @@
 import { createLru } from '../../platform/util/lru.ts';
 import type { Chain } from './chain.ts';
 import type { Now } from './events.ts';
-import type { SyncStatus } from './sync-status.ts';
+import { type Claimant, claimsFarAbove, type SyncStatus } from './sync-status.ts';
 
 /** Failed checks that one peer may cause in each period. */
 const ALLOWANCE = 32;
@@ -19,18 +19,25 @@ export interface Excuses {
   isSpent(peer: string): boolean;
 }
 
-/** Whether the keys and members at the node's tip may differ from those on the network. */
-export function mayBeOutdated(chain: Chain, status: SyncStatus, wallMs: number): boolean {
+/** Whether the keys and members at the node's tip may differ from a sender's. `sender` is absent for a light peer. */
+export function mayBeOutdated(
+  { chain, now }: { chain: Chain; now: Now },
+  status: SyncStatus,
+  sender: Claimant | undefined,
+): boolean {
   if (status.isBehind) return true;
 
-  // An old tip that peers confirm belongs to a stalled chain, whose keys are current.
-  if (status.state === 'in-sync') return false;
+  // A recent tip's state announces the key changes of the next step.
+  const tip = chain.tip();
+  if (now.wallMs - tip.timestampMs <= chain.rules.genesis.params.stepMs) return false;
 
-  // Without such a witness, only a recent tip counts: its state announces the key changes of the next step.
-  return wallMs - chain.tip().timestampMs > chain.rules.genesis.params.stepMs;
+  // An old tip that peers confirm belongs to a stalled chain. But they may have been away too, so a sender that claims
+  // more is believed until it fails to prove that.
+  const mayBeAhead = sender !== undefined && claimsFarAbove(sender, tip) && !sender.isDoubted;
+  return status.state !== 'in-sync' || mayBeAhead;
 }
 
-export function createExcuses(isOutdated: () => boolean, now: () => Now): Excuses {
+export function createExcuses(isOutdated: (peer: string) => boolean, now: () => Now): Excuses {
   const granted = createLru<string, { count: number; untilMs: number }>(MAX_PEERS);
 
   const findCurrent = (peer: string) => {
@@ -40,12 +47,12 @@ export function createExcuses(isOutdated: () => boolean, now: () => Now): Excuse
 
   return {
     grant(peer) {
-      if (!isOutdated()) return false;
+      if (!isOutdated(peer)) return false;
 
       const { count, untilMs } = findCurrent(peer) ?? { count: 0, untilMs: now().monoMs + PERIOD_MS };
       granted.set(peer, { count: count + 1, untilMs });
       return true;
     },
-    isSpent: (peer) => (findCurrent(peer)?.count ?? 0) >= ALLOWANCE && isOutdated(),
+    isSpent: (peer) => (findCurrent(peer)?.count ?? 0) >= ALLOWANCE && isOutdated(peer),
   };
 }

@@ -39,6 +39,7 @@ import {
   type SyncTargets,
 } from './sync-requests.ts';
 import {
+  type Claimant,
   claimsFarAbove,
   deriveSyncStatus,
   hasPrunedBlock,
@@ -54,6 +55,7 @@ export interface Sync {
   peerUp(peer: string): void;
   peerDown(peer: string): void;
   setSilent(peer: string, isSilent: boolean): void;
+  findPeer(peer: string): Readonly<Claimant> | undefined;
   /** Whether the peer has pruned the next block that this node needs. */
   hasPruned(peer: string): boolean;
   status(facts: Pick<SyncFacts, 'wallMs' | 'isSwitching'> & { needsBlocks: boolean }): SyncStatus;
@@ -258,6 +260,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     peerUp: (peer) => addPeer(sync, peer),
     peerDown: (peer) => removePeer(sync, peer),
     setSilent: (peer, isSilent) => recordSilence(peers.get(peer), isSilent),
+    findPeer: (peer) => peers.get(peer),
     hasPruned: (peer) => hasPrunedBlock(peers.get(peer) ?? NEW_CLAIMANT, findNeededHeight(chain)),
     status: (facts) => readStatus(sync, facts),
     pendingRequests: () => pending.size,

@@ -50,5 +50,11 @@ it('keeps the latest references, whenever the state is forked or hashed', () => 
 it('encodes references that were just added', () => {
   const state = createState([5n]);
   state.pushReference(6n);
-  expect(deserializeState(state.serialize()).postings()).toEqual({ policyNextStep: 0, references: [5n, 6n] });
+  expect(state.postings().references).toEqual([5n, 6n]);
+
+  state.pushReference(7n);
+  expect(deserializeState(state.serialize()).postings()).toEqual({
+    policyNextStep: 0,
+    references: [5n, 6n, 7n],
+  });
 });

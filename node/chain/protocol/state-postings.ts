@@ -40,6 +40,7 @@ export function createPostingMethods(view: StateView): { methods: PostingMethods
   const methods: PostingMethods = {
     postings() {
       flush();
+      view.commit();
       return isExtended() ? view.extension.postings.toValue() : PostingState.defaultValue();
     },
     setPostings(postings) {

@@ -1,7 +1,7 @@
 /** No client holds the event loop, however it packs its calls, and none is served after it has left. */
 import { connect } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../platform/util/testing/until.ts';
 import { findMethod } from './schema/methods.ts';
 import { callBody, exampleHandlers, startTestServer } from './testing/server.ts';
@@ -16,7 +16,7 @@ const post = (body) => {
 };
 
 /** A server whose handlers record the turn of the event loop in which they run. */
-async function startCounting({ workMs = 0, onCall = () => {} } = {}) {
+async function startCounting({ workMs = 0, onCall = () => {}, limits = {} } = {}) {
   let turn = 0;
   let ticker = setImmediate(function tick() {
     turn++;
@@ -36,7 +36,7 @@ async function startCounting({ workMs = 0, onCall = () => {} } = {}) {
     chain_getBlocks: ({ from }) =>
       work({ items: [block(from)], nextFrom: from + 1 < CALLS ? from + 1 : null }),
   });
-  return { ...(await startTestServer({ handlers, checkResults: false })), turns };
+  return { ...(await startTestServer({ handlers, limits, checkResults: false })), turns };
 }
 
 function sendRaw(port, text) {
@@ -105,4 +105,18 @@ describe.each(SENDERS)('$name', ({ send, workMs }) => {
     for (let turn = 0; turn < 2 * CALLS; turn++) await nextTurn();
     expect(server.turns.length).toBeLessThan(CALLS / 2);
   });
+});
+
+it('keeps a WebSocket client whose pongs wait behind its own calls', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => vi.useRealTimers());
+
+  // One heartbeat falls between any two calls.
+  const onCall = () => server.turns.length < CALLS && vi.advanceTimersByTime(1000);
+  const server = await startCounting({ onCall, limits: { heartbeatMs: 1000, maxQueuedMessages: 1 } });
+  const { socket, messages } = await client(server.url);
+  for (const call of calls) socket.send(JSON.stringify(call));
+
+  await until('the answers end', () => messages.length === CALLS || socket.readyState === socket.CLOSED);
+  expect(messages).toHaveLength(CALLS);
 });

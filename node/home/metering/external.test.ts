@@ -7,6 +7,7 @@ import { until } from '../../platform/util/testing/until.ts';
 import { connectGateway } from './external.ts';
 import { openReadings } from './open-readings.ts';
 import { writePayload } from './payload.ts';
+import { storedTopic } from './reading.ts';
 import { openReadingStore } from './reading-store.ts';
 import { gatewayOf, readingOf, sequencesOf, silentLog, withFolder } from './testing/helpers.ts';
 
@@ -23,9 +24,12 @@ async function startBroker() {
   const aedes = await Aedes.createBroker();
   onTestFinished(() => new Promise((resolve) => aedes.close(resolve)));
 
-  const seen = { logins: 0, availability: [] };
+  const seen = { logins: 0, availability: [], confirmed: [] };
   aedes.on('client', () => seen.logins++);
   aedes.on('publish', ({ topic, payload }) => topic === AVAILABILITY && seen.availability.push(`${payload}`));
+  aedes.on('publish', ({ topic, payload }) => {
+    if (topic === storedTopic('m1')) seen.confirmed.push(...JSON.parse(payload).sequences);
+  });
 
   const send = (sequence) =>
     new Promise((resolve) => {
@@ -89,6 +93,7 @@ it('stays connected while its store fails, and then gets what it did not acknowl
     expect(seen.logins).toBe(2);
     expect(seen.availability).not.toContain('offline');
     expect(external.lastError()).toBeNull();
+    await until('the meter is told of each', () => [1, 2, 3].every((one) => seen.confirmed.includes(one)));
   });
 });
 

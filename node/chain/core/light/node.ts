@@ -102,7 +102,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       hasPruned: (peer) => peers.has(peer) && hasPruned(peers.get(peer)!, machine.chain.bestHeader()),
     },
     excuses: createExcuses(
-      () => isOutdated(machine),
+      (peer) => isOutdated(machine, peer),
       () => machine.now,
     ),
     clockMs: () => clockMs(machine),
@@ -140,10 +140,10 @@ export function createLightCore(options: LightCoreOptions): LightCore {
 }
 
 /** Until a full node has proven the state, the node has only the members that it stored. */
-function isOutdated(machine: LightMachine): boolean {
-  const { chain, now } = machine;
+function isOutdated(machine: LightMachine, peer: string): boolean {
+  const { chain, peers } = machine;
   const { state } = chain.execution(chain.tip());
-  return !isProven(state) || mayBeOutdated(chain, readSyncStatus(machine), now.wallMs);
+  return !isProven(state) || mayBeOutdated(machine, readSyncStatus(machine), peers.get(peer));
 }
 
 function createMachine(options: LightCoreOptions): LightMachine {
