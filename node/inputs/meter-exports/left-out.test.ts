@@ -1,5 +1,10 @@
 /** Empty cells beside a register, the Dutch high tariff, and parts that are not read. All values are invented. */
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { attachDownloads } from '../community/file/downloads.ts';
+import { readMeasurements } from '../community/file/measurements.ts';
+import { readCommunityFile } from '../community/file/read.ts';
 import { tempFiles } from '../tables/testing/temp-files.ts';
 import { workbook } from '../tables/testing/workbook.ts';
 import { ProfileReader } from './reader.ts';
@@ -63,9 +68,9 @@ describe('empty cells beside a register', () => {
 });
 
 describe('the heading "hoog"', () => {
-  const listMeters = (headings: string[], rules = {}) => {
+  const listMeters = (headings: string[], rules = {}, options = {}) => {
     const days = [0, 24, 48].map((hour) => [stampAt(hour), ...headings.map((_, i) => 6 * (i + 1))]);
-    const { meters } = read(workbook([['Dagen', [['Start', ...headings], ...days]]]), {}, rules);
+    const { meters } = read(workbook([['Dagen', [['Start', ...headings], ...days]]]), options, rules);
     return meters.map(({ id, channels }) => [id, totalWh(channels.import.series) / 1000]);
   };
   const TARIFFS = ['Verbruik laag tarief (kWh)', 'Verbruik hoog tarief (kWh)'];
@@ -82,6 +87,30 @@ describe('the heading "hoog"', () => {
   it('names a meter in an earlier calculation, or if a member lists it', () => {
     expect(listMeters(TARIFFS, { ignoresHighTariff: true })).toEqual(APART);
     expect(listMeters(TARIFFS, { knownIds: ['tarief', 'hoog tarief'] })).toEqual(APART);
+  });
+
+  it('names a meter if an option chooses it', () => {
+    expect(listMeters(TARIFFS, {}, { meter: 'hoog tarief' })).toEqual([['hoog tarief', 36]]);
+  });
+
+  it.each([
+    ['sources', (file, meter) => ({ import: { file, meter } })],
+    ['a folder', (_, meter) => ({ meter })],
+  ])('is counted once if two members share the columns, in a study from %s', (_, describeData) => {
+    const days = [0, 24, 48].map((hour) => [stampAt(hour), 6, 12]);
+    const folder = mkdtempSync(join(dirname(write('')), 'community-'));
+    const file = join(folder, 'd', 'days.xlsx');
+    mkdirSync(dirname(file));
+    writeFileSync(file, workbook([['Dagen', [['Start', ...TARIFFS], ...days]]]));
+
+    const members = APART.map(([meter], i) => ({ name: `Home ${i}`, ...describeData(file, meter) }));
+    const path = join(folder, 'community.json5');
+    const tariff = { buyPerKwh: 0.3, feedInPerKwh: 0.05 };
+    writeFileSync(path, JSON.stringify({ name: 'Two', timeZone: 'UTC', tariff, readings: 'd', members }));
+
+    const ignore = () => undefined;
+    const measurements = readMeasurements(attachDownloads(readCommunityFile(path), ignore), ignore);
+    expect(measurements.map(({ series }) => totalWh(series))).toEqual([18_000, 36_000]);
   });
 
   it('is a floor without a low tariff', () => {
@@ -104,6 +133,7 @@ describe('notices', () => {
     expect(listNotices(['S', buildRows(['Cost (EUR)'], 2)])).toMatch(
       /not read: "Cost \(EUR\)";.*"importColumn"/,
     );
+    expect(listNotices(['S', buildRows(['Mobile home'], 2)])).toContain('not read: "Mobile home"');
     expect(listNotices(['S', buildRows([], 2)])).toContain('not read: "column C"');
     expect(listNotices(['S', buildRows(['# Cost (EUR)'], 2)])).toBe('');
   });

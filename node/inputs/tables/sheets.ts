@@ -1,7 +1,7 @@
 /** Chooses the sheet of a workbook, whatever its format. */
 import { hasDatedRows } from './layout.ts';
 import { type Grid, listOf, type Sheet, TableError } from './table.ts';
-import { HEADING_ROWS, holdsData, type IsHeading } from './unread.ts';
+import { HEADING_ROWS, holdsData, type IsHeading, isMarked } from './unread.ts';
 
 export interface SheetChoice {
   /** The user's choice, which must exist. */
@@ -21,15 +21,13 @@ function readSheet(sheet: Sheet, all: readonly Sheet[]): Grid {
   return { rows: sheet.readRows(), description: `workbook, sheet "${sheet.name}"${among}` };
 }
 
-const isMarked = ({ name }: Sheet): boolean => name.startsWith('#');
-
 /** Adds the sheets that are left unread by a choice which the user did not make. */
 function withUnread(grid: Grid, chosen: Sheet, all: readonly Sheet[], choice: SheetChoice): Grid {
   const isDefault = chosen.name.toLowerCase() === choice.defaultSheet?.toLowerCase();
   const isCompanion = ({ name }: Sheet) => isDefault && choice.companions?.test(name);
 
   // If the chosen sheet has a # too, it may only number the sheets.
-  const isIgnored = (sheet: Sheet) => isMarked(sheet) && !isMarked(chosen);
+  const isIgnored = (sheet: Sheet) => isMarked(sheet.name) && !isMarked(chosen.name);
   const others = all.filter((sheet) => sheet !== chosen && !isCompanion(sheet) && !isIgnored(sheet));
 
   let unread: Sheet[] | undefined;

@@ -17,18 +17,22 @@ import { isDated } from './timestamps.ts';
 /** Set for a list, whose rows need not have dates. */
 export type IsHeading = ((cell: Cell) => boolean) | undefined;
 
-const REMARKS = /^#|^(?:not[ei]|comment|remar[kq]|[abe]+n?merkung|(?:t[eé]l[eé])?phone|t[eé]l|mobil|natel)/i;
+/** Not "Notice date", "Teller" or "Mobility". */
+const REMARKS =
+  /^(?:not(?:e|iz|iti)|comment|remar[kq]|[abe]+n?merkung|(?:t[eé]l[eé])?phone|t[eé]l(?!l)|mobil(?!it)|natel)/i;
 const NOTE_SHEET =
   /^(?:notes?|notizen|comments?|remar[kq]\w*|[abe]+n?merkung\w*|hinweise?|read ?me|info\w*|cover|deckblatt|legend[ae]?|help|instructions?)\b/;
 
 export const HEADING_ROWS = 50;
 /** A sheet of notes may mention a few dates and numbers. */
 const MAX_DATED_NOTES = 10;
-/** A cover sheet has labels and their values. A table has at least so many columns and rows, with its headings. */
+/** So many columns and rows make a table, whatever they hold. */
 const MIN_TABLE_SIZE = 3;
 
-/** Whether a column holds notes or phone numbers, or is marked with # to be ignored. */
-export const isRemark = (heading: string): boolean => REMARKS.test(heading);
+/** Whether the user has marked a column or sheet to be ignored. */
+export const isMarked = (name: string): boolean => name.startsWith('#');
+
+const isRemark = (heading: string): boolean => isMarked(heading) || REMARKS.test(heading);
 
 /** The headings of the filled columns that are neither read nor remarks. A column without one goes by its letter. */
 export function listUnreadColumns(
@@ -57,7 +61,26 @@ export function describeUnreadColumns(headings: readonly string[], remedy: strin
   return [`not read: ${listOf(headings)}; ${remedy}, or start its heading with # to ignore it`];
 }
 
-const countFilled = ({ cells }: Row): number => cells.filter((cell) => cell !== '').length;
+const listFilled = ({ cells }: Row): Cell[] => cells.filter((cell) => cell !== '');
+const countFilled = (row: Row): number => listFilled(row).length;
+const hasNumber = ({ cells }: Row): boolean => cells.some(isNumeric);
+
+/** The label alone does not show it, because a member may be called Max. */
+const isEmptyTotal = (row: Row): boolean =>
+  isSummaryRow(row) && !/[1-9\p{L}]/u.test(listFilled(row).slice(1).join());
+
+/** Tells a table of unknown headings, or of none, from a cover with its labels and their values. */
+function isTable(rows: readonly Row[]): boolean {
+  const wide = rows.filter((row) => countFilled(row) >= MIN_TABLE_SIZE);
+  if (wide.length >= MIN_TABLE_SIZE) return true;
+
+  const pairs = rows.filter((row) => countFilled(row) === 2 && !isSummaryRow(row));
+  if (pairs.length === 0) return wide.some((row) => hasNumber(row) && !isEmptyTotal(row));
+
+  // Two columns need a heading, and a number in every row below it.
+  const [header, ...below] = pairs;
+  return !hasNumber(header!) && below.length >= MIN_TABLE_SIZE && below.every(hasNumber);
+}
 
 function countDatedRows(rows: readonly Row[]): number {
   const column = findDateColumn(rows);
@@ -82,14 +105,13 @@ function hasData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): bool
 
   // A sheet that is prepared for a later month has only its headings and a total.
   const header = findHeadings(rows, read, isHeading);
-  if (header >= 0) return rows.slice(header + 1).some((row) => countFilled(row) > 2 || !isSummaryRow(row));
+  if (header >= 0) return !rows.slice(header + 1).every(isEmptyTotal);
 
   if (NOTE_SHEET.test(wordsOf(sheet.name))) return countDatedRows(rows) > MAX_DATED_NOTES;
   if (hasDatedRows({ rows })) return true;
 
   // Hidden tables of another kind serve formulas and drop-down lists.
-  const wide = rows.filter((row) => countFilled(row) >= MIN_TABLE_SIZE);
-  return isHeading !== undefined && sheet.isVisible && wide.length >= MIN_TABLE_SIZE;
+  return isHeading !== undefined && sheet.isVisible && isTable(rows);
 }
 
 /** False for notes, a cover, and an empty sheet. `read` are the rows of the chosen sheet. */

@@ -24,6 +24,7 @@ describe('columns', () => {
     ['Amount due,Number', '9,x', '"Amount due", "Number"'],
     ['Amount', '9', '"Amount"'],
     [',', ',9', '"column E"'],
+    ['Notice date,Teller,Mobility', 'x,y,9', '"Notice date", "Teller", "Mobility"'],
     ['Currency', 'USD', '"Currency"'],
   ])('names %s', (headings, cells, names) => {
     expect(listUnread(`${HEADER},${headings}\nLeft,60,a,${cells}`)).toEqual([`not read: ${names}`]);
@@ -50,6 +51,36 @@ describe('sheets', () => {
   it.each([
     ['an undated list', [HEADER, ['Right', 30, 'b']]],
     ['a list of two columns', [['Cash'], ['Name', 'Amount'], ['Right', 30]]],
+    [
+      'a list whose only member is Max',
+      [
+        ['Member', 'Amount'],
+        ['Max', 30],
+      ],
+    ],
+    [
+      'rows without headings',
+      [
+        ['Right', 30, 'b'],
+        ['Roof', -72, 'c'],
+      ],
+    ],
+    [
+      'one row under unknown headings',
+      [
+        ['Wer', 'Betrag', 'Beleg'],
+        ['Roof', -72, 'c'],
+      ],
+    ],
+    [
+      'two columns under unknown headings',
+      [
+        ['Who', 'Paid'],
+        ['Roof', -72],
+        ['Right', 30],
+        ['Left', 3],
+      ],
+    ],
     [
       'a table in another language',
       [
@@ -99,6 +130,14 @@ describe('sheets', () => {
       ],
     ],
     ['August', [JULY[0], ['Total', 0]]],
+    ['Title', [['Sunny Lane'], ['Treasurer', 'Ann'], ['Year', 2026], ['Members', 3]]],
+    [
+      'September',
+      [
+        ['Wer', 'Betrag', 'Gebühr'],
+        ['Total', 0, 0],
+      ],
+    ],
     ['# June', JULY],
   ])('is quiet about the sheet %s', (name, rows) => {
     const { list, unread } = read(
