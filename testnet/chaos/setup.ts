@@ -4,6 +4,7 @@ import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { currentTestnet } from '../launcher/locate.ts';
+import { readPacedMark } from '../launcher/paced-mark.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { BACKDATE_MS, type Pacing } from '../network/clock.ts';
@@ -56,6 +57,14 @@ function chooseClock({ name, pacing }: Scenario, { clock, plan, dir }: ChaosOpti
 }
 
 function adoptTestnet(testnet: Testnet, options: ChaosOptions): Setup {
+  // The checks would judge a chain that lies in the past by the system clock.
+  if (readPacedMark(testnet.dir) !== null) {
+    throw usageError(
+      `the testnet in ${testnet.dir} is paced, and a scenario cannot take over its clock`,
+      'omit --dir, or name a testnet that was started without --paced and --single-process',
+    );
+  }
+
   const { miners, prosumers, clock = 'real-time', plan } = options;
   if ((miners ?? prosumers) !== undefined || clock !== 'real-time') {
     throw usageError(

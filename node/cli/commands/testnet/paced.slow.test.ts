@@ -55,6 +55,14 @@ it.each(['advance', 'start n02', 'start meters', 'add'])(
   },
 );
 
+it('runs no scenario on a paced testnet, whose time the checks would misread', async () => {
+  supervise();
+
+  const { code, err } = await type('chaos pause-miner');
+  expect(code).toBe(2);
+  expect(err).toContain('is paced, and a scenario cannot take over its clock');
+});
+
 it('lets a bare up find a paced testnet that runs', () => {
   supervise();
   rememberTestnet(testnet.dir);
