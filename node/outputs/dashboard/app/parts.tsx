@@ -11,6 +11,7 @@ import { useEnding } from '../rpc/ended.ts';
 import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
 import { nameOf, useHomes } from './names.ts';
+import { findPage, type PageChoice, type TablePage } from './paging.ts';
 import { ledgerHref } from './urls.ts';
 
 /** A titled part of a page. */
@@ -157,13 +158,10 @@ function Cell<T>({ column, row }: { column: Column<T>; row: T }) {
   );
 }
 
-const PAGE_ROWS = 25;
-
 /** Turns the pages of a long table, or shows all of its rows. */
-function Pager(given: { page: number; rows: number; onPage: (page: number | 'all') => void }) {
-  const { page, rows, onPage } = given;
+function Pager(given: TablePage & { rows: number; onPage: (page: PageChoice) => void }) {
+  const { page, first, end, rows, onPage } = given;
   const text = messages.app;
-  const last = Math.min(rows, (page + 1) * PAGE_ROWS);
 
   return (
     <p className="steps pager">
@@ -175,11 +173,11 @@ function Pager(given: { page: number; rows: number; onPage: (page: number | 'all
       >
         ◀
       </button>
-      <span>{text.shownRows(page * PAGE_ROWS + 1, last, rows)}</span>
+      <span>{text.shownRows(first + 1, end, rows)}</span>
       <button
         type="button"
         onClick={() => onPage(page + 1)}
-        disabled={last === rows}
+        disabled={end === rows}
         aria-label={text.nextRows}
       >
         ▶
@@ -200,14 +198,12 @@ export function Table<T>(given: {
   empty?: string;
 }) {
   const { caption, rows, keyOf } = given;
-  const [chosen, setChosen] = useState<number | 'all'>(0);
+  const [chosen, setChosen] = useState<PageChoice>(0);
   if (rows.length === 0) return <p className="quiet">{given.empty ?? messages.app.noData}</p>;
 
   const columns = dropEmptyColumns(given.columns, rows);
-  const isPaged = chosen !== 'all' && rows.length > PAGE_ROWS;
-  // The rows may have become fewer since the page was chosen.
-  const page = isPaged ? Math.min(chosen, Math.ceil(rows.length / PAGE_ROWS) - 1) : 0;
-  const first = page * PAGE_ROWS;
+  const shown = findPage(rows.length, chosen);
+  const { first = 0, end = rows.length } = shown ?? {};
 
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
@@ -222,7 +218,7 @@ export function Table<T>(given: {
           </tr>
         </thead>
         <tbody>
-          {(isPaged ? rows.slice(first, first + PAGE_ROWS) : rows).map((row, place) => (
+          {rows.slice(first, end).map((row, place) => (
             <tr key={keyOf(row, first + place)}>
               {columns.map((column) => (
                 <Cell key={column.title} column={column} row={row} />
@@ -231,7 +227,7 @@ export function Table<T>(given: {
           ))}
         </tbody>
       </table>
-      {isPaged && <Pager page={page} rows={rows.length} onPage={setChosen} />}
+      {shown && <Pager {...shown} rows={rows.length} onPage={setChosen} />}
     </section>
   );
 }
