@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { pacedMarkPath } from '../../node/inputs/community/folder.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -17,21 +18,19 @@ export type PacedMark = z.infer<typeof PacedMark>;
 export const PACED_NOTE =
   'The clock is paced and shows a past date, so no guest or real meter can join: they need real time.';
 
-const markPath = (dir: string): string => join(dir, 'paced.json');
-
 /** The output of a paced testnet's supervisor. */
 export const supervisorLogPath = (dir: string): string => join(dir, 'supervisor.log');
 
 /** Null for any other testnet. */
 export function readPacedMark(dir: string): PacedMark | null {
-  return existsSync(markPath(dir)) ? readJsonFile(markPath(dir), PacedMark) : null;
+  return existsSync(pacedMarkPath(dir)) ? readJsonFile(pacedMarkPath(dir), PacedMark) : null;
 }
 
 /** Prepares a new testnet for its supervisor, which starts the clock at the genesis and then releases the miners. */
 export function markPaced({ dir, manifest }: Testnet, mark: PacedMark): void {
   writeClock(dir, manifest.timeMs);
   writeState(dir, { version: 1, startedMs: Date.now(), supervisor: null, holdsMiners: true });
-  writeFileAtomic(markPath(dir), `${JSON.stringify(mark)}\n`);
+  writeFileAtomic(pacedMarkPath(dir), `${JSON.stringify(mark)}\n`);
 }
 
 /** Throws NODE_NOT_RUNNING for a paced testnet without its supervisor, which alone can start its processes. */

@@ -1,6 +1,6 @@
 /** Paths of a testnet folder. Callers pass the manifest's schema, since the whole one is slow to load. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { ZodType } from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -12,6 +12,17 @@ export function manifestPath(dir: string): string {
 /** The data folder of one node of the testnet in `dir`. */
 export function nodeFolder(dir: string, name: string): string {
   return join(dir, 'nodes', name);
+}
+
+/** The folder of the local testnet that holds the node in `dataDir`; null for any other node. */
+export function findOwningTestnet(dataDir: string): string | null {
+  const [root, dir] = [resolve(dataDir), resolve(dataDir, '..', '..')];
+  return nodeFolder(dir, basename(root)) === root && existsSync(manifestPath(dir)) ? dir : null;
+}
+
+/** The file that marks a testnet of `testnet up --paced`. */
+export function pacedMarkPath(dir: string): string {
+  return join(dir, 'paced.json');
 }
 
 /** Lists the nodes' folders as they are now; none if the testnet was deleted. */

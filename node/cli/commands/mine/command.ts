@@ -16,9 +16,10 @@ function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
       const { client, url, dataDir } = await connectToNode(args);
       const result = await client.call(verb === 'start' ? 'mining_start' : 'mining_stop');
 
-      const { findOwningTestnet, printWithEffect } = await import('../../finality-stall.ts');
+      const { findOwningTestnet } = await import('../../../inputs/community/folder.ts');
+      const { printWithEffect } = await import('../../finality-stall.ts');
       const lines = () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`];
-      const dir = findOwningTestnet(dataDir);
+      const dir = dataDir === null ? null : findOwningTestnet(dataDir);
       if (dir === null) printResult(args.json, result, lines);
       else await printWithEffect({ dir }, args.json, result, lines);
     },
