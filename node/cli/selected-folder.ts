@@ -24,14 +24,20 @@ const readKeys = (dataDir: string) => readJson(dataFolder(dataDir).keys);
 const readGenesisText = (dataDir: string) => JSON.stringify(readJson(dataFolder(dataDir).genesis));
 const listNodes = (dir: string) => (existsSync(manifestPath(dir)) ? listFolder(join(dir, 'nodes')) : []);
 
-/** Null if the keys cannot be read, as in a folder that only supplies a token. */
-function lacksRegulatorKey(dataDir: string): boolean | null {
+/**
+ * Null if the keys cannot be read, as in a folder that only supplies a token. `isUsed`: the typed command signs with
+ * the folder's regulator key.
+ */
+function lacksRegulatorKey(dataDir: string, isUsed: boolean): boolean | null {
   const keys = readKeys(dataDir);
   if (keys === null) return null;
-  if (!('crypto' in keys)) return !keys.regulator;
 
-  // Encrypted keys do not show what they hold.
-  const roles = readJson(dataFolder(dataDir).config)?.roles;
+  // Encrypted keys do not show what they hold, and every founder has a regulator key, even one that the chain lacks.
+  const folder = dataFolder(dataDir);
+  const mayBeSpare = Boolean(keys.regulator) && existsSync(folder.request) && !isUsed;
+  if (!('crypto' in keys) && !mayBeSpare) return !keys.regulator;
+
+  const roles = readJson(folder.config)?.roles;
   return Array.isArray(roles) && !roles.includes('regulator');
 }
 
@@ -65,7 +71,7 @@ function findRegulatorNode(dataDir: string, typedDir: string | undefined): strin
 export function openFolder(path: string, typedDir: string | undefined) {
   return {
     path,
-    lacksRegulatorKey: () => lacksRegulatorKey(path),
+    lacksRegulatorKey: (isUsed: boolean) => lacksRegulatorKey(path, isUsed),
     findTestnetOption: () => findTestnetOption(path),
     findRegulatorNode: () => findRegulatorNode(path, typedDir),
   };

@@ -1,7 +1,7 @@
 /** The node or testnet that the user selected, as options for the commands that we print. */
 import { resolve } from 'node:path';
 import { Parser } from 'yargs/helpers';
-import type { Addressee } from '../platform/util/printed-commands.ts';
+import { type Addressee, findAddressee } from '../platform/util/printed-commands.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { defaultDataDir } from './paths.ts';
 import type { SelectedFolder } from './selected-folder.ts';
@@ -12,6 +12,7 @@ type Selection = { [Flag in (typeof FLAGS)[number]]?: string | undefined };
 
 let typed: Selection = {};
 let isMemberCommand = false;
+let isRegulatorCommand = false;
 /** The data folder of the selected node, where it is known. */
 let folder: SelectedFolder | null = null;
 
@@ -27,6 +28,8 @@ export async function recordSelection(argv: readonly string[]): Promise<void> {
   const args = Parser([...argv], { string: [...FLAGS, 'dataDir'], configuration });
 
   isMemberCommand = argv[0] === 'member';
+  isRegulatorCommand =
+    ['billing', 'regulator'].includes(argv[0] ?? '') || findAddressee(argv) === 'regulator';
   typed = {};
   for (const flag of FLAGS) {
     const value: unknown = args[Parser.camelCase(flag)];
@@ -59,7 +62,9 @@ function select(addressee: Addressee): Selection {
       return { rpc: rpc ?? url, 'data-dir': dataDir, dir, node };
     case 'regulator':
       // Outside a testnet, a member passes the command on to someone whose options we do not know.
-      return (folder?.lacksRegulatorKey() ?? isMemberCommand) ? (selectRegulator() ?? {}) : select('node');
+      return (folder?.lacksRegulatorKey(isRegulatorCommand) ?? isMemberCommand)
+        ? (selectRegulator() ?? {})
+        : select('node');
     case 'stopped-node':
       return rpc === undefined ? { 'data-dir': dataDir, dir, node } : select('folder');
     case 'folder':

@@ -207,16 +207,33 @@ describe('a household', () => {
 
 describe('a lost account key', () => {
   it(
-    'is replaced: the old one counts until the change is in force, the new one from the next start on',
+    'is replaced: a node that lacks the new one says so, before and after the change, until it restarts',
     async () => {
       const { publicKey, status } = await ask<{ publicKey: string; status: string }>(HOME, 'key', 'rotate');
       expect(status).toBe('waiting');
       const { key: old } = await home.call('member_status');
       expect(old).not.toBe(publicKey);
       await ask(COMMUNITY, 'regulator', 'rotate-key', 'p-0001', publicKey);
+      await untilChain(
+        community,
+        'a warning',
+        async () => 'keyWarning' in (await home.call('member_status')),
+      );
+      expect(await home.call('member_status')).toMatchObject({
+        status: 'admitted',
+        keyWarning: { message: expect.stringContaining('will stop') },
+      });
+
       await untilChain(community, 'the change is in force', async () => {
         return (await home.call('member_status')).status === 'unknown';
       });
+      for (const command of [['status'], ['member', 'status']]) {
+        const { out } = await wattmesh(...command, '--data-dir', HOME);
+        expect(out).toMatch(new RegExp(`p-0001, ${publicKey} \\(MEMBER_KEY_REPLACED\\)\n +restart`));
+        expect(out).not.toContain('member register');
+      }
+      expect(await (await fetch(`${home.url}/home.json`)).json()).toMatchObject({ tasks: ['key'] });
+
       await home.stop();
       home = await startDaemon(HOME);
       expect(await home.call('member_status')).toMatchObject({ status: 'admitted', key: publicKey });

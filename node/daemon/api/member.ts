@@ -6,10 +6,12 @@ import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
 import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
+import { checkAccountKey } from '../warnings/account-key.ts';
 import { describeMeter } from './meter-changes.ts';
 import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
@@ -30,6 +32,10 @@ function prepareRegistration(access: NodeAccess): Write<Result<'member_register'
     const message = `this node is already member ${accountName(held)}`;
     throw explainRefusal({ code: 'TX_DUPLICATE', message }, duplicate);
   }
+
+  // Registering would make a second member of a home whose key was replaced.
+  const [replaced] = checkAccountKey(access);
+  if (replaced !== undefined) throw new WattmeshError({ ...replaced, code: 'MEMBER_KEY_REPLACED' });
 
   const { signer, member } = householdOf(access);
   const body = registrationBody(member, lastOpenStep(access));
@@ -79,6 +85,7 @@ function prepareMinerReport(access: NodeAccess, name: string): Write<Result<'mem
 function getStatus(access: NodeAccess): Result<'member_status'> {
   const state = tipState(access);
   const key = access.signer?.publicKey ?? null;
+  const [keyWarning] = checkAccountKey(access);
   const unknown = {
     status: 'unknown' as const,
     key: key === null ? null : toHex(key),
@@ -87,6 +94,7 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
     suspendedUntilStep: null,
     registration: null,
     registrationUntilStep: null,
+    ...(keyWarning && { keyWarning }),
     nextStep: state.market().nextToClear,
     asOf: asOf(access),
   };

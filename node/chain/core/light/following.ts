@@ -1,6 +1,6 @@
 /** Follows the chain by querying one full node at a time. Two peers report each block's own transactions. */
 
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { violation } from '../../market/violation.ts';
@@ -28,6 +28,7 @@ import { buildProvenExecution, checkFacts, checkOwnTransactions } from './check.
 import { avoidPeer, hasPruned, listBestPeers, readSyncStatus } from './full-peers.ts';
 import {
   type FullPeer,
+  findAccount,
   type LightBlock,
   type LightMachine,
   type PendingRequest,
@@ -251,7 +252,7 @@ function buildState(machine: LightMachine, node: HeaderNode, parts: ProvenParts)
 }
 
 function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
-  const { chain, blocks, accountKey } = machine;
+  const { chain, blocks } = machine;
   const { genesis } = chain.rules;
   const known = blocks.get(toHex(facts.block));
   // The block may have a future timestamp or have been pruned.
@@ -273,10 +274,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
 
   if (parts.members !== machine.members) {
     machine.members = parts.members;
-    const index = parts.members.members.findIndex(
-      ({ key }) => accountKey !== null && equalBytes(key, accountKey),
-    );
-    machine.account = index < 0 ? null : index;
+    machine.account = findAccount(parts.members, machine.accountKeys);
   }
   return true;
 }

@@ -1,5 +1,6 @@
 /** State shared by the parts of the light core while an event is handled. */
 
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
 import type { Execution } from '../../consensus/apply-block.ts';
 import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
@@ -78,7 +79,8 @@ export interface LightMachine {
   readonly avoidedUntilMs: Map<AbandonedBranch, number>;
   readonly rng: Rng;
   readonly stats: CoreStats;
-  readonly accountKey: Uint8Array | null;
+  /** The account key, and during a rotation also the next one. */
+  readonly accountKeys: readonly Uint8Array[];
   readonly peers: Map<string, FullPeer>;
   readonly blocks: Map<string, LightBlock>;
   /** The member's transactions in the stored blocks that the node started from. */
@@ -108,6 +110,12 @@ export interface LightMachine {
   trimmedAtBatch: number;
   /** The batch that rewinds the chain to a deep fork. Once set, the tip stays. */
   switchBatch: number | null;
+}
+
+/** The number of the member that has one of the keys; null if there is none. */
+export function findAccount({ members }: KnownMembers, keys: readonly Uint8Array[]): number | null {
+  const index = members.findIndex(({ key }) => keys.some((own) => equalBytes(own, key)));
+  return index < 0 ? null : index;
 }
 
 export function emit(machine: LightMachine, effect: Effect): void {

@@ -17,7 +17,6 @@
  * in docs/protocol.md, section 15.4.
  */
 
-import { equalBytes } from '../../../platform/util/bytes.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
@@ -41,7 +40,14 @@ import { createReorgedTransactions } from '../reorged-transactions.ts';
 import { recordSilence } from '../sync-status.ts';
 import { FIRST_PATIENCE_MS, followNext, hasState, onFollowAnswer } from './following.ts';
 import { createFullPeer, hasPruned, onProbeAnswer, probePeers, readSyncStatus } from './full-peers.ts';
-import { clockMs, emit, type LightBlock, type LightMachine, type RestoredBlock } from './machine.ts';
+import {
+  clockMs,
+  emit,
+  findAccount,
+  type LightBlock,
+  type LightMachine,
+  type RestoredBlock,
+} from './machine.ts';
 import { createMemberState, isProven, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
 import { NO_ACCOUNT } from './scope.ts';
@@ -62,6 +68,8 @@ export interface LightCoreOptions {
   finalHeight: number;
   /** Public key of the account; null: this node has no account. */
   accountKey: Uint8Array | null;
+  /** The key that replaces it during a rotation. */
+  nextAccountKey?: Uint8Array | undefined;
   rng: Rng;
   limits?: Partial<CoreLimits>;
   abandoned?: readonly AbandonedBranch[];
@@ -147,7 +155,7 @@ function isOutdated(machine: LightMachine, peer: string): boolean {
 }
 
 function createMachine(options: LightCoreOptions): LightMachine {
-  const { rules, genesis, genesisState, headers, finalHeight, members, accountKey, rng } = options;
+  const { rules, genesis, genesisState, headers, finalHeight, members, rng } = options;
   const last = headers.at(-1) ?? options.archive?.top().signed ?? genesis.signedHeader;
   const { height, transactionsRoot, receiptsRoot, stateRoot, minersRoot } = last.header.body;
   const state = height === 0 ? genesisState : createMemberState(members, rules.genesisRoot);
@@ -170,7 +178,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     block: { signedHeader: begin.signed, transactions: findRestored(restored, begin) },
     execution,
   };
-  const index = members.members.findIndex(({ key }) => accountKey !== null && equalBytes(key, accountKey));
+  const accountKeys = [options.accountKey, options.nextAccountKey].flatMap((key) => (key ? [key] : []));
 
   const machine: LightMachine = {
     chain,
@@ -180,7 +188,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     avoidedUntilMs: new Map(),
     rng,
     stats: createStats(),
-    accountKey,
+    accountKeys,
     peers: new Map(),
     blocks: new Map([[begin.idHex, { ...first, hasState: height === 0, reportedBy: null }]]),
     restored,
@@ -188,7 +196,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     corrected: [],
     held: null,
     members,
-    account: index < 0 ? null : index,
+    account: findAccount(members, accountKeys),
     lastPeer: '',
     patienceMs: FIRST_PATIENCE_MS,
     stalledSinceMs: null,

@@ -36,6 +36,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CONTROLLER_UNIT: 'controller',
   WRITE_DROPPED: 'writes',
   MEMBERS_UNMETERED: 'members',
+  MEMBER_KEY_REPLACED: 'keys',
   MINERS_SILENT: 'miners',
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',

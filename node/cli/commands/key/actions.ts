@@ -166,9 +166,9 @@ export async function rotateKey(args: FolderArguments): Promise<void> {
   }
   printResult(args.json, { status: 'waiting', publicKey }, () => [
     `The new key is ${publicKey}. The old key stays valid until the regulator's rotation takes effect.`,
-    `If the node mines, first restart it and have this take effect: wattmesh regulator miner rekey ${member ?? 'MEMBER'} ${publicKey}`,
-    `1. A regulator runs: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
-    '2. When "wattmesh member status" shows unknown, restart the node to load the new key.',
-    '3. Run "wattmesh key rotate" again to remove the old key.',
+    '1. Restart the node once, so that it loads the new key. It then changes keys when the chain does.',
+    `2. If the node mines, a regulator first has this take effect: wattmesh regulator miner rekey ${member ?? 'MEMBER'} ${publicKey}`,
+    `3. A regulator runs: wattmesh regulator rotate-key ${member ?? 'MEMBER'} ${publicKey}`,
+    '4. Once that is in force, run "wattmesh key rotate" again to remove the old key, and make a new backup.',
   ]);
 }

@@ -10,6 +10,7 @@ import { connectToNode } from '../../connect.ts';
 import { dataDirOption, JSON_OPTION, withNodeOptions, withSigningOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
+import { warningLines } from '../../warning-lines.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
 import { listCommand } from './list.ts';
 import { openMeterCommand, registersText, replaceMeterCommand } from './meter.ts';
@@ -45,6 +46,11 @@ const MEANING = {
   admitted: 'this node was admitted',
 } as const;
 
+function explainStatus({ status, memberStatus, keyWarning }: Omit<Result<'member_status'>, 'asOf'>): string {
+  if (memberStatus === 'left') return 'the membership has since ended';
+  return status === 'unknown' && keyWarning !== undefined ? "this node's key was replaced" : MEANING[status];
+}
+
 function termFields({ terms, meter, leaveStep }: Omit<Result<'member_status'>, 'asOf'>): [string, string][] {
   if (terms === undefined) return [];
   const fields: [string, string][] = [
@@ -70,13 +76,12 @@ function statusCommand(y: Argv): Argv {
         .example('$0 member status --json', 'Print JSON'),
     async (args) => {
       const applicant = await findApplicant(args);
-      const status = await (applicant?.status() ?? (await connectToNode(args)).client.call('member_status'));
+      const status: Omit<Result<'member_status'>, 'asOf'> = await (applicant?.status() ??
+        (await connectToNode(args)).client.call('member_status'));
       const until = status.memberStatus === 'suspended' ? ` until step ${status.suspendedUntilStep}` : '';
-      const meaning =
-        status.memberStatus === 'left' ? 'the membership has since ended' : MEANING[status.status];
-      printResult(args.json, status, () =>
-        fieldLines([
-          ['status', `${status.status}: ${meaning}`],
+      printResult(args.json, status, () => [
+        ...fieldLines([
+          ['status', `${status.status}: ${explainStatus(status)}`],
           [
             'member',
             status.member === null
@@ -88,7 +93,8 @@ function statusCommand(y: Argv): Argv {
           ['registration', status.registration],
           ['next step', status.nextStep],
         ]),
-      );
+        ...warningLines({ warnings: status.keyWarning && [status.keyWarning] }),
+      ]);
     },
   );
 }

@@ -28,7 +28,9 @@ import {
 
 const { call, refuse } = createNode();
 const changeMember = (change) => ({ member: (index) => ({ ...state.member(index), ...change }) });
-const schedule = (kind, member, fromStep = 9) => ({ pendingChanges: () => [{ kind, member, fromStep }] });
+const schedule = (kind, member, fromStep = 9) => ({
+  pendingChanges: () => [{ kind, member, fromStep, key: new Uint8Array(32) }],
+});
 const toRegisters = (importWh, exportWh) => ({ importWh, exportWh });
 
 it('prosumer_get and member_status keep every value in its own field', async () => {

@@ -22,6 +22,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   STORE_NO_SPACE: 'disk',
   CLOCK_WRONG: 'clock',
   PROTOCOL_UNSUPPORTED: 'update',
+  MEMBER_KEY_REPLACED: 'key',
 
   // For the household, but the page reads these from the node's state. A regulator's credit warnings name others too.
   CREDIT_LOW: null,

@@ -19,14 +19,15 @@ function stateWith(...joined: Uint8Array[]): StateStore {
 describe("a node's own member", () => {
   it('is found by its key, whichever member was expected', () => {
     for (const expected of [null, 0, 2, 7]) {
-      expect(createMemberFinder(expected, members[2]!.key)(stateWith())).toBe(2);
+      expect(createMemberFinder(expected)(stateWith(), members[2]!.key)).toBe(2);
     }
-    expect(createMemberFinder(1, null)(stateWith())).toBeNull();
-    expect(createMemberFinder(1, JOINER)(stateWith())).toBeNull();
+    expect(createMemberFinder(1)(stateWith(), null)).toBeNull();
+    expect(createMemberFinder(1)(stateWith(), JOINER)).toBeNull();
   });
 
   it('becomes known on admission, and may differ on another branch', () => {
-    const find = createMemberFinder(null, JOINER);
+    const finder = createMemberFinder(null);
+    const find = (state: StateStore) => finder(state, JOINER);
     const other = new Uint8Array(32).fill(8);
     expect(find(stateWith(other))).toBeNull();
     expect(find(stateWith(JOINER))).toBe(3);
@@ -36,11 +37,11 @@ describe("a node's own member", () => {
   });
 
   it('is unset once its key is replaced', () => {
-    const find = createMemberFinder(1, members[1]!.key);
+    const find = createMemberFinder(1);
     const state = stateWith();
-    expect(find(state)).toBe(1);
+    expect(find(state, members[1]!.key)).toBe(1);
     state.setMember(1, { ...members[1]!, key: JOINER });
-    expect(find(state)).toBeNull();
-    expect(createMemberFinder(null, JOINER)(state)).toBe(1);
+    expect(find(state, members[1]!.key)).toBeNull();
+    expect(find(state, JOINER)).toBe(1);
   });
 });

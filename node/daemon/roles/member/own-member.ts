@@ -8,11 +8,10 @@ import { equalBytes } from '../../../platform/util/bytes.ts';
  */
 export function createMemberFinder(
   expected: number | null,
-  key: Uint8Array | null,
-): (state: StateStore) => number | null {
+): (state: StateStore, key: Uint8Array | null) => number | null {
   let found = expected;
 
-  return (state) => {
+  return (state, key) => {
     if (key === null) return null;
 
     const has = (member: number) => equalBytes(state.member(member).key, key);

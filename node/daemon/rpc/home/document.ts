@@ -59,6 +59,7 @@ export type HomeTask =
   | 'disk'
   | 'clock'
   | 'update'
+  | 'key'
   | 'credit-low'
   | 'credit-exhausted'
   | 'suspended'
@@ -98,7 +99,7 @@ export interface HomeSync {
 export interface HomeDocument {
   readonly timeZone: string;
   readonly currency: string;
-  /** `applicant`: the node has no member. `starting`: it has no verified state yet, or `sync` is set. */
+  /** `applicant`: the node has no member, or with the task `key` has lost it. `starting`: it has no verified state yet, or `sync` is set. */
   readonly figures: HomeFigures | 'applicant' | 'starting';
   readonly isSimulated: boolean;
   /** The cost of using a kWh in the coming day; empty if unknown. `private`: they would reveal the member's own tariff. */

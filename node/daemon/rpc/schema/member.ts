@@ -4,6 +4,7 @@ import { membershipMethods, registers } from './membership.ts';
 import { method, signingMethod } from './method.ts';
 import { MEMBER_STATUSES } from './prosumer.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
+import { warning } from './warnings.ts';
 
 /**
  * unknown: the community does not know the node's key; submitted: its registration awaits a block; registered: it
@@ -47,6 +48,9 @@ export const memberMethods = {
             isApplied: z.boolean().describe("the node's readings take this record into account"),
           })
           .nullish(),
+        keyWarning: warning()
+          .optional()
+          .describe('the node lacks the key that its member has, or is about to get'),
         nextStep: uint32().describe('the next step to clear'),
         asOf: asOf(),
       }),

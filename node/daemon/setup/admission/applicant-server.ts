@@ -43,7 +43,7 @@ function readStatus(server: ApplicantServer, keys: readonly Uint8Array[]): Appli
   const { first, end } = openSteps(core.chain.rules.genesis, core.clockMs());
   const nextStep = state.market().nextToClear;
   const common = {
-    member: keys.flatMap((key) => createMemberFinder(null, key)(state) ?? [])[0] ?? null,
+    member: keys.flatMap((key) => createMemberFinder(null)(state, key) ?? [])[0] ?? null,
     registration: null,
     registrationUntilStep: null,
     nextStep,

@@ -7,13 +7,33 @@ import { join } from 'node:path';
 import type { Core } from '../../../chain/core/node.ts';
 import type { Signer } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { AccountSigner } from '../../roles/member/key-change.ts';
 import { createMemberFinder } from '../../roles/member/own-member.ts';
 
 /** Returns the next key once it belongs to a member, i.e. the regulator's change is in force; else the current key. */
 export function keyInForce(state: StateStore, account: Signer | null, next: Signer | null): Signer | null {
   if (next === null) return account;
-  return createMemberFinder(null, next.publicKey)(state) === null ? account : next;
+  return createMemberFinder(null)(state, next.publicKey) === null ? account : next;
+}
+
+/** A signer that always has the key in force at the tip, so that it also follows a reorganisation. */
+function followKeyInForce({ chain }: Pick<Core, 'chain'>, current: Signer, next: Signer): AccountSigner {
+  let last: { state: StateStore; signer: Signer } | null = null;
+  const choose = (): Signer => {
+    const { state } = chain.execution(chain.tip());
+    if (last?.state !== state) last = { state, signer: keyInForce(state, current, next)! };
+    return last.signer;
+  };
+
+  return {
+    get publicKey() {
+      return choose().publicKey;
+    },
+    nextKey: next.publicKey,
+    sign: (message) => choose().sign(message),
+  };
 }
 
 /**
@@ -88,7 +108,7 @@ export async function lockKey(
   return () => new Promise((done) => server.close(() => done()));
 }
 
-/** Selects the account key in force at the tip and locks it. Throws KEYS_IN_USE. */
+/** Locks the account key in force and any next one, and returns the signer for both. Throws KEYS_IN_USE. */
 export async function lockAccountKey(
   { chain }: Core,
   current: Signer | null,
@@ -101,5 +121,16 @@ export async function lockAccountKey(
   // A copied testnet has the keys and genesis of its original, but is a network of its own.
   const copyId = copyIdPath !== null && existsSync(copyIdPath) ? [readFileSync(copyIdPath)] : [];
   const network = Buffer.concat([chain.rules.genesisRoot, ...copyId]);
-  return { account, release: await lockKey(account.publicKey, network) };
+  const release = await lockKey(account.publicKey, network);
+  if (current === null || next === null || equalBytes(account.publicKey, next.publicKey))
+    return { account, release };
+
+  const releaseNext = await lockKey(next.publicKey, network).catch(async (error: unknown) => {
+    await release();
+    throw error;
+  });
+  return {
+    account: followKeyInForce({ chain }, current, next),
+    release: () => release().then(releaseNext),
+  };
 }

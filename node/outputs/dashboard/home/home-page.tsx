@@ -44,7 +44,7 @@ function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
     return (
       <div className="cards">
         {taskTexts.length > 0 && <Tasks voice={voice} texts={taskTexts} />}
-        <p className="card">{words[figures]}</p>
+        {!home.tasks.includes('key') && <p className="card">{words[figures]}</p>}
       </div>
     );
   }

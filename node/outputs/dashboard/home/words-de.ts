@@ -52,6 +52,7 @@ export const DE: Words = {
     disk: 'Der Speicherplatz Ihres Wattmesh-Rechners ist voll. Schaffen Sie Platz, dann läuft er von selbst weiter.',
     clock: 'Die Uhr Ihres Wattmesh-Rechners geht falsch. Schalten Sie die automatische Zeit ein.',
     update: 'Ihr Wattmesh-Rechner braucht ein Software-Update.',
+    key: 'Ihre Gemeinschaft hat einen neuen Schlüssel für Ihr Zuhause, den Ihr Wattmesh-Rechner nicht verwendet. Ohne ihn werden keine Zählerstände gemeldet und es wird nicht gehandelt. Sie haben weiter Strom. Starten Sie Ihren Wattmesh-Rechner neu. Wenn das so bleibt, sagen Sie Ihrer Gemeinschaft Bescheid.',
     'credit-low':
       'Ihr Kreditrahmen ist fast ausgeschöpft. Zahlen Sie den fälligen Betrag, oder bitten Sie Ihre Gemeinschaft um einen höheren Rahmen.',
     'credit-exhausted':

@@ -33,6 +33,7 @@ const tasks: Record<HomeTask, string> = {
   disk: 'Your Wattmesh computer has run out of storage space. Free some, and it carries on by itself.',
   clock: 'The clock of your Wattmesh computer is wrong. Turn on automatic time.',
   update: 'Your Wattmesh computer needs a software update.',
+  key: 'Your community has a new key for your home, which your Wattmesh computer is not using. Without it, your readings and trades stop. Your power stays on. Restart your Wattmesh computer. If this stays, tell your community.',
   'credit-low':
     'You are close to your credit limit. Pay what is due, or ask your community for a higher limit.',
   'credit-exhausted':

@@ -52,6 +52,7 @@ export const IT: Words = {
     disk: 'Il suo computer Wattmesh ha esaurito lo spazio. Ne liberi un po’ e ripartirà da solo.',
     clock: 'L’orologio del computer Wattmesh è sbagliato. Attivi l’ora automatica.',
     update: 'Il suo computer Wattmesh ha bisogno di un aggiornamento.',
+    key: 'La comunità ha una nuova chiave per la sua casa, che il suo computer Wattmesh non sta usando. Senza di essa, le letture e gli scambi si fermano. La corrente non viene staccata. Riavvii il computer Wattmesh. Se il problema resta, avvisi la comunità.',
     'credit-low':
       'Ha quasi raggiunto il limite di credito. Paghi il dovuto o chieda alla comunità un limite più alto.',
     'credit-exhausted':

@@ -99,6 +99,7 @@ export const member = {
   partner: 'Counterparty',
   register: 'Join the community',
   registerNow: 'Request membership',
+  keyReplaced: 'This household is a member, but the node lacks its key. The warning above says what to do.',
   joining: {
     unknown: 'This household is not a member. Submit a registration to join.',
     submitted: 'Registration submitted, awaiting confirmation.',

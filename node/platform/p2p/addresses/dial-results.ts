@@ -43,7 +43,8 @@ export const DIAL_RESULTS = {
   },
   'not-member': {
     text: 'it does not admit this node as a member',
-    remedy: 'check that this node is admitted, and that the node there is in sync',
+    remedy:
+      "check that this node is admitted and has the member's current key, and that the node there is in sync",
   },
   blocked: {
     text: 'blocked by this node',

@@ -11,6 +11,7 @@ export const MEMBERSHIP_ERRORS = {
     'failure',
     'The readings of some members have stopped, so they are billed on estimates.',
   ],
+  MEMBER_KEY_REPLACED: ['failure', 'The node lacks the account key that its member has, or is about to get.'],
   MEMBER_LEFT: ['rejected', 'The member has left and is no longer settled.'],
   METER_RECORD: ['rejected', 'The opening or closing registers cannot be recorded.'],
   POSTING_DUPLICATE: ['adminRejected', 'The reference or period is already booked; nothing was changed.'],

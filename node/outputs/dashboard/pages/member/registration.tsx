@@ -24,13 +24,13 @@ export function Registration() {
     <Await query={status}>
       {(data) => (
         <>
-          <p>{text.joining[data.status]}</p>
+          <p>{data.keyWarning === undefined ? text.joining[data.status] : text.keyReplaced}</p>
           {data.registration !== null && (
             <p>
               <code>{data.registration}</code>
             </p>
           )}
-          {data.status === 'unknown' && (
+          {data.status === 'unknown' && data.keyWarning === undefined && (
             <div className="form">
               <TokenField />
               <button type="button" className="primary" onClick={() => void register()}>
