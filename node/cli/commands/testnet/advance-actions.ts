@@ -3,9 +3,9 @@ import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import type { ChainGoal } from '../../../../testnet/network/advance.ts';
 import { type Advanced, type Progress, requestAdvance } from '../../../../testnet/network/clock-requests.ts';
 import { countText } from '../../../platform/util/text.ts';
+import { printWithEffect } from '../../finality-stall.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkCount } from '../../options.ts';
-import { printWithEffect } from '../../finality-stall.ts';
 import { printNote } from '../../output.ts';
 
 interface AdvanceArguments {
