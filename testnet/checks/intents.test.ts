@@ -167,6 +167,18 @@ describe('the check of intents', () => {
       expect(judge({ ...evidence, steps: 3 }).status).toBe(status);
     },
   );
+
+  it.each([
+    ['founders', (evidence) => evidence.genesis.members.push({})],
+    [
+      'newcomers',
+      (evidence) => (evidence.data.memberChanges = [{ member: 'p-0128', kind: 'joined', step: 0 }]),
+    ],
+  ])('counts %s that only mine towards the limit, as nodes do', (_, addMiner) => {
+    const evidence = record({ zones: Array(128).fill(1), arrives: ({ from }) => from.member < 28 });
+    addMiner(evidence);
+    expect(judge({ ...evidence, steps: 3 }).status).toBe('passed');
+  });
 });
 
 describe('the check of learning', () => {
