@@ -1,8 +1,9 @@
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Agent, Decision } from '../../home/agent/interface.ts';
 import type { NegotiationDecision } from '../../home/agent/negotiation/decisions.ts';
 import { scratchFile } from '../../platform/files/testing/scratch.ts';
+import { tipState } from '../access/node-access.ts';
 import { renderMetrics } from '../host/metrics.ts';
 import { openDecisionFile } from '../roles/member/decision-file.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
@@ -118,6 +119,17 @@ describe('prosumer_getDecisions', () => {
       asOf: expect.anything(),
     });
     expect((await call('prosumer_getDecisions', { fromStep: 3, untilStep: 4 })).missingSteps).toEqual([]);
+  });
+
+  it('reports no gaps for a member of a stopped testnet that only mined', async () => {
+    const state = tipState(fixture.access);
+    const miner = { ...state.member(0), connectionW: 0 };
+    const spy = vi.spyOn(state, 'member').mockReturnValue(miner);
+    onTestFinished(() => spy.mockRestore());
+
+    const config = { ...fixture.access.config, member: 0, review: true };
+    const { data } = await fixture.as({ dataDir: scratchFile().dir, config }).fail('prosumer_getDecisions');
+    expect(data.reason).toBe('HOUSEHOLD_DISABLED');
   });
 
   it("does not give a running node's decisions as another home's", async () => {

@@ -1,6 +1,7 @@
 /** Handler of `prosumer_getDecisions`: the household agent's decisions and their reasons. */
 
 import { resolve } from 'node:path';
+import { hasHousehold } from '../../chain/protocol/households.ts';
 import { nodeFolder } from '../../inputs/community/folder.ts';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -117,8 +118,10 @@ async function readRecord(queries: Queries, params: Selection): Promise<Decision
   const { access } = queries;
   const { kind, fromStep = 0, untilStep = Number.POSITIVE_INFINITY } = params;
   const { account, path } = findRecord(access, params.home);
-  const records = [...readDecisionFile(path)];
+  if (!hasHousehold(tipState(access).member(account)))
+    throw noAgentError(`${nameOf(account)} only mines, and runs no household agent`);
 
+  const records = [...readDecisionFile(path)];
   const plans = kind === 'negotiation' ? [] : records.flatMap(({ plan }) => plan ?? []);
   const talks = kind === 'step' ? [] : records.flatMap(({ negotiations }) => negotiations);
   const steps = selectPage(plans, params);
