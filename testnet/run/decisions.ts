@@ -17,7 +17,10 @@ export function findDecisionRecords(
   if (dir === undefined) return new Map();
 
   const homes = new Set(data.prosumers.map(({ id }) => id));
-  const records = manifest.nodes.flatMap(({ name, member }): [string, string][] =>
+
+  // A removed home's folder is deleted. It is listed all the same, so that the results say what they lack.
+  const nodes = [...manifest.nodes, ...(manifest.removed ?? [])];
+  const records = nodes.flatMap(({ name, member }): [string, string][] =>
     member !== null && homes.has(accountName(member))
       ? [[accountName(member), dataFolder(nodeFolder(dir, name)).decisions]]
       : [],

@@ -24,7 +24,7 @@ export const DECISIONS_HEADER = csvText(COLUMNS, []);
 
 const PLAN_EVENTS = { bid: 'plan-buy', ask: 'plan-sell', none: 'plan-none' } as const;
 const MISSING_REASON =
-  'the record lacks decisions of this step: the node stopped, restarted or could not write';
+  'the record lacks decisions of this step: the node stopped, restarted, was removed or could not write';
 
 /** A home's record of one step, with the trades' ids. */
 export interface HomeStep extends Omit<StepRecord, 'step' | 'controller'> {
