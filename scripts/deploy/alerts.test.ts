@@ -18,5 +18,5 @@ it.each(rules)('$alert uses a metric and labels that exist', ({ expr, annotation
 
 it('every alert has a promtool test', () => {
   const tested = read('alerts.test.yml').tests.flatMap((test) => test.alert_rule_test);
-  expect(tested.map(({ alertname }) => alertname)).toEqual(rules.map(({ alert }) => alert));
+  expect(new Set(tested.map(({ alertname }) => alertname))).toEqual(new Set(rules.map(({ alert }) => alert)));
 });
