@@ -35,3 +35,12 @@ it('sets a task for a long pause, unless a warning explains it or the home trade
   expect(choose([warn('METER_REGISTER')], 'rare')).toEqual(['meter-count']);
   expect(choose([], 'rare', { tradeWithoutReadings: true })).toEqual([]);
 });
+
+it('sets no task for a pause in a home whose agent does not trade', () => {
+  expect([choose([], 'rare', { trading: false }), choose([], 'silent', null)]).toEqual([[], []]);
+});
+
+it('does not take a device that is refused for a silent one after a long pause', () => {
+  const refused = warn('READING_SUBSTITUTED', { cause: 'reading-refused' });
+  expect(choose([warn('METER_LOGIN_REFUSED'), refused], 'silent')).toEqual(['readings-refused']);
+});

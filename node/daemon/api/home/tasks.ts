@@ -1,5 +1,6 @@
 /** Decides which warnings are the household's to act on, and which task each sets on the page "My home". */
 import type { NodeAccess } from '../../access/node-access.ts';
+import { pausesWithoutReadings } from '../../roles/metering/trading-pause.ts';
 import type { HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { type CausedWarning, isAboutOtherMeter } from '../../rpc/warning-cause.ts';
@@ -115,9 +116,15 @@ const MISCOUNTING: readonly Warning['code'][] = ['METER_REGISTER', 'METER_EXPORT
 
 type MeterAccess = Pick<NodeAccess, 'config' | 'metering' | 'readMeterCondition'>;
 
-function choosePauseTask({ config, readMeterCondition }: MeterAccess): HomeTask | null {
+function choosePauseTask(
+  { config, readMeterCondition }: MeterAccess,
+  warned: readonly (HomeTask | null)[],
+): HomeTask | null {
   const longPause = readMeterCondition?.().longPause ?? null;
-  if (longPause === null || config.review || config.household?.tradeWithoutReadings) return null;
+  if (longPause === null || config.review || !pausesWithoutReadings(config)) return null;
+
+  // A device with a wrong login or topic talks, although none of its messages arrive.
+  if (warned.includes('readings-refused')) return null;
   return longPause === 'rare' ? 'meter-rare' : 'meter';
 }
 
@@ -128,7 +135,7 @@ export function chooseTasks(warnings: readonly CausedWarning[], access: MeterAcc
   const warned = own
     .filter(({ code }) => !(isMiscounting && code === 'HOME_SENSORS_DISAGREE'))
     .map(({ code, cause }) => (cause === undefined ? TASK_OF[code] : TASK_OF_CAUSE[cause]));
-  const tasks = new Set([...warned, choosePauseTask(access)].filter((task) => task !== null));
+  const tasks = new Set([...warned, choosePauseTask(access, warned)].filter((task) => task !== null));
 
   return [...tasks].filter((task) => !EXPLAINED_BY[task]?.some((other) => tasks.has(other)));
 }
