@@ -48,7 +48,11 @@ const CONTENT = [
     "the main meter's register per step, and its faults",
     'the last 104 recorded steps at most',
   ],
-  ['meterNotes', "faults of the meters' registers, and recent pauses of trading", 'until they end'],
+  [
+    'meterNotes',
+    "faults of the meters' registers, and recent pauses of trading",
+    'each fault until it ends; the last day with pauses',
+  ],
   ['application', "request id and transaction id of an applicant's registration", 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 

@@ -54,3 +54,16 @@ it('starts with damaged notes about its meter', async () => {
   writeFileSync(join(home.dataDir, 'meter-notes.json'), '{"mismatches": {"main": 7');
   expect(await home.restart()).toEqual({ reason: null, shown: [], tasks: [] });
 });
+
+it('drops the finding of an unknown register once a slow meter counts after a restart', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  const unknown = (minute) => send({ energy: 0, total_kwh: 7 + minute / 50 });
+
+  expect((await home.run(40, unknown)).tasks).toEqual(['meter-count']);
+  await home.restart();
+  expect((await home.run(55, unknown)).tasks).toEqual(['meter-count']);
+
+  const halfHourly = (minute) => (minute % 30 === 0 ? send({ energy: (minute - 55) / 50 }) : []);
+  const { shown } = await home.run(150, halfHourly);
+  expect(shown.map(({ code }) => code)).not.toContain('METER_REGISTER');
+});

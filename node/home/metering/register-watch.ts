@@ -70,12 +70,15 @@ export class RegisterWatch {
 
     this.#trackInvalid(telemetry, tracking?.state, head?.importWh ?? 0);
     this.#samplePower(telemetry, counted);
+
+    const hasImported = head !== null && this.#head !== null && head.importWh > this.#head.importWh;
     this.#head = head;
     this.#clockMs = telemetry.clockMs;
 
+    // The signs of a finding from before a restart take a while to return, so only counting disproves it.
     const isUncounted = this.#isUncounted();
     if (isUncounted) this.#power.noteUncounted(atMs);
-    else if (this.#wasUncounted) this.#power.withdrawUncounted();
+    else if (this.#wasUncounted || hasImported) this.#power.withdrawUncounted();
     this.#wasUncounted = isUncounted;
   }
 
