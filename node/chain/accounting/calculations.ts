@@ -6,15 +6,20 @@ interface CalculationRules {
   readonly carriesOver: boolean;
   /** In a step that the published price inverts, trades count only as far as they were delivered. */
   readonly cancelsUndelivered: boolean;
+  /** In meter files, an empty cell is zero beside a register that stands still, and "hoog" is a tariff. */
+  readonly readsZerosAndHighTariff: boolean;
 }
 
 export const CALCULATIONS = {
-  1: { carriesOver: false, cancelsUndelivered: false },
-  2: { carriesOver: true, cancelsUndelivered: true },
+  1: { carriesOver: false, cancelsUndelivered: false, readsZerosAndHighTariff: false },
+  2: { carriesOver: true, cancelsUndelivered: true, readsZerosAndHighTariff: false },
+  3: { carriesOver: true, cancelsUndelivered: true, readsZerosAndHighTariff: true },
 } as const satisfies Record<number, CalculationRules>;
 
 export type Calculation = keyof typeof CALCULATIONS;
-export const LATEST_CALCULATION: Calculation = 2;
+export const LATEST_CALCULATION: Calculation = 3;
+/** Differs from the latest only in how it reads meter files. */
+export const EARLIER_READING: Calculation = 2;
 
 /** What a month's result depends on, besides its steps and official data. */
 export interface Basis {

@@ -70,7 +70,7 @@ it('tells the proposer when a co-signer of calculation 1 would refuse', async ()
   expect((await propose(...file)).err).not.toContain('upgrade');
   await succeed(1, 'cosign', at('next.tx'), ...file);
 
-  const warning = /2027-12 follows calculation 2.*must upgrade/;
+  const warning = /2027-12 follows calculation 3.*must upgrade/;
   expect((await propose('--month=2027-12', '--json')).err).toMatch(warning);
   await succeed(1, 'cosign', at('next.tx'), '--month=2027-12');
 
@@ -203,6 +203,46 @@ it.each(['dc9b9bf6', 'f353ec12'])(
 );
 
 /**
+ * The archive holds the flat's file, and that release's proposal and record. The file has 4 kWh for 10 January, empty
+ * cells beside a still register for the 11th, and 3 kWh for the 12th. The extra kWh costs the flat 0.30. If the 11th is
+ * zero, the flat gets back 0.20 + 2 x 0.30, and the roof sells its kWh for 0.10 instead of 0.20.
+ */
+describe('a file with empty cells that release 0.7.0 settled', () => {
+  const file = () => [at('january.csv'), '--member=p-0001'];
+  const NOTICE = /keeps calculation 2.*2 member\(s\) by up to 0\.80 EUR.*FILES --month 2028-01 --recalculate/;
+
+  async function expectToBook(amounts: string[], ...more: string[]): Promise<string> {
+    const { out, err } = await succeed(0, 'reconcile', ...file(), ...more);
+    expect([...out.matchAll(/^p-\d+ .* (\S+)$/gm)].map(([, amount]) => amount)).toEqual(amounts);
+    return err;
+  }
+
+  it('is co-signed and read as before, until both regulators recalculate', async () => {
+    await restoreRelease('9e36450c');
+    expect((await succeed(1, 'cosign', at('january.tx'), ...file())).err).toMatch(NOTICE);
+    expect(await expectToBook(['0.00'])).toMatch(NOTICE);
+
+    await expectToBook(['-0.10', '0.80'], '--recalculate');
+    await propose(...file(), '--recalculate');
+    expect((await billing(1, 'cosign', at('next.tx'), ...file())).err).toContain('add --recalculate');
+    await succeed(1, 'cosign', at('next.tx'), ...file(), '--recalculate');
+    expect(await expectToBook(['0.00', '0.00'])).not.toContain('keeps calculation');
+  });
+
+  it('is read as before by a node without the record', async () => {
+    await restoreRelease('9e36450c', 'january.tx');
+    rmSync(at('home0/billing'), { recursive: true });
+    expect(await expectToBook(['0.00'])).toMatch(NOTICE);
+  });
+
+  it('has zeros if the proposal was never signed, which that release cannot co-sign', async () => {
+    await restoreRelease('9e36450c');
+    await expectToBook(['-0.10', '0.50']);
+    expect((await propose(...file())).err).toMatch(/before 0\.8\.0 read these files differently/);
+  });
+});
+
+/**
  * The archive holds what that release wrote: November, settled by both regulators and closed; December, closed at 25.80
  * without official data and so without a record; and its proposal to settle `december.csv`.
  */
@@ -222,7 +262,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 2, fundCarriedNanoEur: '-200000000' },
+      { calculation: 3, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 

@@ -1,6 +1,12 @@
 /** Reads the official data that `billing reconcile` and `billing cosign` are given, and settles their months. */
 
 import { resolve } from 'node:path';
+import {
+  CALCULATIONS,
+  type Calculation,
+  EARLIER_READING,
+  LATEST_CALCULATION,
+} from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
 import { findMeterDates } from '../../../inputs/community/file/billing-schema.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
@@ -14,12 +20,14 @@ import { periodOf } from '../../../inputs/meter-exports/series.ts';
 import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
 import { checkMeters, listMonths } from '../../../outputs/billing/final/official-files.ts';
-import type { OfficialFiles } from '../../../outputs/billing/final/official-steps.ts';
+import { ifReadable, isRefusal, type ReadFiles } from '../../../outputs/billing/final/official-steps.ts';
 import { type SettleOptions, settlePeriods } from '../../../outputs/billing/final/settlement.ts';
 import { clipToDays } from '../../../outputs/billing/from-files/members.ts';
 import type { Register } from '../../../outputs/billing/lists.ts';
 import { assignMeters, type Official } from '../../../outputs/billing/official-meters.ts';
 import type { Period } from '../../../outputs/billing/period.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
@@ -68,19 +76,27 @@ function registerOf(args: OfficialOptions, { dataDir }: Target): Register {
   );
 }
 
-async function readMeters(
+interface MeterReading {
+  readonly meters: ReadonlyMap<string, Official>;
+  readonly notices: readonly string[];
+  readonly guesses: ReturnType<ReadingLog['listGuesses']>;
+}
+
+/** `args.member` is the member's id. */
+function readMeters(
   args: OfficialOptions,
-  { client }: Target,
   period: Period,
   register: Register,
-): Promise<Map<string, Official>> {
-  if (!args.files?.length) return new Map();
-  const member = args.member && (await client.call('prosumer_get', { id: args.member })).id;
+  readsZerosAndHighTariff: boolean,
+): MeterReading {
+  if (!args.files?.length) return { meters: new Map(), notices: [], guesses: [] };
   const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const log = new ReadingLog();
   const reader = new ProfileReader({
     log,
     isBilled: true,
+    ignoresStillRegisters: !readsZerosAndHighTariff,
+    ignoresHighTariff: !readsZerosAndHighTariff,
     // An option of this run is no stale choice.
     isStrict:
       file !== null && args.timeZone === undefined && Object.keys(profileReadOptions(args)).length === 0,
@@ -91,7 +107,6 @@ async function readMeters(
     knownIds: [...register.values()].flatMap(({ meters }) => meters),
   });
   const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
-  if (file !== null) warnOfLayouts('fileChoices', log.listGuesses());
 
   const heldDuring = (id: string, meter: string) => {
     const entry = file?.members.find(({ name }) => name.normalize() === register.get(id)?.name.normalize());
@@ -99,12 +114,31 @@ async function readMeters(
     return dates && clipToDays({ startMs: 0, endMs: Number.POSITIVE_INFINITY }, dates, period.timeZone);
   };
   const { byMember, notices } = assignMeters(read.meters, register, {
-    member,
+    member: args.member,
     direction: args.direction,
     heldDuring,
   });
-  for (const notice of [...read.notices, ...notices]) printNote(`warning: ${notice}`);
-  return byMember;
+  return { meters: byMember, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
+}
+
+/** Returns a function that reads the meter files by a calculation's rules, once for each set of rules. */
+function createMeterReader(args: OfficialOptions, period: Period, register: Register) {
+  const readings = new Map<boolean, MeterReading>();
+
+  return (calculation: Calculation): MeterReading => {
+    const isPresent = CALCULATIONS[calculation].readsZerosAndHighTariff;
+    try {
+      return getOrInsert(readings, isPresent, () => readMeters(args, period, register, isPresent));
+    } catch (error) {
+      if (isPresent || !isRefusal(error) || !readings.has(true)) throw error;
+      throw new WattmeshError({
+        code: error.code,
+        message: `by calculation ${calculation}, with which the month was settled: ${error.message}`,
+        remedy: `add --recalculate, because calculation ${LATEST_CALCULATION} reads these files`,
+        cause: error,
+      });
+    }
+  };
 }
 
 /**
@@ -126,13 +160,29 @@ export async function readOfficialFiles(
   };
 
   const asked = await getPeriod(args.month);
-  const meters = await readMeters(args, node, asked, register);
+  const member =
+    args.files?.length && args.member
+      ? (await client.call('prosumer_get', { id: args.member })).id
+      : undefined;
+  const read = createMeterReader({ ...args, member }, asked, register);
+
+  // A month that keeps the earlier reading may have files that only this reading accepts.
+  const { meters, notices, guesses } =
+    ifReadable(() => read(LATEST_CALCULATION)) ??
+    ifReadable(() => read(EARLIER_READING)) ??
+    read(LATEST_CALCULATION);
+  if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);
+  for (const notice of notices) printNote(`warning: ${notice}`);
+
   const warn = (text: string) => printNote(`warning: ${args.prices}: ${text}`);
   const prices =
     args.prices === undefined
       ? undefined
       : priceSeries(readPriceFile(args.prices, priceReadOptions(args), warn).prices);
-  const files: OfficialFiles = { meters, priceOver: prices?.meanOver };
+  const readFiles: ReadFiles = (calculation) => ({
+    meters: read(calculation).meters,
+    priceOver: prices?.meanOver,
+  });
 
   const spans = [...meters.values()].flatMap((official) => Object.values(official).map(periodOf));
   const names = listMonths(asked, spans.length === 0 && prices ? [prices] : spans, args.month !== undefined);
@@ -140,12 +190,27 @@ export async function readOfficialFiles(
   const history = new History(openChain(node), billingDir);
 
   return async (options) => {
-    const { months, overlap } = await settlePeriods(history, periods, files, {
+    const { months, overlap } = await settlePeriods(history, periods, readFiles, {
       ...options,
       ownDir: billingDirOf(undefined, node),
     });
-    const findings = months.slice(0, periods.length).flatMap(({ settled }) => checkMeters(meters, settled));
+    const given = months
+      .slice(0, periods.length)
+      .map(({ settled }) => ({ settled, ...read(settled.basis.calculation) }));
+    const findings = given.flatMap((entry) => checkMeters(entry.meters, entry.settled));
     const errors = findings.filter(({ severity }) => severity === 'error').map(findingText);
-    return { months, overlap, register, billingDir, errors, findings: findings.map(findingText) };
+    const unprinted = new Set(
+      given.flatMap((entry) => entry.notices).filter((text) => !notices.includes(text)),
+    );
+
+    return {
+      months,
+      overlap,
+      readFiles,
+      register,
+      billingDir,
+      errors,
+      findings: [...unprinted, ...findings.map(findingText)],
+    };
   };
 }

@@ -1,4 +1,5 @@
 /** Converts the grid operator's intervals and a price file to the steps of a month. */
+import type { Calculation } from '../../../chain/accounting/calculations.ts';
 import { groupOwnReadings, type OfficialData } from '../../../chain/accounting/final-settlement.ts';
 import {
   DIRECTIONS,
@@ -12,6 +13,7 @@ import { apportion } from '../../../chain/market/sharing/keys.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { measure, type Series } from '../../../inputs/meter-exports/series.ts';
 import { partitionPoint } from '../../../platform/util/binary-search.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import type { Official } from '../official-meters.ts';
 import { stepStartMs } from '../period.ts';
@@ -22,6 +24,22 @@ export interface OfficialFiles {
   readonly meters: ReadonlyMap<string, Official>;
   /** The mean wholesale price of an interval in microEUR/kWh; null if unknown. */
   readonly priceOver?: ((startMs: number, lengthMs: number) => number | null) | undefined;
+}
+
+/** The files as a calculation reads them. Throws if it refuses them, which another calculation may not. */
+export type ReadFiles = (calculation: Calculation) => OfficialFiles;
+
+export const isRefusal = (error: unknown): error is WattmeshError =>
+  error instanceof WattmeshError && (error.code === 'BILLING_METER' || error.code === 'PROFILE_FILE_INVALID');
+
+/** Null if the files are refused. For comparing with a calculation that is not the month's own. */
+export function ifReadable<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (isRefusal(error)) return null;
+    throw error;
+  }
 }
 
 export const NO_FILES: OfficialFiles = { meters: new Map() };

@@ -1,6 +1,12 @@
 /** Settles months in sequence: chooses each one's calculation and opening, and guards the months after them. */
 import { isDeepStrictEqual } from 'node:util';
-import { type Basis, FIRST_BASIS, LATEST_CALCULATION } from '../../../chain/accounting/calculations.ts';
+import {
+  type Basis,
+  CALCULATIONS,
+  EARLIER_READING,
+  FIRST_BASIS,
+  LATEST_CALCULATION,
+} from '../../../chain/accounting/calculations.ts';
 import { type Closing, findOutage } from '../../../chain/accounting/carry.ts';
 import { listCorrections, overlaps, type Span } from '../../../chain/accounting/corrections.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
@@ -10,7 +16,7 @@ import { centsOf, centsText } from '../cents.ts';
 import { type Period, stepTime } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import type { History, Omission } from './history.ts';
-import { NO_FILES, type OfficialFiles } from './official-steps.ts';
+import { ifReadable, NO_FILES, type ReadFiles } from './official-steps.ts';
 import { hasWholeChecks, listRecordedMonths, readRecords, type SettlementRecord } from './records.ts';
 import { bookedRecord, type SettledMonth, settleMonth } from './settle-month.ts';
 
@@ -34,6 +40,8 @@ export interface SettleOptions {
   readonly recalculate?: boolean | undefined;
   /** Repeats what a release without versioned calculations computes. */
   readonly asFirstRelease?: boolean;
+  /** Repeats what a release with the earlier reading of meter files computes. */
+  readonly withEarlierReading?: boolean;
   /** The postings that a co-signer checks. They may correct a later month that was closed without it. */
   readonly postings?: readonly Span[];
   /** The node's own billing folder, in which a close leaves its files even if the records are elsewhere. */
@@ -61,7 +69,7 @@ function findFixedBasis(
 
   // A proposed revision of a month that was closed without a record.
   const last = records.at(-1);
-  if (last?.closing !== undefined && last.basis.calculation !== LATEST_CALCULATION) return last.basis;
+  if (last?.closing !== undefined && last.basis.calculation === FIRST_BASIS.calculation) return last.basis;
   if (!hasWholeChecks(billingDir, month.period)) return null;
 
   // Earlier releases closed a month without a record. A proposal that still waits leaves the same files as that did.
@@ -94,8 +102,13 @@ function dependsOnOpening({ month, closing, members }: SettledMonth): boolean {
   return usesFund || closing.lateMembers.length > 0;
 }
 
-function describeRecalculation(kept: SettledMonth, latest: SettledMonth): string[] {
+/** `latest` is null if the latest calculation refuses the files. */
+function describeRecalculation(kept: SettledMonth, latest: SettledMonth | null, hasFiles: boolean): string[] {
   const { month, currency } = kept.month.period;
+  const lead = `${month} keeps calculation ${kept.basis.calculation}, with which it was settled. Calculation ${LATEST_CALCULATION} would`;
+  const command = `wattmesh billing reconcile ${hasFiles ? 'FILES ' : ''}--month ${month} --recalculate`;
+  if (latest === null) return [`${lead} refuse these files; to see why: ${command}`];
+
   const changesCents = kept.members
     .map(({ differenceNanoEur }, i) =>
       Math.abs(centsOf(latest.members[i]!.differenceNanoEur - differenceNanoEur)),
@@ -104,7 +117,7 @@ function describeRecalculation(kept: SettledMonth, latest: SettledMonth): string
   if (changesCents.length === 0) return [];
 
   return [
-    `${month} keeps calculation ${kept.basis.calculation}, with which it was settled. Calculation ${LATEST_CALCULATION} would correct ${changesCents.length} member(s) by up to ${centsText(Math.max(...changesCents))} ${currency}: wattmesh billing reconcile --month ${month} --recalculate`,
+    `${lead} correct ${changesCents.length} member(s) by up to ${centsText(Math.max(...changesCents))} ${currency}: ${command}`,
   ];
 }
 
@@ -112,12 +125,13 @@ function describeRecalculation(kept: SettledMonth, latest: SettledMonth): string
 export async function settlePeriodAgain(
   history: History,
   period: Period,
-  files: OfficialFiles,
+  readFiles: ReadFiles,
   options: SettleOptions,
   proposed?: ReadonlyMap<string, Closing>,
 ): Promise<MonthSettlement> {
   const month = await history.chain.readMonth(period);
   const records = readRecords(history.billingDir, period);
+  const settle = (basis: Basis) => settleMonth(month, readFiles(basis.calculation), records, basis);
 
   const otherDir = options.ownDir === history.billingDir ? null : (options.ownDir ?? null);
   const fixed = options.recalculate
@@ -128,27 +142,43 @@ export async function settlePeriodAgain(
     fixed === null &&
     !options.recalculate &&
     options.invoicedRoot !== undefined &&
-    options.invoicedRoot === settleMonth(month, files, records, FIRST_BASIS).root;
+    options.invoicedRoot === settle(FIRST_BASIS).root;
 
   const basis = options.asFirstRelease || isInvoicedAsFirst ? FIRST_BASIS : fixed;
-  const kept = basis && settleMonth(month, files, records, basis);
-  const plain = { records, isFixed: kept !== null, notices: [], obstacle: null };
-  if (kept?.basis.calculation === LATEST_CALCULATION) return { ...plain, settled: kept };
+  const { opening, omissions } =
+    basis !== null && CALCULATIONS[basis.calculation].carriesOver
+      ? { opening: basis.opening, omissions: [] }
+      : await history.readOpening(period, proposed);
 
-  const { opening, omissions } = await history.readOpening(period, proposed);
-  const latest = settleMonth(month, files, records, { calculation: LATEST_CALCULATION, opening });
-  if (kept !== null) return { ...plain, settled: kept, notices: describeRecalculation(kept, latest) };
+  const own = basis?.calculation ?? LATEST_CALCULATION;
+  const calculation = own === LATEST_CALCULATION && options.withEarlierReading ? EARLIER_READING : own;
+  let settled = settle({ calculation, opening: basis?.opening ?? opening });
 
-  const relevant = dependsOnOpening(latest) ? omissions : [];
+  // Without a record, the references on the chain show which reading settled the month.
+  if (settled.hasUnknownBooking && calculation === LATEST_CALCULATION && !options.recalculate) {
+    const earlier = ifReadable(() => settle({ calculation: EARLIER_READING, opening }));
+    if (earlier?.hasUnknownBooking === false) settled = earlier;
+  }
+
+  const used = settled.basis.calculation;
+  const hasFiles = readFiles(used).meters.size > 0;
+  const mayDiffer = used !== LATEST_CALCULATION && (hasFiles || used !== EARLIER_READING);
+  const settleLatest = () => settle({ calculation: LATEST_CALCULATION, opening });
+  const changes = mayDiffer ? describeRecalculation(settled, ifReadable(settleLatest), hasFiles) : [];
+  if (basis !== null) return { settled, records, isFixed: true, notices: changes, obstacle: null };
+
+  const relevant = dependsOnOpening(settled) ? omissions : [];
   const previous = relevant.find(
     ({ month, reason }) => reason !== 'pruned' && addMonths(month, 1) === period.month,
   );
   return {
-    ...plain,
-    settled: latest,
+    settled,
+    records,
+    isFixed: false,
     notices: relevant
       .map((omission) => describeOmission(omission, period))
-      .map(({ message, remedy }) => `${message}: ${remedy}`),
+      .map(({ message, remedy }) => `${message}: ${remedy}`)
+      .concat(changes),
     obstacle: previous ? describeOmission(previous, period) : null,
   };
 }
@@ -184,12 +214,12 @@ async function findOverlap(
 export async function settlePeriods(
   history: History,
   periods: readonly Period[],
-  files: OfficialFiles,
+  readFiles: ReadFiles,
   options: SettleOptions,
 ): Promise<{ months: MonthSettlement[]; overlap: Obstacle | null }> {
   const months: MonthSettlement[] = [];
   const proposed = new Map<string, Closing>();
-  const add = async (period: Period, given: OfficialFiles): Promise<MonthSettlement> => {
+  const add = async (period: Period, given: ReadFiles): Promise<MonthSettlement> => {
     const entry = await settlePeriodAgain(history, period, given, options, proposed);
     months.push(entry);
     proposed.set(period.month, entry.settled.closing);
@@ -198,7 +228,7 @@ export async function settlePeriods(
 
   let overlap: Obstacle | null = null;
   for (const [i, period] of periods.entries()) {
-    const { isFixed } = await add(period, files);
+    const { isFixed } = await add(period, readFiles);
     if (isFixed && i > 0) overlap ??= await findOverlap(history, period, proposed);
   }
 
@@ -208,7 +238,7 @@ export async function settlePeriods(
   for (const name of new Set(later.sort())) {
     const { period, isFixed } = await history.readMonth(name);
     const found = isFixed ? await findOverlap(history, period, proposed) : null;
-    if (options.recalculate && (found !== null || posted.includes(name))) await add(period, NO_FILES);
+    if (options.recalculate && (found !== null || posted.includes(name))) await add(period, () => NO_FILES);
     else overlap ??= found;
   }
   return { months, overlap };
