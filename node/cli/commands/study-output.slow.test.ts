@@ -34,7 +34,11 @@ it.each([
     simulation: { durationMs: 0 },
     checks: [{ name: 'money', ok }],
   };
-  vi.spyOn(simulation, 'simulateFully').mockResolvedValue({ summary, files: { 'a.csv': '', 'b.csv': '' } });
+  vi.spyOn(simulation, 'simulateFully').mockResolvedValue({
+    summary,
+    files: { 'a.csv': '', 'b.csv': '' },
+    writtenPaths: [],
+  });
 
   const result = await runTyped('simulate run --preset demo --out out --json');
 

@@ -6,7 +6,6 @@ import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
 import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
@@ -32,10 +31,6 @@ function prepareRegistration(access: NodeAccess): Write<Result<'member_register'
     const message = `this node is already member ${accountName(held)}`;
     throw explainRefusal({ code: 'TX_DUPLICATE', message }, duplicate);
   }
-
-  // Registering would make a second member of a home whose key was replaced.
-  const [replaced] = checkAccountKey(access);
-  if (replaced !== undefined) throw new WattmeshError({ ...replaced, code: 'MEMBER_KEY_REPLACED' });
 
   const { signer, member } = householdOf(access);
   const body = registrationBody(member, lastOpenStep(access));
