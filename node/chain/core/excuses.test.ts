@@ -81,6 +81,18 @@ describe('a node that is behind', () => {
 });
 
 describe('a node with an old tip', () => {
+  it.each([
+    ['times out', 5000, 'ignore'],
+    ['is refused', 10, 'reject'],
+  ])('judges its only peer, whose status %s after %i ms, with %s', (_how, afterMs, verdict) => {
+    const victim = createVictim();
+    victim.wait(DAY_MS);
+    victim.step({ type: 'peerUp', peer: 'mallory' });
+    victim.wait(afterMs);
+    victim.answer('mallory', 'status', null);
+    expect(victim.batch([withNewKey(order(1))]).verdict).toBe(verdict);
+  });
+
   it('believes a sender that claims more than its other peers, until that sender fails to prove it', () => {
     const victim = createVictim();
     victim.grow(2);

@@ -31,10 +31,11 @@ export function mayBeOutdated(
   const tip = chain.tip();
   if (now.wallMs - tip.timestampMs <= chain.rules.genesis.params.stepMs) return false;
 
-  // An old tip that peers confirm belongs to a stalled chain. But they may have been away too, so a sender that claims
-  // more is believed until it fails to prove that.
-  const mayBeAhead = sender !== undefined && claimsFarAbove(sender, tip) && !sender.isDoubted;
-  return status.state !== 'in-sync' || mayBeAhead;
+  // Other peers may have been away too, so a sender that claims more is believed until it fails to prove that.
+  if (sender !== undefined && claimsFarAbove(sender, tip) && !sender.isDoubted) return true;
+
+  // An old tip that peers confirm belongs to a stalled chain. A sender gains nothing by refusing to confirm it.
+  return status.state !== 'in-sync' && !sender?.refusesStatus;
 }
 
 export function createExcuses(isOutdated: (peer: string) => boolean, now: () => Now): Excuses {

@@ -39,6 +39,8 @@ export interface Claimant {
   isLinkSilent: boolean;
   /** Status requests that have failed since it was last heard. */
   missedStatuses: number;
+  /** Its last status request failed long before the timeout, so not because of a slow line. Set by full nodes. */
+  refusesStatus?: boolean;
 }
 
 export const NEW_CLAIMANT: Readonly<Claimant> = {

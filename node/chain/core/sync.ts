@@ -35,6 +35,7 @@ import {
   type OutgoingRequest,
   type PeerState,
   planRequests,
+  REQUEST_TIMEOUT_MS,
   type SyncState,
   type SyncTargets,
 } from './sync-requests.ts';
@@ -124,6 +125,8 @@ function judgeAnswer(sync: SyncState, peer: PeerState, answer: Answer): void {
 
   if (protocol === 'status') {
     peer.isNew = false;
+    peer.refusesStatus =
+      answer.kind === 'failed' && sync.monoMs - peer.statusAskedMs < REQUEST_TIMEOUT_MS / 2;
     return;
   }
 
