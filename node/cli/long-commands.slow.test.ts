@@ -14,7 +14,16 @@ import { createParser } from './parser.ts';
 /** A command is long if one of its flags can ask for any amount of work. */
 const AMOUNT_FLAG = /^ +(-\w, )?--(steps|seeds|markets|sweep|minimise|for|follow) /m;
 /** These need a running node, and wait for its answers. */
-const WAITING = ['testnet logs', 'testnet report', 'dev', 'price accuracy', 'audit verify', 'export csv'];
+const WAITING = [
+  'chain blocks',
+  'testnet advance',
+  'testnet logs',
+  'testnet report',
+  'dev',
+  'price accuracy',
+  'audit verify',
+  'export csv',
+];
 
 const MAX_STOP_CPU_MS = 2000;
 const STREET = join(import.meta.dirname, '../../docs/examples/street.json5');
