@@ -52,8 +52,11 @@ export function readRecorded<T>(version: string, name: 'release' | 'answers'): T
 
 /** Writes the release's files below `folder`, readable by this user only. */
 export function unpackFixture(version: string, folder: string): void {
-  const files = unzipSync(readFileSync(join(FIXTURES, version, 'files.zip')));
-  for (const [name, content] of Object.entries(files)) {
+  unpackArchive(readFileSync(join(FIXTURES, version, 'files.zip')), folder);
+}
+
+export function unpackArchive(archive: Uint8Array, folder: string): void {
+  for (const [name, content] of Object.entries(unzipSync(archive))) {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, content, { mode: 0o600 });
