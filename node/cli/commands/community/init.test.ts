@@ -80,6 +80,20 @@ describe('wattmesh community init', () => {
     expect(() => init({}, { from: undefined, yearlyKwh: '3000', ...options })).toThrow(message);
   });
 
+  it("drafts the members' table as CSV", () => {
+    const members = join(folder, 'members.csv');
+    init(
+      { 'downloads/mill.csv': day(15, '00471,1', 'POD,kWh') },
+      { from: join(folder, 'downloads'), members },
+    );
+
+    expect(readFileSync(members, 'utf8').split('\n')).toEqual([
+      '\uFEFFMember no.,Name,Meters,Address,E-mail,IBAN,Mandate,Mandate signed,Joined,Left,VAT %,Opening balance,Former name',
+      "1,mill,'00471,,,,,,,,,,",
+      '',
+    ]);
+  });
+
   it('merges the files of one meter, by number or by name', () => {
     const members = init({
       'a.csv': day(15, 'IT1,1', 'POD,kWh'),

@@ -6,7 +6,7 @@ import { buildFounding } from './build.ts';
 import { signRequest } from './signatures.ts';
 import { createFounders } from './testing/founders.ts';
 
-it("accepts a request with protocol 6's default credit limit, and no other", async () => {
+it("accepts a request with protocol 6's default credit limit and no other, and writes the register", async () => {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-build-'));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const options = await createFounders(dir, 4001, { currency: 'SEK' });
@@ -23,4 +23,7 @@ it("accepts a request with protocol 6's default credit limit, and no other", asy
   };
   expect(() => limitsWith('2000000000000')).toThrow('signed for other terms');
   expect(limitsWith('1000000000000')).toEqual([1000n, 10_000n]);
+
+  const register = readFileSync(join(dir, 'register.csv'), 'utf8').split('\n');
+  expect(register.slice(0, 3)).toEqual(['member,name', "p-0000,'=1+1", 'p-0001,"Müller, Söhne & Co"']);
 });

@@ -1,11 +1,14 @@
 /** Lines, VAT, balances and orders, from totals in memory. Every expected amount is calculated by hand. */
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { parse } from 'csv-parse/sync';
+import { describe, expect, it } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { sepaFile } from '../bank/sepa.ts';
 import { balanceCents } from '../books/account.ts';
 import { buildLedger } from '../books/ledger.ts';
 import { checkIssue } from '../checks/check-issue.ts';
+import { balancesCsv, documentsCsv, paymentsCsv, vatCsv, writeOffsCsv } from '../export/tables.ts';
+import { collectYear } from '../export/year.ts';
 import { requestedCents } from '../model/invoice.ts';
 import { bookByHand } from '../payments/by-hand.ts';
 import { undo } from '../payments/decisions.ts';
@@ -17,7 +20,7 @@ import { writeOff } from '../payments/write-off.ts';
 import { dueOf } from '../print/due.ts';
 import { translatorOf } from '../print/language.ts';
 import { prepareIssue } from './issue.ts';
-import { summariseInvoice } from './summary.ts';
+import { formatSummaryCsv, summariseInvoice } from './summary.ts';
 import { findWrongOrders, withdrawOrders } from './wrong-orders.ts';
 
 const SOURCE = readCommunityFile(join(import.meta.dirname, '../payments/testing/community.json5'));
@@ -83,7 +86,7 @@ function openBooks(billing = {}) {
     checkIssue(request(day), prepareIssue(request(day), totalsOf(month)).issue).stops.map(
       ({ message }) => message,
     );
-  return { file, close, book, pay, balance, reminders, listStops };
+  return { file, request, close, book, pay, balance, reminders, listStops };
 }
 
 const ordersIn = (issue) =>
@@ -324,4 +327,107 @@ it("stops a successor under the same name while the former member's debit can st
   close('2027-03-05', '2027-02');
   file.members[1].joined = '2027-03-01';
   expect(listStops('2027-04-06', '2027-03')).toEqual([expect.stringContaining('a balance of 30.00')]);
+});
+
+describe("the bookkeeper's files", () => {
+  /**
+   * Loft is charged 15.00 for energy and 3.00 of VAT on it, and a fee of 1.50 with 0.15 of VAT. It starts with a debt of
+   * 7.00, and pays 5.00 between its two invoices. The second covers 28 of 31 days, so its fee is 1.35 with 0.14 of
+   * VAT. It also has a charge of 25.00 with 5.00 of VAT.
+   */
+  function billTwoMonths() {
+    const books = openBooks({ feePerMonth: 1.5, vatPercent: 20, feeVatPercent: 10 });
+    const charges = [{ month: '2027-03', text: 'Key', amount: 25, vatPercent: 20 }];
+    Object.assign(books.file.members[3], { openingBalance: 7, charges });
+    Object.assign(books.file.members[0], { vatPercent: 13, vatId: 'ATU12345675' });
+
+    books.close('2027-03-05', '2027-02');
+    books.pay('2027-03-19', 'Loft', 500, 'cash');
+    return { ...books, issue: books.close('2027-04-06', '2027-03') };
+  }
+
+  const readRows = (text) => parse(text, { columns: true });
+
+  it('have a row for each invoice in invoices.csv', () => {
+    expect(readRows(formatSummaryCsv(billTwoMonths().issue))[3]).toEqual({
+      number: '2027-00008',
+      month: '2027-03',
+      member: 'p-0003',
+      name: 'Loft',
+      currency: 'EUR',
+      issueDate: '2027-04-06',
+      dueDate: '2027-04-20',
+      from: '2027-03-01',
+      to: '2027-03-28',
+      corrects: '',
+      importKwh: '60.000',
+      exportKwh: '0.000',
+      receivedKwh: '60.000',
+      suppliedKwh: '0.000',
+      supplierImportKwh: '0.000',
+      supplierExportKwh: '0.000',
+      received: '15.00',
+      supplied: '0.00',
+      grid: '0.00',
+      trading: '0.00',
+      fee: '1.35',
+      incentive: '0.00',
+      earlierMonths: '0.00',
+      invoicedBefore: '0.00',
+      vat: '8.14',
+      total: '49.49',
+      dueBefore: '26.65',
+      paid: '5.00',
+      ordered: '0.00',
+      amountDue: '71.14',
+      settledBy: 'transfer',
+      saving: '',
+      estimatedSteps: '0',
+      finalBill: 'false',
+      outputVat: '8.14',
+      inputVat: '0.00',
+      outputVatRates: '20 10',
+      inputVatRates: '',
+      oneOff: '25.00',
+    });
+  });
+
+  it('have the documents, payments, write-offs, balances and VAT of a year', () => {
+    const { book, request } = billTwoMonths();
+    book('2027-06-01', (draft) => writeOff(draft, { member: 'Loft', reason: 'moved away' }));
+    const year = collectYear(request('2028-01-10'), '2027');
+    const loft = { member: 'p-0003', name: 'Loft', currency: 'EUR' };
+
+    // Roof is paid 84.00 and 13 % of VAT, less the fee.
+    expect(readRows(documentsCsv(year))[0]).toEqual({
+      ...{ number: '2027-00001', issueDate: '2027-03-05', month: '2027-02', member: 'p-0000', name: 'Roof' },
+      ...{ vatId: 'ATU12345675', corrects: '', currency: 'EUR', sales: '1.50', outputVat: '0.15' },
+      ...{ purchases: '84.00', inputVat: '10.92', other: '0.00', total: '-93.27' },
+    });
+    expect(readRows(paymentsCsv(year))).toEqual([
+      {
+        ...loft,
+        date: '2027-03-19',
+        amount: '5.00',
+        invoice: '',
+        source: 'hand',
+        bankEntry: '',
+        reference: 'cash',
+      },
+    ]);
+    expect(readRows(writeOffsCsv(year))).toContainEqual({
+      ...{ ...loft, date: '2027-06-01', kind: 'write-off', invoice: '2027-00008', vatPercent: '20' },
+      ...{ net: '40.00', vat: '8.00', amount: '48.00', reason: 'moved away' },
+    });
+    expect(readRows(balancesCsv(year))[3]).toEqual({
+      ...{ ...loft, opening: '0.00', takenOver: '7.00', invoiced: '69.14' },
+      ...{ paid: '5.00', writtenOff: '71.14', closing: '0.00' },
+    });
+
+    // 420 kWh at 0.25, and the charge.
+    expect(readRows(vatCsv(year)).at(-1)).toEqual({
+      ...{ issueMonth: '2027-04', month: '2027-03', direction: 'sale', vatPercent: '20' },
+      ...{ currency: 'EUR', net: '130.00', vat: '26.00' },
+    });
+  });
 });
