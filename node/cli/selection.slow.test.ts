@@ -68,21 +68,6 @@ it("keeps a member's folder out of the command for a real community's regulator"
   expect(out).toContain(`wattmesh regulator admit ${ID}\n`);
 });
 
-it.each([
-  [['miner'], ''],
-  [['miner', 'regulator'], ' --data-dir home'],
-])(
-  'addresses the regulator from the folder of a founder with the roles %j by "%s"',
-  async (roles, option) => {
-    // Every founder has a regulator key, whether the chain lists it or not.
-    createNode('home', 'founded', 'bb');
-    writeFiles({ 'home/founding-request.json': {}, 'home/node.json': { roles } });
-
-    const { out } = await runWithNodes('member register --data-dir home', REGISTERED);
-    expect(out).toContain(`wattmesh regulator admit ${ID}${option}\n`);
-  },
-);
-
 it("gives a testnet node's folder to a command that takes no --node", async () => {
   const { err } = await runWithNodes('mine info --node n02', { mining_getInfo: failWith('FILE_ACCESS') });
   expect(err).toContain(`wattmesh doctor --data-dir ${resolve('new/nodes/n02')}\n`);

@@ -5,6 +5,7 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { recordBugs } from '../../../platform/log/bug-record.ts';
 import { markBug } from '../../../platform/util/bugs.ts';
+import { run } from '../../testing/served-chain.ts';
 import { checkBugs } from './bugs.ts';
 
 let dataDir: string;
@@ -63,6 +64,15 @@ it('fails for a bug that stops the start, until a start opens the chain', () => 
 
   start(0);
   expect(check()).toMatchObject([{ state: 'note' }]);
+});
+
+it('makes the command exit with 7', async () => {
+  start(40).log.fatal(plant('too large'), 'fatal node error');
+
+  expect(await run('doctor', '--data-dir', dataDir)).toMatchObject({
+    code: 7,
+    err: expect.stringMatching(/bugs: a bug stopped the node .* block 40: RangeError: too large/),
+  });
 });
 
 it('notes an entry of 0.7.0', () => {

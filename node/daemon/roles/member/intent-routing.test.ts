@@ -26,6 +26,7 @@ import {
   signFrame,
   signIntent,
 } from '../../../chain/protocol/negotiation-wire.ts';
+import { Status } from '../../../chain/protocol/wire.ts';
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { createRng } from '../../../platform/util/rng.ts';
@@ -83,6 +84,7 @@ function startHome(account, roles = []) {
   running.push(member);
 
   return {
+    core,
     member,
     network,
     journal,
@@ -167,6 +169,30 @@ it('validates the intents that it only forwards, and keeps them from its agent',
 
   expect(hear(home, 1)).toBe('accept');
   expect(step).toHaveBeenCalledOnce();
+});
+
+it.each([
+  ['reads', 1],
+  ['forwards', 0],
+])('excuses an unknown key in what it %s, while a peer has a longer chain', async (_, account) => {
+  const home = startHome(account);
+  await home.mine(1);
+  const signer = testSigner('next');
+  const body = { ...FrameBody.defaultValue(), from: 4, to: account, opener: 4, round: 1, type: 3 };
+  const send = () => {
+    home.member.onFrame('peer', encode(SignedFrame, signFrame(rules.genesisRoot, signer, body)));
+    return [hear(home, 4, { signer }), home.network.penalise.mock.calls.splice(0).length];
+  };
+  expect(send()).toEqual(['reject', 1]);
+
+  const now = { wallMs: Date.now(), monoMs: Date.now() };
+  const asked = home.core.step({ type: 'peerUp', peer: 'seed' }, now).find(({ type }) => type === 'request');
+  const bytes = encode(Status, {
+    ...Status.defaultValue(),
+    ...{ genesisId: home.core.chain.genesis.id, tipHeight: 40, work: 40n * home.tip.node.work },
+  });
+  home.core.step({ type: 'answer', requestId: asked.requestId, bytes }, now);
+  expect(send()).toEqual(['ignore', 0]);
 });
 
 it.each([

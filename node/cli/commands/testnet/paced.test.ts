@@ -8,6 +8,7 @@ import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { type Testnet, writeState } from '../../../../testnet/launcher/state.ts';
 import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock-requests.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
+import * as build from '../../../platform/files/node-script.ts';
 import { until } from '../../../platform/util/testing/until.ts';
 import { run } from '../../testing/served-chain.ts';
 import { findResumable } from './inventory-actions.ts';
@@ -16,6 +17,7 @@ let testnet: Testnet;
 
 beforeEach(() => {
   ({ testnet } = scriptTestnet());
+  vi.spyOn(build, 'nodeScriptPath').mockReturnValue('never-started.mjs');
   vi.stubEnv('XDG_STATE_HOME', testnet.dir);
 });
 

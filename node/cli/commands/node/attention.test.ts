@@ -1,0 +1,65 @@
+/** From a chain's blocks to what the operator and the household see. The node is the regulator's, and member 3's. */
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { accountSigner, decree, reading } from '../../../chain/market/testing/helpers.ts';
+import { createHomeDocumentReader } from '../../../daemon/api/home/document.ts';
+import { startWritingNode } from '../../../daemon/api/testing/writing-node.ts';
+import { renderMetrics } from '../../../daemon/host/metrics.ts';
+import { SILENT } from '../../../daemon/host/testing/node.ts';
+import { startWarningMonitor } from '../../../daemon/warnings/monitor.ts';
+import { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { ask } from '../../testing/fake-node.ts';
+import { enterSandbox, NODE_SETTINGS } from '../../testing/sandbox.ts';
+
+beforeEach(enterSandbox);
+
+async function startRegulator() {
+  const params = { calendarStartMs: Date.parse('2027-01-10T00:00+01:00'), stepNominalMs: 900_000 };
+  const node = await startWritingNode({ params });
+  const access = Object.assign(node.access, {
+    config: NodeConfig.parse({ ...NODE_SETTINGS, member: 3 }),
+    network: { peers: () => [{}], meshPeers: () => [], traffic: () => ({ receivedBytes: 0, sentBytes: 0 }) },
+    damage: () => [],
+    agentFailures: () => 0,
+    agent: null,
+  });
+  const status = { state: 'in-sync', cause: null, isBehind: false, targetHeight: 0, gap: null };
+  vi.spyOn(access.core.sync, 'status').mockReturnValue(status);
+
+  const monitor = await startWarningMonitor(access, SILENT);
+  onTestFinished(monitor.stop);
+  return { ...node, report: monitor.report };
+}
+
+it('shows a member whose readings have stopped in the status, the list of members and the metrics', async () => {
+  const node = await startRegulator();
+
+  // Steps last six blocks. Member 1 reports only step 0.
+  await node.mine(19);
+  for (let step = 0; step < 5; step++) {
+    const members = step === 0 ? [0, 1, 2, 3] : [0, 2, 3];
+    await node.mine(
+      6,
+      members.map((member) => reading(step, member, step)),
+    );
+  }
+  await node.mine(3);
+
+  const { out } = await ask('status', { node_health: node.report() });
+  expect(out).toContain('warning: 1 member needs attention\n  p-0001  no readings since 2027-01-10 00:15');
+
+  const { lines } = await ask('member list', { prosumer_list: await node.call('prosumer_list') });
+  expect(lines[2]).toMatch(/p-0001.* 2027-01-10 00:15/);
+  expect(await renderMetrics(node.access, node.report())).toContain('\nwattmesh_attention_members 1\n');
+});
+
+it('tells a home that the chain gives it a key that it lacks', async () => {
+  const node = await startRegulator();
+  const readDocument = createHomeDocumentReader(node.access, () => node.report().warnings);
+  expect((await readDocument()).tasks).not.toContain('key');
+
+  const change = { member: 3, key: accountSigner(50).publicKey };
+  await node.mine(1, [decree('rotateKey', { step: 0, sequence: 0 }, change)]);
+
+  expect((await ask('status', { node_health: node.report() })).out).toContain('(MEMBER_KEY_REPLACED)');
+  expect((await readDocument()).tasks).toContain('key');
+});
