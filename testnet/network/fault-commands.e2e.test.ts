@@ -10,7 +10,7 @@ import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { killNode, stopTestnet } from '../launcher/control.ts';
 import * as pauseGuard from '../launcher/pause-guard.ts';
-import { ownRecord } from '../launcher/processes.ts';
+import * as processes from '../launcher/processes.ts';
 import { startBase } from '../launcher/start-base.ts';
 import {
   findTestnet,
@@ -122,12 +122,12 @@ describe('a process', () => {
 
   it('is guarded during a pause, if it has a supervisor', async () => {
     const guard = vi.spyOn(pauseGuard, 'guardPaused').mockReturnValue();
-    writeState(dir, { version: 1, startedMs: 0, supervisor: ownRecord(dir) });
+    writeState(dir, { version: 1, startedMs: 0, supervisor: processes.ownRecord(dir) });
     onTestFinished(() => forgetSupervisor(dir));
 
     await type('pause n01');
     const markPath = join(nodeFolder(dir, 'n01'), 'stopped');
-    expect(guard.mock.calls).toEqual([[readNodeProcess(dir, 'n01'), ownRecord(dir), markPath]]);
+    expect(guard.mock.calls).toEqual([[readNodeProcess(dir, 'n01'), processes.ownRecord(dir), markPath]]);
   });
 
   it('that is down refuses what needs a process, and gets its faults at its start', async () => {
@@ -228,6 +228,16 @@ describe('a fault that stops finality', () => {
     expect(await type(line)).toContain(sentence);
     expect(await type('status')).toContain(sentence);
     expect((await type('status --json')).finalityStall).toMatchObject({ miners: 2, quorum: 3 });
+  });
+
+  it('names "resume" also if the signal of "pause" takes effect late', async () => {
+    seat(['p-0000', 'p-0001', 'p-0002']);
+    vi.spyOn(processes, 'signalProcess').mockImplementationOnce(({ pid }, signal) => {
+      setTimeout(() => process.kill(pid, signal), 500);
+      return true;
+    });
+
+    expect(await type('pause n02')).toContain(`${STOPPED} testnet resume n02 --dir ${dir}`);
   });
 
   it('is named by "mine stop"', async () => {

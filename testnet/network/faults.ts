@@ -11,6 +11,7 @@ import {
   type RuleName,
   readFaults,
 } from '../../node/daemon/testnet-support/faults-file.ts';
+import { readProcessState } from '../../node/daemon/testnet-support/listing.ts';
 import { clearStopMark, listStopped, markPaused } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
@@ -21,12 +22,14 @@ import { usageError } from '../../node/platform/util/usage-error.ts';
 import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
 import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
-import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
+import { type ProcessRecord, signalProcess, waitForExit } from '../launcher/processes.ts';
 import { livingSupervisor, readNodeProcess, runningNodes, type Testnet } from '../launcher/state.ts';
 import { listConnected, listSides, readPeerId } from './sides.ts';
 
 export const MAX_DELAY_MS = 60_000;
 export const MAX_SKEW_MS = 86_400_000;
+
+const PAUSE_LIMIT_MS = 10_000;
 
 function writeFaults(dir: string, faults: Faults): void {
   const isEmpty = Object.keys(faults.links).length === 0 && Object.keys(faults.skewsMs).length === 0;
@@ -381,6 +384,18 @@ export function pauseNode(testnet: Testnet, name: string): void {
 
   const supervisor = livingSupervisor(testnet.dir);
   if (supervisor !== null) guardPaused(node, supervisor, markPath);
+}
+
+/**
+ * Waits until a node that got SIGSTOP shows as paused, which takes a moment on a busy machine. At the limit it is stuck
+ * in a system call, and pauses when that returns.
+ */
+export async function waitForPause({ dir }: Testnet, name: string): Promise<void> {
+  const node = readNodeProcess(dir, name);
+  const stillRuns = ({ pid }: ProcessRecord): boolean =>
+    readProcessState(pid, nodeFolder(dir, name)) === 'running';
+
+  if (node !== null) await waitForExit([node], PAUSE_LIMIT_MS, stillRuns);
 }
 
 /** Sends SIGCONT and applies the faults set during the pause. Throws NODE_UNKNOWN, NODE_NOT_RUNNING. */

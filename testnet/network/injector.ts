@@ -195,6 +195,7 @@ function createProcessFaults(
       const cutOff = faults.listCutOff(testnet);
       faults.pauseNode(testnet, node);
       if (wasRunning) paused.add(node);
+      await faults.waitForPause(testnet, node);
       await updateCutOff(testnet, cutOff, 'left');
       report({ fault: 'pause', text: `pause ${node}`, node, action: 'pause' });
     },
