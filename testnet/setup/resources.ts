@@ -1,9 +1,10 @@
 /** What a testnet needs of one machine. The figures are rounded from the runs in docs/benchmarks.md. */
 import { existsSync, readFileSync } from 'node:fs';
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { isDevelopment, type Manifest } from '../../node/inputs/community/manifest.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { measureMemoryBytes } from '../../node/platform/files/machine-memory.ts';
 import { LARGE_NETWORK_NODES } from '../../node/platform/util/runtime-settings.ts';
 
 const MEMORY_MB = {
@@ -75,11 +76,6 @@ export interface SizeOptions {
 function measureSize({ nodes, nodesPerProcess }: Manifest): Size {
   const light = nodes.filter(({ roles }) => roles.includes('light')).length;
   return { full: nodes.length - light, light, nodesPerProcess };
-}
-
-/** The machine's memory, or the container's if it has less. Free memory would mislead: macOS counts its cache as used. */
-export function measureMemoryBytes(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
 /** The file limit is known on Linux only. */

@@ -15,7 +15,7 @@ import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
-import { measureMemoryBytes } from '../../../../testnet/setup/resources.ts';
+import { measureMemoryBytes } from '../../../platform/files/machine-memory.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';

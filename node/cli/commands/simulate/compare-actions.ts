@@ -21,7 +21,7 @@ import {
   REUSED_FLOWS_NOTE,
   summaryText,
 } from '../../../lab/studies/compare/table.ts';
-import { planThreads } from '../../../lab/studies/compare/threads.ts';
+import { planThreads } from '../../../lab/studies/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';

@@ -1,11 +1,12 @@
-/** Spreads the seeds of a comparison over this thread and workers. */
+/** Spreads the seeds of a study over this thread and workers. */
 
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { WattmeshError } from '../../../platform/util/errors.ts';
-import { locateProgram } from '../../../platform/util/program-url.ts';
-import { SEMI_SPACE_MB } from '../../../platform/util/runtime-settings.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { measureMemoryBytes } from '../../platform/files/machine-memory.ts';
+import { locateProgram } from '../../platform/util/program-url.ts';
+import { SEMI_SPACE_MB } from '../../platform/util/runtime-settings.ts';
 
 export interface SeedThreads {
   /** Workers besides this thread. */
@@ -20,10 +21,21 @@ export type SeedReply<T> = { results: T } | { error: ConstructorParameters<typeo
 const MIN_SEEDS_PER_THREAD = 3;
 const MAX_THREADS = 4;
 
+/** A thread takes about 300 MB for the default studies. The rest is left for larger ones and for other programs. */
+const MEMORY_PER_THREAD_BYTES = 1e9;
+
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 3 * SEMI_SPACE_MB.study };
 
-export function planThreads(seeds: number): SeedThreads {
-  const threads = Math.min(availableParallelism(), MAX_THREADS, Math.floor(seeds / MIN_SEEDS_PER_THREAD));
+export function planThreads(
+  seeds: number,
+  { cores, memoryBytes } = { cores: availableParallelism(), memoryBytes: measureMemoryBytes() },
+): SeedThreads {
+  const threads = Math.min(
+    cores,
+    MAX_THREADS,
+    Math.floor(seeds / MIN_SEEDS_PER_THREAD),
+    Math.floor(memoryBytes / MEMORY_PER_THREAD_BYTES),
+  );
   return { count: Math.max(0, threads - 1), workerUrl: locateProgram('compare-worker') };
 }
 

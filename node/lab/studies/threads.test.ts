@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mapSeeds } from './threads.ts';
+import { mapSeeds, planThreads } from './threads.ts';
 
 const WORKER = `import { parentPort, workerData } from 'node:worker_threads';
 parentPort.on('message', (seed) => {
@@ -25,4 +25,14 @@ it("throws a worker's error with its code, its crash, or the reason for an inter
 
   const controller = new AbortController();
   await expect(run(['1', '2'], () => controller.abort('stop'), controller.signal)).rejects.toBe('stop');
+});
+
+it.each([
+  [30, 16, 32e9, 3],
+  [30, 2, 32e9, 1],
+  [5, 16, 32e9, 0],
+  [30, 16, 2.1e9, 1],
+  [30, 16, 0.5e9, 0],
+])('gives %i seeds on %i cores with %i bytes %i workers', (seeds, cores, memoryBytes, workers) => {
+  expect(planThreads(seeds, { cores, memoryBytes }).count).toBe(workers);
 });
