@@ -9,6 +9,7 @@ import { createRunTotals } from '../../../home/analytics/kpi/run-totals.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import { findNodePolicy } from '../../../inputs/config/node-policy.ts';
+import type { PolicyReport } from '../../../outputs/reports/policy.ts';
 import { withController } from '../controller.ts';
 import {
   genesisUnder,
@@ -51,11 +52,11 @@ export type PolicyTerms = PolicyChoice & Partial<StudyKnowledge> & { readonly pr
 export async function runUnderPolicy(
   community: StudiedCommunity,
   terms: PolicyTerms &
-    Pick<StudyOptions, 'onStep' | 'onReceipts' | 'onView' | 'standAlone'> & {
+    Pick<StudyOptions, 'onStep' | 'onReceipts' | 'onView' | 'standAlone' | 'skipsMemberPredictions'> & {
       phase?: 'warm-up' | 'estimate';
     },
   signal: AbortSignal,
-): Promise<StudyResult> {
+): Promise<StudyResult & { customPolicy: PolicyReport | undefined }> {
   const { objective = null, policyFile, forecast, sizing, battery, onStep, onReceipts = () => {} } = terms;
   const genesis = genesisUnder(community, { rule: null, policy: objective, grantNanoEur: null });
   const options = {
@@ -63,7 +64,7 @@ export async function runUnderPolicy(
     ...knowledgeOf(community, { forecast, sizing, battery }),
     genesis,
     pricing: pricingOf(community, terms.pricing ?? null),
-    skipsMemberPredictions: true,
+    skipsMemberPredictions: terms.skipsMemberPredictions ?? true,
     replay: false,
     standAlone: terms.standAlone,
     onView: terms.onView,
@@ -81,12 +82,12 @@ export async function runUnderPolicy(
     phase: terms.phase,
   };
 
-  const { result } = await withPolicyFile(policyFile, period, (run) =>
+  const { result, customPolicy } = await withPolicyFile(policyFile, period, (run) =>
     withController(community, (findController) =>
       runStudy({ ...options, findController, regulator: run.regulator }, signal),
     ),
   );
-  return result.result;
+  return { ...result.result, customPolicy };
 }
 
 /** The fund starts empty, so that members finance all its payouts. */
