@@ -10,7 +10,7 @@ import {
   OUT_WITHIN_MESSAGES,
 } from './attack.ts';
 import type { HostilePeer } from './peer.ts';
-import { waitFor } from './view.ts';
+import { waitFor, waitUntilClear } from './view.ts';
 
 /** Time to wait for an expected disconnection after the last message; the attack's own limit also applies. */
 const END_WITHIN_MS = 4000;
@@ -99,25 +99,7 @@ async function growthMiB({ view, signal }: Arena, before: number): Promise<numbe
 async function stallReason({ view, signal }: Arena, from: number): Promise<string | null> {
   const grown = await waitFor(TIP_WITHIN_MS, async () => (await view.height()) > from, signal);
   if (!grown) return `no block after height ${from}`;
-  return pollUntilClear(() => view.disagreement(), TIP_WITHIN_MS, signal);
-}
-
-/** Polls until `what` returns null; at the timeout, returns the remaining problem. */
-async function pollUntilClear(
-  what: () => Promise<string | null>,
-  limitMs: number,
-  signal: AbortSignal,
-): Promise<string | null> {
-  let why: string | null = null;
-  await waitFor(
-    limitMs,
-    async () => {
-      why = await what();
-      return why === null;
-    },
-    signal,
-  );
-  return why;
+  return waitUntilClear(TIP_WITHIN_MS, () => view.disagreement(), signal);
 }
 
 /** Checks the target's honest links, mesh and readiness, and that no innocent peer was penalised. */
@@ -137,7 +119,7 @@ async function networkProblems(arena: Arena, before: Baseline): Promise<string[]
     arena.blameOfInnocent,
   ];
 
-  const found = await Promise.all(checks.map((check) => pollUntilClear(check, LINKS_WITHIN_MS, signal)));
+  const found = await Promise.all(checks.map((check) => waitUntilClear(LINKS_WITHIN_MS, check, signal)));
   return found.filter((why) => why !== null);
 }
 

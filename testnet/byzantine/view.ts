@@ -1,9 +1,9 @@
 /** RPC view of the target and the honest nodes: the only evidence for the verdict. */
-import { setTimeout as delay } from 'node:timers/promises';
 import pRetry from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { hasCode } from '../../node/platform/util/errors.ts';
+import { waitUntil } from '../network/observer.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
 /** Several keep-alive connections in a row may be stale; only repeated failure means that a node is down. */
@@ -49,19 +49,24 @@ export interface ViewOptions {
   honest: readonly { name: string; url: string }[];
 }
 
+/** Polls until `findProblem` returns null; at the time limit, returns the remaining problem. */
+export async function waitUntilClear(
+  limitMs: number,
+  findProblem: () => Promise<string | null>,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const endMs = performance.now() + limitMs;
+  const wait = { signal, pollMs: POLL_MS, givesUp: () => performance.now() > endMs };
+  return (await waitUntil(async () => ({ awaited: await findProblem() }), wait)).awaited;
+}
+
 /** Waits until the condition holds; false when the time is over. */
 export async function waitFor(
   limitMs: number,
   holds: () => Promise<boolean> | boolean,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const endMs = performance.now() + limitMs;
-  for (;;) {
-    signal.throwIfAborted();
-    if (await holds()) return true;
-    if (performance.now() > endMs) return false;
-    await delay(POLL_MS);
-  }
+  return (await waitUntilClear(limitMs, async () => ((await holds()) ? null : 'not yet'), signal)) === null;
 }
 
 /** Retries after a connection failure; a node that is down fails every attempt. */
