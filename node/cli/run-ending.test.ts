@@ -144,6 +144,17 @@ it.each([
   expect(print({ overview: { ...RUN.overview, ...changes } }).replace(/\s+/g, ' ')).toContain(text);
 });
 
+// The other figures leave 3000 Wh for the batteries.
+it.each([
+  [110, 2915, false],
+  [110, 2560, false],
+  [110, 2559, true],
+  [12, 2915, true],
+])("tells a gap from the rounding of %i homes' counters, if they store %i Wh", (members, netChargedWh, isGap) => {
+  const text = print({ overview: { ...RUN.overview, netChargedWh }, outcome: { ...RUN.outcome, members } });
+  expect(text.replace(/\s+/g, ' ').includes('leave a gap')).toBe(isGap);
+});
+
 const OVERLOAD = { step: 3, kind: 'overload', element: 'line 1', value: 1.2 };
 const FAULT = { member: 'Mill', step: 2, message: 'boom' };
 

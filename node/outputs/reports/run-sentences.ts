@@ -64,17 +64,22 @@ export function introduceRun({ outcome, overview, seed }: RunResult): string {
   return `${countText(outcome.members, 'home')} traded for ${formatDuration(untilMs - fromMs)}, from ${start} (seed ${seed}).`;
 }
 
+/** A home's balance has six counters, each rounded down to a Wh. Over any number of steps, that leaves at most this gap. */
+const ROUNDING_WH_PER_HOME = 4;
+
 /** Rounds as `formatKwh` does. */
 const roundWh = (wh: number): number => Math.round(1000 * Number(formatKwh(wh)));
 
 /** The first sentence has the sources and the second the uses, which add up to the same. */
 function describeBalance(
   flows: Record<`${'pv' | 'import' | 'load' | 'export' | 'netCharged' | 'shared'}Wh`, number>,
+  homes: number,
 ): string[] {
   const { pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh } = flows;
 
   // The batteries' figure absorbs the rounding of the others, but never a real gap.
-  const gapWh = roundWh(pvWh + importWh - loadWh - exportWh - netChargedWh);
+  const excessWh = pvWh + importWh - loadWh - exportWh - netChargedWh;
+  const gapWh = Math.abs(excessWh) <= homes * ROUNDING_WH_PER_HOME ? 0 : roundWh(excessWh);
   const restWh = roundWh(pvWh) + roundWh(importWh) - roundWh(loadWh) - roundWh(exportWh) - gapWh;
   const storedWh = netChargedWh === 0 ? 0 : restWh;
 
@@ -91,7 +96,7 @@ function describeBalance(
   ];
 }
 
-export function describeEnergy({ overview, figures }: RunResult): string[] {
+export function describeEnergy({ overview, figures, outcome }: RunResult): string[] {
   if (!overview || !figures) return [];
 
   const { loadWh, pvWh, netChargedWh, gridExportWh: exportWh } = overview;
@@ -105,7 +110,7 @@ export function describeEnergy({ overview, figures }: RunResult): string[] {
   // The summary of an earlier release cannot be balanced.
   if (netChargedWh == null || exportWh === undefined)
     return [`They used ${formatKwh(loadWh)} kWh, and their panels made ${formatKwh(pvWh)}.`, ...metered];
-  return describeBalance({ pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh });
+  return describeBalance({ pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh }, outcome?.members ?? 0);
 }
 
 type Traded = Pick<TierSummary, 'trades' | 'energyWh'>;
