@@ -59,3 +59,28 @@ it('gives the marginal values of an exhaustive search', () => {
     { seed: 23, numRuns: 500 },
   );
 });
+
+it('takes the charges of a step together as it takes them one by one, in any order of prices', () => {
+  const price = fc.integer({ min: -10, max: 30 });
+  const steps = fc.array(fc.array(fc.record({ wh: fc.nat(6), price }), { maxLength: 6 }));
+  const listLevels = (curve) => Array.from({ length: 42 }, (_, i) => curve.levelWh(i - 11));
+
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 40 }), steps, price, (capacityWh, steps, finalPrice) => {
+      const single = new ValueCurve(capacityWh, finalPrice);
+      const together = new ValueCurve(capacityWh, finalPrice);
+
+      for (const charges of steps) {
+        const cheaperWh = charges.map(({ price }) => capacityWh - single.levelWh(price - 1));
+        const offers = charges.map((charge) => ({ ...charge, laterWh: -1 }));
+        together.offerCharges(offers);
+        for (const { wh, price } of charges) single.offerCharge(wh, price);
+
+        expect(offers.map(({ laterWh }) => laterWh)).toEqual(cheaperWh);
+        expect(listLevels(together)).toEqual(listLevels(single));
+        for (const curve of [single, together]) curve.stepBack();
+      }
+    }),
+    { seed: 23, numRuns: 200 },
+  );
+});
