@@ -150,10 +150,13 @@ it.each([
   [110, 2560, false],
   [110, 2559, true],
   [12, 2915, true],
-])("tells a gap from the rounding of %i homes' counters, if they store %i Wh", (members, netChargedWh, isGap) => {
-  const text = print({ overview: { ...RUN.overview, netChargedWh }, outcome: { ...RUN.outcome, members } });
-  expect(text.replace(/\s+/g, ' ').includes('leave a gap')).toBe(isGap);
-});
+])(
+  "tells a gap from the rounding of %i homes' counters, if they store %i Wh",
+  (members, netChargedWh, isGap) => {
+    const text = print({ overview: { ...RUN.overview, netChargedWh }, outcome: { ...RUN.outcome, members } });
+    expect(text.replace(/\s+/g, ' ').includes('leave a gap')).toBe(isGap);
+  },
+);
 
 const OVERLOAD = { step: 3, kind: 'overload', element: 'line 1', value: 1.2 };
 const FAULT = { member: 'Mill', step: 2, message: 'boom' };
