@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { isDevelopment, type Manifest } from '../../node/inputs/community/manifest.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { measureMemoryBytes } from '../../node/platform/files/machine-memory.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { LARGE_NETWORK_NODES } from '../../node/platform/util/runtime-settings.ts';
 
 const MEMORY_MB = {

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { WattmeshError } from '../../platform/util/errors.ts';
 import { measureMemoryBytes } from '../../platform/files/machine-memory.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import { locateProgram } from '../../platform/util/program-url.ts';
 import { SEMI_SPACE_MB } from '../../platform/util/runtime-settings.ts';
 

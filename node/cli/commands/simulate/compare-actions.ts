@@ -21,9 +21,9 @@ import {
   REUSED_FLOWS_NOTE,
   summaryText,
 } from '../../../lab/studies/compare/table.ts';
-import { planThreads } from '../../../lab/studies/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { planThreads } from '../../../lab/studies/threads.ts';
 import { loadStudyInput } from '../../../library/study-input.ts';
 import { drawNotebookCharts } from '../../../outputs/reports/html/charts.ts';
 import { findComparisonWidth, formatPairedBlocks } from '../../../outputs/reports/paired.ts';
