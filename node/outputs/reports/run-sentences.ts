@@ -70,7 +70,7 @@ const ROUNDING_WH_PER_HOME = 4;
 /** Rounds as `formatKwh` does. */
 const roundWh = (wh: number): number => Math.round(1000 * Number(formatKwh(wh)));
 
-/** The first sentence has the sources and the second the uses, which add up to the same. */
+/** The first sentence has the sources and the second the uses, which add up to the same but for rounding. */
 function describeBalance(
   flows: Record<`${'pv' | 'import' | 'load' | 'export' | 'netCharged' | 'shared'}Wh`, number>,
   homes: number,
