@@ -22,7 +22,6 @@ const FILES = [
   'blockchain_stats.csv',
   'decisions.csv',
   'kpis.csv',
-  'negotiation.json',
   'prosumer_stats.csv',
   'savings.csv',
   'shared_energy.csv',
@@ -78,6 +77,8 @@ describe('wattmesh simulate run', () => {
       const summary = JSON.parse(second.out) as SimulationSummary;
       expect(summary).toEqual(JSON.parse(readFileSync(join(a, 'summary.json'), 'utf8')));
       expect(summary).toMatchObject({ ok: true, preset: 'demo', seed: '7', steps: 1 });
+      // This step has no negotiated trade, and therefore no negotiation.json.
+      expect(summary.tiers.P2P.trades).toBe(0);
       const [top] = readFileSync(join(a, 'report.html'), 'utf8').split('<div class="cards">');
       expect(top).toContain(`All ${summary.nodes.length} nodes agree on ${summary.blocks} final blocks`);
       expect(top).toMatch(/<b>Checks: (all )?\d+ passed/);
