@@ -40,6 +40,7 @@ async function renderSite(scratch: string): Promise<boolean> {
     sort: ['source-order' as const],
     highlightLanguages: [
       'bash',
+      'console',
       'csv',
       'diff',
       'ini',
