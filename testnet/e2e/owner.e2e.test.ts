@@ -170,8 +170,14 @@ it("an agent leaves its owner's sealed order alone, also on light nodes", async 
 
 it("an agent subtracts its owner's open order, and signs nothing against one that waits in a cut", async () => {
   const net = await start({ seed: 611, prosumers: 2, agents: true, startHour: 1 });
-  await net.advance({ seconds: 20 });
   const [same, cut] = [net.node('n02'), net.node('n03')];
+  await net.advance({ seconds: 20 });
+
+  // Step 1 opens at 12 s on the market clock, which lags by three blocks, however long they take.
+  const genesis = await net.node('n01').call('chain_getBlock', { height: 0 });
+  const isOpen = async () => (await cut.call('chain_getInfo')).marketClockMs >= genesis.timestampMs + 12_000;
+  while (!(await isOpen())) await net.advance({ blocks: 1 });
+
   await order(same, 'buy', 20, 2);
   await net.partition([['n03']]);
   const { step } = await order(cut, 'sell', 100);
