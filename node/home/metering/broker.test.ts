@@ -1,8 +1,8 @@
 import { connect as connectTcp } from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../platform/util/testing/until.ts';
 import { startBroker } from './broker.ts';
-import { brokerPassword, brokerSecret, isPassword } from './credentials.ts';
+import { brokerPassword, brokerSecret, isPassword, READER } from './credentials.ts';
 import { writePayload } from './payload.ts';
 import { readingOf, sequencesOf, silentLog, sourceOf } from './testing/helpers.ts';
 import { SECRET, withBroker } from './testing/with-broker.ts';
@@ -171,6 +171,31 @@ describe('the embedded broker', () => {
 
       await join('m2', undefined, 'plug');
       expect(warnings).toMatchObject([{ client: 'plug', username: 'm2', previousUsername: 'm1' }]);
+    });
+  });
+
+  it('drops a subscriber that has read nothing for five seconds, and keeps the others', async () => {
+    await withBroker(async ({ broker, join }) => {
+      const [stalled, reader] = [await join(READER), await join(READER)];
+      await stalled.subscribeAsync('#');
+      await reader.subscribeAsync('small');
+      stalled.stream.unpipe();
+      stalled.stream.pause();
+
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      onTestFinished(() => vi.useRealTimers());
+
+      // More than the system's socket buffers hold.
+      broker.publish('large', 'x'.repeat(16_000_000));
+      await until('the broker waits for the subscriber', () => vi.getTimerCount() === 1);
+      const waits = [4999, 1].map((ms) => vi.advanceTimersByTime(ms).getTimerCount());
+      vi.useRealTimers();
+      expect(waits).toEqual([1, 0]);
+
+      await until('the subscriber is dropped', () => broker.stats().connected === 1);
+      const topic = new Promise((resolve) => reader.once('message', resolve));
+      broker.publish('small', 'x');
+      expect(await topic).toBe('small');
     });
   });
 

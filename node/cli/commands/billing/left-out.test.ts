@@ -1,10 +1,13 @@
 /** What the readers leave out or fill in reaches the commands of billing. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unzipSync } from 'fflate';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { workbook } from '../../../inputs/tables/testing/workbook.ts';
 import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
+import * as questions from '../../ask.ts';
+import { ask } from '../../testing/fake-node.ts';
+import { enterSandbox, writeFiles } from '../../testing/sandbox.ts';
 import { openBooks } from './books.ts';
 import { FIXTURES, setDay, testLane } from './testing/test-lane.ts';
 
@@ -21,6 +24,16 @@ function restoreJune() {
 
   setDay('2027-01-08');
   return lane;
+}
+
+/** Gives the commands a terminal, whose user answers no, and then yes. */
+function answerNoThenYes() {
+  const terminal = vi.spyOn(questions, 'canAsk').mockReturnValue(true);
+  const question = vi.spyOn(questions, 'askYesNo').mockResolvedValueOnce(false).mockResolvedValue(true);
+  onTestFinished(() => {
+    for (const spy of [terminal, question]) spy.mockRestore();
+  });
+  return question;
 }
 
 it.each([
@@ -42,6 +55,36 @@ it.each([
     err: expect.stringMatching(new RegExp(`not (?:read: )?"${name}";.*--undo ID$`, 'm')),
     payments: [{ name: 'Left', cents: 1500 }],
   });
+});
+
+it('asks a terminal before it books a list with an unread column', async () => {
+  const { at, write, pay } = restoreJune();
+  const journal = readdirSync(at('billing/journal'));
+  write('file', 'Member,Amount,Reference,Date,Type\nLeft,15.00,a1,2027-01-03,payment');
+  const question = answerNoThenYes();
+
+  expect(await pay('file')).toMatchObject({ code: 2, err: expect.stringContaining('nothing was booked') });
+  expect(readdirSync(at('billing/journal'))).toEqual(journal);
+
+  expect(await pay('file')).toMatchObject({ code: 0, payments: [{ name: 'Left', cents: 1500 }] });
+  expect(question.mock.calls).toEqual(Array(2).fill(['Book the file without what is not read?']));
+});
+
+it('warns of an unread column on a chain, and proposes the list only if it is confirmed', async () => {
+  enterSandbox();
+  writeFiles({ 'list.csv': 'member,amount,reference,Type\np-0001,5,a1,payout\n' });
+  const question = answerNoThenYes();
+
+  const err = expect.stringMatching(/not read: "Type";.*reverse it with an opposite payment or payout/);
+  expect(await ask('billing pay --file list.csv')).toMatchObject({ code: 2, err, calls: [] });
+
+  const entries = [{ kind: 'payment', account: 'p-0001', amountNanoEur: '5000000000', reference: 'a1' }];
+  expect(await ask('billing pay --file list.csv --confirm-layout')).toMatchObject({
+    code: 0,
+    err,
+    calls: [['regulator_propose', { action: { kind: 'post', entries } }]],
+  });
+  expect(question).toHaveBeenCalledOnce();
 });
 
 it('reads a closed month as before, and with --recalculate gets its zeros and both tariffs', async () => {

@@ -1,0 +1,102 @@
+/** From a node's answers to the text of the pages, rendered without a browser. */
+import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
+import { createElement } from 'react';
+import { renderToStaticMarkup } from 'react-dom/server';
+import { expect, it, vi } from 'vitest';
+import { Router } from 'wouter';
+import { Frame } from './app/frame.tsx';
+import { useHome } from './home/client.ts';
+import { HomePage } from './home/home-page.tsx';
+import { Registration } from './pages/member/registration.tsx';
+import { Health } from './pages/network/health.tsx';
+
+vi.mock('./home/client.ts', () => ({ useHome: vi.fn() }));
+vi.mock('./rpc/live.ts', () => ({ useLive: () => ({ state: 'open', heardAtMs: null, blocks: [] }) }));
+vi.stubGlobal('localStorage', { getItem: () => null });
+vi.stubGlobal('location', { origin: 'http://node.invalid' });
+vi.stubGlobal('navigator', { languages: ['en'] });
+
+/** Returns the text, with a line for each paragraph, item or row. `answers` has the results by method. */
+function render(element, answers = {}) {
+  const client = new QueryClient();
+  const page = createElement(
+    Router,
+    { ssrPath: '/' },
+    createElement(QueryClientProvider, { client }, element),
+  );
+
+  // The first pass registers the queries.
+  renderToStaticMarkup(page);
+  for (const { queryKey } of client.getQueryCache().getAll())
+    client.setQueryData(queryKey, answers[queryKey[1]]);
+
+  return renderToStaticMarkup(page)
+    .replace(/<\/?(?:p|li|tr|section)\b[^>]*>/g, '\n')
+    .replaceAll('</td>', ' ')
+    .replace(/<[^>]*>/g, '');
+}
+
+const renderFrame = (page, answers) => render(createElement(Frame, { page }), answers);
+
+it("lists the members that need attention under their nodes' names, in place of the warning", () => {
+  const warning = {
+    code: 'MEMBERS_UNMETERED',
+    message: 'one member sends no readings',
+    remedy: 'ask the household',
+    members: [{ id: 'p-0001', problem: 'no readings since 00:15' }],
+  };
+  const text = renderFrame('live', {
+    node_health: { warnings: [warning] },
+    prosumer_listNames: { items: [{ member: 'p-0001', node: 'n02' }] },
+  });
+
+  expect(text).toMatch(
+    /1 member needs attention\s+n02 \(p-0001\): no readings since 00:15\s+MEMBERS_UNMETERED: Ask the household\./,
+  );
+  expect(text).not.toContain(warning.message);
+});
+
+it("says that finality has stopped, in the banner and in the node's health", () => {
+  const finalityStall = { message: 'finality has stopped', remedy: 'start n01' };
+  const answers = {
+    lab_getNodes: { nodes: [], faults: ['n01 is down'], finalityStall },
+    node_health: { ready: true, checks: [] },
+  };
+
+  expect(renderFrame('live', answers)).toContain('N01 is down. Finality has stopped; start n01.');
+  expect(render(createElement(Health), answers)).toMatch(
+    /not all components are healthy.*\nFinality failing finality has stopped/s,
+  );
+});
+
+it('draws the strip of blocks on every page but the Ledger', () => {
+  expect(renderFrame('live')).toContain('Latest blocks');
+  expect(renderFrame('ledger')).not.toContain('Latest blocks');
+});
+
+function renderHome(tasks) {
+  const home = { currency: 'EUR', timeZone: 'UTC', figures: 'applicant', tasks };
+  vi.mocked(useHome).mockReturnValue([{ status: 'ready', home }]);
+  return render(createElement(HomePage));
+}
+
+it.each([
+  ['meter-count', 'its energy count is stuck'],
+  ['meter-export', 'your meter reader does not count it'],
+  ['meter-inputs', 'only one is counted'],
+  ['meter-rare', 'sends its energy count too rarely'],
+  ['readings-refused', 'Your meter readings cannot be used'],
+  ['key', 'Your community has a new key for your home'],
+])('shows the task %s in "My home"', (task, words) => {
+  expect(renderHome([task])).toContain(words);
+});
+
+it('does not tell a member whose key was replaced that it has yet to join', () => {
+  expect(renderHome([])).toContain('not a member yet');
+  expect(renderHome(['key'])).not.toContain('not a member yet');
+
+  const status = { status: 'unknown', registration: null, keyWarning: {} };
+  expect(render(createElement(Registration), { member_status: status }).trim()).toBe(
+    'This household is a member, but the node lacks its key. The warning above says what to do.',
+  );
+});
