@@ -2,7 +2,16 @@
  * Consecutive months of the winter chain, as two regulators bill them. On official data the flat owes 1.50 for November,
  * which spends 0.30 of the grant. In December it gets 29 kWh from the roof, 64 kWh from the grid and the other 0.20.
  */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -91,6 +100,21 @@ it('corrects both months when official data arrive after the late reading was bi
 
   await book(...file, '--recalculate');
   expect([await close('2027-11', '--revise'), await close('2027-12', '--revise')]).toEqual([0.8, -1]);
+});
+
+it('warns of no other reading for a later month that the files do not settle', async () => {
+  await close('2027-11');
+  await close('2027-12');
+  const [path, member] = writeNovemberFile(dir);
+  const december = Array.from(
+    { length: 24 },
+    (_, hour) => `2027-12-10 ${String(hour).padStart(2, '0')}:00,1\n`,
+  );
+  appendFileSync(path, december.join(''));
+
+  const { out, err } = await propose(path, member, '--month=2027-11', '--recalculate');
+  expect(out).toContain('2027-12');
+  expect(err).not.toContain('read these files differently');
 });
 
 it("carries a revision's change of the fund past closed months", async () => {

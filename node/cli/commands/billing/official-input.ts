@@ -206,7 +206,6 @@ export async function readOfficialFiles(
     return {
       months,
       overlap,
-      readFiles,
       register,
       billingDir,
       errors,

@@ -13,14 +13,12 @@ import type { Register } from '../lists.ts';
 import type { Invoice } from '../model/invoice.ts';
 import type { Client } from './chain-month.ts';
 import { savingOf } from './member-check.ts';
-import type { ReadFiles } from './official-steps.ts';
 import { finalFolder, writeRecord } from './records.ts';
 import { bookedRecord, postingsOf, type SettledMonth, toRecord } from './settle-month.ts';
 import type { MonthSettlement, Obstacle } from './settlement.ts';
 
 export interface Settlement {
   readonly months: readonly MonthSettlement[];
-  readonly readFiles: ReadFiles;
   readonly register: Register;
   /** Null if there is no directory for records. */
   readonly billingDir: string | null;

@@ -28,6 +28,8 @@ export interface Obstacle {
 export interface MonthSettlement {
   readonly settled: SettledMonth;
   readonly records: readonly SettlementRecord[];
+  /** Reads the files that it was settled on. A later month that is only corrected has none. */
+  readonly readFiles: ReadFiles;
   /** Whether it keeps the calculation and opening of an earlier settlement. */
   readonly isFixed: boolean;
   readonly notices: readonly string[];
@@ -165,7 +167,7 @@ export async function settlePeriodAgain(
   const mayDiffer = used !== LATEST_CALCULATION && (hasFiles || used !== EARLIER_READING);
   const settleLatest = () => settle({ calculation: LATEST_CALCULATION, opening });
   const changes = mayDiffer ? describeRecalculation(settled, ifReadable(settleLatest), hasFiles) : [];
-  if (basis !== null) return { settled, records, isFixed: true, notices: changes, obstacle: null };
+  if (basis !== null) return { settled, records, readFiles, isFixed: true, notices: changes, obstacle: null };
 
   const relevant = dependsOnOpening(settled) ? omissions : [];
   const previous = relevant.find(
@@ -174,6 +176,7 @@ export async function settlePeriodAgain(
   return {
     settled,
     records,
+    readFiles,
     isFixed: false,
     notices: relevant
       .map((omission) => describeOmission(omission, period))
