@@ -39,7 +39,9 @@ function prepareRegistration(access: NodeAccess): Write<Result<'member_register'
     throw explainRefusal({ code: 'TX_DUPLICATE', message }, duplicate);
   }
 
-  return prepareWrite(access, { body, signer, duplicate }, { registration: toHex(bodyRoot(body)) });
+  const [keyWarning] = checkAccountKey(access);
+  const fields = { registration: toHex(bodyRoot(body)), ...(keyWarning && { keyWarning }) };
+  return prepareWrite(access, { body, signer, duplicate }, fields);
 }
 
 function prepareAppeal(

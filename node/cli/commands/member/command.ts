@@ -8,7 +8,7 @@ import { findApplicant, registerApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { dataDirOption, JSON_OPTION, withNodeOptions, withSigningOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult, printWarning } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { warningLines } from '../../warning-lines.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
@@ -34,6 +34,13 @@ function registerCommand(y: Argv): Argv {
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
         'Check progress: wattmesh member status',
       ]);
+
+      if ('keyWarning' in sent && sent.keyWarning !== undefined) {
+        printWarning(
+          'this home is already a member, and admitting this registration would make it a second one',
+        );
+        for (const line of warningLines({ warnings: [sent.keyWarning] })) printNote(line);
+      }
     },
   );
 }

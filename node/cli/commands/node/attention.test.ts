@@ -10,6 +10,20 @@ import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { ask } from '../../testing/fake-node.ts';
 import { enterSandbox, NODE_SETTINGS } from '../../testing/sandbox.ts';
 
+const HOME = {
+  neighbourhood: 2,
+  latitudeMicroDeg: 45_070_000,
+  longitudeMicroDeg: 7_690_000,
+  connectionW: 6000,
+  pvWp: 0,
+  batteryWh: 0,
+  heating: 'heat_pump',
+  residents: 3,
+  areaM2: 90,
+  yearBuilt: 1990,
+  creditLimitNanoEur: '100000000000',
+};
+
 beforeEach(enterSandbox);
 
 async function startRegulator() {
@@ -62,4 +76,20 @@ it('tells a home that the chain gives it a key that it lacks', async () => {
 
   expect((await ask('status', { node_health: node.report() })).out).toContain('(MEMBER_KEY_REPLACED)');
   expect((await readDocument()).tasks).toContain('key');
+});
+
+it('warns a home that registers again after its key was replaced', async () => {
+  const node = await startRegulator();
+  const change = { member: 3, key: accountSigner(50).publicKey };
+  await node.mine(1, [decree('rotateKey', { step: 0, sequence: 0 }, change)]);
+  await node.mine(30);
+
+  Object.assign(node.access, {
+    config: { ...node.access.config, member: null, household: { home: HOME } },
+    meterKey: accountSigner(51).publicKey,
+  });
+
+  const { out, err } = await ask('member register', { member_register: await node.call('member_register') });
+  expect(out).toContain(': submitted');
+  expect(err).toMatch(/already a member.*the chain holds for p-0003.*MEMBER_KEY_REPLACED/s);
 });

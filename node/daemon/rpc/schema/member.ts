@@ -78,6 +78,9 @@ export const memberMethods = {
       z.strictObject({
         ...sent(),
         registration: hash().describe('identifier the regulator uses for admission'),
+        keyWarning: warning()
+          .optional()
+          .describe('the home is already a member under another key, and would become a second member'),
       }),
     example: () => ({
       params: {},
