@@ -3,7 +3,7 @@ import type { FinalityStall } from '../daemon/rpc/schema/lab.ts';
 import { describeStall } from '../daemon/testnet-support/quorum.ts';
 import { askStall } from '../daemon/testnet-support/quorum-facts.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
-import { printResult } from './output.ts';
+import { printResult, printWarning } from './output.ts';
 
 /** What a result gains while finality has stopped: a JSON field and a line. */
 export async function askEffect(
@@ -17,7 +17,8 @@ export async function askEffect(
   } catch (error) {
     // The command has already done its work, and must not fail for this.
     if (!(error instanceof WattmeshError)) throw error;
-    return { fields: {}, lines: [`the effect on finality is unknown: ${error.message}`] };
+    printWarning(`the effect on finality is unknown: ${error.message}`);
+    return { fields: {}, lines: [] };
   }
 }
 

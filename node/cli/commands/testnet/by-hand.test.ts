@@ -8,9 +8,11 @@ import * as launcher from '../../../../testnet/launcher/up.ts';
 import { ownNetwork } from '../../../../testnet/network/network.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import { describeStall } from '../../../daemon/testnet-support/quorum.ts';
+import * as quorumFacts from '../../../daemon/testnet-support/quorum-facts.ts';
 import { createSurvey } from '../../../daemon/testnet-support/survey.ts';
 import { METERS, nodeFolder } from '../../../inputs/community/folder.ts';
 import * as build from '../../../platform/files/node-script.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { failWith, markRunning, runWithNodes } from '../../testing/fake-node.ts';
 import { enterSandbox, runTyped } from '../../testing/sandbox.ts';
@@ -56,6 +58,15 @@ it('kills several nodes, and the command, the status and the dashboard say that 
   net.setAll({ isSilent: true });
   const { finalityStall } = await createSurvey(net.testnet.dir)();
   expect(describeStall(finalityStall)).toBe(stall);
+});
+
+it('warns, also beside JSON, if it cannot tell the effect on finality', async () => {
+  const unreadable = new WattmeshError({ code: 'USAGE', message: 'no manifest', remedy: '' });
+  vi.spyOn(quorumFacts, 'askStall').mockRejectedValue(unreadable);
+
+  const { code, out, err } = await type('kill n01 --json');
+  expect([code, JSON.parse(out).node]).toEqual([0, 'n01']);
+  expect(err).toContain('warning: the effect on finality is unknown: no manifest\n');
 });
 
 it('names a surplus word, and does not suggest the same command', async () => {

@@ -13,7 +13,7 @@ interface OnNodes {
   dir: string | undefined;
   name: string;
   more?: readonly string[] | undefined;
-  json?: boolean;
+  json: boolean;
 }
 
 interface NodeFault {
@@ -70,7 +70,7 @@ async function applyToNodes(args: OnNodes, fault: NodeFault): Promise<void> {
     // The effect names a command of its own.
     const needsHint = undo && names.length > 1 && effect.lines.length === 0;
     const lines = needsHint ? [`To ${undo.verb}: ${undo.formatCommand(done.join(' '))}`] : effect.lines;
-    printResult(args.json ?? false, typed.length === 1 ? results[0] : results, () => lines);
+    printResult(args.json, typed.length === 1 ? results[0] : results, () => lines);
   }
 
   for (const error of errors.slice(0, -1)) printError(error);
