@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { studyCommunity } from '../../../lab/studies/market/community.ts';
 import { compareObjectives, rowOf } from '../../../lab/studies/objectives/compare.ts';
 import { type ObjectiveRun, runObjective } from '../../../lab/studies/objectives/run.ts';
+import { planThreads } from '../../../lab/studies/threads.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { objectivesDocument } from './objectives-actions.ts';
 
@@ -104,6 +105,16 @@ describe('the experiment', () => {
     // At night, only a battery that was charged before the run can replace the grid.
     expect([warm.warmUpDays, cold.warmUpDays]).toEqual([1, 0]);
     expect(warm.none.gridImportWh.mean).toBeLessThan(cold.none.gridImportWh.mean);
+  });
+
+  it('gives the same results with a worker thread', async () => {
+    const study = { preset: 'demo', config: null, seeds: ['1', '2', '3'], steps: 2, onProgress() {} };
+    const threads = planThreads(6, { cores: 2, memoryBytes: 4e9 });
+
+    expect(threads.count).toBe(1);
+    expect(await compareObjectives({ ...study, threads }, signal)).toEqual(
+      await compareObjectives(study, signal),
+    );
   });
 
   it('ends when it is interrupted', async () => {
