@@ -5,7 +5,7 @@ const ENTRIES: readonly Omit<Mutant, 'class' | 'protocol'>[] = [
   {
     name: 'reference-forgotten',
     file: 'node/chain/market/rules/postings.ts',
-    find: 'booked.references.push(reference);',
+    find: 'state.pushReference(reference);',
     replace: '',
     why: 'a payment can be booked twice',
   },
