@@ -78,6 +78,8 @@ function runThread(job: Job, { result, print, hangMs, heapMb }: Watching): Promi
     const worker = new Worker(fileURLToPath(import.meta.url), {
       workerData: job,
       resourceLimits: { maxOldGenerationSizeMb: heapMb },
+      // File readers warn of every unread column, which would bury the findings.
+      execArgv: ['--no-warnings'],
     });
     let [lastCount, sinceMs, done] = [-1, Date.now(), false];
     const end = (kind: FindingKind | null, message = ''): void => {
