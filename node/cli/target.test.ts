@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { openedFolder, rememberTestnet } from '../../testnet/launcher/locate.ts';
+import * as quorumFacts from '../daemon/testnet-support/quorum-facts.ts';
 import { failWith, markRunning, runWithNodes } from './testing/fake-node.ts';
 import { enterSandbox, writeFiles } from './testing/sandbox.ts';
 
@@ -24,6 +25,9 @@ beforeEach(() => {
   rememberTestnet(resolve('recent'));
 
   for (const [host, dir] of Object.entries(FOLDERS)) markRunning(dir, toUrl(host));
+
+  // These manifests have no miners to count.
+  vi.spyOn(quorumFacts, 'askStall').mockResolvedValue(null);
 });
 
 /** The host "published" is a second address of the node in `home`. */
