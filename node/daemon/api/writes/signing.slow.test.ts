@@ -38,7 +38,7 @@ const PARAMS = {
   member_recordMeter: () => ({ opening: { importWh: 0, exportWh: 0 } }),
   member_appeal: () => ({ action: 'aa'.repeat(32), evidence: 'ee'.repeat(32) }),
   member_register({ access }) {
-    Object.assign(access, { signer: accountSigner(9), meterKey });
+    Object.assign(access, { signer: accountSigner(9), meterKey, network: {} });
     Object.assign(access.config, { member: null, household: { home } });
     return {};
   },
