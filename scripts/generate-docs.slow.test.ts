@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { METHODS } from '../node/daemon/rpc/schema/methods.ts';
 import { referencePages, stalePages } from './docs/main.ts';
+import { isWrittenPage } from './docs/markdown.ts';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
@@ -17,7 +18,7 @@ function* markdownIn(folder: string): Generator<string> {
   }
 }
 const documents = ['README.md', 'node/README.md', 'node/platform/p2p/README.md', ...markdownIn('docs')];
-const written = documents.filter((path) => !path.startsWith('docs/reference/'));
+const written = documents.filter((path) => isWrittenPage(path, read(path)));
 
 describe('the generated reference', () => {
   let pages: Map<string, string>;

@@ -9,6 +9,7 @@ import { configPage } from './config.ts';
 import { errorsPage } from './errors.ts';
 import { figuresPage } from './figures.ts';
 import { manPage } from './man.ts';
+import { isWrittenPage } from './markdown.ts';
 import { metricsPage } from './metrics.ts';
 import { openRpcFile, rpcPages } from './rpc.ts';
 
@@ -54,7 +55,7 @@ export async function stalePages(root: string, pages?: Map<string, string>): Pro
   const known = new Set(expected.keys());
   for (const name of readdirSync(folder)) {
     const path = relative(root, join(folder, name)).split(sep).join('/');
-    if (!known.has(path)) stale.push(path);
+    if (!known.has(path) && !isWrittenPage(path, readFileSync(join(root, path), 'utf8'))) stale.push(path);
   }
   return stale;
 }

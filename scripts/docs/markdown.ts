@@ -7,6 +7,11 @@ export function page(title: string, blocks: readonly string[]): string {
   return `${[`# ${title}`, NOTICE, ...blocks].join('\n\n')}\n`;
 }
 
+/** The reference also has written pages, which are the Markdown files without the notice. */
+export function isWrittenPage(path: string, content: string): boolean {
+  return path.endsWith('.md') && !content.split('\n').includes(NOTICE);
+}
+
 /** Text for a table cell: one line, no cell borders, no HTML. */
 export function cell(text: string): string {
   return text.replace(/\s+/g, ' ').replaceAll('|', '\\|').replaceAll('<', '&lt;').trim();
