@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { checkThat } from '../outputs/reports/chain/check.ts';
 import { describeNodeRun } from '../outputs/reports/closing.ts';
+import { nameProgram } from './program-name.ts';
 import { printEnding, suggestComparison } from './run-ending.ts';
 
 const FLOWS = { sharedWh: 26_600, gridImportWh: 48_000, tradedWh: 20_000, costNanoEur: 0, members: 12 };
@@ -77,7 +78,7 @@ Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.
 Checks     All 28 passed.
 Report     /run/report.html
 Explore    npx wattmesh testnet open
-Try next   npx wattmesh testnet run --policy rush-hours
+Try next   ${nameProgram()} testnet run --policy rush-hours
 `);
 });
 
@@ -196,7 +197,7 @@ it.each([
     "compare --preset demo --steps 24 --rules kda --policies 'none,./mine.mjs' --seeds 10 --out compared",
   ],
 ])('repeats the options of the run in its comparison (%#)', (changes, options, command) => {
-  expect(suggestComparison({ ...RUN, ...changes }, options)).toBe(`npx wattmesh simulate ${command}`);
+  expect(suggestComparison({ ...RUN, ...changes }, options)).toBe(`${nameProgram()} simulate ${command}`);
 });
 
 it.each([null, { prices: 'pun.csv' }])('names no comparison that would ignore the options %j', (options) => {

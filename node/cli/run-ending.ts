@@ -10,6 +10,7 @@ import { isOutweighedByTariff, needsMoreSeeds } from '../outputs/reports/effect.
 import type { RunResult } from '../outputs/reports/run-sentences.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { printLine, printNote } from './output.ts';
+import { nameProgram } from './program-name.ts';
 
 type Finished = RunResult & Pick<Summary, 'strategy' | 'steps' | 'members' | 'customPolicy'>;
 
@@ -48,7 +49,7 @@ function formatCommand(command: string, options: object): string {
     if (typeof value === 'boolean') return `--${value ? '' : 'no-'}${spellFlag(name)}`;
     return `--${spellFlag(name)} ${shellWord(String(value))}`;
   });
-  return `npx wattmesh ${command} ${flags.join(' ')}`;
+  return `${nameProgram()} ${command} ${flags.join(' ')}`;
 }
 
 /** The command that measures the run's policy on the same kind of community over several seeds, or else advice. */
