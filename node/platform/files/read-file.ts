@@ -6,7 +6,7 @@ import { WattmeshError } from '../util/errors.ts';
 
 export const MIB = 1024 * 1024;
 
-/** Size limits in bytes by kind of file; docs/guides/maintenance.md lists them. */
+/** Size limits in bytes by kind of file; docs/reference/files.md lists them. */
 export const MAX_BYTES = {
   /** Broker passwords and TLS files. */
   secret: MIB,

@@ -1,4 +1,4 @@
-/** Reads a file of wholesale prices in any supported format; docs/guides/prices.md lists them. */
+/** Reads a file of wholesale prices in any supported format; docs/reference/files.md lists them. */
 
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { readDataFile, readGrid } from '../../tables/read.ts';
