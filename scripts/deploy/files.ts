@@ -22,7 +22,7 @@ const BROKER = 'mqtt://broker:1883';
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
 /** A required environment variable: Compose refuses to start without it. */
 const GENESIS_TIME =
-  '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}';
+  '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}';
 
 /** The `testnet folder` arguments shared by all services; the same arguments give the same chain. */
 function folderWords({ manifest, words }: ComposeTestnet): string {

@@ -64,7 +64,7 @@ function measureSale(meterSeconds: number): number[] {
 }
 
 export const inverter = defineFigures({
-  page: 'guides/batteries.md',
+  page: 'reference/meters.md',
   command: 'npm run tutorials -- inverter',
   measure: async () => [1, 10, 60, 300].map(measureSale),
   passages: {

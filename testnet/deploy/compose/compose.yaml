@@ -28,7 +28,7 @@ services:
   n01:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -60,7 +60,7 @@ services:
   n02:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -88,7 +88,7 @@ services:
   n03:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -116,7 +116,7 @@ services:
   n04:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -144,7 +144,7 @@ services:
   n05:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -172,7 +172,7 @@ services:
   n06:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -200,7 +200,7 @@ services:
   n07:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -228,7 +228,7 @@ services:
   n08:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -256,7 +256,7 @@ services:
   n09:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -284,7 +284,7 @@ services:
   n10:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -312,7 +312,7 @@ services:
   n11:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -340,7 +340,7 @@ services:
   n12:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
       WATTMESH_DATA_DIR: /data/node
     entrypoint:
@@ -368,7 +368,7 @@ services:
   meters:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
-      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
+      WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/clusters.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
     entrypoint:
       - env
