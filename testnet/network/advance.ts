@@ -2,13 +2,16 @@
 import { readingWindow, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
 import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { areClocksClose } from '../../node/daemon/testnet-support/reach.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import { explainExit } from '../launcher/exits.ts';
+import type { Testnet } from '../launcher/state.ts';
 import { hasSettled, listLacking } from './conditions.ts';
 import { listExited } from './injector.ts';
 import { askTips, type Tip, waitUntil } from './observer.ts';
@@ -18,7 +21,7 @@ import { listSides } from './sides.ts';
 export type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
 export type Goal = ChainGoal | { seconds: number };
 
-/** The highest tip that a running full node holds. */
+/** The tip that an advance follows. */
 export interface Position {
   height: number;
   /** The last settled step; -1: none. */
@@ -59,12 +62,37 @@ export function askFullTips(parts: NetworkParts): Promise<Tip[]> {
   return raceSignal(askTips(listFull(parts)), parts.start.signal);
 }
 
+function requireTip(parts: NetworkParts, tip: Tip | undefined): Tip {
+  if (tip !== undefined) return tip;
+  throw stalled(parts, `no full node ${listFull(parts).length === 0 ? 'is running' : 'answers'}`);
+}
+
 /** The full node with the highest tip. Throws TESTNET_STALLED. */
 export async function findLeader(parts: NetworkParts): Promise<Tip> {
-  const [leader] = await askFullTips(parts);
-  if (leader === undefined)
-    throw stalled(parts, `no full node ${listFull(parts).length === 0 ? 'is running' : 'answers'}`);
-  return leader;
+  return requireTip(parts, (await askFullTips(parts))[0]);
+}
+
+/** The running full nodes whose clocks are within the tolerance of the testnet's. */
+export function listPunctual(parts: NetworkParts): string[] {
+  const { skewsMs } = readFaults(parts.testnet.dir);
+  return listFull(parts).flatMap(({ name }) => (areClocksClose(skewsMs[name] ?? 0, 0) ? name : []));
+}
+
+/**
+ * The tip that an advance follows: the highest that keeps the testnet's time, or else the highest of all. A node that is
+ * ahead, or was until its reset, has a branch which the others hold back, and on which later steps are settled.
+ */
+function chooseGuide(parts: NetworkParts, tips: readonly Tip[]): Tip | undefined {
+  const punctual = listPunctual(parts);
+  const candidates = tips.filter(({ name }) => punctual.includes(name));
+  const isEarly = ({ info }: Tip): boolean => info.timestampMs > parts.clock.nowMs() + TOLERATED_SKEW_MS;
+
+  return candidates.find((tip) => !isEarly(tip)) ?? candidates[0] ?? tips[0];
+}
+
+/** Throws TESTNET_STALLED. */
+export async function findGuide(parts: NetworkParts): Promise<Tip> {
+  return requireTip(parts, chooseGuide(parts, await askFullTips(parts)));
 }
 
 /** Counts the nodes that mine. One that does not answer counts too. */
@@ -83,7 +111,7 @@ async function locateTip(genesis: Genesis, tip: Tip): Promise<Position> {
 
 /** Throws TESTNET_STALLED. */
 export async function findPosition(parts: NetworkParts, genesis: Genesis): Promise<Position> {
-  return locateTip(genesis, await findLeader(parts));
+  return locateTip(genesis, await findGuide(parts));
 }
 
 type OnTip = (leader: Tip) => void;
@@ -97,7 +125,7 @@ interface Target {
 }
 
 async function defineTarget(parts: NetworkParts, genesis: Genesis, goal: ChainGoal): Promise<Target> {
-  const from = await findLeader(parts);
+  const from = await findGuide(parts);
 
   if ('blocks' in goal) {
     const height = from.info.height + goal.blocks;
@@ -147,7 +175,7 @@ async function runUntil(
   let last = { height: -1, atMs: 0 };
 
   const reached = async () => {
-    const leader = await findLeader(parts);
+    const leader = await findGuide(parts);
     return { awaited: (await isReached(leader)) ? null : 'the goal', leader };
   };
 
@@ -175,17 +203,27 @@ async function runUntil(
   await waitUntil(reached, { signal: parts.start.signal, pollMs: choosePollMs(parts), givesUp });
 }
 
+/** The running nodes that take a node's blocks at once. One that is linked only through a clock in between always lags. */
+function listFollowers(testnet: Testnet, leader: string): NodeAddress[] {
+  const side = listSides(testnet).find((names) => names.includes(leader)) ?? [];
+  const { skewsMs } = readFaults(testnet.dir);
+  const leaderMs = skewsMs[leader] ?? 0;
+  const centreMs = areClocksClose(leaderMs, 0) ? 0 : leaderMs;
+
+  return listRunning(testnet).filter(
+    ({ name }) => side.includes(name) && areClocksClose(skewsMs[name] ?? 0, centreMs),
+  );
+}
+
 async function awaitFollowers(parts: NetworkParts, lastHeight: number | undefined): Promise<void> {
   const { clock, testnet } = parts;
   await clock.stand();
   const startMs = performance.now();
-  const { height: goalHeight } = (await findLeader(parts)).info;
+  const { height: goalHeight } = (await findGuide(parts)).info;
 
-  // Only the running nodes on the leader's side can receive its block.
   const arrived = async () => {
-    const leader = await findLeader(parts);
-    const side = listSides(testnet).find((names) => names.includes(leader.name)) ?? [];
-    const wanted = listRunning(testnet).filter(({ name }) => side.includes(name));
+    const leader = await findGuide(parts);
+    const wanted = listFollowers(testnet, leader.name);
     const behind = await listLacking(wanted, leader, Math.min(goalHeight, leader.info.height));
     return { awaited: behind.length === 0 ? null : listNames(behind), leader };
   };
@@ -205,7 +243,7 @@ async function awaitFollowers(parts: NetworkParts, lastHeight: number | undefine
   // A standing clock must show the same tip everywhere, also if blocks were mined meanwhile.
   await clock.stand();
   const isSlowed = hasSlowLinks(readFaults(testnet.dir));
-  if (clock.pacer && !isSlowed && (await findLeader(parts)).info.height > goalHeight)
+  if (clock.pacer && !isSlowed && (await findGuide(parts)).info.height > goalHeight)
     await awaitFollowers(parts, lastHeight);
 }
 
@@ -219,8 +257,8 @@ async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number):
   for (; clock.nowMs() < untilMs; checkClock()) await sleep(parts, POLL_MS_PER_NODE);
   await clock.stand();
 
-  const [leader] = await askFullTips(parts);
-  return leader === undefined ? { height: 0, settledStep: -1 } : locateTip(genesis, leader);
+  const guide = chooseGuide(parts, await askFullTips(parts));
+  return guide === undefined ? { height: 0, settledStep: -1 } : locateTip(genesis, guide);
 }
 
 /** Leaves a paced clock standing. `onTip` gets the highest tip while the goal is not reached. Throws TESTNET_STALLED. */
@@ -235,7 +273,7 @@ export async function advance(parts: NetworkParts, goal: Goal, onTip?: OnTip): P
       await runUntil(parts, genesis, target, onTip);
       await awaitFollowers(parts, target.lastHeight);
 
-      const leader = await findLeader(parts);
+      const leader = await findGuide(parts);
       if (await target.isReached(leader)) return await locateTip(genesis, leader);
     }
   } finally {

@@ -2,10 +2,10 @@
 
 import { accountFromName } from '../../node/chain/protocol/accounts.ts';
 import { rulesOfVersion } from '../../node/chain/protocol/versions.ts';
-import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { describeStall } from '../../node/daemon/testnet-support/quorum.ts';
 import { askStall } from '../../node/daemon/testnet-support/quorum-facts.ts';
+import { areClocksClose } from '../../node/daemon/testnet-support/reach.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { ignoreSilence } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
@@ -59,11 +59,11 @@ async function findObstacle({ testnet, name, regulator }: Joining): Promise<stri
 
   const side = listSides(testnet).find((names) => names.includes(name));
   if (side !== undefined && !side.includes(regulator)) {
-    const skewed = [name, regulator].find(
-      (node) => Math.abs(readFaults(testnet.dir).skewsMs[node] ?? 0) > TOLERATED_SKEW_MS,
-    );
-    if (skewed !== undefined)
+    const { [name]: ownMs = 0, [regulator]: otherMs = 0 } = readFaults(testnet.dir).skewsMs;
+    if (!areClocksClose(ownMs, otherMs)) {
+      const skewed = Math.abs(ownMs) > Math.abs(otherMs) ? name : regulator;
       return `the clock of ${skewed} is skewed; to reset it: wattmesh testnet skew ${skewed} 0`;
+    }
 
     return `the regulator's node ${regulator} is on another side of the split than ${name}; to join them: wattmesh testnet heal`;
   }

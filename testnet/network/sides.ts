@@ -1,6 +1,5 @@
 /** Which nodes of a testnet can follow one chain under its stored faults. */
 import { readFileSync } from 'node:fs';
-import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { canLink, findComponents, listCutPeers } from '../../node/daemon/testnet-support/reach.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
@@ -9,7 +8,6 @@ import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
-import { ANY_PEER } from '../../node/platform/p2p/faults/link-rules.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
 import { requireNode } from '../launcher/locate.ts';
@@ -35,16 +33,13 @@ export function listSides(testnet: Testnet): string[][] {
   const nodes = testnet.manifest.nodes.filter(({ name }) => !absent.includes(name));
   if (Object.keys({ ...links, ...skewsMs }).length === 0) return [nodes.map(({ name }) => name)];
 
-  const vertices = nodes.map(({ name, roles }) => {
-    const isSkewed = Math.abs(skewsMs[name] ?? 0) > TOLERATED_SKEW_MS;
-    const cutOff = isSkewed ? [ANY_PEER] : listCutPeers({ links }, name);
-    return {
-      name,
-      peerId: readPeerId(testnet, name),
-      isLight: roles.includes('light'),
-      cutOff: new Set(cutOff),
-    };
-  });
+  const vertices = nodes.map(({ name, roles }) => ({
+    name,
+    peerId: readPeerId(testnet, name),
+    isLight: roles.includes('light'),
+    cutOff: new Set(listCutPeers({ links }, name)),
+    skewMs: skewsMs[name] ?? 0,
+  }));
 
   // A light node relays no blocks, so it joins no two sides. Between two, it may follow either.
   const sides = findComponents(

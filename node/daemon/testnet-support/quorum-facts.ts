@@ -60,7 +60,7 @@ export function collectFacts(
     nodes,
     seats: seated.flatMap(({ member }) => member ?? []),
     ownMembers: [...own, ...nodes].flatMap(({ member }) => member ?? []),
-    links: listing.faults.links,
+    ...listing.faults,
     isLocal: listing.isLocal,
   };
 }

@@ -15,7 +15,8 @@ function judge(states, more = {}) {
   }));
   const members = nodes.map(({ member }) => member);
 
-  const stall = findStall({ nodes, seats: members, ownMembers: members, links: {}, isLocal: true, ...more });
+  const facts = { nodes, seats: members, ownMembers: members, links: {}, skewsMs: {}, isLocal: true };
+  const stall = findStall({ ...facts, ...more });
   return stall && describeStall(stall).replace('finality has stopped: ', '');
 }
 
@@ -77,4 +78,22 @@ it("counts the chain's seats: a guest's as running, on its side, and a removed n
 
 it('offers no command for nodes on other machines', () => {
   expect(judge('ddrr', { isLocal: false })).toMatch(/to restore it: start n1, n2$/);
+});
+
+it.each([
+  ['rrrr', [0, 60, 0, 0], null],
+  ['rrrr', [0, 10, 10, 0], null],
+  ['rrrr', [0, 60, 60, 60], null],
+  ['rrrr', [0, 8, 16, 24], null],
+  ['rrrr', [0, 10.001, 10.001, 0], 'skew n2 0'],
+  ['rrrr', [0, 60, -90, 0], 'skew n3 0'],
+  ['rrrr', [8, 8, -8, -8], 'skew n1 0'],
+  ['rrrr', [0, 20, 40, 60], 'skew n4 0, then skew n3 0'],
+  ['rrdr', [60, 60, 60, 0], 'start n3'],
+  ['rdrr', [0, 0, 60, 60], 'start n2, then skew n3 0'],
+])('with %s and clocks ahead by %j s, the remedy is %s', (states, seconds, remedy) => {
+  const skewsMs = Object.fromEntries(seconds.map((offset, i) => [`n${i + 1}`, 1000 * offset]));
+  const sentence = judge(states, { skewsMs });
+
+  expect(sentence?.replace(/.*to restore it: |wattmesh testnet /g, '') ?? null).toBe(remedy);
 });

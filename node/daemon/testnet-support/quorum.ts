@@ -18,7 +18,7 @@ export interface QuorumNode {
   state: 'running' | 'idle' | 'paused' | 'down';
 }
 
-export interface QuorumFacts extends Pick<Faults, 'links'> {
+export interface QuorumFacts extends Faults {
   nodes: readonly QuorumNode[];
   /** The members that have a miner's seat now. */
   seats: readonly string[];
@@ -43,7 +43,7 @@ interface Remedy {
 const GUESTS = 'guests';
 
 /** Counts the running miners of each connected group. Guests count as running, wherever the faults let them connect. */
-function countByGroup({ nodes, seats, ownMembers, links }: QuorumFacts): number[] {
+function countByGroup({ nodes, seats, ownMembers, links, skewsMs }: QuorumFacts): number[] {
   const vertices = nodes
     .filter(({ state }) => state === 'running' || state === 'idle')
     .map(({ name, member, peerId, state }) => ({
@@ -52,11 +52,12 @@ function countByGroup({ nodes, seats, ownMembers, links }: QuorumFacts): number[
         ...listCutPeers({ links }, name),
         ...(links[name]?.some(isGuestRule) ? [GUESTS] : []),
       ]),
+      skewMs: skewsMs[name] ?? 0,
       miners: state === 'running' && member !== null && seats.includes(member) ? 1 : 0,
     }));
 
   const guests = seats.filter((member) => !ownMembers.includes(member)).length;
-  if (guests > 0) vertices.push({ peerId: GUESTS, cutOff: new Set(), miners: guests });
+  if (guests > 0) vertices.push({ peerId: GUESTS, cutOff: new Set(), skewMs: 0, miners: guests });
 
   // Any cut may concern a node whose id is unknown.
   for (const { cutOff } of vertices) if (cutOff.size > 0) cutOff.add('');
@@ -103,12 +104,28 @@ function listRemedies({ nodes, seats, isLocal }: QuorumFacts): Remedy[] {
   ];
 }
 
+/** The resets of the miners' clocks. The furthest off comes first, because its reset gains the most. */
+function listResets({ nodes, seats, skewsMs }: QuorumFacts): Remedy[] {
+  const measureSkewMs = (name: string): number => Math.abs(skewsMs[name] ?? 0);
+
+  return nodes
+    .filter(({ name, member }) => measureSkewMs(name) > 0 && seats.includes(member ?? ''))
+    .sort((a, b) => measureSkewMs(b.name) - measureSkewMs(a.name))
+    .map(({ name }) => ({
+      command: `wattmesh testnet skew ${name} 0`,
+      apply: (facts) => ({ ...facts, skewsMs: { ...facts.skewsMs, [name]: 0 } }),
+    }));
+}
+
 /** Names the commands that restore a quorum, without any that is not needed. */
 function chooseRemedy(facts: QuorumFacts): string {
   const suffice = (remedies: readonly Remedy[]): boolean =>
     hasQuorum(remedies.reduce((state, { apply }) => apply(state), facts));
 
+  // Nodes with equal offsets follow each other, so a reset may also part them: each is added only while it is needed.
   let needed = listRemedies(facts);
+  for (const reset of listResets(facts)) if (!suffice(needed)) needed.push(reset);
+
   if (!suffice(needed))
     return 'too many miners were removed; see "Recovering finality" in docs/guides/membership.md';
 
