@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Verifies an exported chain by the protocol alone: docs/guides/testing.md.
+"""Verifies an exported chain by the protocol alone: docs/guides/proofs.md.
 
 Usage: verify.py CHAIN.jsonl [--genesis FILE] [--checkpoint ID]... [--json]
 

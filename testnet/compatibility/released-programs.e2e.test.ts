@@ -96,7 +96,7 @@ it('has a typical use of every export', () => {
 });
 
 it('compiles the typical uses, once the lines of the upgrade note are changed as it says', async () => {
-  const changes = [...read(ROOT, 'docs/guides/test-kit.md').matchAll(/^-(.+)\n\+(.+)$/gm)];
+  const changes = [...read(ROOT, 'docs/guides/upgrades.md').matchAll(/^-(.+)\n\+(.+)$/gm)];
   const upgrade = (text) =>
     changes.reduce((result, [, before, after]) => result.replace(before, after), text);
   const files = uses.map(([name, text]) => [name, name === '0.4.0.mts' ? upgrade(text) : text]);

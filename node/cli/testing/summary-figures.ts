@@ -1,4 +1,4 @@
-/** Recomputes a printed summary from the run's CSV files, as docs/guides/simulation.md tells a reader to. */
+/** Recomputes a printed summary from the run's CSV files, as docs/reference/run-files.md tells a reader to. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';

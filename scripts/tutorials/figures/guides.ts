@@ -19,7 +19,7 @@ const readOutcome = (runs: Runs) => [
 ];
 
 export const engines = defineFigures({
-  page: 'guides/studies.md',
+  page: 'guides/simulation.md',
   command: 'wattmesh simulate run --preset demo --steps 24 --seed 214 --warm-up-days 0 --out DIR',
   measure: async (shell, command) => ({
     full: await simulate(shell, command, [214]),

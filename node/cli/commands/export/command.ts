@@ -39,7 +39,7 @@ function csvCommand(y: Argv): Argv {
 function chainCommand(y: Argv): Argv {
   return y.command(
     'chain',
-    'Export genesis, blocks and receipts as JSON lines of hex SSZ (see docs/guides/testing.md)',
+    'Export genesis, blocks and receipts as JSON lines of hex SSZ (see docs/guides/proofs.md)',
     (options) =>
       options
         .option('out', { type: 'string', demandOption: true, describe: 'Output file' })

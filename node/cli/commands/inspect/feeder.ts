@@ -110,7 +110,7 @@ function inspectCommunity(path: string, json: boolean): void {
   const source = readCommunityFile(path);
   const loaded = loadFeeder(source);
   if (loaded === undefined) {
-    throw feederFileError(path, 'this community file has no feeder', 'add one as in docs/guides/feeder.md');
+    throw feederFileError(path, 'this community file has no feeder', 'add one as in docs/guides/planning.md');
   }
 
   const { feeder, memberBuses, notes } = loaded;

@@ -25,7 +25,7 @@ function fileError(path: string, why: string): WattmeshError {
   return new WattmeshError({
     code: 'CONTROLLER_FILE',
     message: `${path} is not a controller: ${why}`,
-    remedy: 'default-export an object with the functions order and battery, as in docs/guides/controllers.md',
+    remedy: 'default-export an object with the functions order and battery, as in docs/guides/strategies.md',
     details: { path },
   });
 }

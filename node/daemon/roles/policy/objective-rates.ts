@@ -1,4 +1,4 @@
-/** The incentives that each built-in policy announces (docs/guides/policies.md). Pure. */
+/** The incentives that each built-in policy announces (docs/reference/policies.md). Pure. */
 
 import { type IncentiveRates, NO_RATES } from '../../../chain/protocol/incentives.ts';
 import type { PriceBand } from '../../../home/agent/pricing.ts';

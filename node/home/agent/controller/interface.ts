@@ -1,4 +1,4 @@
-/** What a controller plug-in sees and returns: docs/guides/controllers.md. */
+/** What a controller plug-in sees and returns: docs/guides/strategies.md. */
 
 import type { Rng } from '../../../platform/util/rng.ts';
 import type { UnitWatch } from './units.ts';

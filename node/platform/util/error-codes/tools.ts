@@ -64,5 +64,8 @@ export const TOOLS_ERRORS = {
   TESTNET_NOT_READY: ['timeout', 'The testnet did not become ready in time; see its logs.'],
   TESTNET_STALLED: ['timeout', 'The testnet cannot advance; the message gives the cause.'],
   TESTNET_TOO_LARGE: ['refused', "The testnet exceeds this machine's memory or its limit of open files."],
-  USAGE: ['usage', 'Invalid command line; see `--help`.'],
+  USAGE: [
+    'usage',
+    'Invalid command line; see `--help`. `start` exits with 1 if it refuses a node of a paced testnet.',
+  ],
 } satisfies ErrorTable;
