@@ -21,6 +21,11 @@ export interface Subscription {
   unsubscribe(): Promise<void>;
   /** Resolves when the connection ends. With `resume`: resolves when you end it, and rejects if it cannot continue. */
   readonly closed: Promise<void>;
+  /**
+   * Set when `closed` resolves. `no-answer`: the line was silent for over a minute, also after a ping. A quiet chain is
+   * no silence.
+   */
+  readonly closeReason?: 'client-closed' | 'node-stopped' | 'connection-lost' | 'no-answer' | undefined;
 }
 
 type Arguments<P> = Record<string, never> extends P ? [params?: P] : [params: P];

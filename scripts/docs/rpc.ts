@@ -76,7 +76,10 @@ const COLUMNS =
   'A light node serves the methods marked "yes", for its own member only, and refuses the others with `LIGHT_DISABLED`. Calls per minute are shared by all clients without the token; `rpc.callsPerMinute` changes or adds limits.';
 
 const TURNS =
-  'Clients take turns with each other, and with blocks and peers. The tip can therefore change between two calls of one batch. Once a client has disconnected, its remaining calls are not executed.';
+  'Clients take turns with each other, and with blocks and peers. The tip can therefore change between two calls of one batch. Pipelined requests of one connection run one after another.\n\n' +
+  'What has arrived is executed, also if the client then closes its connection. Over HTTP, a client that closes only its sending side still gets its answers; a WebSocket delivers none after its close. Once no answer can be delivered, calls that only read are skipped. After a reset, the node finishes only the request or message that it has begun, and closing a socket with unread answers causes a reset. A client keeps its place in the limits until its work has ended.\n\n' +
+  'Requests beyond `maxInFlight` wait, and so does a batch with more than `largeBatchBytes` of responses while `maxLargeBatches` others run. A pipelined request beyond `maxPipelinedRequests`, counted over all connections, gets `RPC_BUSY`. The node reads ahead up to `maxPipelinedBytes` of such requests, and up to `maxQueuedMessages` or `maxQueuedBytes` of a WebSocket, whichever is more. A client that sends more must keep its connection open until the node has read it.\n\n' +
+  'An offer to upgrade is ignored, except that of a WebSocket at `/`. `HEAD` works wherever `GET` does.';
 
 const readNamespace = ({ tags }: OpenRpcMethod): string => tags[0]!.name;
 

@@ -127,11 +127,17 @@ function openNode(network: Network, { node: name, url, member }: NamedNode): Tes
       };
 
       const listener: typeof onEvent = (event) => isActive && onEvent(event);
-      const { closed } = await client.subscribe(topic, listener, options).catch(async (error: unknown) => {
+      const subscription = await client.subscribe(topic, listener, options).catch(async (error: unknown) => {
         await unsubscribe();
         throw error;
       });
-      return { closed, unsubscribe };
+      return {
+        closed: subscription.closed,
+        get closeReason() {
+          return subscription.closeReason;
+        },
+        unsubscribe,
+      };
     },
   };
 }

@@ -25,7 +25,11 @@ const OPERATIONS = {
     subscriptions.set(subscription, await net.node(name).subscribe(topic, onEvent, options));
   },
   unsubscribe: (subscription: number) => subscriptions.get(subscription)!.unsubscribe(),
-  awaitEnd: (subscription: number) => subscriptions.get(subscription)!.closed,
+  async awaitEnd(number: number): Promise<Subscription['closeReason']> {
+    const subscription = subscriptions.get(number)!;
+    await subscription.closed;
+    return subscription.closeReason;
+  },
 };
 
 async function serve({ id, operation, args }: Request): Promise<void> {

@@ -1,9 +1,11 @@
 /** The test's side of the thread that owns its network. It uses no timer and no clock, which a test may have mocked. */
+
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import * as z from 'zod';
 import { nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import type { Subscription } from '../../node/library/client.ts';
 import { nodeScriptPath } from '../../node/platform/files/node-script.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
@@ -136,9 +138,20 @@ function openNode(
       const ignoreClosed = (error: WattmeshError): void => {
         if (error.code !== 'TESTNET_CLOSED') throw error;
       };
+
+      let closeReason: Subscription['closeReason'];
+      const closed = ask<typeof closeReason>('awaitEnd', number)
+        .catch(ignoreClosed)
+        .then((reason) => {
+          closeReason = reason ?? 'client-closed';
+        });
+
       return {
         unsubscribe: () => ask<void>('unsubscribe', number).catch(ignoreClosed),
-        closed: ask<void>('awaitEnd', number).catch(ignoreClosed),
+        closed,
+        get closeReason() {
+          return closeReason;
+        },
       };
     },
   };

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { usageError } from '../../platform/util/usage-error.ts';
 import type { RpcClient } from './client.ts';
 import { isOutage } from './client-errors.ts';
-import type { SubscriptionHandle } from './client-socket.ts';
+import type { CloseReason, SubscriptionHandle } from './client-socket.ts';
 import type { TopicData } from './schema/rpc.ts';
 
 type Block = TopicData<'newBlock'>;
@@ -168,7 +168,20 @@ export async function followBlocks(
     }
   };
 
-  return { closed: follow().finally(client.close), unsubscribe: async () => cancel.abort() };
+  let closeReason: CloseReason | undefined;
+  const closed = follow()
+    .finally(client.close)
+    .then(() => {
+      closeReason = 'client-closed';
+    });
+
+  return {
+    closed,
+    get closeReason() {
+      return closeReason;
+    },
+    unsubscribe: async () => cancel.abort(),
+  };
 }
 
 /** Ends early when the signal aborts. */

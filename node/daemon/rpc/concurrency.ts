@@ -16,3 +16,27 @@ export async function mapPool<T, R>(
   await Promise.all(Array.from({ length: Math.min(width, items.length) }, lane));
   return results;
 }
+
+export interface Semaphore {
+  /** Resolves when a place is free, in the order of the calls. */
+  acquire(): Promise<void>;
+  release(): void;
+}
+
+export function createSemaphore(places: number): Semaphore {
+  const waiting: (() => void)[] = [];
+  let free = places;
+
+  return {
+    async acquire() {
+      if (free > 0) free--;
+      else await new Promise<void>((resolve) => waiting.push(resolve));
+    },
+    release() {
+      const next = waiting.shift();
+      if (next === undefined) free++;
+      // Otherwise all that wait could run within one turn of the event loop.
+      else setImmediate(next);
+    },
+  };
+}

@@ -6,13 +6,22 @@ export interface RpcLimits {
   maxBatch: number;
   /** UTF-8 bytes of one response; for a batch, of all its responses together. */
   maxResponseBytes: number;
+  /** A connection that has closed counts until its work has ended, and so does a WebSocket client. */
   maxConnections: number;
-  /** Concurrent HTTP requests. */
+  /** JSON-RPC requests over HTTP that run at once; further ones wait. */
   maxInFlight: number;
+  /** Batches that go on at once with more than `largeBatchBytes` of responses; further ones wait. */
+  maxLargeBatches: number;
+  largeBatchBytes: number;
+  /** Waiting pipelined requests, over all connections; the next is refused. */
+  maxPipelinedRequests: number;
+  /** Bytes of their bodies above which a body is read only in its turn. */
+  maxPipelinedBytes: number;
   maxWebSocketClients: number;
   maxSubscriptionsPerClient: number;
-  /** Queued messages of a WebSocket client at which reading from it pauses. */
+  /** Reading from a WebSocket client pauses while its queue has reached both. */
   maxQueuedMessages: number;
+  maxQueuedBytes: number;
   /** Bytes buffered for a WebSocket client above which further events are dropped and counted. */
   maxBufferedBytes: number;
   /** Events queued while a subscription replays past blocks. */
@@ -31,9 +40,14 @@ export const DEFAULT_LIMITS: RpcLimits = {
   maxResponseBytes: 8 * 1024 * 1024,
   maxConnections: 256,
   maxInFlight: 128,
+  maxLargeBatches: 8,
+  largeBatchBytes: 256 * 1024,
+  maxPipelinedRequests: 4096,
+  maxPipelinedBytes: 32 * 1024 * 1024,
   maxWebSocketClients: 64,
   maxSubscriptionsPerClient: 16,
   maxQueuedMessages: 16,
+  maxQueuedBytes: 1024 * 1024,
   maxBufferedBytes: 1024 * 1024,
   maxWaitingEvents: 1024,
   headersTimeoutMs: 5000,

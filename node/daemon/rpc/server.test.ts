@@ -5,15 +5,7 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { notFound, rejected } from './errors.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { createRpcServer } from './server.ts';
-import {
-  callBody,
-  exampleHandlers,
-  http,
-  plainOptions,
-  raw,
-  rpc,
-  startTestServer,
-} from './testing/server.ts';
+import { callBody, exampleHandlers, http, plainOptions, rpc, startTestServer } from './testing/server.ts';
 
 const info = callBody('chain_getInfo');
 
@@ -149,18 +141,6 @@ describe('limits', () => {
     });
   });
 
-  it('times out a request whose headers do not arrive', async () => {
-    const { port } = await startTestServer({ limits: { headersTimeoutMs: 200, requestTimeoutMs: 400 } });
-    expect(await raw(port, 'POST / HTTP/1.1\r\nHost: localhost\r\n')).toMatch(/^HTTP\/1.1 408 /);
-  });
-
-  it('times out a request whose body does not arrive', async () => {
-    const { port } = await startTestServer({ limits: { headersTimeoutMs: 200, requestTimeoutMs: 400 } });
-    const head =
-      'POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 5\r\n\r\n{';
-    expect(await raw(port, head)).toMatch(/^HTTP\/1.1 408 /);
-  });
-
   it('accepts connections up to the limit and drops the next', async () => {
     const { url, port } = await startTestServer({ limits: { maxConnections: 2 } });
     const first = await open(port);
@@ -171,31 +151,6 @@ describe('limits', () => {
     first.destroy();
     second.destroy();
     await expect.poll(async () => (await http(url, { body })).status).toBe(200);
-  });
-
-  it('handles concurrent requests up to the limit and refuses the next', async () => {
-    let release: (() => void) | undefined;
-    const gate = new Promise<void>((resolve) => {
-      release = resolve;
-    });
-    const handlers = exampleHandlers();
-    const started = vi.fn();
-    const { url } = await startTestServer({
-      limits: { maxInFlight: 2 },
-      handlers: exampleHandlers({
-        async node_health(params, context) {
-          started();
-          await gate;
-          return handlers.node_health(params, context);
-        },
-      }),
-    });
-    const slow = [callBody('node_health'), callBody('node_health')].map((call) => rpc(url, call));
-    await expect.poll(() => started).toHaveBeenCalledTimes(2);
-    expect((await rpc(url, info)).error).toMatchObject({ code: -32005, data: { reason: 'RPC_BUSY' } });
-    release!();
-    for (const answer of await Promise.all(slow)) expect(answer.result.live).toBe(true);
-    expect((await rpc(url, info)).result.height).toBe(42);
   });
 });
 

@@ -201,17 +201,6 @@ describe('subscriptions', () => {
     await expect.poll(() => events()).toHaveLength(1);
   });
 
-  it('are bounded per client', async () => {
-    const { url } = await startTestServer({ limits: { maxSubscriptionsPerClient: 2 } });
-    const { call } = await client(url);
-    for (let i = 0; i < 2; i++)
-      expect((await call('sub_subscribe', ['newBlock'])).result).toBeTypeOf('string');
-    expect((await call('sub_subscribe', ['newBlock'])).error).toMatchObject({
-      code: -32005,
-      data: { reason: 'RPC_SUBSCRIPTION_LIMIT' },
-    });
-  });
-
   it('end with their client', async () => {
     const { url, server } = await startTestServer();
     const { socket, call } = await client(url);

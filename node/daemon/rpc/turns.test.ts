@@ -1,19 +1,14 @@
-/** No client holds the event loop, however it packs its calls, and none is served after it has left. */
-import { connect } from 'node:net';
+/** No client holds the event loop, however it packs its calls, and none has its reads served after it has left. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../platform/util/testing/until.ts';
 import { findMethod } from './schema/methods.ts';
+import { connectRaw, formatPost as post } from './testing/raw-client.ts';
 import { callBody, exampleHandlers, startTestServer } from './testing/server.ts';
 import { block, client } from './testing/socket-client.ts';
 
 const CALLS = 20;
 const calls = Array.from({ length: CALLS }, (_, id) => callBody('chain_getInfo', undefined, id));
-
-const post = (body) => {
-  const text = JSON.stringify(body);
-  return `POST / HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: ${text.length}\r\n\r\n${text}`;
-};
 
 /** A server whose handlers record the turn of the event loop in which they run. */
 async function startCounting({ workMs = 0, onCall = () => {}, limits = {} } = {}) {
@@ -37,12 +32,6 @@ async function startCounting({ workMs = 0, onCall = () => {}, limits = {} } = {}
       work({ items: [block(from)], nextFrom: from + 1 < CALLS ? from + 1 : null }),
   });
   return { ...(await startTestServer({ handlers, limits, checkResults: false })), turns };
-}
-
-function sendRaw(port, text) {
-  const socket = connect(port, '127.0.0.1', () => socket.write(text)).on('error', () => {});
-  onTestFinished(() => socket.destroy());
-  return socket.resume();
 }
 
 /** Each sends `CALLS` calls at once, and returns how to leave. A batch yields by time, so its calls must take some. */
@@ -76,15 +65,17 @@ const SENDERS = [
     name: 'an HTTP batch',
     workMs: 5,
     async send({ port }) {
-      const socket = sendRaw(port, post(calls));
-      return () => socket.destroy();
+      const { socket } = await connectRaw(port);
+      socket.write(post(calls));
+      return () => socket.resetAndDestroy();
     },
   },
   {
     name: 'pipelined HTTP requests',
     async send({ port }) {
-      const socket = sendRaw(port, calls.map(post).join(''));
-      return () => socket.destroy();
+      const { socket } = await connectRaw(port);
+      socket.write(calls.map((call) => post(call)).join(''));
+      return () => socket.resetAndDestroy();
     },
   },
 ];
@@ -113,7 +104,10 @@ it('keeps a WebSocket client whose pongs wait behind its own calls', async () =>
 
   // One heartbeat falls between any two calls.
   const onCall = () => server.turns.length < CALLS && vi.advanceTimersByTime(1000);
-  const server = await startCounting({ onCall, limits: { heartbeatMs: 1000, maxQueuedMessages: 1 } });
+  const server = await startCounting({
+    onCall,
+    limits: { heartbeatMs: 1000, maxQueuedMessages: 1, maxQueuedBytes: 1 },
+  });
   const { socket, messages } = await client(server.url);
   for (const call of calls) socket.send(JSON.stringify(call));
 

@@ -1,6 +1,7 @@
 /** `wattmesh meters`. */
 
 import type { Argv } from 'yargs';
+import type { CloseReason } from '../../../daemon/rpc/client-socket.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -75,7 +76,16 @@ function listCommand(y: Argv): Argv {
   );
 }
 
-function nodeGone(url: string): WattmeshError {
+function nodeGone(url: string, reason: CloseReason | undefined): WattmeshError {
+  if (reason !== 'node-stopped') {
+    const cause = reason === 'no-answer' ? 'it has not answered for a minute' : 'it broke off';
+    return new WattmeshError({
+      code: 'NODE_UNREACHABLE',
+      message: `lost the connection to ${url}: ${cause}, so later readings are not shown`,
+      remedy: 'check the network and that the node runs, then retry',
+    });
+  }
+
   return new WattmeshError({
     code: 'NODE_UNREACHABLE',
     message: `${url} closed the connection`,
@@ -97,7 +107,7 @@ function watchCommand(y: Argv): Argv {
       const { timeZone } = await nodeLocale(client);
       printNote(`watching readings from ${url}, with times in ${timeZone}; press Ctrl-C to stop`);
       await withInterrupt(async (signal) => {
-        const { closed } = await client.subscribe('meter', ({ data }) => {
+        const subscription = await client.subscribe('meter', ({ data }) => {
           if (args.meter !== undefined && data.meterId !== args.meter) return;
           const { meterId, atMs, importWh, exportWh, powerW } = data;
           printVerbatim(
@@ -107,9 +117,9 @@ function watchCommand(y: Argv): Argv {
           );
         });
         const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));
-        await Promise.race([closed, interrupted]);
+        await Promise.race([subscription.closed, interrupted]);
         client.close();
-        if (!signal.aborted) throw nodeGone(url);
+        if (!signal.aborted) throw nodeGone(url, subscription.closeReason);
       });
     },
   );

@@ -6,10 +6,10 @@ import { markBug } from '../../../platform/util/bugs.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../../platform/util/hosts.ts';
 import { checkSource } from '../guard.ts';
+import { addTurns, createApp } from '../http-app.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import type { Log } from '../log.ts';
 import { createPages, HOME_FILE } from '../pages.ts';
-import { createApp } from '../server.ts';
 import type { HomeDocument } from './document.ts';
 import { createLogin, type Login, SESSION_MS } from './login.ts';
 
@@ -119,11 +119,13 @@ function addLoginRoutes(app: FastifyInstance, login: Login, log: Log): void {
 
 /** The page's files are the same on every node and hold no data, so they need no login. */
 export function createHomeApp(options: HomeServerOptions): FastifyInstance {
-  const app = createApp(LIMITS);
+  const http = createApp(LIMITS);
+  const { app } = http;
   const pages = createPages(options.pagesDir);
   const login = createLogin(options.passwordPath, options.nowMs);
 
   addGuards(app, options);
+  addTurns(http, (reply) => refuse(reply, 503, 'The node is busy. Try again in a moment.'));
   addLoginRoutes(app, login, options.log);
 
   const serve = (path: string, request: FastifyRequest, reply: FastifyReply): FastifyReply =>

@@ -1,0 +1,58 @@
+/** What the node's HTTP listeners share: limits, pipelining, and offers to upgrade. */
+import type { IncomingMessage } from 'node:http';
+import fastify, { type FastifyInstance, type FastifyReply } from 'fastify';
+import { Connections } from './connections.ts';
+import type { RpcLimits } from './limits.ts';
+import { createRequestClass } from './upgrades.ts';
+
+export interface HttpApp {
+  app: FastifyInstance;
+  connections: Connections;
+}
+
+function asksForWebSocket({ method, headers, url = '' }: IncomingMessage, path: string | undefined): boolean {
+  if (method !== 'GET' || headers.upgrade?.toLowerCase() !== 'websocket') return false;
+  return URL.canParse(url, 'http://node') && new URL(url, 'http://node').pathname === path;
+}
+
+/** Every offer to upgrade is ignored, except that of a WebSocket at `webSocketPath`. */
+export function createApp(limits: RpcLimits, webSocketPath?: string): HttpApp {
+  const connections = new Connections(limits);
+  // A connection cannot change its protocol while it owes a response.
+  const acceptsUpgrade = (request: IncomingMessage): boolean =>
+    asksForWebSocket(request, webSocketPath) && !connections.hasResponseDue(request.socket);
+
+  const app = fastify({
+    logger: false,
+    bodyLimit: limits.maxBodyBytes,
+    requestTimeout: limits.requestTimeoutMs,
+    keepAliveTimeout: limits.keepAliveTimeoutMs,
+    forceCloseConnections: 'idle',
+    // Our schemas are zod's: without this, a second validator and serialiser load at every start.
+    schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
+    http: {
+      IncomingMessage: createRequestClass(acceptsUpgrade),
+      headersTimeout: limits.headersTimeoutMs,
+      connectionsCheckingInterval: Math.min(1000, limits.headersTimeoutMs),
+      maxHeaderSize: 16 * 1024,
+    },
+  });
+
+  app.server.maxHeadersCount = 64;
+  connections.attach(app.server);
+  return { app, connections };
+}
+
+/** Makes pipelined requests take turns. Add it after the checks of access, so that a refused request holds nothing. */
+export function addTurns({ app, connections }: HttpApp, refuseBusy: (reply: FastifyReply) => void): void {
+  app.addHook('onRequest', (_request, reply, proceed) => {
+    if (!connections.enqueue(reply.raw, proceed)) refuseBusy(reply);
+  });
+  app.addHook('preHandler', ({ body }, reply, proceed) =>
+    connections.proceedInTurn(reply.raw, typeof body === 'string' ? body.length : 0, proceed),
+  );
+}
+
+function unused(): never {
+  throw new Error('no route has a schema');
+}
