@@ -28,6 +28,8 @@ export interface AttackReport {
   ok: boolean;
   /** The measurements, and the failures if `ok` is false. */
   detail: string;
+  /** Why nothing was sent, if the attack knows. */
+  skip?: string | undefined;
 }
 
 /** The result of running an attack; the runner then determines how the target treated the sender. */
@@ -40,6 +42,8 @@ export interface AttackResult {
   outcome?: AttackOutcome;
   disconnectedAfterMs?: number | null;
   detail?: string;
+  /** Why nothing may have been sent, although the target is sound. */
+  skip?: string;
   /** Failure of an attack-specific check. */
   fault?: string | null;
 }

@@ -107,8 +107,12 @@ async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
     culprit = await connectAndWait();
   }
 
-  const fault = sent === 0 && !isWellLinked ? 'the target sent no request' : null;
-  return { sent, sinceMs, culprit, fault, detail: `${sent} lists of ${MAX_ADVERTISED_ADDRESSES} addresses` };
+  if (sent > 0)
+    return { sent, sinceMs, culprit, detail: `${sent} lists of ${MAX_ADVERTISED_ADDRESSES} addresses` };
+  if (!isWellLinked) return { sent, sinceMs, culprit, fault: 'the target sent no request' };
+
+  const skip = 'the target has enough peers, so it asked the attacker for no addresses';
+  return { sent, sinceMs, culprit, skip, detail: skip };
 }
 
 export const IDENTITY_ATTACKS: readonly Attack[] = [

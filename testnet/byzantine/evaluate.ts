@@ -208,5 +208,6 @@ export async function evaluateAttack(
     honestTipAdvanced: seen.still === null,
     ok: faults.length === 0,
     detail: [...faults, ...facts].join('; '),
+    skip: result.skip,
   };
 }

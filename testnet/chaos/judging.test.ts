@@ -144,6 +144,7 @@ describe('measurements', () => {
         figures: { notBack: ['n02'], faults: { kill: 3 }, backAtTipMs: [], oneTipMs: [] },
         observation: { accounts: { ...ACCOUNTS, outside: wereIncluded.map(outside) }, questions: [] },
         outcomes: { mined: 28, refused: 2, displaced: 0, noChance: 1, open: 0, lost: 0 },
+        stillOpen: { notDue: 0, notFinal: 0, laterStep: 0 },
         checks: [checkThat('i', !violated, 'd')],
         calibration: { diskSyncP99Ms: 1, timerLagP99Ms: 1, loadPerCore: 1, sane },
       });

@@ -1,6 +1,7 @@
 /** The report of a scenario, as `--json` prints it. */
 import { type Check, type CheckStatus, combineStatuses } from '../../node/outputs/reports/chain/check.ts';
-import type { OutcomeCounts } from '../checks/delivery.ts';
+import type { RunFaults } from '../../node/outputs/reports/chain/faults.ts';
+import type { OpenCounts, OutcomeCounts } from '../checks/delivery.ts';
 import type { Violation } from '../network/ledger.ts';
 import type { TransactionOutcome } from '../network/outcomes.ts';
 import type { NetworkVerdict } from '../network/verdict.ts';
@@ -33,6 +34,16 @@ export interface ChaosReport {
     killsSurvived: number;
     /** What became of each transaction that a node took on; null if no node returned the whole chain. */
     outcomes: OutcomeCounts | null;
+    /** Why those that are `open` were not judged; null like `outcomes`. */
+    stillOpen: OpenCounts | null;
+    /** How many of them came from clients. */
+    unjudgedWrites: number;
+    /** The last step that the judged blocks settle; -1: none. */
+    lastJudgedStep: number;
+    /** The remaining fault that kept the last writes from being awaited. */
+    notAwaited: string | null;
+    /** The faults that the nodes recorded, and the estimated readings; null like `outcomes`. */
+    disturbed: RunFaults | null;
     /** Null unless a storm sent writes. */
     writes: WriteCounts | null;
     /** This count and the following ones are of what the observer saw. */
@@ -100,6 +111,11 @@ export function makeReport(parts: ReportParts): ChaosReport {
       faults: figures.faults,
       killsSurvived: (figures.faults.kill ?? 0) - figures.notBack.length,
       outcomes: parts.outcomes ?? null,
+      stillOpen: parts.stillOpen ?? null,
+      unjudgedWrites: parts.unjudgedWrites,
+      lastJudgedStep: parts.lastJudgedStep,
+      notAwaited: parts.notAwaited ?? null,
+      disturbed: parts.disturbed ?? null,
       writes: figures.writes ?? null,
       transactions: accounts?.transactions ?? 0,
       final: accounts?.final ?? 0,

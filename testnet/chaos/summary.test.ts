@@ -24,6 +24,7 @@ it.each([0, 1, 2, 30])(
         killsSurvived: 100,
         writes: { accepted: 0, refused: 3, unanswered: 1 },
         outcomes: { mined: 9000, refused: 100, displaced: 100, noChance: 100, open: 10, lost: 2 },
+        stillOpen: { notDue: 7, notFinal: 3, laterStep: 0 },
       },
     });
 

@@ -1,12 +1,18 @@
 /** The report of a scenario as text. */
-import { type Check, countChecks, formatCheck } from '../../node/outputs/reports/chain/check.ts';
+import {
+  type Check,
+  countChecks,
+  formatCheck,
+  listUnchecked,
+} from '../../node/outputs/reports/chain/check.ts';
 import { wrapText } from '../../node/outputs/reports/terminal/paragraph.ts';
+import { countText } from '../../node/platform/util/text.ts';
 import { describeOutcomes } from '../checks/delivery.ts';
 import type { ChaosReport } from './report.ts';
 import type { WriteCounts } from './scenario.ts';
 
 export const SUMMARY_COLUMNS = 80;
-/** Two more name the page. */
+/** Further lines name the page, and what was not checked. */
 const MAX_LINES = 12;
 const LABEL_COLUMNS = 18;
 const NO_BREAK = '\u00a0';
@@ -20,21 +26,39 @@ function describeWrites({ accepted, refused, unanswered }: WriteCounts): string 
   return accepted === 0 ? `no write was accepted: ${others}` : `${accepted} accepted, ${others}`;
 }
 
-function listMainFigures({ figures }: ChaosReport): Row[] {
-  const { faults, killsSurvived, writes, outcomes } = figures;
-  const counts = Object.entries(faults).map(([name, times]) => `${times} x ${name}`);
+/** Such as "9 x kill, 1 x pause". */
+export function countFaults({ figures }: ChaosReport): string {
+  const counts = Object.entries(figures.faults).map(([name, times]) => `${times} x ${name}`);
+  return counts.join(', ') || 'none';
+}
+
+/** Says what the verdict could not wait for; nothing after an ordinary ending. */
+export function listUnjudged({ figures }: ChaosReport): string[] {
+  const { unjudgedWrites, lastJudgedStep, notAwaited } = figures;
+  if (!unjudgedWrites && !notAwaited) return [];
+
+  const steps = lastJudgedStep < 0 ? 'any step' : `the steps after ${lastJudgedStep}`;
+  const writes = unjudgedWrites > 0 ? `${countText(unjudgedWrites, 'write')} of clients, and ` : '';
+  return [`Not judged: ${writes}${steps}${notAwaited ? ` (${notAwaited})` : ''}`];
+}
+
+function listMainFigures(report: ChaosReport): Row[] {
+  const { faults, killsSurvived, writes, outcomes, stillOpen } = report.figures;
 
   return Object.entries({
-    faults: counts.join(', ') || 'none',
+    faults: countFaults(report),
     ...(faults.kill !== undefined && { 'kills survived': `${killsSurvived} of ${faults.kill}` }),
     ...(writes && { writes: describeWrites(writes) }),
-    transactions: outcomes ? describeOutcomes(outcomes) : 'unknown: no node returned the whole chain',
+    transactions:
+      outcomes && stillOpen
+        ? describeOutcomes({ outcomes, stillOpen })
+        : 'unknown: no node returned the whole chain',
   });
 }
 
 /** Lists the summary's figures, and those that only the page shows. */
 export function listFigures(report: ChaosReport): Row[] {
-  const { backAtTipMs, oneTipMs, staleRate } = report.figures;
+  const { backAtTipMs, oneTipMs, staleRate, lastJudgedStep } = report.figures;
   const { diskSyncP99Ms, timerLagP99Ms, loadPerCore, sane } = report.calibration;
   const fitness = sane ? '' : ' (overloaded: timings are inconclusive)';
   const describeTimes = (times: Record<string, number>) =>
@@ -45,6 +69,7 @@ export function listFigures(report: ChaosReport): Row[] {
   const details = Object.entries({
     ...(backAtTipMs && { 'resync time': describeTimes(backAtTipMs) }),
     ...(oneTipMs && { 'convergence time': describeTimes(oneTipMs) }),
+    'last judged step': lastJudgedStep < 0 ? 'none' : String(lastJudgedStep),
     'stale blocks': `${(100 * staleRate).toFixed(1)} % of those seen`,
     machine: `disk sync p99 ${diskSyncP99Ms} ms, timer lag p99 ${timerLagP99Ms} ms, ${loadPerCore} processes per core${fitness}`,
   });
@@ -77,24 +102,21 @@ function fitText(text: string, columns: number, maxLines: number): string[] {
 function formatRow([label, text]: Row): string[] {
   // A count stays on the line of what it counts.
   const bound = text.replace(/\d (x )?/g, (count) => count.replaceAll(' ', NO_BREAK));
-  const lines = fitText(bound, SUMMARY_COLUMNS - LABEL_COLUMNS, 2).map((line) =>
-    line.replaceAll(NO_BREAK, ' '),
+  const lines = fitText(bound, SUMMARY_COLUMNS - LABEL_COLUMNS, label === 'transactions' ? 3 : 2).map(
+    (line) => line.replaceAll(NO_BREAK, ' '),
   );
 
   return lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line);
 }
 
-/** Shares the lines among the checks that went wrong or, if none did, among the skipped ones. */
-function formatFindings(checks: readonly Check[], room: number): string[] {
-  const wrong = checks.filter(({ ok }) => !ok);
-  const findings = wrong.length > 0 ? wrong : checks.filter(({ status }) => status === 'skipped');
-  const shown = findings.slice(0, Math.max(0, room));
+function formatFinding(text: string, maxLines: number): string[] {
+  return fitText(text, SUMMARY_COLUMNS - 2, maxLines).map((line, i) => (i === 0 ? line : `  ${line}`));
+}
 
-  return shown.flatMap((check) =>
-    fitText(formatCheck(check), SUMMARY_COLUMNS - 2, Math.floor(room / shown.length)).map((line, i) =>
-      i === 0 ? line : `  ${line}`,
-    ),
-  );
+/** Shares the lines among the checks that went wrong. */
+function formatFailures(checks: readonly Check[], room: number): string[] {
+  const shown = checks.filter(({ ok }) => !ok).slice(0, room);
+  return shown.flatMap((check) => formatFinding(formatCheck(check), Math.floor(room / shown.length)));
 }
 
 /** The page and the error message have in full what is cut here. */
@@ -107,5 +129,10 @@ export function formatSummary(report: ChaosReport): string[] {
     ...[...listMainFigures(report), ...listTargets(report)].flatMap(formatRow),
     `Checks: ${countChecks(checks)}`,
   ];
-  return [...lines, ...formatFindings(checks, MAX_LINES - lines.length)];
+
+  return [
+    ...lines,
+    ...formatFailures(checks, Math.max(1, MAX_LINES - lines.length)),
+    ...[...listUnchecked(checks), ...listUnjudged(report)].flatMap((text) => formatFinding(`  ${text}`, 3)),
+  ];
 }

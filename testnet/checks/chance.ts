@@ -1,6 +1,8 @@
 /** Decides whether a node had a fair chance to bring a transaction into the winning branch. */
 import { commitWindow, orderWindow, readingWindow, revealWindow } from '../../node/chain/market/windows.ts';
 import { KINDS } from '../../node/chain/protocol/kinds.ts';
+import { PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
+import { rulesOfVersion } from '../../node/chain/protocol/versions.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import type { Sent } from '../../node/outputs/reports/chain/lost.ts';
 import {
@@ -37,10 +39,13 @@ const CROSSINGS = 8;
 
 const WINDOWS = { order: orderWindow, commit: commitWindow, reveal: revealWindow, reading: readingWindow };
 
-/** A transaction's window on the market clock. A decree's is already open when it is sent. */
+/** A transaction's window on the market clock. */
 export function findWindow({ genesis }: MarketEvidence, { kind, step }: Sent): Span {
   const { window } = KINDS[kind];
-  return window === 'decree' ? { ...orderWindow(genesis, step), fromMs: 0 } : WINDOWS[window](genesis, step);
+  if (window !== 'decree') return WINDOWS[window](genesis, step);
+
+  const { fromMs } = orderWindow(genesis, step - rulesOfVersion(PROTOCOL_VERSION).decreeLeadSteps);
+  return { ...orderWindow(genesis, step), fromMs };
 }
 
 export function timeBlocks(evidence: Evidence): TimedBlock[] {

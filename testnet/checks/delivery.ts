@@ -35,15 +35,24 @@ const LABELS = {
 type Outcome = keyof typeof LABELS;
 export type OutcomeCounts = Record<Outcome, number>;
 
-type Ruling = { outcome: Outcome; excuse?: Excuse };
+/** Why a transaction is still open, and so not judged. */
+const OPEN_LABELS = {
+  notDue: 'not yet due',
+  notFinal: 'awaiting finality',
+  laterStep: 'of later steps',
+};
+type OpenReason = keyof typeof OPEN_LABELS;
+export type OpenCounts = Record<OpenReason, number>;
+
+type Ruling = { outcome: Outcome; excuse?: Excuse; openReason?: OpenReason };
 export type Delivery = SentTransaction & Ruling;
 
 /** Whether a party was no longer a member in the transaction's step. */
 function hasLeft(
-  { data: { memberChanges = [] } }: MarketEvidence,
+  { data: { memberChanges = [], laterMemberChanges = [] } }: MarketEvidence,
   { parties = [], step }: Pick<Duty, 'parties' | 'step'>,
 ): boolean {
-  return memberChanges.some(
+  return [...memberChanges, ...laterMemberChanges].some(
     (each) => each.kind === 'left' && each.step <= step && parties.includes(each.member),
   );
 }
@@ -88,10 +97,41 @@ function findSentMs({ disturbances }: MarketEvidence, sent: SentTransaction, clo
   return Math.max(sent.acceptedMs, ...(sent.method === undefined ? skews.map(({ fromMs }) => fromMs) : []));
 }
 
+/** Judges whether the sender had a fair chance. Only blocks that are final, or that all nodes hold, can convict. */
+function judgeChance(evidence: MarketEvidence, sent: SentTransaction, after: number | undefined): Ruling {
+  const { kind, step, sender, fate } = sent;
+  if (evidence.isPartial && step >= evidence.steps && !isDecree(kind))
+    return { outcome: 'open', openReason: 'laterStep' };
+
+  const agreedHeight = Math.max(evidence.height ?? 0, evidence.verification.height);
+  const agreed = evidence.chain.filter(({ height }) => height <= agreedHeight);
+  const window = findWindow(evidence, sent);
+  const closing = agreed.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
+
+  // Its outbox follows the node's own tip, where a block may already hold it or have closed its window.
+  const isDecided = fate !== undefined && !['waiting', 'invalid'].includes(fate.status);
+  const open: Ruling = { outcome: 'open', openReason: isDecided ? 'notFinal' : 'notDue' };
+
+  // A decree's window outlasts a test, so one that still waits is judged by the blocks so far.
+  if (closing === undefined && !(isDecree(kind) && fate?.status === 'waiting')) return open;
+  if (after === undefined)
+    return {
+      outcome: 'noChance',
+      excuse: { text: 'the transaction that it follows is in no block', isTotal: true },
+    };
+
+  const blocks = agreed.filter(({ height }) => height >= after);
+  const sentMs = findSentMs(evidence, sent, closing?.minedMs ?? Infinity);
+  const excuse = findObstacle(evidence, blocks, { sender, sentMs, window });
+
+  if (excuse === null) return { outcome: 'lost' };
+  return closing === undefined ? open : { outcome: 'noChance', excuse };
+}
+
 /** Judges a transaction that is in no block, whatever its kind and author. */
 function applyRule(evidence: MarketEvidence, sent: SentTransaction): Ruling {
-  const { chain, data, inclusions, verification } = evidence;
-  const { kind, sender, method, fate } = sent;
+  const { data, inclusions } = evidence;
+  const { method, fate } = sent;
   const explain = (outcome: Outcome, text: string): Ruling => ({ outcome, excuse: { text, isTotal: true } });
 
   if (nameSlot(sent) in inclusions.slots) return explain('displaced', 'another transaction took its slot');
@@ -106,23 +146,7 @@ function applyRule(evidence: MarketEvidence, sent: SentTransaction): Ruling {
   // A cancel that overtook its order must be offered again.
   const after = findPrerequisite(evidence, sent);
   const refusal = codes.find((code) => !DEFECTS.includes(code) && !(after && code === 'ORDER_NOT_OPEN'));
-  if (refusal !== undefined) return explain('refused', refusal);
-
-  const window = findWindow(evidence, sent);
-  const closing = chain.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
-  const isClosed = closing !== undefined && sent.step < evidence.steps;
-
-  // A payment's window outlasts a test, so the blocks on which all nodes agreed judge one that still waits.
-  if (!isClosed && !(kind === 'post' && fate?.status === 'waiting')) return { outcome: 'open' };
-  if (after === undefined) return explain('noChance', 'the transaction that it follows is in no block');
-
-  const agreedHeight = Math.max(evidence.height ?? 0, verification.height);
-  const blocks = chain.filter(({ height }) => height >= after && (isClosed || height <= agreedHeight));
-  const sentMs = findSentMs(evidence, sent, closing?.minedMs ?? Infinity);
-  const excuse = findObstacle(evidence, blocks, { sender, sentMs, window });
-
-  if (excuse === null) return { outcome: 'lost' };
-  return isClosed ? { outcome: 'noChance', excuse } : { outcome: 'open' };
+  return refusal === undefined ? judgeChance(evidence, sent, after) : explain('refused', refusal);
 }
 
 const judged = new WeakMap<MarketEvidence, Delivery[]>();
@@ -137,21 +161,51 @@ export function judgeDeliveries(evidence: MarketEvidence): Delivery[] {
   });
 }
 
-/** Counts each id once. It is lost if any of its senders lost it. */
-export function countOutcomes(evidence: MarketEvidence): OutcomeCounts {
-  const byId = new Map<string, Outcome>(listForgotten(evidence).map(({ id }) => [id, 'lost']));
-  for (const { id, outcome } of judgeDeliveries(evidence)) if (byId.get(id) !== 'lost') byId.set(id, outcome);
-
-  const counts = { mined: 0, refused: 0, displaced: 0, noChance: 0, open: 0, lost: 0 };
-  for (const outcome of byId.values()) counts[outcome]++;
-  return counts;
+/** Gives each id one ruling. It is lost if any of its senders lost it. */
+function indexRulings(evidence: MarketEvidence): Map<string, Ruling> {
+  const byId = new Map<string, Ruling>(listForgotten(evidence).map(({ id }) => [id, { outcome: 'lost' }]));
+  for (const each of judgeDeliveries(evidence))
+    if (byId.get(each.id)?.outcome !== 'lost') byId.set(each.id, each);
+  return byId;
 }
 
-/** Such as "31 sent: 28 in blocks, 3 refused, 0 lost". */
-export function describeOutcomes(counts: OutcomeCounts): string {
-  const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => counts[each] > 0 || each === 'lost');
-  const total = shown.reduce((sum, each) => sum + counts[each], 0);
-  return `${total} sent: ${shown.map((each) => `${counts[each]} ${LABELS[each]}`).join(', ')}`;
+export function countOutcomes(evidence: MarketEvidence): { outcomes: OutcomeCounts; stillOpen: OpenCounts } {
+  const outcomes = { mined: 0, refused: 0, displaced: 0, noChance: 0, open: 0, lost: 0 };
+  const stillOpen = { notDue: 0, notFinal: 0, laterStep: 0 };
+
+  for (const { outcome, openReason } of indexRulings(evidence).values()) {
+    outcomes[outcome]++;
+    if (openReason !== undefined) stillOpen[openReason]++;
+  }
+  return { outcomes, stillOpen };
+}
+
+/** Counts the transactions that nodes acknowledged to clients, and that have no outcome yet. */
+export function countUnjudgedWrites(evidence: MarketEvidence): number {
+  const rulings = indexRulings(evidence);
+  const mined = new Set(evidence.inclusions.mined);
+  const writes = [...(evidence.received ?? []), ...judgeDeliveries(evidence).filter(({ method }) => method)];
+
+  const ids = [...new Set(writes.map(({ id }) => id))];
+  return ids.filter((id) => !mined.has(id) && (rulings.get(id)?.outcome ?? 'open') === 'open').length;
+}
+
+/** Such as "not yet due", or "2 not yet due, 1 awaiting finality". */
+function describeOpen(counts: OpenCounts): string {
+  const reasons = (Object.keys(OPEN_LABELS) as OpenReason[]).filter((each) => counts[each] > 0);
+  if (reasons.length === 1) return OPEN_LABELS[reasons[0]!];
+  return reasons.map((each) => `${counts[each]} ${OPEN_LABELS[each]}`).join(', ');
+}
+
+/** Such as "31 sent: 26 in blocks, 3 refused, 2 still open (not yet due), 0 lost". */
+export function describeOutcomes({ outcomes, stillOpen }: ReturnType<typeof countOutcomes>): string {
+  const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => outcomes[each] > 0 || each === 'lost');
+  const total = shown.reduce((sum, each) => sum + outcomes[each], 0);
+
+  const parts = shown.map(
+    (each) => `${outcomes[each]} ${LABELS[each]}${each === 'open' ? ` (${describeOpen(stillOpen)})` : ''}`,
+  );
+  return `${total} sent: ${parts.join(', ')}`;
 }
 
 export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): string {
@@ -166,7 +220,10 @@ export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): s
     if (isMiner(evidence, node) && expired.some((each) => each.id === id))
       records.push(`its expiry on ${node.name}`);
 
-  const window = `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
+  // A decree's step is only its expiry.
+  const window = isDecree(kind)
+    ? `in no block up to ${open.at(-1)!.height}`
+    : `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
   return `${sender.name} had a fair chance to deliver ${account}'s ${formatTerm(kind)} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
 }
 

@@ -21,6 +21,8 @@ export interface Subject {
   /** The market is judged from `fromStep` until before `steps`. */
   fromStep: number;
   steps: number;
+  /** The transactions of later steps are left out. By default each is judged once its window has closed. */
+  isPartial?: boolean | undefined;
   /** The nodes, and `meters`, that a command has stopped or paused. */
   stopped: readonly string[];
   /** The processes that the owner itself paused or killed at some time, which tells that from a machine that lagged. */
@@ -31,7 +33,7 @@ export interface Subject {
   wasAttacked?: boolean;
   /** The chain time at which a watch began. Final heights are compared from then on. */
   sinceMs?: number;
-  /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */
+  /** The market is read up to this block, which all running nodes hold, or to the final one if that is higher. */
   height?: number | undefined;
   /** When all nodes shared one tip again, if that ends their recovery instead of finality. */
   oneTipMs?: number | undefined;
@@ -79,7 +81,10 @@ export async function gatherEvidence(
   // Read first: the verification slows a running chain, which would show in its stale blocks and delays.
   const records = await askRecords(subject, running, createPatientCalls(patience), patience.readToken);
   const verification = await verifyNodes(running, patience);
-  const known = { ...subject, ...records, verification, failures: patience.readFailures?.() };
+
+  // An earlier release does not tell which transactions of later steps it refused, so they would look lost.
+  const isPartial = subject.isPartial || records.nodes.some(({ activity }) => !activity?.hasLaterRefusals);
+  const known = { ...subject, ...records, isPartial, verification, failures: patience.readFailures?.() };
 
   const { params, members } = buildGenesis(subject.manifest);
   const range = { height: Math.max(subject.height ?? 0, known.verification.height), steps: subject.steps };

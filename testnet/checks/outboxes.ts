@@ -6,7 +6,7 @@ import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 
 type Row = Result<'tx_getOutbox'>['items'][number];
 type Slot = Pick<Row, 'kind' | 'step' | 'account'> & { sequence?: number | undefined };
-export type OutboxRow = Omit<Row, 'number' | 'blockHash' | 'blockHeight' | 'reason'> & {
+export type OutboxRow = Omit<Row, 'number' | 'blockHash' | 'reason'> & {
   code: string | null;
 };
 
@@ -28,7 +28,7 @@ export async function askOutbox(call: RpcCall, fromStep: number): Promise<Outbox
   }
 
   const rows = pages.flatMap(({ items }) => items);
-  const entries = rows.flatMap(({ number, blockHash, blockHeight, reason, ...row }) =>
+  const entries = rows.flatMap(({ number, blockHash, reason, ...row }) =>
     row.step < fromStep ? [] : { ...row, code: reason?.code ?? null },
   );
 

@@ -3,8 +3,11 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { createEmptyData } from '../../node/outputs/reports/chain/collect.ts';
+import { describeFaults } from '../../node/outputs/reports/chain/faults.ts';
 import { judgeObservation } from '../network/invariants.ts';
 import { judgeRun } from '../run/checks.ts';
+import { countUnjudgedWrites } from './delivery.ts';
+import { summariseFaults } from './faults.ts';
 import { prepareEvidence } from './judge.ts';
 import { describeReadings } from './readings.ts';
 import { EDITS, LIVE_FAULTS } from './testing/live-faults.ts';
@@ -420,6 +423,89 @@ describe('an acknowledged write that is in no block', () => {
     const { get } = judge(acknowledge({ status: 'expired', seconds }), decide);
     expect([ORDERS, WRITES, LOST].map((name) => get(name).status)).toEqual([status, status, status]);
   });
+});
+
+// Block 39 closes the orders of step 2 and the readings of step 0. Block 25 is final.
+describe("a test's last write, whose step has not settled,", () => {
+  const take = (slot) => set(({ inclusions }) => inclusions.slots, { [slot]: 24 });
+  const expire = (slot, seconds) => acknowledge({ status: 'expired', slot, seconds });
+  const decree = (status, seconds) =>
+    acknowledge({ status, seconds, slot: { kind: 'policy', account: 'regulator', step: 26, sequence: 0 } });
+
+  /** The leader's chain was read up to block 45, and all nodes hold `height`. */
+  const end = (height, change) => (seen) => {
+    Object.assign(seen, { height, steps: 0, ...change });
+    seen.verification.height = 25;
+    seen.data.blocks.length = 45;
+
+    // The recording's own last transactions would be open too.
+    for (const { outbox } of seen.nodes)
+      outbox.entries = outbox.entries.filter(({ id }) => id === 'bb' || seen.inclusions.mined.includes(id));
+  };
+  const countUnjudged = ({ seen }) => countUnjudgedWrites(prepareEvidence(seen));
+
+  const LOSSES = {
+    order: [expire({})],
+    'negotiated trade': [expire({ kind: 'contract' })],
+    cancel: [expire({ kind: 'cancel' }), take('order 2 p-0001 9')],
+    reading: [expire({ kind: 'reading', step: 0 }, 36)],
+  };
+
+  it.each(Object.entries(LOSSES))('fails as a lost %s once all nodes hold the closing block', (_, plants) => {
+    const verdict = judge(...plants, end(39));
+    expect(verdict.named('failed')).toEqual(expect.arrayContaining([LOST, WRITES]));
+    expect(countUnjudged(verdict)).toBe(0);
+  });
+
+  it.each(Object.entries(LOSSES))(
+    'convicts nobody of a lost %s while that block is contested',
+    (_, plants) => {
+      const verdict = judge(...plants, end(38));
+      expect([verdict.get(LOST).ok, verdict.get(WRITES).ok]).toEqual([true, true]);
+      expect(verdict.get(WRITES).detail).toContain('1 still open (awaiting finality), 0 lost');
+      expect(countUnjudged(verdict)).toBe(1);
+    },
+  );
+
+  // Blocks 26 to 28 are mined at 31.6, 31.8 and 34.6 s.
+  it.each([
+    ['waiting', 28, withDetail('failed', "regulator's policy bb (in no block up to 45)"), 0],
+    ['waiting', 27, withDetail('passed', '1 still open (not yet due)'), 1],
+    ['included', 39, withDetail('passed', '1 still open (awaiting finality)'), 1],
+  ])('is a policy decree that is %s at block %i', (status, height, expected, unjudged) => {
+    const verdict = judge(decree(status, 30), end(height));
+    expect([verdict.get(WRITES), countUnjudged(verdict)]).toMatchObject([expected, unjudged]);
+  });
+
+  it('is not held against a member that leaves with that step', () => {
+    const laterMemberChanges = [{ member: 'p-0001', kind: 'left', step: 2 }];
+    const { get } = judge(
+      ...LOSSES.order,
+      set(({ data }) => data, { laterMemberChanges }),
+      end(39),
+    );
+    expect(get(LOST)).toMatchObject(withDetail('passed', 'its member had left'));
+  });
+
+  it('is left out of a report of fewer steps', () => {
+    const { get } = judge(...LOSSES.order, end(39, { isPartial: true }));
+    expect(get(LOST).ok).toBe(true);
+    expect(get(WRITES).detail).toContain('1 still open (of later steps)');
+  });
+});
+
+it.each([
+  [[disturb(1, 'stalled', { sizeMs: 4000 })], []],
+  [
+    [silence, disturb([1, 0], 'down'), disturb(FULL, 'links'), disturb(2, 'clock')],
+    [
+      'Faults during this run: n01, n02 were down; links were cut; n03 was on a skewed clock.',
+      '4 of 20 readings were estimated: 4 (n02 was down).',
+    ],
+  ],
+])('names the faults of a run, and its estimated readings (%#)', (plants, sentences) => {
+  const { seen } = judge(...plants);
+  expect(describeFaults(summariseFaults(prepareEvidence(seen), seen.finality))).toEqual(sentences);
 });
 
 it('lets only a corrupted node lose final blocks', () => {

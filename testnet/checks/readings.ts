@@ -66,14 +66,19 @@ export function auditReadings(evidence: MarketEvidence): Findings {
   };
 }
 
+/** Names the cause of each estimated reading. */
+export function listEstimateCauses(evidence: MarketEvidence): string[] {
+  return evidence.data.settlements.flatMap(({ member, step, substituted }) =>
+    substituted ? (findCause(evidence, member, step)?.text ?? 'cause unknown') : [],
+  );
+}
+
 /** Summarises the readings of all homes, also those with a real meter. */
 export function describeReadings(evidence: MarketEvidence): string {
   const { settlements } = evidence.data;
   const total = `Readings: ${settlements.length} in ${new Set(settlements.map(({ step }) => step)).size} steps`;
 
-  const causes = settlements.flatMap(({ member, step, substituted }) =>
-    substituted ? (findCause(evidence, member, step)?.text ?? 'cause unknown') : [],
-  );
+  const causes = listEstimateCauses(evidence);
   return causes.length === 0
     ? `${total}, none estimated`
     : `${total}, ${causes.length} estimated: ${countCauses(causes)}`;

@@ -55,6 +55,7 @@ export interface RunRecords {
 
 /** Keeps a response within its size limit. */
 const HOME_STEPS_PER_CALL = 40_000;
+const ALL_STEPS = 2 ** 32 - 1;
 
 /** Fills in what a node withholds without its token. Nodes of 0.3.0 withhold nothing. */
 function completeModel(
@@ -153,7 +154,12 @@ export async function askDisturbances(
 
 /** Asks these nodes for their records, and the first full one that answers for the meters' counters and the others' journals. */
 export async function askRecords(
-  { manifest, fromStep, steps }: StepRange & { manifest: Manifest },
+  {
+    manifest,
+    fromStep,
+    steps,
+    isPartial,
+  }: StepRange & { manifest: Manifest; isPartial?: boolean | undefined },
   addresses: readonly NodeAddress[],
   callAt: CallAt,
   readToken?: (name: string) => string | null,
@@ -172,7 +178,11 @@ export async function askRecords(
   const range = { fromStep, steps: Math.max(1, steps) };
   const askRecord = async (node: ManifestNode): Promise<NodeRecord[]> => {
     const call = reach(node.name);
-    const record = parseRecord(manifest, node, await call('lab_getRecord', { steps }));
+
+    // An order expires before its step is delivered.
+    const answer = await call('lab_getRecord', { steps: isPartial ? steps : ALL_STEPS });
+    const deliveries = answer.deliveries.filter(({ step }) => step < steps);
+    const record = parseRecord(manifest, node, { ...answer, deliveries });
     const activity = await askActivity(call, range);
 
     const token = readToken?.(node.name);

@@ -19,6 +19,7 @@ import { MAX_DELAY_MS, MAX_SKEW_MS } from '../network/faults.ts';
 import { adoptAddedNodes, type Network } from '../network/network.ts';
 import { listAddresses } from '../network/parts.ts';
 import type { ScenarioNet, TestnetNode } from './interface.ts';
+import { selectCheckOptions } from './messages.ts';
 import { findNode, type NamedNode } from './names.ts';
 
 const Goal = z.union(
@@ -42,6 +43,7 @@ export const Width = z.strictObject({ kbitPerSecond: z.int().min(1).max(MAX_KBIT
 const Links = z.array(z.tuple([z.string(), z.string()]));
 export const Offset = z.int().min(-MAX_SKEW_MS).max(MAX_SKEW_MS);
 const Damage = z.strictObject({ bytes: z.int().min(1).max(MAX_FLIPS).default(1) });
+const Ending = z.strictObject({ awaitWrites: z.boolean().default(false) });
 
 /** Validates an argument, which a JavaScript caller passes untyped. Throws USAGE. */
 export function parseArgument<T>(schema: z.ZodType<T>, value: unknown, example: string): T {
@@ -142,10 +144,27 @@ function openNode(network: Network, { node: name, url, member }: NamedNode): Tes
   };
 }
 
+async function check(network: Network, options: unknown): ReturnType<ScenarioNet['check']> {
+  const ending = parseArgument(Ending, selectCheckOptions(options), 'check({ awaitWrites: true })');
+  const verdict = await network.takeTurn(() => network.watch().judge(ending));
+  const { checks, unjudgedWrites, lastJudgedStep, notAwaited } = verdict;
+
+  return {
+    status: combineStatuses(checks),
+    checks: checks.map(({ name, status, ok, detail }) => ({ name, status, ok, detail })),
+    unjudgedWrites,
+    lastJudgedStep,
+    ...(notAwaited && { notAwaited }),
+  };
+}
+
 /** `seed` chooses the bytes that `corrupt` damages. */
 export function createHandle(network: Network, seed: bigint): ScenarioNet {
   const { testnet, faults } = network;
-  const watch = network.watch();
+
+  // The watch must begin before the first call.
+  network.watch();
+
   const nodes = listNamedNodes(testnet);
   const findNamed = (name: string): NamedNode => {
     const home = nodes.find(({ node, member }) => node === name && member !== null);
@@ -206,13 +225,6 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
       run(() => faults.start(findProcess(name), { resync: damaged.includes(findProcess(name)) })),
     pause: (name) => run(() => faults.pause(findName(name))),
     resume: (name) => run(() => faults.resume(findName(name))),
-    async check() {
-      const { checks } = await network.takeTurn(watch.judge);
-
-      return {
-        status: combineStatuses(checks),
-        checks: checks.map(({ name, status, ok, detail }) => ({ name, status, ok, detail })),
-      };
-    },
+    check: (options) => check(network, options),
   };
 }

@@ -89,9 +89,18 @@ export interface ScenarioNet {
   /** Sets the node's clock ahead, or behind if negative; 0 resets it. */
   skew(name: string, offsetMs: number): Promise<void>;
   /** Advances until a new block is final, and judges everything since the start. It removes no fault. */
-  check(): Promise<{
+  check(options?: {
+    /** Also advances until every write so far can be judged, and through a whole step of trading after any fault. */
+    awaitWrites?: boolean | undefined;
+  }): Promise<{
     status: 'passed' | 'failed' | 'inconclusive';
     checks: TestnetCheck[];
+    /** The transactions that nodes acknowledged to clients, and that `status` does not cover yet. */
+    unjudgedWrites: number;
+    /** The last step whose settlement was judged, or -1. */
+    lastJudgedStep: number;
+    /** The remaining fault that kept `awaitWrites` from waiting. */
+    notAwaited?: string;
     /** From `startTestnet`, unless the status is `passed`: the folder with the logs, which `close` then keeps. */
     logs?: string;
   }>;

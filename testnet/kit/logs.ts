@@ -32,8 +32,8 @@ export function watchFailures(waits: Waits, dir: string, onFailure: () => void):
     advance: (goal) => waits.advance(goal).catch(fail),
     save: (target) => waits.save(target).catch(fail),
     start: (name) => waits.start(name).catch(fail),
-    async check() {
-      const verdict = await waits.check().catch(fail);
+    async check(options) {
+      const verdict = await waits.check(options).catch(fail);
       if (verdict.status === 'passed') return verdict;
 
       onFailure();

@@ -7,7 +7,7 @@ import { findRecoveryMs, isVisible, TIMEOUT_MS } from '../checks/causes.ts';
 import type { Subject } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { askDisturbances } from '../checks/records.ts';
-import { advance, findLeader } from './advance.ts';
+import { advance, type ChainGoal } from './advance.ts';
 import type { Observation } from './invariants.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { awaitFinality } from './recovery.ts';
@@ -38,7 +38,14 @@ interface FaultKinds {
   hadRestarts: boolean;
 }
 
-export type AfterFaults = FaultKinds & Pick<Observation, 'finality'> & Pick<Subject, 'height' | 'oneTipMs'>;
+export type AfterFaults = FaultKinds & Pick<Observation, 'finality'> & Pick<Subject, 'oneTipMs'>;
+
+export interface Ending {
+  /** Lets the last writes come due, and waits for a whole step of trading after any fault. */
+  awaitWrites: boolean;
+  /** Gets each stage of the recovery. */
+  tell(text: string): void;
+}
 
 function hasStoppedNode({ testnet }: WatchedNetwork): boolean {
   return listRunning(testnet).length < testnet.manifest.nodes.length;
@@ -72,15 +79,15 @@ function canOverlap(network: WatchedNetwork, recorded: readonly Disturbance[], o
   );
 }
 
-/** Returns a height at which the step is settled; undefined if the network stalls, which fails the verdict. */
-async function awaitSettlement(network: WatchedNetwork, settledStep: number): Promise<number | undefined> {
+/** Returns false if the network stalls, which fails the verdict. */
+export async function tryAdvance(network: WatchedNetwork, goal: ChainGoal): Promise<boolean> {
   try {
-    await advance(network, { settledStep });
-    return (await findLeader(network)).info.height;
+    await advance(network, goal);
+    return true;
   } catch (error) {
     if (!(error instanceof WattmeshError) || error.code !== 'TESTNET_STALLED') throw error;
     network.splits.push({ invariant: 'the chain goes on', nodes: [], heights: [], detail: error.message });
-    return undefined;
+    return false;
   }
 }
 
@@ -93,7 +100,7 @@ export async function describeSplit(network: WatchedNetwork): Promise<AfterFault
 /** Call it when the nodes share one tip. Leaves a paced clock standing. */
 export async function awaitRecovery(
   network: WatchedNetwork,
-  tell: (text: string) => void,
+  { awaitWrites, tell }: Ending,
 ): Promise<AfterFaults> {
   const { testnet, clock, genesis, start } = network;
   tell('all nodes share one tip; waiting for a new final block');
@@ -101,7 +108,7 @@ export async function awaitRecovery(
   // The reference model reads only final blocks, so these must settle the last disturbed step.
   const oneTipMs = clock.nowMs();
   const mayOverlap = canOverlap(network, await askFaults(network), oneTipMs);
-  if (mayOverlap) await awaitSettlement(network, stepAt(genesis, oneTipMs));
+  if (mayOverlap) await tryAdvance(network, { settledStep: stepAt(genesis, oneTipMs) });
 
   clock.run();
   const wait = {
@@ -116,13 +123,21 @@ export async function awaitRecovery(
 
   const recorded = await askFaults(network);
   const kinds = classifyFaults(network, recorded);
-  if (!checkFinality(finality).ok || !(kinds.couldFork || kinds.hadRestarts)) return { ...kinds, finality };
+
+  // Released programs go on after a plain `check()`, so it must not start to wait after faults such as stopped mining.
+  const hadFault = [...network.faults].some((fault) => fault !== null);
+  if (!(kinds.couldFork || kinds.hadRestarts || (awaitWrites && hadFault))) return { ...kinds, finality };
+
+  if (!checkFinality(finality).ok) {
+    tell('finality has not returned, so no whole step of trading is awaited');
+    return { ...kinds, finality };
+  }
 
   // Until the nodes have recovered, a fault excuses what they miss. So a later step must show that the homes trade again.
   tell('a new block is final; waiting for a whole step of trading');
   const overlaps = mayOverlap && canOverlap(network, recorded, oneTipMs);
   const recoveredMs = overlaps ? oneTipMs + TIMEOUT_MS : clock.nowMs() + RECOVERY_NOTE_MS;
-  const height = await awaitSettlement(network, openSteps(genesis, recoveredMs).end);
+  await tryAdvance(network, { settledStep: openSteps(genesis, recoveredMs).end });
 
-  return { ...kinds, finality, height, oneTipMs: overlaps ? oneTipMs : undefined };
+  return { ...kinds, finality, oneTipMs: overlaps ? oneTipMs : undefined };
 }

@@ -61,7 +61,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
   });
 
   return {
-    chain_getInfo: () => ({ ...describeBlock(tip), finalHeight, finality: { quorum: 2 } }),
+    chain_getInfo: () => ({ ...describeBlock(tip), finalHeight, firstHeight: 0, finality: { quorum: 2 } }),
     chain_getBlock: ({ height, hash }: { height?: number | 'final'; hash?: string }) =>
       describeBlock(height === 'final' ? finalHeight : (height ?? Number(hash!.slice(1)))),
     chain_getBlocks: listBlocks,
@@ -71,6 +71,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
     prosumer_list: () => ({ items: [] }),
+    tx_getOutbox: () => ({ items: [], nextAfter: null, asOf: { height: tip } }),
     tx_getPending: () => ({ items: [] }),
   };
 }

@@ -1,9 +1,9 @@
 /** The closing summary of a simulation or testnet. A topic gets a line only if it went wrong or the user asked for it. */
 
-import { listNames } from '../../platform/util/list-names.ts';
 import { countText } from '../../platform/util/text.ts';
-import { type Check, countChecks, formatCheck, mergeInconclusive } from './chain/check.ts';
+import { type Check, countChecks, formatCheck, listUnchecked, mergeInconclusive } from './chain/check.ts';
 import { describeMemberChanges, describeOmissions } from './chain/coverage.ts';
+import { listObservedFaults } from './chain/faults.ts';
 import type { Summary } from './chain/summary.ts';
 import { describeController } from './controller.ts';
 import { summariseFeeder } from './feeder.ts';
@@ -59,16 +59,12 @@ export function describeAgreement({ nodes, blocks, blocksPerMiner }: Agreement):
   return nodes.length === 1 ? `One node holds ${chain}.` : `All ${nodes.length} nodes agree on ${chain}.`;
 }
 
-const MAX_NAMED_SKIPS = 2;
-
 function describeChecks(checks: readonly Check[]): string[] {
   const failures = mergeInconclusive(checks)
     .filter(({ ok }) => !ok)
     .map((check) => formatCheck(check).trim());
 
-  const skipped = checks.filter(({ status }) => status === 'skipped').map(({ name }) => name);
-  const named = skipped.length === 0 ? '' : `: ${listNames(skipped, MAX_NAMED_SKIPS)}`;
-  return [`${countChecks(checks).replace('all', 'All')}${named}.`, ...failures];
+  return [`${countChecks(checks).replace('all', 'All')}.`, ...failures, ...listUnchecked(checks)];
 }
 
 /** The topics of a run on real or simulated nodes. */
@@ -81,13 +77,14 @@ export function describeNodeRun(summary: Summary): MarketTopics {
 }
 
 export function closingLines(
-  result: RunResult & Pick<Summary, 'strategy' | 'steps' | 'coverage'>,
+  result: RunResult & Pick<Summary, 'strategy' | 'steps' | 'coverage' | 'faults'>,
   layout: Layout,
 ): string[] {
   const { regulator, feeder } = result;
   const { market, hasRegulatorTable, next } = layout;
 
   const topics = {
+    Faults: listObservedFaults(result),
     Members: describeMemberChanges(result),
     Energy: [...describeEnergy(result), ...describeShortfalls(listShortfalls(result))],
     Trades: market.Trades,

@@ -3,23 +3,34 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChaosReport } from '../../../../testnet/chaos/report.ts';
 import type { ChaosResult } from '../../../../testnet/chaos/run.ts';
-import { describeLength, listFigures, listTargets } from '../../../../testnet/chaos/summary.ts';
+import {
+  countFaults,
+  describeLength,
+  listFigures,
+  listTargets,
+  listUnjudged,
+} from '../../../../testnet/chaos/summary.ts';
 import { tableHtml } from '../../../lab/studies/report/elements.ts';
 import { paragraphs, reportDocument } from '../../../lab/studies/report/first-page/html.ts';
-import { countChecks, formatCheck } from '../../../outputs/reports/chain/check.ts';
+import { countChecks, formatCheck, listUnchecked } from '../../../outputs/reports/chain/check.ts';
+import { describeFaults } from '../../../outputs/reports/chain/faults.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { drawTimeline } from './chaos-timeline.ts';
 
 const toSeconds = (ms: number): number => Math.round(ms / 100) / 10;
 
 function formatVerdict(report: ChaosReport): string {
-  const { checks, bars, seed } = report;
+  const { checks, bars, seed, figures } = report;
   const missed = listTargets({ ...report, bars: bars.filter(({ verdict }) => verdict !== 'ok') });
 
   const lines = [
     `Checks: ${countChecks(checks)}. Seed ${seed}, ${describeLength(report)}.`,
     ...checks.filter(({ ok }) => !ok).map(formatCheck),
     ...missed.map((row) => row.join(': ')),
+    // The scenario knows its own faults better than the nodes do.
+    ...describeFaults({ readings: 0, estimated: [], ...figures.disturbed, observed: [countFaults(report)] }),
+    ...listUnchecked(checks),
+    ...listUnjudged(report),
   ];
   return `<div class="${report.ok ? 'result' : 'caution'}">${paragraphs(lines)}</div>`;
 }

@@ -103,7 +103,9 @@ it('"report" names a skipped check, and gives the remedy of a stall', async () =
   remote.reportTestnet.mockResolvedValue({ summary, stall: { remedy: 'start the miners' } });
 
   expect(await type('report --dir DIR')).toMatchObject({
-    out: expect.stringContaining('1 failed, 1 skipped: third.'),
+    out: expect.stringMatching(
+      /1 failed, 1 skipped\.\n.*\n +Not checked: whether third \(nothing to see\)\n/,
+    ),
     err: expect.stringContaining('(CHECK_FAILED)\nstart the miners'),
   });
 });

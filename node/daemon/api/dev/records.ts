@@ -199,13 +199,14 @@ function readActivity(
   const endStep = Math.min(range.steps, stepAt(core.chain.rules.genesis, core.clockMs()));
   const isServed = ({ step }: { step: number }): boolean => step >= range.fromStep && step < endStep;
 
+  // A transaction's window may close long before its step is delivered, and its refusal shows no terms.
+  const refusals = entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : []));
+  const isLater = ({ id, kind, step }: (typeof refusals)[number]): boolean =>
+    step >= endStep && kind !== 'withheld' && (isDecree(kind) || (id !== undefined && range.steps > 0));
+
   return {
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
-    refused: entries
-      .flatMap((entry) => (entry.event === 'refused' ? entry.refusal : []))
-      .filter(
-        (each) => isServed(each) || (each.kind !== 'withheld' && isDecree(each.kind) && each.step >= endStep),
-      ),
+    refused: refusals.filter((each) => isServed(each) || isLater(each)),
     pausedSteps: [
       ...new Set(entries.flatMap((entry) => (entry.event === 'paused' && isServed(entry) ? entry.step : []))),
     ],
@@ -224,6 +225,7 @@ function readActivity(
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
     ...(range.steps > 0 && {
+      hasLaterRefusals: true,
       hasOwnPrices: hasOwnPrices(access, range.node),
       hasDevice: hasDevice(readSettings(access, range.node)),
     }),

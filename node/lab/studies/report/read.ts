@@ -6,6 +6,7 @@ import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import type { Coverage } from '../../../outputs/reports/chain/coverage.ts';
+import type { RunFaults } from '../../../outputs/reports/chain/faults.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { parseChartData, parseCsv } from '../../../outputs/reports/html/chain.ts';
@@ -44,6 +45,7 @@ export interface RunSummary {
   blocksPerMiner?: ChartData['blocksPerMiner'];
   nodes?: { name: string; hash?: string | null; stateRoot?: string | null }[];
   coverage?: Coverage;
+  faults?: RunFaults;
   checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
   blocks: number;

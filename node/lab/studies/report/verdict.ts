@@ -1,16 +1,20 @@
-/** The first line of a report of a run with nodes: whether they agree, and whether the checks passed. */
-import { countChecks } from '../../../outputs/reports/chain/check.ts';
+/** The first lines of a report of a run with nodes: whether they agree, the checks, and the faults behind its figures. */
+import { countChecks, listUnchecked } from '../../../outputs/reports/chain/check.ts';
+import { describeFaults } from '../../../outputs/reports/chain/faults.ts';
 import { describeAgreement } from '../../../outputs/reports/closing.ts';
 import { countText, escapeMarkup } from '../../../platform/util/text.ts';
 import type { RunSummary } from './read.ts';
 
-export function verdictHtml({ nodes, blocks, blocksPerMiner, checks }: RunSummary): string {
+export function verdictHtml({ nodes, blocks, blocksPerMiner, checks, faults }: RunSummary): string {
   // Summaries of earlier releases may lack the nodes or the miners.
   const agreement =
     nodes && blocksPerMiner
       ? describeAgreement({ nodes, blocks, blocksPerMiner })
       : `The chain has ${countText(blocks, 'final block')}.`;
 
-  const style = checks.every(({ ok }) => ok) ? 'result' : 'caution';
-  return `<div class="${style}"><p>${escapeMarkup(agreement)} <b>Checks: ${countChecks(checks)}.</b></p></div>`;
+  const disturbed = faults ? describeFaults(faults) : [];
+  const notes = [...disturbed, ...listUnchecked(checks)].map((text) => `<p>${escapeMarkup(text)}</p>`);
+
+  const style = checks.every(({ ok }) => ok) && disturbed.length === 0 ? 'result' : 'caution';
+  return `<div class="${style}"><p>${escapeMarkup(agreement)} <b>Checks: ${countChecks(checks)}.</b></p>${notes.join('')}</div>`;
 }

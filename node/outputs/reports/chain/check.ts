@@ -73,10 +73,40 @@ export function countChecks(checks: readonly StoredCheck[]): string {
   return counts.join(', ');
 }
 
-const LABELS = { passed: 'ok    ', failed: 'FAILED', skipped: 'skipped', inconclusive: 'INCONCLUSIVE' };
+/** The released names that are no sentence, and so cannot follow "whether". */
+const SENTENCES: readonly (readonly [RegExp, string])[] = [
+  [/^same /, 'the nodes have the same '],
+  [/^no more stale /, 'there are no more stale '],
+  [/^every block executed /, 'every block is executed '],
+  [/ settled and final$/, ' is settled and final'],
+  [/ withstands: /, ' withstands '],
+];
 
-export function formatCheck({ status, name, detail }: Check): string {
-  return `  ${LABELS[status]} ${name}: ${detail}`;
+/** A check's name states what should hold, so by itself it would read as the finding. */
+function formatSkipped({ name, detail }: StoredCheck): string {
+  const sentence = SENTENCES.reduce((text, [pattern, words]) => text.replace(pattern, words), name);
+  return `Not checked: whether ${sentence} (${detail})`;
+}
+
+/** More checks than this that were skipped for one reason, such as a crash, share a line. */
+const MAX_ALIKE = 3;
+
+/** One line for each skipped check. */
+export function listUnchecked(checks: readonly StoredCheck[]): string[] {
+  const skipped = checks.filter(({ status }) => status === 'skipped');
+
+  return skipped.flatMap((check) => {
+    const alike = skipped.filter(({ detail }) => detail === check.detail);
+    if (alike.length <= MAX_ALIKE) return formatSkipped(check);
+    return check === alike[0] ? `Not checked: ${alike.length} checks (${check.detail})` : [];
+  });
+}
+
+const LABELS = { passed: 'ok    ', failed: 'FAILED', inconclusive: 'INCONCLUSIVE' };
+
+export function formatCheck(check: Check): string {
+  const { status, name, detail } = check;
+  return `  ${status === 'skipped' ? formatSkipped(check) : `${LABELS[status]} ${name}: ${detail}`}`;
 }
 
 /** Merges the checks that are inconclusive for one reason, such as a node that has exited. */

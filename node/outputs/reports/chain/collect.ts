@@ -66,8 +66,10 @@ export interface ChainData {
   policies?: ScheduledPolicy[];
   /** Those imposed in the blocks that were read. */
   sanctions?: Sanction[];
-  /** Admissions and departures within the steps; absent for a part of a chain, like the next field. */
+  /** Admissions and departures within the steps; absent for a part of a chain, like the next two fields. */
   memberChanges?: MemberChange[];
+  /** Those that the blocks schedule for later steps. */
+  laterMemberChanges?: MemberChange[];
   /** How many steps the blocks settle or close as empty, including those beyond the range. */
   closedSteps?: number;
   prosumers: Prosumer[];
@@ -248,10 +250,11 @@ export async function collectFrom(
 ): Promise<ChainData> {
   const blocks = await readBlocks(source.call, 1, range.height);
   const data = { ...withBlocks(await startData(source), blocks), policies: enactedPolicies(blocks) };
-  const memberChanges = listMemberChanges(blocks).filter(({ step }) => step < range.steps);
+  const changes = listMemberChanges(blocks);
   return {
     ...filterSteps(data, (step) => step < range.steps),
-    memberChanges,
+    memberChanges: changes.filter(({ step }) => step < range.steps),
+    laterMemberChanges: changes.filter(({ step }) => step >= range.steps),
     closedSteps: countClosedSteps(data),
   };
 }

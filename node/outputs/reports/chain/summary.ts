@@ -25,6 +25,7 @@ import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import type { Coverage } from './coverage.ts';
+import type { RunFaults } from './faults.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
 import type { ChainVerdict, NodeVerdict } from './verdict.ts';
@@ -81,6 +82,8 @@ export interface Summary {
   feeder?: FeederReport | undefined;
   /** Present for a testnet, after release 0.6.0. */
   coverage?: Coverage;
+  /** Present for a testnet, after release 0.8.0. */
+  faults?: RunFaults;
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
   tiers: Record<TradeKind, TierSummary>;
