@@ -1,7 +1,7 @@
 /** Mails invoices and reminders. A file in `DIR/sent/` is created before each mail leaves, so a crash never leads to a second one. */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { createTransport } from 'nodemailer';
+import { domainToASCII } from 'node:url';
 import * as z from 'zod';
 import { accountKey } from '../../inputs/community/file/billing-schema.ts';
 import type { CommunitySource } from '../../inputs/community/file/read.ts';
@@ -11,6 +11,7 @@ import { type IssuedDocument, orderState } from './books/account.ts';
 import { type Books, listIssues } from './books/journal.ts';
 import { buildLedger } from './books/ledger.ts';
 import { issueFolder } from './invoices/documents.ts';
+import { MailServer } from './mail-server.ts';
 import { type InvoiceView, viewOf } from './print/view.ts';
 
 export interface Mail {
@@ -41,8 +42,11 @@ export interface InvoiceMail extends Mail, IssuedDocument {
   readonly replacedBy: string | null;
 }
 
-const isAddress = (text: string): boolean =>
-  z.email({ pattern: z.regexes.html5Email }).safeParse(text).success;
+/** A domain with letters such as ü counts in its ASCII form, in which it is sent. */
+function isAddress(text: string): boolean {
+  const ascii = text.replace(/(?<=@)[\p{L}\p{M}\d.-]+$/u, (domain) => domainToASCII(domain) || domain);
+  return z.email({ pattern: z.regexes.html5Email }).safeParse(ascii).success;
+}
 
 export function statusOf(marker: string, to: string | null, isRepeat: boolean): Mail['status'] {
   if (existsSync(marker) && !isRepeat)
@@ -129,33 +133,30 @@ export function mailSettings({ file, fail }: CommunitySource) {
   return { ...smtp, port: smtp.port ?? 587, sender: email };
 }
 
-/** Encryption is required, except on this computer. */
-async function connect({ host, port, user }: ReturnType<typeof mailSettings>, password: string | undefined) {
+/** Throws BILLING_MAIL. */
+async function connect(
+  { host, port, user }: ReturnType<typeof mailSettings>,
+  password: string | undefined,
+): Promise<MailServer> {
   const failure = (message: string, remedy: string, cause?: unknown) =>
     new WattmeshError({ code: 'BILLING_MAIL', message: `${message}; nothing was sent`, remedy, cause });
   if (user !== undefined && !password)
     throw failure(`there is no password for ${user}`, 'set WATTMESH_SMTP_PASSWORD');
-  const isLocal = /^(?:localhost|127(?:\.\d+){3}|::1)$/.test(host);
-  const transport = createTransport({
+
+  const server = new MailServer({
     host,
     port,
-    secure: port === 465,
-    requireTLS: !isLocal,
-    ignoreTLS: isLocal,
-    ...(user !== undefined && { auth: { user, pass: password! } }),
-    connectionTimeout: 30_000,
-    socketTimeout: 120_000,
+    login: user === undefined ? undefined : { user, pass: password! },
   });
   try {
-    await transport.verify();
+    await server.open();
   } catch (cause) {
-    throw failure(
-      `cannot use the mail server ${host}:${port}: ${(cause as Error).message}`,
-      'check billing.smtp and WATTMESH_SMTP_PASSWORD',
-      cause,
-    );
+    const { message, responseCode = 0 } = cause as Error & { responseCode?: number };
+    const isTemporary = responseCode >= 400 && responseCode < 500;
+    const remedy = isTemporary ? 'repeat the command later' : 'check billing.smtp and WATTMESH_SMTP_PASSWORD';
+    throw failure(`cannot use the mail server ${host}:${port}: ${message}`, remedy, cause);
   }
-  return transport;
+  return server;
 }
 
 /** False if another run holds the marker. */
@@ -170,6 +171,27 @@ function claim(marker: string, isRepeat: boolean): boolean {
   }
 }
 
+async function sendMail<T extends Mail>(
+  server: MailServer,
+  mail: T,
+  sender: string,
+  isRepeat: boolean,
+): Promise<T> {
+  const [marker, message] = [mail.marker, messageOf(mail, sender)];
+  const before = isRepeat && existsSync(marker) ? readFileSync(marker) : null;
+  if (!claim(marker, isRepeat)) return { ...mail, status: statusOf(marker, mail.to, false) };
+
+  const delivery = await server.send(message);
+  if (delivery.status === 'sent') writeFileAtomic(marker, `sent ${new Date().toISOString()} to ${mail.to}\n`);
+  else if (delivery.status !== 'unknown' && before !== null) writeFileAtomic(marker, before);
+  else if (delivery.status !== 'unknown') rmSync(marker);
+
+  return { ...mail, ...delivery };
+}
+
+/** Whether the run ended at this mail, because the server took no more or did not answer. */
+export const endsRun = ({ status, error }: Mail): boolean => error !== undefined && status !== 'failed';
+
 /** Sends the mails that are ready, and returns all with their new status. Throws CONFIG_INVALID, BILLING_MAIL. */
 export async function sendMails<T extends Mail>(
   source: CommunitySource,
@@ -177,42 +199,18 @@ export async function sendMails<T extends Mail>(
   { password, isRepeat }: { password: string | undefined; isRepeat: boolean },
 ): Promise<T[]> {
   const settings = mailSettings(source);
-  const transport = await connect(settings, password);
-  // The transport opens a message's stream only after the server's greeting and the login.
-  let hasStarted = false;
-  transport.use('stream', ({ message }, done) => {
-    hasStarted = false;
-    message.processFunc((stream) => {
-      hasStarted = true;
-      return stream;
-    });
-    done();
-  });
+  const server = await connect(settings, password);
 
   const results = [...mails];
-  for (const [index, mail] of mails.entries()) {
-    if (mail.status !== 'ready') continue;
-    const [marker, message] = [mail.marker, messageOf(mail, settings.sender)];
-    const before = isRepeat && existsSync(marker) ? readFileSync(marker) : null;
-    if (!claim(marker, isRepeat)) {
-      results[index] = { ...mail, status: statusOf(marker, mail.to, false) };
-      continue;
+  try {
+    for (const [index, mail] of mails.entries()) {
+      if (mail.status !== 'ready') continue;
+
+      results[index] = await sendMail(server, mail, settings.sender, isRepeat);
+      if (endsRun(results[index])) break;
     }
-    try {
-      await transport.sendMail(message);
-    } catch (error) {
-      const { responseCode, message: reason } = error as Error & { responseCode?: number };
-      // Only a refusal or a failed connection proves that the server has not taken the mail.
-      const isRefused = responseCode !== undefined || !hasStarted;
-      if (isRefused && before !== null) writeFileAtomic(marker, before);
-      else if (isRefused) rmSync(marker);
-      results[index] = { ...mail, status: isRefused ? 'failed' : 'unknown', error: reason };
-      if (responseCode === undefined) break;
-      continue;
-    }
-    writeFileAtomic(marker, `sent ${new Date().toISOString()} to ${mail.to}\n`);
-    results[index] = { ...mail, status: 'sent' };
+  } finally {
+    server.close();
   }
-  transport.close();
   return results;
 }

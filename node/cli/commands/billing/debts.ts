@@ -11,6 +11,7 @@ import {
   listSuspense,
   nameAccount,
 } from '../../../outputs/billing/books/ledger.ts';
+import { chooseReference } from '../../../outputs/billing/books/references.ts';
 import { centsOf, centsText, sumCents } from '../../../outputs/billing/cents.ts';
 import { listScriptWarnings } from '../../../outputs/billing/invoices/documents.ts';
 import { type Mail, statusOf } from '../../../outputs/billing/mail.ts';
@@ -116,7 +117,21 @@ export async function remind(
   const mails: ReminderMail[] = [];
   for (const reminder of reminders) mails.push(await writeReminder(draft, reminder, isRepeat));
   printWarnings(listScriptWarnings(mails.map(({ view }) => view)));
-  await runMailing(args, { source: draft.source, books: draft.books, mails, isRepeat, table, describe });
+
+  // `--again` alone would also repeat the reminders that have just left.
+  const listResumptions = (left: readonly ReminderMail[]): string[][] => {
+    if (!isRepeat && !key) return [['remind']];
+
+    const again = isRepeat ? ['--again'] : [];
+    return left.map(({ member }) => [
+      'remind',
+      '--member',
+      chooseReference(draft, accountKey(member)),
+      ...again,
+    ]);
+  };
+  const { source, books } = draft;
+  await runMailing(args, { source, books, mails, isRepeat, table, describe, listResumptions });
 }
 
 export async function bookWriteOff(

@@ -2,10 +2,12 @@
 
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { type Books, markBooks } from '../../../outputs/billing/books/journal.ts';
-import { type Mail, mailSettings, sendMails } from '../../../outputs/billing/mail.ts';
+import { endsRun, type Mail, mailSettings, sendMails } from '../../../outputs/billing/mail.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printLine, printResult } from '../../output.ts';
+import type { BooksOptions } from './books.ts';
 
 const STATUS: Record<Mail['status'], string> = {
   ready: 'to send',
@@ -29,6 +31,8 @@ interface Mailing<T extends Mail> {
   readonly table: (mails: readonly T[]) => string[];
   /** A mail in `--json`. */
   readonly describe: (mail: T) => object;
+  /** The subcommands and options that send these mails and no other, such as `['send', '--month', '2027-01']`. */
+  readonly listResumptions: (left: readonly T[]) => string[][];
   /** Runs before the first mail leaves. */
   readonly prepare?: () => Promise<unknown>;
 }
@@ -36,11 +40,19 @@ interface Mailing<T extends Mail> {
 const count = (mails: readonly Mail[], ...statuses: Mail['status'][]): number =>
   mails.filter(({ status }) => statuses.includes(status)).length;
 
+function formatCommand({ community, out, books = out }: BooksOptions, words: readonly string[]): string {
+  const folder = books === undefined ? [] : ['--books', books];
+  return ['wattmesh', 'billing', ...words, '--community', community, ...folder, '--confirm']
+    .map(shellWord)
+    .join(' ');
+}
+
 /** Throws CONFIG_INVALID, BILLING_MAIL. */
 export async function runMailing<T extends Mail>(
-  { json, confirm }: { json: boolean; confirm: boolean },
-  { source, books, mails, isRepeat, table, describe, prepare }: Mailing<T>,
+  args: BooksOptions & { confirm: boolean },
+  { source, books, mails, isRepeat, table, describe, listResumptions, prepare }: Mailing<T>,
 ): Promise<void> {
+  const { json, confirm } = args;
   const print = (dryRun: boolean, shown: readonly T[], verdict: string) =>
     printResult(json, { dryRun, mails: shown.map(describe) }, () => [...table(shown), verdict]);
 
@@ -63,7 +75,18 @@ export async function runMailing<T extends Mail>(
   markBooks(books);
   print(false, results, `Sent ${count(results, 'sent')} mail(s).`);
 
-  const left = count(results, 'ready', 'failed', 'unknown', 'bad-address');
+  const last = results.find(endsRun);
+  if (last !== undefined && count(results, 'ready') > 0) {
+    const unsent = results.filter(({ status }) => status === 'ready' || status === 'failed');
+    const commands = listResumptions(unsent).map((words) => formatCommand(args, words));
+    throw new WattmeshError({
+      code: 'BILLING_MAIL',
+      message: `the mail server takes no more for now (${last.error}); ${unsent.length} mail(s) are left`,
+      remedy: `go on later, and nobody gets a mail twice: ${commands.join('; ')}`,
+    });
+  }
+
+  const left = count(results, 'failed', 'unknown', 'bad-address');
   if (left === 0) return;
   throw new WattmeshError({
     code: 'BILLING_MAIL',

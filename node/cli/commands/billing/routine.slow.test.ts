@@ -11,7 +11,7 @@ const JANUARY = [
   ['2027-03-19', 41.98, purpose('electricity', BAKERY_IBAN)],
 ];
 
-/** `behaviour.refuse`: an address to reject. `behaviour.hangUp`: take a mail, but close without answering. */
+/** `behaviour.refuse`: an address to reject. `behaviour.hangUp`: take a mail, but close without answering. `behaviour.quota`: the mails that it takes in all. */
 async function mailServer(edit, behaviour = {}) {
   const mails = [];
   const server = new SMTPServer({
@@ -20,6 +20,12 @@ async function mailServer(edit, behaviour = {}) {
     disabledCommands: ['STARTTLS'],
     onAuth: ({ password }, _, done) =>
       done(password === 'secret' ? null : new Error('wrong password'), { user: 1 }),
+    onMailFrom: (_from, _session, done) =>
+      done(
+        mails.length >= behaviour.quota
+          ? Object.assign(new Error('quota used up'), { responseCode: 451 })
+          : null,
+      ),
     onRcptTo: ({ address }, _, done) =>
       done(address === behaviour.refuse ? new Error('no such mailbox') : null),
     async onData(stream, { envelope }, done) {
@@ -86,6 +92,60 @@ it('never sends an email twice, whatever the server does', async () => {
   });
   expect(await statuses('--again', '2027-00002')).toEqual(['sent']);
   expect(mails.map(({ to }) => to)).toEqual(['flat@example.org', 'hall@example.org', 'flat@example.org']);
+});
+
+/** Runs the commands of a remedy as they are printed. */
+async function followRemedy(err) {
+  for (const [, line] of err.matchAll(/wattmesh (billing .*?--confirm)/g)) {
+    const words = line.match(/'[^']*'|\S+/g).map((word) => word.replaceAll("'", ''));
+    expect((await run(...words)).code).toBe(0);
+  }
+}
+
+it('stops at a quota with the words of the server, and goes on with the printed command', async () => {
+  const { close, at, edit } = street();
+  const behaviour = { quota: 1 };
+  const mails = await mailServer(edit, behaviour);
+  edit(({ members }) => Object.assign(members[2], { email: 'bakery@bäckerei.example' }));
+  await close('2027-01');
+
+  const stopped = await run(
+    'billing',
+    'send',
+    '--community',
+    at('community.json5'),
+    '--month',
+    '2027-01',
+    '--confirm',
+  );
+  expect(stopped.code).toBe(1);
+  expect(stopped.err).toMatch(/451 quota used up.*2 mail\(s\) are left/s);
+
+  behaviour.quota = Infinity;
+  await followRemedy(stopped.err);
+  expect(mails.map(({ to }) => to)).toEqual([
+    'hall@example.org',
+    'flat@example.org',
+    'bakery@bäckerei.example',
+  ]);
+  expect(mails[2].text).toContain('<bakery@xn--bckerei-5wa.example>');
+});
+
+it('goes on with repeated reminders without repeating those that left', async () => {
+  const { close, at, edit } = street(({ members }) => delete members[2].mandate);
+  const behaviour = { quota: 3 };
+  const mails = await mailServer(edit, behaviour);
+  await close('2027-01');
+  vi.setSystemTime('2027-03-25T10:00Z');
+  const remind = (...rest) =>
+    run('billing', 'remind', '--community', at('community.json5'), '--confirm', ...rest);
+  await remind();
+
+  const { err } = await remind('--again');
+  behaviour.quota = Infinity;
+  await followRemedy(err);
+
+  expect(mails.map(({ to }) => to.split('@')[0])).toEqual(['flat', 'bakery', 'flat', 'bakery']);
 });
 
 it('mails a reminder once per deadline', async () => {

@@ -87,5 +87,7 @@ export async function send(args: Options): Promise<void> {
 
   updateBankFiles(books).forEach(printNote);
   const prepare = async () => (await restoreDocuments(books, month)).forEach(printNote);
-  await runMailing(args, { source, books, mails, isRepeat: again !== undefined, table, describe, prepare });
+  const isRepeat = again !== undefined;
+  const listResumptions = () => [['send', '--month', month, ...(isRepeat ? ['--again', again] : [])]];
+  await runMailing(args, { source, books, mails, isRepeat, table, describe, listResumptions, prepare });
 }
