@@ -9,7 +9,10 @@ import { until } from '../../node/platform/util/testing/until.ts';
 import { startTestnet } from '../kit/index.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-const ALIASES = { '@libp2p/gossipsub': '@chainsafe/libp2p-gossipsub' };
+const ALIASES = {
+  '@libp2p/gossipsub': '@chainsafe/libp2p-gossipsub',
+  '@libp2p/noise': '@chainsafe/libp2p-noise',
+};
 
 const readPackage = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 

@@ -1,9 +1,9 @@
 /** A connection to one node, with libp2p's default settings: section 15 of the protocol. */
 import { createHash } from 'node:crypto';
 import { on } from 'node:events';
-import { noise } from '@chainsafe/libp2p-noise';
 import { gossipsub } from '@libp2p/gossipsub';
 import { identify } from '@libp2p/identify';
+import { noise } from '@libp2p/noise';
 import { ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
