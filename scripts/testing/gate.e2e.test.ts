@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { birthOf } from '../../testnet/launcher/processes.ts';
 
 const STAGES = `
-GATE=(first) SHARDS=(even odd)
+SHARDS=(even odd)
 stage_first() { true; }
 stage_even() { true; }
 stage_odd() { true; }
@@ -21,13 +21,13 @@ stage_hang() {
 }
 `;
 
-function runGate(argv, { turn = 0, limitS = 60 } = {}) {
+function runGate(argv, { turn = 0, limitS = 60, gate = 'first' } = {}) {
   const root = mkdtempSync(join(tmpdir(), 'wattmesh-gate-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
 
   const [head, tail] = readFileSync(new URL('../../.ci/run', import.meta.url), 'utf8').split(/^(?=case )/m);
   mkdirSync(join(root, '.ci'));
-  writeFileSync(join(root, '.ci/run'), head + STAGES + tail);
+  writeFileSync(join(root, '.ci/run'), `${head}${STAGES}GATE=(${gate})\n${tail}`);
   writeFileSync(join(root, '.ci/turn'), `${turn}\n`);
 
   const env = { ...process.env, CI_STAGE_LIMIT_S: String(limitS) };
@@ -48,8 +48,15 @@ it.each([
   expect(runGate(argv, { turn })).toMatchObject({ status: 0, rows });
 });
 
-it('stops at the first command that fails', () => {
-  expect(runGate(['first', 'fail', 'odd'])).toMatchObject({ status: 1, rows: ['first ok', 'fail FAILED'] });
+it.each([
+  [[], ['first ok', 'fail FAILED']],
+  [['--all'], ['first ok', 'fail FAILED', 'even ok', 'odd ok']],
+  [
+    ['fail', 'odd', 'fail'],
+    ['fail FAILED', 'odd ok', 'fail FAILED'],
+  ],
+])('with %j and a command that fails, gives %j', (argv, rows) => {
+  expect(runGate(argv, { gate: 'first fail' })).toMatchObject({ status: 1, rows });
 });
 
 it('runs nothing if a name is unknown', () => {
@@ -58,7 +65,7 @@ it('runs nothing if a name is unknown', () => {
 
 it('names the running file of a stage that times out, and kills its detached processes', async () => {
   const { status, stdout, rows } = runGate(['hang', 'odd'], { limitS: 5 });
-  expect({ status, rows }).toEqual({ status: 1, rows: ['hang TIMED OUT in loop.test.ts'] });
+  expect({ status, rows }).toEqual({ status: 1, rows: ['hang TIMED OUT in loop.test.ts', 'odd ok'] });
 
   const pid = Number(/detached (\d+)/.exec(stdout)[1]);
   await expect.poll(() => birthOf(pid), { timeout: 20_000 }).toBeNull();
