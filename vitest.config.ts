@@ -119,7 +119,10 @@ export default defineConfig({
   test: {
     maxWorkers: 2,
     // Keeps transformed sources between runs, by their content.
-    experimental: { fsModuleCache: true, fsModuleCachePath: fromRoot('node_modules/.vite/modules') },
+    experimental: {
+      fsModuleCache: true,
+      fsModuleCachePath: process.env.WATTMESH_TEST_CACHE ?? fromRoot('node_modules/.vite/modules'),
+    },
     // As in the bundles. yargs lays out help for every command that it runs, which took up to half of a command's test.
     alias: { 'string-width': fromRoot('node/cli/help-width.ts') },
     server: { deps: { inline: [/node_modules\/(yargs\/(index|lib)|cliui\/index|wrap-ansi\/)/] } },
