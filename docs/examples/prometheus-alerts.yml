@@ -36,12 +36,22 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no peers.'
 
-      # Every regulator's node has the list, and one alert stands for all of them.
+      # One alert for each member, however many regulators list it. One more, without the label "member", fires if
+      # the count has members without a series of their own: most homes share a problem, or a node lacks that gauge.
       - alert: WattmeshMembersNeedAttention
-        expr: max by (job) (wattmesh_attention_members) > 0
+        expr: |
+          max by (job, member) (wattmesh_member_listed)
+          or (
+            max by (job) (wattmesh_attention_members) > 0
+            unless max by (job) (wattmesh_attention_members)
+              <= count by (job) (max by (job, member) (wattmesh_member_listed))
+          )
         for: 5m
         annotations:
-          summary: "Members that need attention: {{ $value }}. Run wattmesh status on a regulator's node."
+          summary: >-
+            {{ if $labels.member }}{{ $labels.member }} needs attention.
+            {{- else }}Members that need attention: {{ $value }}.{{ end }}
+            Run wattmesh status on a regulator's node.
 
       # Leaves the warnings that list members to the alert above.
       - alert: WattmeshWarning

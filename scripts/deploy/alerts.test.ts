@@ -13,7 +13,7 @@ it.each(rules)('$alert uses a metric and labels that exist', ({ expr, annotation
   expect(Object.keys(known)).toEqual(expect.arrayContaining(names));
 
   for (const [, label] of annotations.summary.matchAll(/\$labels\.(\w+)/g))
-    expect(['instance', known[names[0]].label]).toContain(label);
+    expect(['instance', known[names[0]].label].flat()).toContain(label);
 });
 
 it('every alert has a promtool test', () => {

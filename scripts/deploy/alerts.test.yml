@@ -101,7 +101,83 @@ tests:
             exp_annotations:
               summary: alone warns of NO_PEERS. Run wattmesh doctor there.
 
-  # Two regulators list one debtor. The second also has a debt of its own, which is not in its list.
+  # A second member goes missing while the first is listed, and then the first returns. Two regulators list both,
+  # and the first for two causes. Another community has a member with the same id.
+  - interval: 1m
+    input_series:
+      - series: wattmesh_member_listed{job="wattmesh", instance="first", member="p-0002", code="MEMBERS_UNMETERED"}
+        values: '1x20 stale'
+      - series: wattmesh_member_listed{job="wattmesh", instance="first", member="p-0002", code="MINERS_SILENT"}
+        values: '1x20 stale'
+      - series: wattmesh_member_listed{job="wattmesh", instance="first", member="p-0003", code="MEMBERS_UNMETERED"}
+        values: '_x10 1x20'
+      - series: wattmesh_attention_members{job="wattmesh", instance="first"}
+        values: '1x9 2x10 1x9'
+      - series: wattmesh_member_listed{job="wattmesh", instance="second", member="p-0002", code="MINERS_SILENT"}
+        values: '1x20 stale'
+      - series: wattmesh_member_listed{job="wattmesh", instance="second", member="p-0003", code="MEMBERS_UNMETERED"}
+        values: '_x10 1x20'
+      - series: wattmesh_attention_members{job="wattmesh", instance="second"}
+        values: '1x9 2x10 1x9'
+      - series: wattmesh_member_listed{job="wattmesh-other", instance="third", member="p-0002", code="CREDIT_LOW"}
+        values: '_x20 1x10'
+      - series: wattmesh_attention_members{job="wattmesh-other", instance="third"}
+        values: '0x19 1x10'
+    alert_rule_test:
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 9m
+        exp_alerts:
+          - &first-member
+            exp_labels: { job: wattmesh, member: p-0002 }
+            exp_annotations:
+              summary: p-0002 needs attention. Run wattmesh status on a regulator's node.
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 16m
+        exp_alerts:
+          - *first-member
+          - &second-member
+            exp_labels: { job: wattmesh, member: p-0003 }
+            exp_annotations:
+              summary: p-0003 needs attention. Run wattmesh status on a regulator's node.
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 26m
+        exp_alerts:
+          - *second-member
+          - exp_labels: { job: wattmesh-other, member: p-0002 }
+            exp_annotations:
+              summary: p-0002 needs attention. Run wattmesh status on a regulator's node.
+
+  # Most homes are missing, beside one debtor. In another job, one of two regulators lacks the gauge by member.
+  - interval: 1m
+    input_series:
+      - series: wattmesh_member_listed{job="wattmesh", instance="first", member="p-0002", code="CREDIT_LOW"}
+        values: '1x10'
+      - series: wattmesh_attention_members{job="wattmesh", instance="first"}
+        values: '8x10'
+      - series: wattmesh_member_listed{job="wattmesh-mixed", instance="new", member="p-0003", code="MINERS_SILENT"}
+        values: '1x10'
+      - series: wattmesh_attention_members{job="wattmesh-mixed", instance="new"}
+        values: '1x10'
+      - series: wattmesh_attention_members{job="wattmesh-mixed", instance="old"}
+        values: '1x10'
+      - series: wattmesh_attention_members{job="wattmesh-old", instance="alone"}
+        values: '2x10'
+    alert_rule_test:
+      - alertname: WattmeshMembersNeedAttention
+        eval_time: 10m
+        exp_alerts:
+          - *first-member
+          - exp_labels: { job: wattmesh }
+            exp_annotations:
+              summary: "Members that need attention: 8. Run wattmesh status on a regulator's node."
+          - exp_labels: { job: wattmesh-mixed, member: p-0003 }
+            exp_annotations:
+              summary: p-0003 needs attention. Run wattmesh status on a regulator's node.
+          - exp_labels: { job: wattmesh-old }
+            exp_annotations:
+              summary: "Members that need attention: 2. Run wattmesh status on a regulator's node."
+
+  # Two regulators without the gauge by member list one debtor. The second also has a debt of its own, which is not in its list.
   - interval: 1m
     input_series:
       - series: wattmesh_attention_members{job="wattmesh", instance="first"}

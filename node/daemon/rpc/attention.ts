@@ -3,6 +3,8 @@ import type { Warning } from './schema/warnings.ts';
 
 /** More would push the remedies off the screen. */
 const MAX_ROWS = 15;
+/** Two homes that have a problem together need not share a cause. */
+const MIN_WIDESPREAD = 3;
 
 export interface AttentionList {
   readonly title: string;
@@ -17,6 +19,9 @@ export interface AttentionList {
 }
 
 export const isAboutMembers = ({ members }: Warning): boolean => members !== undefined;
+
+/** Whether a problem of `count` homes is one of most homes, and so is likely to have one cause. */
+export const isMost = (count: number, homes: number): boolean => count >= MIN_WIDESPREAD && 2 * count > homes;
 
 /** Counts a member with several problems once. */
 export function countListedMembers(warnings: readonly Warning[]): number {
