@@ -14,15 +14,15 @@ import { findLastReadingMs, hasNode, sendsReadings } from '../access/last-readin
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { reportSync } from '../access/sync-report.ts';
 import { calendarNow } from '../roles/metering/metering.ts';
+import { isMost } from '../rpc/attention.ts';
 import type { ListedMember, Warning } from '../rpc/schema/warnings.ts';
 import { memberCreditWarnings } from './credit.ts';
 import { joinBriefly } from './finality.ts';
+import { adviseOnSeats, keepsSeat } from './miner-seats.ts';
 import { type SilentMiner, trackSilentMiners } from './silent-miners.ts';
 
 /** A restart or a late reading costs fewer steps. */
 const MIN_MISSED_STEPS = 4;
-/** Two homes that are missing together need not share a cause. */
-const MIN_WIDESPREAD = 3;
 
 const describeMembers = (members: readonly ListedMember[]): string =>
   joinBriefly(members.map(({ id, problem }) => `${id} (${problem})`));
@@ -57,7 +57,7 @@ function checkReadings(genesis: Genesis, state: StateStore, own: number | null):
   if (members.length === 0) return [];
 
   const code = 'MEMBERS_UNMETERED';
-  if (missing.length < MIN_WIDESPREAD || 2 * missing.length <= homes.length) {
+  if (!isMost(missing.length, homes.length)) {
     const message = `members that are billed on estimates: ${describeMembers(members)}`;
     const remedy =
       'ask the homes without readings to check that their node and meter are on; their page "My home" says what to do, and they are billed on estimates meanwhile';
@@ -71,20 +71,28 @@ function checkReadings(genesis: Genesis, state: StateStore, own: number | null):
   return [{ code, message, remedy, members, isWidespread: true }];
 }
 
+/** What a regulator may not expect of a silent miner's seat; empty if there is nothing to add. */
+function describeSeat(state: StateStore, member: number): string {
+  if (!keepsSeat(state, member)) return '; its seat ends once that change is final';
+
+  const { status } = state.member(member);
+  if (status === STATUS.active) return '';
+  return `; ${status === STATUS.left ? 'has left' : 'was expelled'}, but still has a miner's seat`;
+}
+
+/** Former members are listed too, because their seats count towards finality. */
 function describeSilence(genesis: Genesis, state: StateStore, silent: readonly SilentMiner[]): Warning[] {
-  const members = silent
-    .filter(({ member }) => state.member(member).status === STATUS.active)
-    .map(({ member, hasMined, sinceMs: chainMs }) => {
-      const sinceMs = calendarNow(genesis, chainMs);
-      const problem = `no block since ${formatTime(state, sinceMs)}${hasMined ? '' : ' or longer'}`;
-      return { id: accountName(member), sinceMs, problem };
-    });
-  if (members.length === 0) return [];
+  if (silent.length === 0) return [];
+
+  const members = silent.map(({ member, hasMined, sinceMs: chainMs }) => {
+    const sinceMs = calendarNow(genesis, chainMs);
+    const silence = `no block since ${formatTime(state, sinceMs)}${hasMined ? '' : ' or longer'}`;
+    return { id: accountName(member), sinceMs, problem: silence + describeSeat(state, member) };
+  });
 
   const message = `miners that have stopped: ${describeMembers(members)}`;
-  const remedy =
-    'ask the miners without blocks to keep their node on and mining, because finality needs over two thirds of them; or give a seat to another member: wattmesh regulator miner replace OLD NEW';
-  return [{ code: 'MINERS_SILENT', message, remedy, members }];
+  const accounts = silent.map(({ member }) => member);
+  return [{ code: 'MINERS_SILENT', message, remedy: adviseOnSeats(state, accounts), members }];
 }
 
 /** Whether this is a regulator's full node. A regulator that was added later has a key on the chain, but no role. */

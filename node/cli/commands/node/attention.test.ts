@@ -63,7 +63,28 @@ it('shows a member whose readings have stopped in the status, the list of member
 
   const { lines } = await ask('member list', { prosumer_list: await node.call('prosumer_list') });
   expect(lines[2]).toMatch(/p-0001.* 2027-01-10 00:15/);
-  expect(await renderMetrics(node.access, node.report())).toContain('\nwattmesh_attention_members 1\n');
+  const metrics = await renderMetrics(node.access, node.report());
+  expect(metrics).toContain('\nwattmesh_attention_members 1\n');
+  expect(metrics.match(/^wattmesh_member_listed.*/gm)).toEqual([
+    'wattmesh_member_listed{member="p-0001",code="MEMBERS_UNMETERED"} 1',
+  ]);
+
+  const readDocument = createHomeDocumentReader(node.access, () => node.report().warnings);
+  expect((await readDocument()).tasks).toContain('members');
+  expect(JSON.stringify(await readDocument())).not.toContain('p-0001');
+});
+
+it.each([
+  ['half of the members', 2, false, 2],
+  ['most members', 3, false, 0],
+  ["most homes, with the regulator's own", 2, true, 0],
+])('counts the series for a problem of %s', async (_, count, isWidespread, series) => {
+  const node = await startRegulator();
+  const members = ['p-0000', 'p-0001', 'p-0002'].slice(0, count).map((id) => ({ id, problem: '' }));
+  const warnings = [{ code: 'CREDIT_LOW', message: '', remedy: '', members, isWidespread }];
+
+  const metrics = await renderMetrics(node.access, { warnings, notices: [] });
+  expect(metrics.match(/^wattmesh_member_listed/gm) ?? []).toHaveLength(series);
 });
 
 it('tells a home that the chain gives it a key that it lacks', async () => {

@@ -49,6 +49,7 @@ export type HomeTask =
   | 'meter-count'
   | 'meter-export'
   | 'meter-inputs'
+  | 'meter-power'
   | 'meter-rare'
   | 'readings-refused'
   | 'readings-late'
@@ -64,7 +65,8 @@ export type HomeTask =
   | 'credit-exhausted'
   | 'suspended'
   | 'expulsion'
-  | 'ended';
+  | 'ended'
+  | 'members';
 
 export interface HomePrice {
   /** Start of a quarter-hour. */

@@ -35,6 +35,8 @@ export const DE: Words = {
       'Ihr Haushalt scheint Strom einzuspeisen, aber Ihr Lesegerät zählt ihn nicht; er wird Ihnen daher nicht vergütet. Wenden Sie sich an die Person, die es eingerichtet hat.',
     'meter-inputs':
       'Ihr Lesegerät misst mehrere Leitungen, aber nur eine wird gezählt; Ihre Rechnung kann daher falsch sein. Bitten Sie die Person, die es eingerichtet hat, die richtigen auszuwählen.',
+    'meter-power':
+      'Ihr Lesegerät zählt Ihre Energie, aber die angezeigte Leistung ist eingefroren. Ihre Rechnung hängt nicht von diesem Wert ab. Starten Sie das Gerät neu. Bleibt der Hinweis oder kommt er wieder, wenden Sie sich an die Person, die es eingerichtet hat.',
     'meter-rare':
       'Ihr Lesegerät ist online, sendet den Zählerstand aber zu selten; Ihr Haushalt kann daher oft nicht handeln. Bitten Sie die Person, die es eingerichtet hat, es jede Minute senden zu lassen. Dieser Hinweis kann danach noch einen Tag bleiben.',
     'readings-refused':
@@ -63,6 +65,8 @@ export const DE: Words = {
       'Ihre Gemeinschaft will Ihre Mitgliedschaft beenden. Melden Sie sich jetzt, wenn Sie widersprechen möchten.',
     ended:
       'Ihre Mitgliedschaft ist beendet. Lassen Sie Ihren Wattmesh-Rechner bis zur letzten Rechnung eingeschaltet.',
+    members:
+      'Bei Mitgliedern Ihrer Gemeinschaft besteht Handlungsbedarf. Bei wem und warum, sehen Sie auf Ihrem Wattmesh-Rechner unter „Technische Seiten“ oder mit dem Befehl „wattmesh status“.',
   },
   payInvoice:
     'Bezahlen Sie Ihre letzte Rechnung, falls Sie das noch nicht getan haben und nicht per Lastschrift zahlen.',

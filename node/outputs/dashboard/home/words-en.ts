@@ -16,6 +16,8 @@ const tasks: Record<HomeTask, string> = {
     'Your home seems to feed electricity into the grid, but your meter reader does not count it, so you are not paid for it. Tell the person who set it up.',
   'meter-inputs':
     'Your meter reader measures several lines, but only one is counted, so your bill may be wrong. Ask the person who set it up to choose the right ones.',
+  'meter-power':
+    'Your meter reader counts your energy, but the power that it shows has frozen. Your bill does not depend on that figure. Restart the reader. If this stays or comes back, tell the person who set it up.',
   'meter-rare':
     'Your meter reader is online, but sends its energy count too rarely, so your home often cannot trade. Ask the person who set it up to make it report every minute. This note can stay for a day after that.',
   'readings-refused':
@@ -41,6 +43,8 @@ const tasks: Record<HomeTask, string> = {
   suspended: 'Your community has paused your trading for now. Your power stays on. Ask them why.',
   expulsion: 'Your community is about to end your membership. Contact them now if you want to object.',
   ended: 'Your membership has ended. Keep your Wattmesh computer on until you have your last invoice.',
+  members:
+    'Members of your community need attention. To see who and why, open “Technical pages” on your Wattmesh computer, or run “wattmesh status” there.',
 };
 
 export const EN = {

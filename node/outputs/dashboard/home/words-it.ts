@@ -35,6 +35,8 @@ export const IT: Words = {
       'La sua casa sembra immettere energia in rete, ma il lettore del contatore non la conta, quindi non le viene pagata. Avvisi chi lo ha installato.',
     'meter-inputs':
       'Il lettore del contatore misura più linee, ma ne viene contata una sola, quindi la fattura potrebbe essere errata. Chieda a chi lo ha installato di scegliere quelle giuste.',
+    'meter-power':
+      'Il lettore del contatore conta l’energia, ma la potenza indicata è bloccata. La fattura non dipende da quel valore. Riavvii il lettore. Se l’avviso resta o ritorna, avvisi chi lo ha installato.',
     'meter-rare':
       'Il lettore del contatore è in rete, ma invia il conteggio dell’energia troppo di rado, quindi spesso la sua casa non può fare scambi. Chieda a chi lo ha installato di impostare un invio al minuto. Questo avviso può restare ancora per un giorno.',
     'readings-refused':
@@ -61,6 +63,8 @@ export const IT: Words = {
       'La comunità ha sospeso per ora i suoi scambi. La corrente non viene staccata. Ne chieda il motivo.',
     expulsion: 'La comunità sta per porre fine alla sua adesione. La contatti subito se vuole opporsi.',
     ended: 'La sua adesione è terminata. Lasci acceso il computer Wattmesh fino all’ultima fattura.',
+    members:
+      'Alcuni membri della sua comunità richiedono attenzione. Per sapere chi e perché, apra «Pagine tecniche» sul computer Wattmesh, oppure vi esegua «wattmesh status».',
   },
   payInvoice: 'Paghi l’ultima fattura, se non l’ha già fatto e non ha l’addebito diretto.',
 
