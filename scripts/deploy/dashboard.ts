@@ -4,7 +4,7 @@ export interface Panel {
   title: string;
   /** The panel's description. */
   text: string;
-  /** PromQL by legend. */
+  /** PromQL by legend. Every metric in it is limited to the chosen job when the file is written. */
   queries: readonly (readonly [legend: string, expression: string])[];
   unit: string;
   /** Width in grid columns, out of 24. */
@@ -12,7 +12,7 @@ export interface Panel {
   kind?: 'stat';
 }
 
-const BY_NODE = '{{node}}';
+const BY_NODE = '{{instance}}';
 
 export const PANELS: readonly Panel[] = [
   {
@@ -21,7 +21,7 @@ export const PANELS: readonly Panel[] = [
     unit: 'none',
     width: 4,
     kind: 'stat',
-    queries: [['up', 'sum(up{job="wattmesh"})']],
+    queries: [['up', 'sum(up)']],
   },
   {
     title: 'Height',
@@ -62,6 +62,26 @@ export const PANELS: readonly Panel[] = [
     width: 4,
     kind: 'stat',
     queries: [['records', 'sum(wattmesh_chain_damaged_records)']],
+  },
+  {
+    title: 'Warnings',
+    text: 'Active warnings by node; wattmesh doctor gives the remedies there',
+    unit: 'none',
+    width: 12,
+    queries: [
+      ['all', 'sum(wattmesh_warning)'],
+      ['{{instance}} {{code}}', 'wattmesh_warning == 1'],
+    ],
+  },
+  {
+    title: 'Members that need attention',
+    text: "Needs a regulator's node in the job. A problem of most homes shows only in the total",
+    unit: 'none',
+    width: 12,
+    queries: [
+      ['all', 'max(wattmesh_attention_members)'],
+      ['{{member}} {{code}}', 'max by (member, code) (wattmesh_member_listed)'],
+    ],
   },
   {
     title: 'Height by node',
@@ -159,7 +179,7 @@ export const PANELS: readonly Panel[] = [
     text: 'CPU seconds per second',
     unit: 'percentunit',
     width: 8,
-    queries: [[BY_NODE, 'rate(wattmesh_process_cpu_seconds_total[1m])']],
+    queries: [[BY_NODE, 'rate(wattmesh_process_cpu_seconds_total[5m])']],
   },
   {
     title: 'Memory by node',
@@ -179,7 +199,25 @@ export const PANELS: readonly Panel[] = [
 
 const COLUMNS = 24;
 const HEIGHT = { stat: 4, graph: 8 };
-const SOURCE = { type: 'prometheus', uid: 'prometheus' };
+const SOURCE = { type: 'prometheus', uid: '$datasource' };
+
+/** The choices at the top of the dashboard. A job is one community, so only one can be chosen. */
+const VARIABLES = [
+  { name: 'datasource', label: 'Data source', type: 'datasource', query: 'prometheus' },
+  {
+    name: 'job',
+    label: 'Job',
+    type: 'query',
+    datasource: SOURCE,
+    query: 'label_values(up{job=~"wattmesh.*"}, job)',
+    // On every change of the time range, and in alphabetical order.
+    refresh: 2,
+    sort: 1,
+  },
+];
+
+const selectJob = (expression: string): string =>
+  expression.replace(/\b(?:up|wattmesh_\w+)\b/g, (metric) => `${metric}{job="$job"}`);
 
 /** Lays out panels from left to right, starting a new row when one does not fit. */
 function placed(): object[] {
@@ -204,7 +242,7 @@ function placed(): object[] {
       targets: queries.map(([legendFormat, expr], i) => ({
         refId: String.fromCharCode(65 + i),
         datasource: SOURCE,
-        expr,
+        expr: selectJob(expr),
         legendFormat,
       })),
     };
@@ -223,6 +261,7 @@ export function dashboardFile(): string {
     editable: true,
     refresh: '5s',
     time: { from: 'now-15m', to: 'now' },
+    templating: { list: VARIABLES },
     panels: placed(),
   };
   // Keep single-item lists on one line, as the project's formatter does.

@@ -155,7 +155,7 @@ it('has the current options in the Helm chart (otherwise run node scripts/compos
 });
 
 describe('the dashboard', () => {
-  const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', 'author']);
+  const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', 'author', 'member', 'code']);
   const expressions = PANELS.flatMap(({ title, queries }) =>
     queries.map(([, text]) => [title, text] as const),
   );

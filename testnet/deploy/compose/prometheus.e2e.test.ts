@@ -1,19 +1,12 @@
-/** Runs the Grafana dashboard's queries against a real Prometheus that scrapes a real testnet. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Runs the Grafana dashboard's queries against a real Prometheus that scrapes a real testnet as Compose does. */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { readRunningFile } from '../../../node/inputs/config/running-file.ts';
-import { freePort } from '../../../node/platform/util/testing/port.ts';
-import { PANELS } from '../../../scripts/deploy/dashboard.ts';
 import { composeFiles } from '../../../scripts/deploy/files.ts';
-import { yamlText } from '../../../scripts/deploy/yaml.ts';
 import { sharedTestnet } from '../../testing/testnet.ts';
+import { hasPrometheus, listDashboardQueries, PATIENCE, startPrometheus } from './testing/prometheus.ts';
 import { readYaml } from './testing/yaml.ts';
-
-const LIMIT_MS = 300_000;
-const isInstalled = spawnSync('prometheus', ['--version']).status === 0;
 
 type Config = {
   global: Record<string, string>;
@@ -21,21 +14,10 @@ type Config = {
 };
 
 const { dir, up } = sharedTestnet();
-const home = mkdtempSync(join(tmpdir(), 'wattmesh-prometheus-'));
-let prometheus: ChildProcess | null = null;
-afterAll(async () => {
-  if (prometheus !== null) {
-    const ended = new Promise((resolve) => prometheus!.once('exit', resolve));
-    prometheus.kill();
-    await ended;
-  }
-  rmSync(home, { recursive: true, force: true });
-}, LIMIT_MS);
-
 const PROMETHEUS_FILE = (await composeFiles({})).get('prometheus.yml')!;
 
-/** Writes the Compose project's Prometheus config, with service names mapped to the testnet's nodes. */
-function writeConfig(): string {
+/** The Compose project's Prometheus config, with service names mapped to the testnet's nodes. */
+function buildConfig(): Config {
   const [config] = readYaml(PROMETHEUS_FILE) as [Config];
   config.global.scrape_interval = '1s';
   for (const name of readdirSync(join(dir, 'nodes'))) {
@@ -43,51 +25,24 @@ function writeConfig(): string {
     const leadTo = { source_labels: ['node'], regex: name, target_label: '__address__', replacement: host };
     config.scrape_configs[0]!.relabel_configs.push(leadTo);
   }
-  const path = join(home, 'prometheus.yml');
-  writeFileSync(path, yamlText(config));
-  return path;
+  return config;
 }
 
-/** The current values of a query. Fails if Prometheus rejects it. */
-async function valuesOf(url: string, query: string): Promise<number[]> {
-  const answer = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(query)}`);
-  const body = (await answer.json()) as { error?: string; data?: { result: { value: [number, string] }[] } };
-  expect(body.error, query).toBeUndefined();
-  return body.data!.result.map(({ value }) => Number(value[1]));
-}
-
-it.skipIf(!isInstalled)(
+it.skipIf(!hasPrometheus)(
   'every panel of the dashboard has an answer (skipped where prometheus is not installed)',
   async () => {
     await up();
-    const port = await freePort();
-    const url = `http://127.0.0.1:${port}`;
-    const args = [`--config.file=${writeConfig()}`, `--storage.tsdb.path=${join(home, 'data')}`];
-    prometheus = spawn('prometheus', [...args, `--web.listen-address=127.0.0.1:${port}`], {
-      stdio: 'ignore',
-    });
-    await expect
-      .poll(
-        () =>
-          fetch(`${url}/-/ready`).then(
-            ({ ok }) => ok,
-            () => false,
-          ),
-        { timeout: LIMIT_MS },
-      )
-      .toBe(true);
-    await expect.poll(() => valuesOf(url, 'sum(up)'), { timeout: LIMIT_MS, interval: 500 }).toEqual([12]);
-    for (const [title, query] of PANELS.flatMap(({ title, queries }) =>
-      queries.map(([, text]) => [title, text]),
-    )) {
+    const ask = await startPrometheus(buildConfig());
+    const readValues = async (query: string) => (await ask(query)).map(({ value }) => value);
+    await expect.poll(() => readValues('sum(up)'), PATIENCE).toEqual([12]);
+
+    // A healthy network has no line by code.
+    const queries = listDashboardQueries('wattmesh').filter(({ legend }) => !legend.includes('{{code}}'));
+    for (const { title, query } of queries) {
       await expect
-        .poll(() => valuesOf(url, query!), {
-          message: `${title}: ${query}`,
-          timeout: LIMIT_MS,
-          interval: 500,
-        })
+        .poll(() => readValues(query), { message: `${title}: ${query}`, ...PATIENCE })
         .toSatisfy((values: number[]) => values.length > 0 && values.every(Number.isFinite));
     }
   },
-  LIMIT_MS,
+  300_000,
 );
