@@ -10,6 +10,8 @@ export interface CausedWarning extends Warning {
     | 'reading-refused'
     // The device talks, but sends its register too rarely.
     | 'register-rare'
+    // The device's registers count, but its power is frozen.
+    | 'power-frozen'
     // The device has only just begun to report, so nobody knows yet whether it is gone or slow.
     | 'meter-new'
     // The battery is not steered because the meter gives no readings.

@@ -28,6 +28,30 @@ it('pauses for a stuck register, also after a restart, and resumes once it count
   expect((await home.restart()).reason).toBe(null);
 });
 
+it('resumes once the register shows that the power is frozen, also after a restart, until the power is left out', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  // The load is 60 W and 240 W in turns of an hour.
+  const kwhAt = (minute) =>
+    7 + (minute + 3 * (60 * Math.floor(minute / 120) + Math.max(0, (minute % 120) - 60))) / 1000;
+  const frozen = (minute) => send({ energy: kwhAt(minute), power: 1150 });
+
+  const undecided = await home.run(65, frozen);
+  expect(undecided.reason).toContain('far less');
+  expect(undecided.shown[0].message).toContain('a wrong register, or a power that is frozen at 1150 W');
+
+  const blamed = {
+    reason: null,
+    shown: [{ message: expect.stringMatching(/power that freezes.* 1150 W.* counting$/) }],
+    tasks: ['meter-power'],
+  };
+  expect(await home.run(130, frozen)).toMatchObject(blamed);
+  expect(await home.restart()).toMatchObject(blamed);
+  expect(await home.run(210, frozen)).toMatchObject(blamed);
+
+  await home.run(265, (minute) => send({ energy: kwhAt(minute) }));
+  expect(home.taskChanges.map(([tasks]) => tasks)).toEqual(['meter-count', 'meter-power', '']);
+});
+
 it('tells a device that sends only its power from one that is gone', async () => {
   const home = await openWatchedHome(ZIGBEE);
   const talking = (minute) => send({ power: 20, ...(minute <= 30 && { energy: 7 }) });

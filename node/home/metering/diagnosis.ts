@@ -28,6 +28,7 @@ export interface Diagnosis {
   observe(meter: MeterSource, telemetry: Telemetry): void;
   findProblems(meter: MeterSource): SetupProblem[];
   findShortfall(meterId: string): Mismatch | null;
+  findFrozenW(meterId: string): number | null;
 }
 
 export function createDiagnosis(options: DiagnosisOptions): Diagnosis {
@@ -54,6 +55,10 @@ export function createDiagnosis(options: DiagnosisOptions): Diagnosis {
 
   return {
     findShortfall,
+    findFrozenW(meterId) {
+      const mismatch = watches.get(meterId)?.mismatch;
+      return mismatch?.frozen === undefined ? null : mismatch.steadyW!;
+    },
     observe(meter, telemetry) {
       const { meterId } = meter;
       const watch = watches.get(meterId);

@@ -77,12 +77,14 @@ export interface Gateway {
   onMessage(listener: (meterId: string, outcome: MessageOutcome) => void): () => void;
   /** Without `maxPowerW`, the power limit is twice the connection, and at least `DEFAULT_MAX_POWER_W`. */
   limitsOf(meter: MeterSource): Limits;
-  /** The newest power of a meter, also from a message without registers; null: it sent none lately. */
+  /** The newest power of a meter, also from a message without registers; null: it sent none lately, or a frozen one. */
   readPowerW(meterId: string): number | null;
   /** Signs that a meter's energy is not counted in full. */
   findProblems(meter: MeterSource): SetupProblem[];
   /** The evidence that a meter's registers count nothing, or far less than its power shows; null: there is none. */
   findShortfall(meterId: string): Mismatch | null;
+  /** The value at which a meter's power was found frozen; null: it was not, or is live again. */
+  findFrozenW(meterId: string): number | null;
   setConnection(meterId: string, connectionW: number): void;
   /** Accepts a native meter under a second id too; its readings are stored under the first. */
   addAlias(meter: MeterSource, alias: string): void;
@@ -277,7 +279,10 @@ export function createGateway(options: GatewayOptions): Gateway {
     filters,
     meterOf,
     limitsOf,
-    readPowerW: powers.read,
+    readPowerW(meterId) {
+      const powerW = powers.read(meterId);
+      return powerW === diagnosis.findFrozenW(meterId) ? null : powerW;
+    },
     ...diagnosis,
     setConnection: (meterId, connectionW) => void connections.set(meterId, connectionW),
     addAlias(meter, alias) {

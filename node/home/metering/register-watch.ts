@@ -1,8 +1,9 @@
 /** Compares a device's registers with the other fields of its messages, to find energy that is not counted. Pure. */
 import { isCounted, withoutParts } from './inputs.ts';
-import { isPower, type Telemetry } from './mappings.ts';
+import { isPower, type Sample, type Telemetry } from './mappings.ts';
 import type { MeterSource } from './meter-source.ts';
-import { type Mismatch, PowerCheck, sumRegisters } from './power-check.ts';
+import { describeMismatch } from './mismatch-problem.ts';
+import { type Mismatch, PowerCheck, type PowerSample, sumRegisters } from './power-check.ts';
 import type { Reading } from './reading.ts';
 import type { Tracking } from './records.ts';
 import type { RegisterState } from './registers.ts';
@@ -49,6 +50,8 @@ export class RegisterWatch {
   #wasUncounted = false;
   /** By channel. */
   readonly #invalid = new Map<string, InvalidRun>();
+  /** The newest values of power, by channel. */
+  readonly #powers = new Map<string, Sample>();
   /** The numbers in the messages since the registers last moved. One that has fallen has NaN rises. */
   readonly #keys = new Map<string, { value: number; rises: number }>();
 
@@ -103,14 +106,7 @@ export class RegisterWatch {
       );
     }
 
-    if (mismatch === null) return [];
-    const { shownWh, countedWh } = mismatch;
-    return problem(
-      shownWh === 0
-        ? 'counts no energy'
-        : `counted ${countedWh} Wh while its power added up to about ${shownWh} Wh`,
-      'check that the device reports its energy, and in which unit; a stuck register may need the device to be reconfigured or updated',
-    );
+    return mismatch === null ? [] : [describeMismatch(this.#meter, mismatch)];
   }
 
   #sumHead(): number {
@@ -177,6 +173,17 @@ export class RegisterWatch {
     // Export without a register has a warning of its own, and leaves the import right.
     const powerW = hasRegister ? head.powerW : (newest.powerW ?? 0);
     const countableW = tracking?.unmeteredExport ? Math.max(0, powerW) : powerW;
-    this.#power.observe({ registers: head, hasRegister, powerW: countableW, maxPowerW, atMs });
+    const reportedW = this.#listReported(samples, samples.some(isPower) ? powerW : (newest.powerW ?? 0));
+    this.#power.observe({ registers: head, hasRegister, powerW: countableW, reportedW, maxPowerW, atMs });
+  }
+
+  #listReported(samples: readonly Sample[], netW: number): NonNullable<PowerSample['reportedW']> {
+    for (const sample of samples.filter(isPower)) this.#powers.set(sample.channel, sample);
+
+    const powers = [...this.#powers.values()];
+    const sumW = (wanted: Sample['quantity']): number =>
+      powers.reduce((sum, { quantity, value }) => sum + (quantity === wanted ? value : 0), 0);
+    const isSplit = powers.some(({ quantity }) => quantity === 'export-power');
+    return isSplit ? [sumW('power'), sumW('export-power')] : [netW];
   }
 }

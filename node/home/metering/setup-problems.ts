@@ -7,6 +7,8 @@ export interface SetupProblem {
   readonly code: 'METER_EXPORT_MISSING' | 'METER_INPUTS' | 'METER_REGISTER';
   readonly message: string;
   readonly remedy: string;
+  /** The registers count, and only the power is wrong. */
+  readonly cause?: 'power-frozen';
 }
 
 /** A device may send its power before its first export value. */

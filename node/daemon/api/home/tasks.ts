@@ -98,6 +98,7 @@ const TASK_OF_CAUSE: Record<NonNullable<CausedWarning['cause']>, HomeTask | null
   'reading-late': 'readings-late',
   'reading-refused': 'readings-refused',
   'register-rare': null,
+  'power-frozen': 'meter-power',
   'meter-new': null,
   'no-readings': null,
   'too-few-oracles': null,
@@ -108,6 +109,7 @@ const EXPLAINED_BY: Partial<Record<HomeTask, readonly HomeTask[]>> = {
   'readings-refused': ['disk', 'meter'],
   'readings-late': ['disk', 'meter', 'meter-rare'],
   'meter-count': ['meter', 'readings-refused'],
+  'meter-power': ['meter', 'readings-refused'],
   'meter-rare': ['meter', 'readings-refused', 'meter-count'],
 };
 
@@ -130,7 +132,7 @@ function choosePauseTask(
 
 export function chooseTasks(warnings: readonly CausedWarning[], access: MeterAccess): HomeTask[] {
   const own = warnings.filter((warning) => !isAboutOtherMeter(warning, access.metering?.meterId));
-  const isMiscounting = own.some(({ code }) => MISCOUNTING.includes(code));
+  const isMiscounting = own.some(({ code, cause }) => MISCOUNTING.includes(code) && cause !== 'power-frozen');
 
   const warned = own
     .filter(({ code }) => !(isMiscounting && code === 'HOME_SENSORS_DISAGREE'))

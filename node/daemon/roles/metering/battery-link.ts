@@ -41,7 +41,8 @@ export interface BatteryLinkOptions {
 
 export interface BatteryLink {
   onHome(figures: HomeFigures): void;
-  onReading(reading: Reading): void;
+  /** Beside a frozen power, the battery is steered by the registers alone. */
+  onReading(reading: Reading, isPowerFrozen?: boolean): void;
   onMainReading(reading: Reading): void;
   onSettled(lines: ChainNews['settled']): void;
   /** Call every second, and when the agent's target may have changed. */
@@ -118,10 +119,12 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       recordFigures(figures);
       main?.control.onHome(sensors.warnings().length === 0 ? figures : null);
     },
-    onReading(reading) {
+    onReading(reading, isPowerFrozen) {
       estimateLoadAndPv(reading);
       main?.onOwnReading(reading);
-      guidance.onReading(reading);
+
+      const { powerW: _, ...registers } = reading;
+      guidance.onReading(isPowerFrozen ? registers : reading);
     },
     onMainReading: (reading) => main?.onReading(reading),
     onSettled: (lines) => main?.control.onSettled(lines),

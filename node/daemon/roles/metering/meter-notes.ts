@@ -16,6 +16,9 @@ const Notes = z.object({
         shownWh: z.int(),
         register: z.enum(['importWh', 'exportWh']),
         isOneWay: z.boolean(),
+        steadyW: z.number().optional(),
+        frozen: z.enum(['always', 'exporting']).optional(),
+        isConfirmed: z.boolean().optional(),
         atMs: z.number(),
       }),
     )

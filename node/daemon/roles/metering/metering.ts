@@ -50,6 +50,8 @@ export interface Metering {
   refusedLogins(): RefusedLogin[];
   /** Where a meter publishes in vain; absent with an external broker, which delivers only the expected topics. */
   readonly findUnusedTopic?: Broker['findUnusedTopic'];
+  /** Whether the power of the member's meter has been found frozen. */
+  readonly isPowerFrozen?: () => boolean;
   /** The community's calendar, UTC ms. */
   nowMs(): number;
   /** Why the home's newest report was rejected; null if it was accepted. */
@@ -333,6 +335,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     connectionError: () => ('lastError' in transport ? transport.lastError() : null),
     refusedLogins: () => ('refusedLogins' in transport ? transport.refusedLogins() : []),
     ...('findUnusedTopic' in transport && { findUnusedTopic: transport.findUnusedTopic }),
+    isPowerFrozen: () => gateway.findFrozenW(ids[0]!) !== null,
     passwordOf: (meterId) => brokerPassword(secret, meterId),
     onReading: gateway.onReading,
     onHome: homes.listen,

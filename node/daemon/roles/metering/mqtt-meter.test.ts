@@ -156,7 +156,7 @@ describe('load and PV samples of a home that reports only its meter', () => {
 });
 
 describe("a member's meter", () => {
-  function member() {
+  function member({ guide = null, home = {}, ...given } = {}) {
     const events: AgentEvent[] = [];
     let onReading = (_: StoredReading) => {};
     let onHome = (_: HomeFigures) => {};
@@ -175,14 +175,15 @@ describe("a member's meter", () => {
       admit: () => {},
       nowMs: () => START_MS,
       guideBattery: () => {},
+      ...given,
     } as unknown as Metering;
     const meter = createMqttMeter({
       genesis: { params } as Genesis,
       account: 1,
       firstStep: 0,
       metering,
-      home: { ...TURIN, pvWp: 0 } as Home,
-      agent: { step: (event: AgentEvent) => events.push(event), guide: () => null } as unknown as Agent,
+      home: { ...TURIN, pvWp: 0, ...home } as Home,
+      agent: { step: (event: AgentEvent) => events.push(event), guide: () => guide } as unknown as Agent,
       core: () => ({ clockMs: () => 0 }) as never,
       report: () => {},
       onError: () => {},
@@ -195,6 +196,27 @@ describe("a member's meter", () => {
       show: (figures: HomeFigures) => onHome(figures),
     };
   }
+
+  it.each([
+    [false, 'lowers the set-point', 0, 990],
+    [true, 'steers no battery', 1000, 1000],
+  ])('with a power above the set-point, found frozen: %s, %s', (isFrozen, _, leastW, mostW) => {
+    let hours = 0;
+    const setPointsW = [];
+    const { meter, read } = member({
+      guide: { floorWh: 0, capWh: 10_000, gridWh: 1000 },
+      home: { batteryWh: 10_000, batteryPowerW: 3000, connectionW: 6000 },
+      nowMs: () => START_MS + hours * STEP_MS,
+      guideBattery: (command) => command && setPointsW.push(command.gridW),
+      isPowerFrozen: () => isFrozen,
+    });
+
+    for (; hours < 0.25; hours += 1 / 64) read(readingAt(hours, { powerW: 1300 }));
+    meter.stop!();
+
+    expect(Math.min(...setPointsW)).toBeGreaterThanOrEqual(leastW);
+    expect(Math.min(...setPointsW)).toBeLessThanOrEqual(mostW);
+  });
 
   it('trains the agent from its registers while the home sends no reports', () => {
     const silent = member();

@@ -70,7 +70,7 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
     if (reading.meterId === metering.mainMeterId) battery.onMainReading(reading);
     if (reading.meterId !== metering.meterId) return;
 
-    battery.onReading(reading);
+    battery.onReading(reading, metering.isPowerFrozen?.());
     updateCharging?.(reading.atMs);
   });
   metering.batteryWarnings = battery.warnings;

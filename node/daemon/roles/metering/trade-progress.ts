@@ -97,7 +97,9 @@ class StepEnergy {
   }
 
   /** Null: the message has no usable power. */
-  #choosePower({ atMs, powerW = 0 }: MeterMessage): number | null {
+  #choosePower({ atMs, powerW }: MeterMessage): number | null {
+    if (powerW === undefined) return null;
+
     const verdict = this.#checkPower(atMs, powerW, this.#requests.latestW());
     if (verdict === 'frozen') {
       this.deliveredWh -= this.#unconfirmed.stepWh;

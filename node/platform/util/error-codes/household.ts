@@ -49,7 +49,10 @@ export const HOUSEHOLD_ERRORS = {
   METER_OVER_CONNECTION: ['failure', "The meter exceeds the connection's capacity; check its unit."],
   METER_PASSWORD_FILE: ['failure', 'The file in `metering.passwordFile` cannot be read.'],
   METER_REFUSED: ['failure', "The gateway refused the meter's latest message."],
-  METER_REGISTER: ['failure', "The meter's register is stuck, invalid or unknown, or contradicts its power."],
+  METER_REGISTER: [
+    'failure',
+    "The meter's register is stuck, invalid or unknown, or contradicts its power; or its power is frozen.",
+  ],
   METER_STEP_UNREPORTED: ['failure', 'The meter has no reading for the end of a step.'],
   METER_STORE_DAMAGED: ['failure', 'The readings store is corrupt and cannot be recovered.'],
   METER_STORE_FAILED: ['failure', 'The readings store failed; check disk space and permissions.'],
