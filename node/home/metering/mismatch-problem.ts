@@ -10,7 +10,7 @@ function adviseOnPower({ map }: MeterSource): string {
   const removal =
     map === 'wattmesh'
       ? 'leave powerW out of its messages'
-      : 'give the meter a mapping without the power in metering.meters, and restart the node (docs/guides/meters.md#other-devices)';
+      : 'give the meter a mapping without the power in metering.meters, and restart the node (docs/reference/meters.md#other-devices)';
   return `restart the device, and if its power freezes again, ${removal}`;
 }
 
