@@ -1,5 +1,5 @@
 /**
- * Scores the PV and price forecasters that a default node runs, on the periods of docs/guides/forecasting.md.
+ * Scores the PV and price forecasters that a default node runs, on the periods of docs/forecast-models.md.
  *
  * Usage: npx tsx scripts/node-forecasts.ts pv-turin.csv.gz pun-hourly-2021-2025.csv.gz
  *

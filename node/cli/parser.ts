@@ -33,9 +33,9 @@ const MESSAGE_REWRITES: readonly (readonly [RegExp, string])[] = [
 /** Settings of a run that people try as flags, and how to give each. */
 const RUN_SETTINGS: Readonly<Record<string, string>> = {
   days: 'give --steps: a day has 24 hourly steps',
-  miners: 'set blockchain.number_of_miners in a file for --config; see docs/guides/seed-config.md',
-  difficulty: 'set blockchain.difficulty in a file for --config; see docs/guides/seed-config.md',
-  'step-minutes': 'set step_minutes in a file for --config; see docs/guides/seed-config.md',
+  miners: 'set blockchain.number_of_miners in a file for --config; see docs/reference/seed-config.md',
+  difficulty: 'set blockchain.difficulty in a file for --config; see docs/reference/seed-config.md',
+  'step-minutes': 'set step_minutes in a file for --config; see docs/reference/seed-config.md',
 };
 
 /** The flags that a message calls unknown. yargs lists `--step-minutes` a second time, as `stepMinutes`. */

@@ -1,6 +1,6 @@
 /**
  * A peer that uses none of Wattmesh's code. It follows a testnet, and checks its headers and orders. With a member's
- * keys it also places two bids. See docs/guides/own-peer.md.
+ * keys it also places two bids. See docs/guides/library.md.
  */
 import { readFileSync } from 'node:fs';
 import { fetchGenesis, joinNetwork } from './network.mjs';

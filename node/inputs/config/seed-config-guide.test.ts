@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parseSeedConfig } from './seed-config.ts';
 import { SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
-const GUIDE = readFileSync(new URL('../../../docs/guides/seed-config.md', import.meta.url), 'utf8');
+const GUIDE = readFileSync(new URL('../../../docs/reference/seed-config.md', import.meta.url), 'utf8');
 const POOL = 'community.neighbourhoods_pool';
 
 /** The table whose first column is called `Key`, as cells. */

@@ -39,7 +39,7 @@ function readErrors(runs: Runs, horizon: number): number[] {
 }
 
 export const predictions = defineFigures({
-  page: 'guides/forecasting.md',
+  page: 'forecast-models.md',
   command:
     'npx wattmesh simulate run --market-only --preset demo --steps 336 --seed 201 --warm-up-days 0 --no-optimum --out ./study',
   measure: async (shell, command) => ({

@@ -33,7 +33,7 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
     })
     .option('config', {
       type: 'string',
-      describe: 'Load homes from a Prosumers project config file (see docs/guides/seed-config.md)',
+      describe: 'Load homes from a Prosumers project config file (see docs/reference/seed-config.md)',
     })
     .option('meters', { type: 'number', describe: 'Number of homes (default: from the preset)' })
     .option('seed', {

@@ -23,7 +23,7 @@ import {
   standardised,
 } from './regression.ts';
 
-/** Model settings, tuned on validation periods; see docs/guides/forecasting.md. */
+/** Model settings, tuned on validation periods; see docs/forecast-models.md. */
 export interface ModelOptions {
   /** Whether an hour's forecast may use the earlier hours of its day. */
   readonly usesEarlierHours: boolean;
