@@ -2,6 +2,7 @@
 
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
 import { createFlowTally } from '../../home/analytics/kpi/regulation.ts';
+import { sumSuspendedTrade } from '../../home/analytics/kpi/sanctions.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import { memberNames } from '../../inputs/community/file/plan.ts';
@@ -31,7 +32,7 @@ export interface FinishedChain extends Omit<ResultOptions, 'name' | 'batteries'>
 export async function measureChain(
   chain: FinishedChain,
   settled: readonly SettledStep[],
-  findings: Omit<Findings, 'metered' | 'sanctions'>,
+  findings: Omit<Findings, 'metered' | 'sanctions' | 'suspendedTrade'>,
 ) {
   const { preset, genesis, models, data } = chain;
   const batteries = homeBatteries(genesis, undefined, models);
@@ -43,7 +44,9 @@ export async function measureChain(
   }
 
   const metered = flows.flows();
-  return { ...tally.finish({ ...findings, metered, sanctions: data.sanctions }), metered };
+  const { sanctions = [], trades } = data;
+  const suspendedTrade = sumSuspendedTrade(sanctions, trades);
+  return { ...tally.finish({ ...findings, metered, sanctions, suspendedTrade }), metered };
 }
 
 export type ChainResults = Awaited<ReturnType<typeof measureChain>>;

@@ -34,8 +34,8 @@ export interface EffectSource {
   effect: PolicyEffect | null;
   /** Present if the run is short and had no warm-up, so that even a placebo can show a large effect. */
   hasColdStart?: boolean;
-  /** Present if a policy file failed: in how many of the run's steps. */
-  failure?: { steps: number; ofSteps: number };
+  /** Present if a policy file failed: in how many of the run's steps, and why at first. Earlier releases lack `first`. */
+  failure?: { steps: number; ofSteps: number; first?: { step: number; message: string } | undefined };
   /** The own flows of a run on nodes, for which market-only studies are only an estimate. */
   metered?: Pick<CommunityFlows, 'sharedWh' | 'gridImportWh' | 'localShare'>;
 }
@@ -98,9 +98,12 @@ const hasAlwaysFailed = ({ failure }: EffectSource): boolean =>
 function describeFailure(source: EffectSource): string[] {
   if (source.failure === undefined) return [];
 
-  const { steps, ofSteps } = source.failure;
+  const { steps, ofSteps, first } = source.failure;
   const result = hasAlwaysFailed(source) ? 'so no effect is stated' : 'which ran without its decisions';
-  return [`The policy failed in ${steps} of ${ofSteps} steps, ${result}.`];
+  return [
+    `The policy failed in ${steps} of ${ofSteps} steps, ${result}.`,
+    ...(first === undefined ? [] : [`The first error, in step ${first.step}: ${first.message}`]),
+  ];
 }
 
 /** The effect, unless it was not measured, the run contradicts it, or the policy never worked. */

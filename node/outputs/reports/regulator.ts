@@ -8,7 +8,7 @@ import type { Genesis, Policy } from '../../chain/protocol/types.ts';
 import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
-import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import type { Sanction, SuspendedTrade } from '../../home/analytics/kpi/sanctions.ts';
 import {
   describeVerdict,
   type EffectSource,
@@ -18,7 +18,7 @@ import {
 } from './effect.ts';
 import { smallAmountText } from './format.ts';
 import type { PolicyReport } from './policy.ts';
-import { describeSanctions, mergeSanctions } from './sanctions.ts';
+import { describeSanctions, describeSuspendedTrade, mergeSanctions } from './sanctions.ts';
 import { terminalWidth } from './terminal/paragraph.ts';
 import { tableLines } from './terminal/table.ts';
 
@@ -34,6 +34,8 @@ export interface RegulatorReport extends EffectSource {
   suspensionDelay?: { leastSteps: number; mostSteps: number; isDecreed: boolean };
   /** With the run's number of steps. Absent without sanctions, and in summaries of earlier releases. */
   sanctions?: { steps: number; items: Sanction[] };
+  /** What suspended homes still traded by earlier contracts. Only a run on nodes with a suspension has it. */
+  suspendedTrade?: SuspendedTrade;
   /** The members who paid the regulator more than they received from it; absent if there is none. */
   netPayers?: { members: number; withoutBattery: number; mostNanoEur: string; mostMember: string };
 }
@@ -90,12 +92,14 @@ export interface Regulation {
   metered?: CommunityFlows;
   /** Those on the chain. */
   sanctions?: readonly Sanction[] | undefined;
+  /** Absent where homes do not negotiate. */
+  suspendedTrade?: SuspendedTrade;
 }
 
 export function regulatorReportOf(
   run: Paid & Regulation & Pick<EffectSource, 'hasColdStart'> & { genesis: Genesis; steps: number },
 ): RegulatorReport {
-  const { genesis, customPolicy, changes = [], payments, effect, metered, steps } = run;
+  const { genesis, customPolicy, changes = [], payments, effect, metered, steps, suspendedTrade } = run;
   const items = mergeSanctions(run.sanctions ?? [], customPolicy?.sanctions ?? [], steps);
   const delays = [
     ...new Set(
@@ -132,11 +136,16 @@ export function regulatorReportOf(
     effect,
     ...(run.hasColdStart && { hasColdStart: true }),
     ...(customPolicy?.failedSteps && {
-      failure: { steps: customPolicy.failedSteps, ofSteps: customPolicy.steps },
+      failure: {
+        steps: customPolicy.failedSteps,
+        ofSteps: customPolicy.steps,
+        first: customPolicy.errors[0],
+      },
     }),
     ...(metered && { metered }),
     ...(netPayers && { netPayers }),
     ...(items.length > 0 && { sanctions: { steps, items } }),
+    ...(suspendedTrade && items.some(({ kind }) => kind === 'suspension') && { suspendedTrade }),
     ...(delays.length > 0 && {
       suspensionDelay: { leastSteps: Math.min(...delays), mostSteps: Math.max(...delays), isDecreed },
     }),
@@ -178,6 +187,7 @@ export function summariseRegulator(report: RegulatorReport, preset?: string): st
     ...describeVerdict(report, preset),
     ...describeUnpaidRewards(report),
     ...(sanctions ? describeSanctions(sanctions.items, sanctions.steps) : []),
+    ...describeSuspendedTrade(report.suspendedTrade),
   ];
 }
 

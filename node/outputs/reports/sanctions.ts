@@ -1,7 +1,8 @@
 /** A run's sanctions as a sentence and as a table. */
-import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import type { Sanction, SuspendedTrade } from '../../home/analytics/kpi/sanctions.ts';
 import { countText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
+import { withKwh } from './format.ts';
 
 /** Adds what only a policy file knows to the sanctions on the chain. Drops those whose cause lies after the run. */
 export function mergeSanctions(
@@ -38,13 +39,21 @@ export function describeSanctions(sanctions: readonly Sanction[], steps: number)
   ];
 }
 
+/** Empty if suspended homes traded nothing. */
+export function describeSuspendedTrade(kept: SuspendedTrade | undefined): string[] {
+  if (kept === undefined || kept.trades === 0) return [];
+  return [
+    `Suspended homes kept ${countText(kept.trades, 'trade')} (${withKwh(kept.energyWh)}) agreed before the ban.`,
+  ];
+}
+
 function describeCause({ causeStep, reason, isCauseReorganised }: Sanction): string {
   const cause = causeStep === null ? 'decree of the regulator' : `step ${causeStep}`;
   const note = isCauseReorganised ? ' (reorganised away: the step settled differently in the end)' : '';
   return `${cause}${reason ? `: ${reason}` : ''}${note}`;
 }
 
-/** By member, then by time. "Until" is the last step without trading. */
+/** By member, then by time. "Until" is the last step of a suspension. */
 export function tabulateSanctions(
   sanctions: readonly Sanction[],
   steps: number,

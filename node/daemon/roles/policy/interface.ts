@@ -81,7 +81,10 @@ interface PolicySanction {
 export interface PolicyDecision {
   readonly rewards?: readonly { readonly member: string; readonly amount: number }[];
   readonly penalties?: readonly { readonly member: string; readonly amount: number }[];
-  /** For 1 to 672 steps, from the next step that clears. */
+  /**
+   * For 1 to 672 whole steps without a trade between homes. Where homes negotiate, the suspension also covers the steps
+   * before those that are open for orders, in which earlier contracts stand; it lasts at most 672 steps in all.
+   */
   readonly suspensions?: readonly (PolicySanction & { readonly steps: number })[];
   readonly expulsions?: readonly PolicySanction[];
   /** Each replaces the announcement for its step. Steps outside `upcoming` are skipped and reported. */

@@ -1,6 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import { executeBlock } from '../../../chain/market/pipeline.ts';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { payloadOf } from '../../../chain/protocol/codec.ts';
 import { drawCommunity } from '../../../lab/studies/market/drawn-community.ts';
 import { flowOf, runBlocks } from '../../../lab/studies/market/runner.ts';
 import { policyReportOf } from '../../../outputs/reports/policy.ts';
@@ -53,9 +55,29 @@ it('decides once, at the tip, and reports when the step is final', () => {
   expect(regulate(2000, 2000)).toEqual({
     asked: [2000],
     early: 0,
-    rows: [['p-0003', 'suspension', 'step 0: too much', '3', '4']],
+    rows: [['p-0003', 'suspension', 'step 0: too much', '3', '6']],
   });
 });
+
+it.each([
+  { homes: 'negotiate two steps ahead', windowSteps: 2, steps: 1, untilStep: 6 },
+  { homes: 'negotiate four steps ahead', windowSteps: 4, steps: 2, untilStep: 9 },
+  { homes: 'get a further step before the decree expires', windowSteps: 2.5, steps: 1, untilStep: 7 },
+  { homes: 'get the longest ban', windowSteps: 2, steps: 671, untilStep: 675 },
+  { homes: 'do not negotiate', windowSteps: 2, steps: 1, isMarketOnly: true, untilStep: 4 },
+])(
+  'suspends from step 3 until $untilStep where homes $homes',
+  ({ windowSteps, steps, isMarketOnly, untilStep }) => {
+    const { state, blocks } = mineBranch(2000);
+    const params = { ...genesis.params, orderWindowMs: windowSteps * genesis.params.stepMs };
+    const decide = () => ({ suspensions: [{ member: 'p-0003', steps }] });
+    const regulator = createRegulator({ ...genesis, params }, { decide }, () => {});
+    for (const { receipts, clockMs } of blocks) regulator.observe(receipts, state, ID, clockMs);
+
+    const [body] = regulator.decrees(state, deliveryStartMs(genesis, 2), [], { isMarketOnly });
+    expect([body.step, payloadOf(body, 'suspend').untilStep]).toEqual([3, untilStep]);
+  },
+);
 
 it('reports a sanction whose cause a reorganisation changed', () => {
   const { asked, rows } = regulate(2000, 100);

@@ -1,6 +1,6 @@
 /** Calls a policy for each settled step and tracks its orders until they are on the chain. Used by every host. */
 
-import { openSteps } from '../../../chain/market/windows.ts';
+import { deliveryStartMs, openSteps } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import { bodyRoot } from '../../../chain/protocol/codec.ts';
@@ -33,8 +33,16 @@ export interface Regulator {
     block: { id: Uint8Array; height: number; isReplayed?: boolean },
     clockMs: number,
   ): void;
-  /** Transactions for the block at `clockMs`: every open order except those among the actions of non-final blocks. */
-  decrees(state: StateStore, clockMs: number, unconfirmed?: readonly RegulatorAction[]): TransactionBody[];
+  /**
+   * Transactions for the block at `clockMs`: every open order except those among the actions of non-final blocks.
+   * `isMarketOnly` says that the homes make no contracts, so that a suspension stops all trade from its first step.
+   */
+  decrees(
+    state: StateStore,
+    clockMs: number,
+    unconfirmed?: readonly RegulatorAction[],
+    options?: { isMarketOnly?: boolean },
+  ): TransactionBody[];
   /** Takes the announcements on the main chain in order, before `decrees`; at first those of the last two days. */
   noteAnnouncement?(body: TransactionBody): void;
 }
@@ -112,8 +120,13 @@ function ask(
 }
 
 /** Returns the transaction for each due order, in `BLOCK_ORDER`; null for one that is impossible or has no effect. */
-function createIssuer(genesis: Genesis, state: StateStore, clockMs: number) {
-  const bodyOf = createDecreeBatch(state, openSteps(genesis, clockMs).first);
+function createIssuer(genesis: Genesis, state: StateStore, clockMs: number, isMarketOnly: boolean) {
+  // A decree can be mined until the next step delivers. Contracts for every step that opens by then may precede it.
+  const nextStep = openSteps(genesis, clockMs).first;
+  const latestMs = deliveryStartMs(genesis, nextStep) - 1;
+  const untradedStep = isMarketOnly ? nextStep : openSteps(genesis, latestMs).end;
+
+  const bodyOf = createDecreeBatch(state, nextStep, untradedStep);
   const announce = createAnnouncer(genesis, state, clockMs);
 
   return (entry: OpenOrder): TransactionBody | null => {
@@ -248,14 +261,14 @@ export function createRegulator(
       }
       flush();
     },
-    decrees(state, clockMs, unconfirmed = []) {
+    decrees(state, clockMs, unconfirmed = [], { isMarketOnly = false } = {}) {
       start(state, clockMs);
 
       const actionsOf = indexActions(unconfirmed);
       const due = [...open].filter((order) => actionsOf(order).length === 0);
       due.sort((a, b) => BLOCK_ORDER.indexOf(a.order.kind) - BLOCK_ORDER.indexOf(b.order.kind));
 
-      const bodies = due.map(createIssuer(genesis, state, clockMs));
+      const bodies = due.map(createIssuer(genesis, state, clockMs, isMarketOnly));
       for (const [i, order] of due.entries()) if (bodies[i] === null) open.delete(order);
       flush();
       return bodies.filter((body) => body !== null);

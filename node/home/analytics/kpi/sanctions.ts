@@ -1,6 +1,8 @@
 /** The suspensions and expulsions of a run, read from the actions in its blocks. */
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 
 export interface Sanction {
   readonly member: string;
@@ -64,6 +66,31 @@ export function recordSanctions(sanctions: Sanction[], { actions, settlements }:
 export const lastsBeyond = ({ fromStep, untilStep }: Sanction, step: number): boolean =>
   (untilStep ?? fromStep) > step + 1;
 
+/** Whether a sanction suspends its member in a step. */
+export const suspendsIn = ({ fromStep, untilStep }: Sanction, step: number): boolean =>
+  untilStep !== null && fromStep <= step && step < untilStep;
+
+/** The trades between members in which a party was suspended. */
+export interface SuspendedTrade {
+  trades: number;
+  energyWh: number;
+}
+
+export function sumSuspendedTrade(
+  sanctions: readonly Sanction[],
+  trades: readonly { kind: string; step: number; seller: string; buyer: string; energyWh: number }[],
+): SuspendedTrade {
+  const byMember = groupBy(sanctions, ({ member }) => member);
+  const isSuspended = (member: string, step: number): boolean =>
+    byMember.get(member)?.some((sanction) => suspendsIn(sanction, step)) ?? false;
+
+  const kept = trades.filter(
+    ({ kind, step, seller, buyer }) =>
+      (kind === 'P2P' || kind === 'AUCTION') && (isSuspended(seller, step) || isSuspended(buyer, step)),
+  );
+  return { trades: kept.length, energyWh: sumBy(kept, ({ energyWh }) => energyWh) };
+}
+
 /** The members that are not simply active in a step. An expelled member is marked in its last step. */
 export function findStatuses(
   sanctions: readonly Sanction[],
@@ -71,10 +98,10 @@ export function findStatuses(
 ): Map<string, 'suspended' | 'expelled'> {
   const statuses = new Map<string, 'suspended' | 'expelled'>();
 
-  for (const { member, fromStep, untilStep } of sanctions) {
+  for (const sanction of sanctions) {
+    const { member, fromStep, untilStep } = sanction;
     if (untilStep === null && fromStep === step + 1) statuses.set(member, 'expelled');
-    if (untilStep !== null && fromStep <= step && step < untilStep && !statuses.has(member))
-      statuses.set(member, 'suspended');
+    if (suspendsIn(sanction, step) && !statuses.has(member)) statuses.set(member, 'suspended');
   }
   return statuses;
 }

@@ -47,6 +47,9 @@ ${show(drawPolicyEffect(regulator, locale.timeZone, firstHour))}`;
 /** A long run can have thousands. */
 const MAX_LISTED_SANCTIONS = 500;
 
+const OPEN_STEPS =
+  "A policy file's suspension first covers the steps that were already open for orders, in which earlier contracts stand. The steps that the policy asked for follow, without any trade between homes.";
+
 export function sanctionsHtml(regulator: RegulatorReport | undefined, nameOf: NameOf): string {
   if (regulator?.sanctions === undefined) return '';
 
@@ -56,5 +59,6 @@ export function sanctionsHtml(regulator: RegulatorReport | undefined, nameOf: Na
     items.length > MAX_LISTED_SANCTIONS
       ? [`These are the first ${MAX_LISTED_SANCTIONS}; summary.json has all.`]
       : [];
-  return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs(more)}`;
+  const length = regulator.suspendedTrade && regulator.suspensionDelay?.isDecreed ? [OPEN_STEPS] : [];
+  return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs([...more, ...length])}`;
 }
