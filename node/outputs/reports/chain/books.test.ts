@@ -215,6 +215,18 @@ describe('the CSV files', () => {
     ]);
   });
 
+  it('give the mean price of its negotiated trades to a member without an order', () => {
+    const contracts = [
+      trade({ kind: 'P2P', energyWh: 100, priceMicroEurPerKwh: 110_000 }),
+      trade({ kind: 'P2P', energyWh: 300, priceMicroEurPerKwh: 90_000 }),
+    ];
+    const rows = parseCsv(prosumerCsv({ ...DATA, trades: [...DATA.trades, ...contracts] }, CALENDAR));
+    expect(rows.map((row) => [row.trading_price, row.trading_price_micro_eur_per_kwh])).toEqual([
+      ['0.1', '100000'],
+      ['0.095', ''],
+    ]);
+  });
+
   it('hold one row per step with the block that settled it', () => {
     const miners = [
       { member: 'p-0000', hashPower: 0.4 },
