@@ -3,6 +3,7 @@ import { requireChecks } from '../lab/studies/community/checks.ts';
 import { makeOutFolder, writeOutFiles } from '../lab/studies/market/files.ts';
 import { simulateMarket } from '../lab/studies/market/simulate.ts';
 import type { SavingsReport } from '../lab/studies/savings/types.ts';
+import { describeController } from '../outputs/reports/controller.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 import { loadStudyInput, type Notices } from './study-input.ts';
 
@@ -39,6 +40,8 @@ export async function runSimulation(options: SimulateOptions): Promise<SavingsRe
     warn: (warning) => warnings.push(warning),
     note: () => {},
   });
+  if (controller?.firstFault)
+    warnings.push(...describeController({ ...controller, effect: null, unitWarning: undefined }));
   if (controller?.unitWarning !== undefined)
     warnings.push(`${options.controller}: ${controller.unitWarning}`);
 

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { afterAll, expect, it } from 'vitest';
 import { wattmesh } from '../testing/daemon.ts';
+import { auditReasons } from '../testing/reasons.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'wattmesh-course-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -88,7 +89,7 @@ it.each([[[]], [['--market-only']]])(
     const settings = { hours: 9, community: { num_prosumers: 14 } };
     const { rows } = await simulate('--config', writeInput('bids.json', JSON.stringify(settings)), ...mode);
 
-    const orders = rows('prosumer_stats.csv').filter((row) => row.trading_price !== '0');
+    const orders = rows('prosumer_stats.csv').filter((row) => row.trading_price_micro_eur_per_kwh !== '');
     const listOutside = (column) =>
       orders.filter((row) => !(Math.abs(row.trading_price / row[column] - 0.9) <= 0.2001));
 
@@ -113,7 +114,10 @@ it('bans promptly on nodes, and lists who was punished', async () => {
   expect(read('report.html')).toContain('step 0: &lt;b&gt;late&lt;/b&gt;');
 
   const marked = rows('prosumer_stats.csv').filter(({ status }) => status !== 'active');
-  expect(marked.map(({ id, status }) => `${id} ${status}`)).toEqual(['p-0003 suspended', 'p-0011 expelled']);
+  expect(marked.map(({ id, status }) => `${id} ${status}`).sort()).toEqual([
+    ...Array(3).fill('p-0003 suspended'),
+    'p-0011 expelled',
+  ]);
   expect(Number(marked[0]!.step)).toBeLessThanOrEqual(4);
 
   // The protocol keeps contracts that were mined before the suspension, and allows no other trade with members.
@@ -121,6 +125,70 @@ it('bans promptly on nodes, and lists who was punished', async () => {
   const contracts = JSON.parse(transactions).filter(({ type }) => type === 'P2P');
   const contractWh = contracts.reduce((sum, { amount }) => sum + Math.round(amount * 1000), 0);
   expect(Number(bought) + Number(sold)).toBe(contractWh);
+});
+
+it('leaves a banned home whole steps without trade, and gives only true reasons', async () => {
+  const policy = writeInput(
+    'bans.mjs',
+    `export default { decide: ({ step, members }) => ({
+      suspensions: step < 2 ? members.slice(6 * step, 6 * step + 6).map(({ id }) => ({ member: id, steps: 1 + step })) : [],
+    }) };`,
+  );
+  const { out, read, rows } = await simulate('--preset', 'demo', '--steps', '12', '--policy', policy);
+  const [stats, decisions] = [rows('prosumer_stats.csv'), rows('decisions.csv')];
+  const local = rows('trades.csv').filter(({ kind }) => kind === 'P2P' || kind === 'AUCTION');
+  const listTrades = ({ id, step }) =>
+    local.filter((trade) => trade.step === step && [trade.seller, trade.buyer].includes(id));
+
+  const suspended = stats.filter(({ status }) => status === 'suspended');
+  for (const [i, { id }] of stats.slice(0, 12).entries()) {
+    const [, , ...whole] = suspended.filter((row) => row.id === id);
+    expect(whole.map(listTrades), id).toEqual(i < 6 ? [[]] : [[], []]);
+  }
+
+  const kept = [...new Set(suspended.flatMap(listTrades))];
+  const energyWh = kept.reduce((sum, trade) => sum + Number(trade.energy_wh), 0);
+  expect(new Set(kept.map(({ kind }) => kind))).toEqual(new Set(['P2P']));
+  expect(JSON.parse(read('summary.json')).regulator.suspendedTrade).toEqual({
+    trades: kept.length,
+    energyWh,
+  });
+  expect(out).toContain(`Suspended homes kept ${kept.length} trades`);
+
+  expect(auditReasons(decisions, stats)).toEqual([]);
+  const reasons = decisions.map(({ reason }) => reason).join('\n');
+  for (const words of [
+    'after the battery',
+    'out of reach',
+    'expected gain',
+    'at random',
+    'withheld, as the member is suspended',
+  ])
+    expect(reasons).toContain(words);
+});
+
+it("leads with a strategy's failures, and compares no strategy that never worked", async () => {
+  const strategy = writeInput(
+    'misspelt.mjs',
+    `export default {
+      choosePartners: (view, partners) => partners,
+      firstOffer: (view, partner) => ({ energyWh: view.freeWh, priceMicroEurPerKwh: partner.expected.price }),
+      respond: () => ({ action: 'accept' }),
+    };`,
+  );
+  const { out, read } = await simulate('--preset', 'demo', '--steps', '2', '--strategy', strategy);
+
+  const report = JSON.parse(read('summary.json')).strategy;
+  expect(report).toMatchObject({ validMoves: 0, costWithoutNanoEur: expect.any(String) });
+  expect(report.firstFault.message).toMatch(/^firstOffer: threw .*'price'/);
+  expect(report.failedCalls).toBeGreaterThan(1);
+
+  for (const text of [out.replace(/\s+/g, ' '), read('report.html')]) {
+    expect(text).toContain(
+      `Strategy misspelt.mjs: ${report.failedCalls} of ${report.calls} calls failed, first for`,
+    );
+    expect(text).not.toContain('with it and');
+  }
 });
 
 it('applies no sanction in the warm-up, and says when a suspension began', async () => {

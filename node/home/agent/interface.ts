@@ -185,6 +185,9 @@ export interface Decision {
   reason: string;
 }
 
+/** Imbalances below this are not worth a transaction. */
+export const MIN_ORDER_WH = 10;
+
 /** The sequence of an agent's order. Its owner's orders take the others first. */
 export const AGENT_SEQUENCE = 0;
 

@@ -8,7 +8,7 @@ const genesis = createTestGenesis();
 /** The aggregator pays 95 000 and asks 105 000. */
 const limitOf = (name: keyof typeof PRICING, side: 'bid' | 'ask', factors: object = {}) => {
   const view = viewAt(0, { wholesaleMicroEurPerKwh: 100_000, ...factors });
-  return PRICING[name].limit(side, { genesis, step: 0, view }, createRng(3n));
+  return PRICING[name].limit(side, { genesis, step: 0, view }, createRng(3n)).microEurPerKwh;
 };
 
 describe('a limit under a bonus', () => {

@@ -15,10 +15,25 @@ export interface PricingSituation {
   readonly isCrowded?: boolean;
 }
 
+/** The limit price of a contract or an order. */
+export interface Limit {
+  readonly microEurPerKwh: number;
+  /** How it arose, for the decision's reason. */
+  readonly origin: string;
+}
+
 export interface PricingStrategy {
   readonly name: string;
-  /** Limit price of a contract or an order, microEUR/kWh. */
-  limit(side: 'bid' | 'ask', situation: PricingSituation, rng: Rng): number;
+  limit(side: 'bid' | 'ask', situation: PricingSituation, rng: Rng): Limit;
+}
+
+/** Draws a limit. `priceAt` maps a number from 0 to 1 to a price, and is monotonic. */
+function drawLimit(priceAt: (draw: number) => number, rng: Rng): Limit {
+  const ends = [priceAt(0), priceAt(1)];
+  return {
+    microEurPerKwh: priceAt(rng.next()),
+    origin: `limit drawn at random between ${Math.min(...ends)} and ${Math.max(...ends)}`,
+  };
 }
 
 /** The step's reference price, or the last accepted one if it has none yet. */
@@ -96,10 +111,14 @@ const zeroIntelligence: PricingStrategy = {
     // Sellers use the lower half and buyers the upper, so both beat the tariff and usually match. Under netting they
     // use the outer thirds, so that PV sells before stored energy and homes buy before batteries.
     const isNetted = situation.view.isNetted(situation.step);
-    const share = rng.next() / (isNetted ? (situation.isCrowded ? CROWDED_PARTS : 3) : 2);
-    const offset = Math.round(width * (side === 'ask' ? share : 1 - share));
+    const parts = isNetted ? (situation.isCrowded ? CROWDED_PARTS : 3) : 2;
     const bonusBps = isNetted ? BPS_ONE : situation.view.bonusBps;
-    return rewardedLimit(side, own.sellMicroEurPerKwh + offset, { bonusBps, own });
+
+    return drawLimit((draw) => {
+      const share = draw / parts;
+      const offset = Math.round(width * (side === 'ask' ? share : 1 - share));
+      return rewardedLimit(side, own.sellMicroEurPerKwh + offset, { bonusBps, own });
+    }, rng);
   },
 };
 
@@ -108,7 +127,8 @@ const truthful: PricingStrategy = {
   name: 'truthful',
   limit(side, situation) {
     const own = outsidePrices(situation);
-    return side === 'bid' ? own.buyMicroEurPerKwh : own.sellMicroEurPerKwh;
+    const microEurPerKwh = side === 'bid' ? own.buyMicroEurPerKwh : own.sellMicroEurPerKwh;
+    return { microEurPerKwh, origin: 'limit at which it breaks even against the grid' };
   },
 };
 
@@ -117,7 +137,7 @@ const seed: PricingStrategy = {
   name: 'seed',
   limit(side, { view, step }, rng) {
     const [least, most] = side === 'ask' ? [0.7, 0.9] : [0.9, 1.1];
-    return Math.round(referenceOf(view, step) * (least + rng.next() * (most - least)));
+    return drawLimit((draw) => Math.round(referenceOf(view, step) * (least + draw * (most - least))), rng);
   },
 };
 

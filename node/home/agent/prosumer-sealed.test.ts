@@ -95,7 +95,7 @@ describe('a prosumer in a community of sealed orders', () => {
       const [body] = sentOf(agent.step(tipAt(untilMs - 1)));
       const { energyWh } = payloadOf(body!, 'order');
       const { imbalanceWh, reason } = agent.decisions().find(({ step }) => step === STEP)!;
-      return { energyWh, imbalanceWh, isHedged: reason.includes('hedged') };
+      return { energyWh, imbalanceWh, isHedged: reason.includes('by forecast uncertainty') };
     };
     const point = decided('point');
     expect(point).toEqual({ energyWh: point.imbalanceWh, imbalanceWh: point.imbalanceWh, isHedged: false });

@@ -23,14 +23,17 @@ import {
   type Decision,
   type Home,
   type MarketView,
+  MIN_ORDER_WH,
   type OwnerWrites,
   type PrivateTerms,
 } from './interface.ts';
+import type { Withheld } from './negotiation/interface.ts';
 import { createOutlook, type ObservedMarket, type Outlook, type OutlookOptions } from './outlook.ts';
 import type { Dispatcher } from './planning.ts';
 import type { PricingStrategy } from './pricing.ts';
+import { describeBan } from './reasons.ts';
 import type { SizingName } from './sizing.ts';
-import { createTrader, MIN_ORDER_WH, type Trader } from './trader.ts';
+import { createTrader, type Trader } from './trader.ts';
 import type { PastStep } from './warm-up.ts';
 
 const MAX_DECISIONS = 512;
@@ -185,7 +188,7 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
   }
 
   for (const { decision } of prosumer.open.values())
-    prosumer.bargaining?.withhold(decision.step, findWithheld(prosumer, decision)?.energyWh ?? 0);
+    prosumer.bargaining?.withhold(decision.step, findWithheld(prosumer, decision));
 
   const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
   // Runs after the tip's events, which may include a contract for a step that has closed.
@@ -196,10 +199,9 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
 }
 
 /** The part of a decision that the agent must not trade after all, and why; null: none. */
-function findWithheld(
-  { view, options }: Prosumer,
-  { step, side, energyWh }: Decision,
-): { energyWh: number; reason: string } | null {
+function findWithheld({ view, options }: Prosumer, { step, side, energyWh }: Decision): Withheld | null {
+  if (view !== null && view.suspendedUntilStep > step)
+    return { energyWh, reason: describeBan(view.suspendedUntilStep) };
   if (view?.pauseReason) return { energyWh, reason: `trading is paused: ${view.pauseReason}` };
 
   const orderedWh = (side === 'bid' ? 1 : -1) * (options.owner?.sumOrderedWh(step) ?? 0);
@@ -239,19 +241,24 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     const decision = prosumer.trader.decide(step, view);
     decision.atMs = nowMs;
 
-    // A suspended member may not trade, but its battery still needs the plan that was just made.
-    if (view.suspendedUntilStep > step) continue;
-
     decisions.push(decision);
     if (decisions.length > MAX_DECISIONS) decisions.shift();
 
+    if (decision.side === 'none') continue;
+
     // Once a step's commitments have closed, only the battery plan applies.
-    if (decision.side === 'none' || view.clockMs >= untilMs) continue;
+    if (view.clockMs >= untilMs) {
+      decision.reason += '; not traded, as the orders had closed';
+      continue;
+    }
 
     // Before a restart the member may have signed contracts for this step. An order could then buy the same energy
     // twice, or be refused for taking the other side. The market clock lags, so the gate may be open after `untilMs`.
     const restartedMs = options.negotiation?.restartedMs ?? Number.NEGATIVE_INFINITY;
-    if (decideAtMs <= restartedMs && restartedMs <= untilMs + (untilMs - fromMs)) continue;
+    if (decideAtMs <= restartedMs && restartedMs <= untilMs + (untilMs - fromMs)) {
+      decision.reason += '; not traded, as the node restarted during this step';
+      continue;
+    }
 
     const endMs = chooseNegotiationEnd({ fromMs, untilMs }, nowMs);
     prosumer.open.set(step, { decision, orderAtMs: bargaining === null ? nowMs : endMs });

@@ -17,6 +17,7 @@ import type { HomeEnergy } from './home-forecast.ts';
 import type { HomePlanner, HomePlannerOptions } from './home-planner.ts';
 import type { MarketView } from './interface.ts';
 import { checkPriceUnit } from './price-unit.ts';
+import { computeChargeWh } from './reasons.ts';
 
 /** Steps whose orders can hold credit at once, from the decision to the settlement. */
 const RESERVING_STEPS = 4;
@@ -113,8 +114,6 @@ function recordChange({ link: { tally }, notes }: Steering, change: string, isLi
   if (isLimited) tally.limited++;
   notes.push(`controller ${tally.name} ${change}${isLimited ? ', cut to a limit' : ''}`);
 }
-
-const computeChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number => imbalanceWh - loadWh + pvWh;
 
 function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
   const { options, planner, view, link } = steering;

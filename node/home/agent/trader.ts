@@ -8,15 +8,14 @@ import type { StepPlan } from './battery-control.ts';
 import type { ControllerLink } from './controller/interface.ts';
 import { hasMarket } from './effective-prices.ts';
 import { createHomePlanner, type HomePlanner, type HomePlannerOptions } from './home-planner.ts';
-import type { Decision, MarketView } from './interface.ts';
+import { type Decision, type MarketView, MIN_ORDER_WH } from './interface.ts';
 import { createOrderSizing } from './order-sizing.ts';
 import type { PricingStrategy } from './pricing.ts';
+import { describeBalance, describeBan, describeBatteryOffer, describeImbalance } from './reasons.ts';
 import type { SizingName } from './sizing.ts';
 import { type SteeredStep, steerStep } from './steering.ts';
 import { type PastStep, warmUp } from './warm-up.ts';
 
-/** Imbalances below this are not worth a transaction. */
-export const MIN_ORDER_WH = 10;
 /** After more steps without a report the oracles are taken to be down, and the chain keeps its last price. */
 const MAX_LATE_STEPS = 3;
 
@@ -85,11 +84,11 @@ export function createTrader(options: TraderOptions): Trader {
 
   const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
     if (control.isAlone()) return noOrder('the member has no neighbours');
-    if (view.suspendedUntilStep > step) return noOrder('the member is suspended');
+    if (view.suspendedUntilStep > step) return noOrder(describeBan(view.suspendedUntilStep));
     if (view.pauseReason) return noOrder(`trading is paused: ${view.pauseReason}`);
 
     const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
-    if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
+    if (leftWh < MIN_ORDER_WH) return noOrder(describeBalance(plan));
 
     // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
     const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
@@ -106,27 +105,26 @@ export function createTrader(options: TraderOptions): Trader {
 
     if (plan.offer !== null) {
       const { side, limitMicroEurPerKwh } = plan.offer;
-      const reason =
-        side === 'ask'
-          ? `the battery can spare ${leftWh} Wh for neighbours`
-          : `the battery can use ${leftWh} Wh of neighbours' surplus`;
+      const reason = describeBatteryOffer(plan, side, leftWh);
       return { side, energyWh: leftWh, limitMicroEurPerKwh, reason };
     }
 
     const side = plan.imbalanceWh > 0 ? 'bid' : 'ask';
     const isCrowded = demandWh * plan.imbalanceWh > 0;
-    const order = sizing.order(step, plan, {
-      view,
-      limitMicroEurPerKwh: pricing.limit(side, { genesis, step, view, isCrowded }, rng),
-    });
+    const limit = pricing.limit(side, { genesis, step, view, isCrowded }, rng);
+    const order = sizing.order(step, plan, { view, limitMicroEurPerKwh: limit.microEurPerKwh });
 
     const energyWh = Math.min(order.energyWh, leftWh);
-    const what = `${side === 'bid' ? 'deficit' : 'surplus'} of ${leftWh} Wh after the battery`;
+    const what = describeImbalance(plan, leftWh);
     if (energyWh < MIN_ORDER_WH) return noOrder(`${what}, limited to ${energyWh} Wh by forecast uncertainty`);
 
-    const part = energyWh === leftWh ? '' : `, ${energyWh} Wh of it hedged against forecast errors`;
-    const reason = `${what}${part}, priced by ${pricing.name}`;
-    return { side, energyWh, limitMicroEurPerKwh: order.limitMicroEurPerKwh, reason };
+    const { limitMicroEurPerKwh } = order;
+    const part = energyWh === leftWh ? '' : `, limited to ${energyWh} Wh by forecast uncertainty`;
+    const hedge =
+      limitMicroEurPerKwh === limit.microEurPerKwh
+        ? ''
+        : `, then tightened from ${limit.microEurPerKwh} against forecast errors`;
+    return { side, energyWh, limitMicroEurPerKwh, reason: `${what}${part}; ${limit.origin}${hedge}` };
   };
 
   return {

@@ -1,7 +1,10 @@
 /** What a custom negotiation strategy changed for the members who used it. */
+import type { StrategyTally } from '../../home/agent/negotiation/guard.ts';
+import { countText } from '../../platform/util/text.ts';
 import { withCurrency } from './format.ts';
 
-export interface StrategyReport {
+/** Summaries of earlier releases lack the tally. */
+export interface StrategyReport extends Partial<StrategyTally> {
   name: string;
   /** Null: every member used it. */
   member: string | null;
@@ -16,14 +19,45 @@ export interface StrategyReport {
   unitWarning?: string | undefined;
 }
 
-export function describeStrategy(report: StrategyReport | undefined): string[] {
-  if (report === undefined) return [];
+type CountedCalls = Pick<StrategyReport, 'name' | keyof StrategyTally>;
+
+/** Such a run measures the absence of negotiation, and not the strategy. */
+const hasNeverWorked = ({ failedCalls = 0, validMoves }: CountedCalls): boolean =>
+  failedCalls > 0 && validMoves === 0;
+
+/** Empty if no call failed. */
+export function describeStrategyFailures(report: CountedCalls | undefined): string[] {
+  if (!report?.firstFault) return [];
+
+  const { name, calls = 0, failedCalls, firstFault } = report;
+  const result = hasNeverWorked(report) ? ' It made no valid offer or response, so no effect is stated.' : '';
+  return [
+    `Strategy ${name}: ${failedCalls} of ${countText(calls, 'call')} failed, first for ${firstFault.member} in step ${firstFault.step} (${firstFault.message}).${result}`,
+  ];
+}
+
+function compareCosts(report: StrategyReport): string[] {
+  if (hasNeverWorked(report))
+    return report.isDisabled ? ['It was disabled during the run, and the built-in strategy took over.'] : [];
 
   const { name, member, currency, costNanoEur, costWithoutNanoEur, isDisabled } = report;
   const amount = (nanoEur: string) => withCurrency(nanoEur, currency);
   const income = Math.min(Number(costNanoEur), Number(costWithoutNanoEur)) < 0 ? '; negative is income' : '';
   return [
     `Strategy ${name}${isDisabled ? ' (disabled during the run)' : ''}: the cost of ${member ?? 'all members'} is ${amount(costNanoEur)} with it and ${amount(costWithoutNanoEur)} without, stores counted${income}.`,
+  ];
+}
+
+/** What follows the failures. */
+export function describeStrategyEffect(report: StrategyReport | undefined): string[] {
+  if (report === undefined) return [];
+
+  return [
+    ...compareCosts(report),
     ...(report.unitWarning === undefined ? [] : [`Warning: ${report.unitWarning}.`]),
   ];
+}
+
+export function describeStrategy(report: StrategyReport | undefined): string[] {
+  return [...describeStrategyFailures(report), ...describeStrategyEffect(report)];
 }

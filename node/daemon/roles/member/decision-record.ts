@@ -17,7 +17,7 @@ export interface StepRecord {
   step: number;
   /** False: the node stopped or restarted during the step, so decisions may be missing. */
   isWhole: boolean;
-  /** Null: the agent made none, for example because the member was suspended. */
+  /** Null: the agent made none, for example because it started too late. */
   plan: RecordedPlan | null;
   negotiations: RecordedTalk[];
   /** The limits in the reasons then follow from the home's own tariff. */

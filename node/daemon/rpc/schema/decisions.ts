@@ -124,7 +124,7 @@ export const decisionMethods = {
             contractedWh: 400,
             limitMicroEurPerKwh: 112_000,
             battery: 'greedy' as const,
-            reason: 'deficit of 620 Wh after the battery, priced by zero-intelligence',
+            reason: 'deficit of 620 Wh; limit drawn at random between 110000 and 115000',
           },
         ],
         negotiations: [

@@ -53,12 +53,23 @@ function partnerWouldTake(view: NegotiationView, partner: Partner): number {
   );
 }
 
-/** Ranks partners by tradable energy x gain over the reservation price, randomly reduced by up to half. */
+/** The opening price: the expected one, unless the member's target is better for it. */
+function chooseOpeningPrice(view: NegotiationView, partner: Partner): number {
+  const settleFor = aspiration(view, partner);
+  const { expectedMicroEurPerKwh: expected } = partner;
+  return direction(view) * (settleFor - expected) > 0 ? settleFor : expected;
+}
+
+/**
+ * Ranks partners by tradable energy x `gain` over the reservation price, randomly reduced by up to half. The reasons
+ * give `statedGain`.
+ */
 export function rankByGain(
   view: NegotiationView,
   partners: readonly Partner[],
   gain: (partner: Partner) => number,
   rng: Rng,
+  statedGain = gain,
 ): RankedPartner[] {
   const ranked = partners.map((partner) => {
     const energyWh = Math.min(view.freeWh, partner.maxWh);
@@ -68,7 +79,7 @@ export function rankByGain(
   ranked.sort((a, b) => b.score - a.score || a.partner.account - b.partner.account);
   return ranked.map(({ partner, energyWh }) => ({
     account: partner.account,
-    reason: `${energyWh} Wh available, fee ${partner.feeMicroEurPerKwh}, expected gain ${Math.round(gain(partner))} microEUR/kWh`,
+    reason: `${energyWh} Wh available, fee ${partner.feeMicroEurPerKwh}, expected gain ${Math.round(statedGain(partner))} microEUR/kWh`,
   }));
 }
 
@@ -81,13 +92,15 @@ export const concession: NegotiationStrategy = {
     const open = partners.filter(
       (partner) => sign * (partnerWouldTake(view, partner) - aspiration(view, partner)) >= 0,
     );
-    return rankByGain(view, open, gain, rng);
+
+    // The score counts the most that the partner might concede; the reason counts only the price that is proposed.
+    const gainOverLimit = (partner: Partner) =>
+      sign * (chooseOpeningPrice(view, partner) - partner.limitMicroEurPerKwh);
+    return rankByGain(view, open, gain, rng, gainOverLimit);
   },
   firstOffer(view, partner) {
-    const sign = direction(view);
     const settleFor = aspiration(view, partner);
-    const price =
-      sign * (settleFor - partner.expectedMicroEurPerKwh) > 0 ? settleFor : partner.expectedMicroEurPerKwh;
+    const price = chooseOpeningPrice(view, partner);
 
     return {
       energyWh: Math.min(view.freeWh, partner.maxWh),

@@ -165,6 +165,13 @@ export function contextFault(session: Session, from: number, message: Negotiatio
   return null;
 }
 
+/** Why the member cannot sign this much although it has not traded it; null if withholding is not the cause. */
+function explainWithholding({ options, commitments, withheld }: Session, energyWh: number): string | null {
+  const untradedWh = options.quantityWh - commitments.committedWh();
+  if (withheld === null || untradedWh < energyWh || untradedWh - withheld.energyWh >= energyWh) return null;
+  return `withheld, as ${withheld.reason}`;
+}
+
 /** The reason to reject an offer regardless of its price, or null. */
 function obstacle(session: Session, offer: OfferMessage): RejectReason | null {
   const { options, height, commitments } = session;
@@ -247,6 +254,9 @@ function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void
     decide(session, { kind, ...dialogueFacts(dialogue), ...offerFacts(offer), reason: why });
     reject(session, from, offer, reason);
   };
+
+  const withholding = explainWithholding(session, session.options.minWh);
+  if (withholding !== null) return refuse('closed', withholding);
 
   const blocked = obstacle(session, offer);
   if (blocked !== null) return refuse(blocked, `no trade is possible: ${blocked}`);
@@ -369,6 +379,9 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   // The order for the remainder waits for open offers only, so it includes the energy of a lapsed one.
   if (!wasOpen && session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
   if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
+
+  const withholding = explainWithholding(session, offer.energyWh);
+  if (withholding !== null) return decline('closed', withholding);
   if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
 
   const conflict = options.findConflict?.(terms);

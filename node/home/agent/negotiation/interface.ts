@@ -74,8 +74,8 @@ export type Response =
 
 /**
  * Chooses partners, quantities and prices. A strategy is stateless and synchronous, and draws randomness only from
- * `rng`. Results are validated: energies must be integers in 1..free, and prices integers within the limit for that
- * partner. An invalid result or an exception means no agreement, and the reason is logged.
+ * `rng`. Results are rounded to integers and validated: energies must lie in 1..free, and prices within the limit for
+ * that partner. An invalid result or an exception means no agreement, and the reason is logged.
  */
 export interface NegotiationStrategy {
   readonly name: string;
@@ -162,6 +162,12 @@ export type NegotiationEffect =
   | { type: 'submit'; terms: ContractTerms; sellerSignature: Uint8Array; buyerSignature: Uint8Array }
   | { type: 'decision'; decision: NegotiationDecision };
 
+/** Energy that a member must not trade after all. `reason` completes "withheld, as". */
+export interface Withheld {
+  readonly energyWh: number;
+  readonly reason: string;
+}
+
 export interface MessageCount {
   /** Sent and read; at most the budget. */
   readonly used: number;
@@ -185,8 +191,8 @@ export interface Negotiator {
   /** Energy that is neither offered nor committed. */
   freeWh(): number;
   hasOpenOffer(): boolean;
-  /** Sets the part of the imbalance that may no longer be offered or signed. */
-  withhold(energyWh: number): void;
+  /** Sets the part of the imbalance that may no longer be offered or signed; null: none. */
+  withhold(withheld: Withheld | null): void;
   /** Energy left for the auction: the imbalance minus signed and included contracts. */
   remainingWh(): number;
   contracts(): readonly Readonly<SignedContract>[];

@@ -44,11 +44,11 @@ it.each([
   'gives way to the owner when asked to sign or countersign, if %s',
   (_, options, withheldWh, signatures) => {
     const { driver, proposal } = proposing(options);
-    driver.negotiator.withhold(withheldWh);
+    driver.negotiator.withhold({ energyWh: withheldWh, reason: 'the owner has ordered' });
     expect(submittedOf(driver.receive(acceptOf(proposal)))).toHaveLength(signatures);
 
     const asked = seller({ ...options, strategy: scripted({ action: 'accept', reason: 'as told' }) });
-    asked.negotiator.withhold(withheldWh);
+    asked.negotiator.withhold({ energyWh: withheldWh, reason: 'the owner has ordered' });
     const sent = sentOf(asked.receive(proposalOf({ energyWh: 600 })));
     expect(sent.filter(({ message }) => message.type === 'accept')).toHaveLength(signatures);
   },
@@ -71,10 +71,22 @@ describe('intents', () => {
 
   it('sends nothing when the limit is out of reach, and logs why', () => {
     // The margin is 55 000, a quarter of it the slack.
-    const reach = (limitMicroEurPerKwh: number) =>
-      seller({ limitMicroEurPerKwh }).negotiator.decisions()[0]!.kind;
-    expect(reach(190_000 + 13_750)).toBe('intent');
-    expect(reach(190_000 + 13_751)).toBe('abstain');
+    const reach = (limitMicroEurPerKwh: number, intents = []) => {
+      const driver = seller({ limitMicroEurPerKwh });
+      for (const intent of intents) driver.hear(intent);
+      for (let i = 0; i < 10; i++) driver.tick();
+      return driver.negotiator.decisions().map(({ kind }) => kind);
+    };
+    expect(reach(190_000 + 13_750)[0]).toBe('intent');
+    expect(reach(190_000 + 13_751)).toEqual(['abstain']);
+
+    // The buyer's demand raises the expected price while intents are gathered.
+    expect(reach(190_000 + 13_751, [intentOf(BUYER, { maxWh: 5_000 })])).toEqual(['intent', 'propose']);
+  });
+
+  it('names the message budget if that keeps it from announcing', () => {
+    const { reason } = seller({ messageBudget: 0 }).negotiator.decisions()[0];
+    expect(reason).toBe('message budget of 0 exhausted: announces nothing');
   });
 
   it.each([
@@ -494,7 +506,7 @@ describe('a strategy that fails', () => {
     ['partners: no list', broken({ choosePartners: (() => 3) as never })],
     ['offer: throws', broken({ firstOffer: throws })],
     ['offer: beyond the limit', scripted(undefined, 99_999)],
-    ['offer: half a price', scripted(undefined, 150_000.5)],
+    ['offer: no price', scripted(undefined, Number.NaN)],
   ])('sends nothing and logs the fault once: %s', (_name, strategy) => {
     const driver = seller({ strategy });
     driver.hear(intentOf(BUYER));
@@ -523,6 +535,26 @@ describe('the record', () => {
         { account: 4, reason: 'rank 2' },
       ],
     });
+  });
+
+  it('names what is withheld, to a partner and at the end', () => {
+    const driver = seller();
+    driver.negotiator.withhold({ energyWh: 1_000, reason: 'the member is suspended' });
+
+    const refusal = driver.receive(proposalOf());
+    expect(reasonsOf(refusal)).toEqual(['reject: withheld, as the member is suspended']);
+    expect(sentOf(refusal)[0].message.reason).toBe('closed');
+    expect(reasonsOf(driver.tick(10_000))).toEqual([
+      'end: 1000 of 1000 Wh are left and withheld, as the member is suspended',
+    ]);
+  });
+
+  it('logs the end only after the response to its last offer', () => {
+    const { driver, proposal } = proposing({ answerMs: 20_000 });
+    expect(reasonsOf(driver.tick(10_000))).toEqual([]);
+    expect(reasonsOf(driver.receive(acceptOf(proposal))).at(-1)).toBe(
+      'end: 400 of 1000 Wh go on to the auction',
+    );
   });
 
   it('logs the remainder for the auction once, at the end', () => {

@@ -21,6 +21,7 @@
 
 import { BID } from '../../../chain/market/clearing/interface.ts';
 import { assert } from '../../../platform/util/errors.ts';
+import { describeRemainder } from '../reasons.ts';
 import {
   contextFault,
   handleAccept,
@@ -60,6 +61,7 @@ const MAX_UNAVAILABLE = 3;
 interface Pace {
   published: boolean;
   ended: boolean;
+  isEndLogged: boolean;
   nextAttemptMs: number;
   /** Strangers that have been sent a proposal. */
   readonly strangers: Set<number>;
@@ -82,6 +84,7 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
   const pace: Pace = {
     published: false,
     ended: false,
+    isEndLogged: false,
     nextAttemptMs: options.startMs + gatheringMs,
     strangers: new Set(),
     waiting: '',
@@ -93,18 +96,34 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
       session.nowMs = event.nowMs;
       session.effects = [];
       handle(session, pace, event);
+      logEnd(session, pace);
       return session.effects;
     },
     idleUntilMs: () => idleUntilMs(session, pace),
     freeWh: () => session.commitments.freeWh(),
     hasOpenOffer: () => session.commitments.heldWh() > 0,
-    withhold: session.commitments.withhold,
-    remainingWh: () => Math.max(0, quantityWh - session.commitments.committedWh()),
+    withhold(withheld) {
+      session.withheld = withheld;
+      session.commitments.withhold(withheld?.energyWh ?? 0);
+    },
+    remainingWh: () => computeRemainingWh(session),
     contracts: () => session.commitments.contracts(),
     messages: () => session.budget.count(),
     hasRoomFor: (what) => (what === 'intent' ? hasRoomForIntent(session) : session.budget.hasRoom(2)),
     decisions: () => session.log.all(),
   };
+}
+
+const computeRemainingWh = ({ options, commitments }: Session): number =>
+  Math.max(0, options.quantityWh - commitments.committedWh());
+
+/** Waits for the responses to open offers, as the order for the remainder does. */
+function logEnd(session: Session, pace: Pace): void {
+  if (!pace.ended || pace.isEndLogged || session.commitments.heldWh() > 0) return;
+  pace.isEndLogged = true;
+
+  const energy = { leftWh: computeRemainingWh(session), quantityWh: session.options.quantityWh };
+  decide(session, { kind: 'end', reason: describeRemainder(energy, session.withheld) });
 }
 
 function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
@@ -250,7 +269,7 @@ function voidContracts(session: Session, height: number): void {
 }
 
 function handleTick(session: Session, pace: Pace): void {
-  const { options, commitments, intents } = session;
+  const { options, intents } = session;
   voidContracts(session, session.height);
 
   for (const dialogue of session.dialogues.values()) {
@@ -258,12 +277,7 @@ function handleTick(session: Session, pace: Pace): void {
       lapse(session, dialogue, `no response within ${options.answerMs} ms`);
   }
 
-  if (session.nowMs >= options.endMs && !pace.ended) {
-    pace.ended = true;
-    const reason = `${options.quantityWh - commitments.committedWh()} of ${options.quantityWh} Wh go on to the auction`;
-    decide(session, { kind: 'end', reason });
-  }
-
+  if (session.nowMs >= options.endMs) pace.ended = true;
   if (!isNegotiating(session)) return;
   publishIntent(session, pace);
   if (elapsedBps(session) >= GATHERING_BPS) {
@@ -290,12 +304,20 @@ function publishIntent(session: Session, pace: Pace): void {
   if (pace.published || commitments.freeWh() < options.minWh) return;
 
   const expected = intents.expectedMicroEurPerKwh();
-  if (!intents.isWithinReach() || !budget.hasRoom(1)) {
-    wait(session, pace, {
-      kind: 'abstain',
-      reason: `the limit ${options.limitMicroEurPerKwh} is out of reach of the expected price ${expected}: left to the auction`,
-    });
-    return;
+  if (!intents.isWithinReach()) {
+    // While intents are gathered, the expected price can still come within reach.
+    if (elapsedBps(session) < GATHERING_BPS) return;
+
+    const reason = `the limit ${options.limitMicroEurPerKwh} is out of reach of the expected price ${expected}: announces nothing`;
+    return wait(session, pace, { kind: 'abstain', reason });
+  }
+
+  if (!budget.hasRoom(1)) {
+    // An open offer reserves messages that it may not need.
+    if (commitments.heldWh() > 0) return;
+
+    const reason = `message budget of ${options.messageBudget} exhausted: announces nothing`;
+    return wait(session, pace, { kind: 'abstain', reason });
   }
 
   pace.published = true;
@@ -304,7 +326,7 @@ function publishIntent(session: Session, pace: Pace): void {
   budget.noteSent();
   session.effects.push({ type: 'publish', intent: { account, step, side, minWh, maxWh, expiryMs } });
 
-  const reason = `a ${side === BID ? 'deficit' : 'surplus'} to trade; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
+  const reason = `wants to ${side === BID ? 'buy' : 'sell'}; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
   decide(session, { kind: 'intent', energyWh: maxWh, reason });
 }
 
@@ -332,16 +354,14 @@ function attempt(session: Session, pace: Pace): void {
 
   // The other side has probably traded all it has. Those of its members who have not will propose themselves.
   if (session.unavailable >= MAX_UNAVAILABLE) {
-    const reason = `the last ${MAX_UNAVAILABLE} partners had nothing left or did not answer; waits for proposals`;
+    const reason = `${session.unavailable} partners had nothing left or could not be reached; waits for proposals`;
     return wait(session, pace, { kind: 'wait', reason });
   }
 
   // Needs room for the proposal, its response and the reply to that.
   if (!budget.hasRoom(3)) {
-    return wait(session, pace, {
-      kind: 'wait',
-      reason: `message budget of ${options.messageBudget} exhausted`,
-    });
+    const reason = `message budget of ${options.messageBudget} too low for another proposal`;
+    return wait(session, pace, { kind: 'wait', reason });
   }
 
   const view = viewOf(session);

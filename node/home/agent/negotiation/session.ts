@@ -7,7 +7,7 @@ import { createDecisionLog } from './decisions.ts';
 import { type GuardedStrategy, guardStrategy } from './guard.ts';
 import type { IntentBook } from './intent-book.ts';
 import { createIntentBook } from './intent-book.ts';
-import type { NegotiationEffect, NegotiationView, NegotiatorOptions } from './interface.ts';
+import type { NegotiationEffect, NegotiationView, NegotiatorOptions, Withheld } from './interface.ts';
 import type { MessageBudget } from './message-budget.ts';
 import { createMessageBudget } from './message-budget.ts';
 import { MAX_ROUNDS, type NegotiationMessage, type OfferMessage } from './messages.ts';
@@ -48,6 +48,7 @@ export interface Session {
   opened: number;
   /** Partners in a row that had no energy left, or no room for a proposal. */
   unavailable: number;
+  withheld: Withheld | null;
 }
 
 export function createSession(options: NegotiatorOptions): Session {
@@ -65,6 +66,7 @@ export function createSession(options: NegotiatorOptions): Session {
     height: 0,
     opened: 0,
     unavailable: 0,
+    withheld: null,
   };
   return session;
 }

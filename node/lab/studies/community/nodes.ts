@@ -1,5 +1,6 @@
 /** Gives the nodes of a full simulation their plug-ins and prices, and starts them. */
 import { createSyntheticObservations } from '../../../daemon/roles/oracle/oracle.ts';
+import type { StrategyTally } from '../../../home/agent/negotiation/guard.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
@@ -19,9 +20,16 @@ export function noMember(name: string | number): WattmeshError {
   );
 }
 
-export function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): HouseholdNode[] {
+/** The strategy's calls are counted in `tally`. */
+export function withStrategy(
+  nodes: HouseholdNode[],
+  strategy: MemberStrategy | null,
+  tally: StrategyTally,
+): HouseholdNode[] {
   if (strategy === null) return nodes;
-  const { use, member } = strategy;
+
+  const { member, isDisabled } = strategy;
+  const use = { ...strategy.use, tally, isDisabled };
   const uses = (node: HouseholdNode) => member === null || node.config.member === member;
   if (!nodes.some(uses)) throw noMember(member!);
   return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));

@@ -2,6 +2,7 @@
 
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import type { FileStrategy } from '../../../daemon/roles/member/strategy-file.ts';
+import type { StrategyTally } from '../../../home/agent/negotiation/guard.ts';
 import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
 import { sumCostNanoEur } from '../savings/members.ts';
 import type { SavingsReport } from '../savings/types.ts';
@@ -15,6 +16,7 @@ export interface MemberStrategy {
 
 export function compareStrategy(
   strategy: MemberStrategy,
+  tally: StrategyTally,
   savings: SavingsReport,
   without: SavingsReport,
 ): StrategyReport {
@@ -29,5 +31,6 @@ export function compareStrategy(
     costWithoutNanoEur: sumCost(without),
     isDisabled: strategy.isDisabled?.() ?? false,
     unitWarning: strategy.use.getUnitWarning(),
+    ...tally,
   };
 }

@@ -1,7 +1,9 @@
 /** `decisions.csv`: one row per decision of a home, with its reason. */
 
 import { accountFromName } from '../../../chain/protocol/accounts.ts';
-import type { RecordedPlan, StepRecord } from '../../../daemon/roles/member/decision-record.ts';
+import type { RecordedPlan, RecordedTalk, StepRecord } from '../../../daemon/roles/member/decision-record.ts';
+import { describeRemainder, SUSPENDED } from '../../../home/agent/reasons.ts';
+import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import type { StepCalendar } from '../../../outputs/reports/chain/csv.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 
@@ -29,6 +31,8 @@ const MISSING_REASON =
 /** A home's record of one step, with the trades' ids. */
 export interface HomeStep extends Omit<StepRecord, 'step' | 'controller'> {
   home: string;
+  /** The final chain's suspension of the home in that step. */
+  suspension?: Sanction | undefined;
 }
 
 interface Entry {
@@ -48,11 +52,27 @@ function describePlan(home: string, plan: RecordedPlan): Entry {
   return { home, atMs, kind: PLAN_EVENTS[side], energyWh, priceMicroEurPerKwh, reason };
 }
 
-function listEntries({ home, isWhole, plan, negotiations }: HomeStep): Entry[] {
+function describeSuspension({ member: home, fromStep, untilStep }: Sanction): Entry {
+  const steps = untilStep === fromStep + 1 ? `step ${fromStep}` : `steps ${fromStep} to ${untilStep! - 1}`;
+  const reason = `${SUSPENDED} in ${steps}: only contracts that were mined earlier stand`;
+  return { home, kind: 'suspended', reason };
+}
+
+function describeTalk({ home, plan, suspension }: HomeStep, talk: RecordedTalk): Entry {
+  if (talk.kind !== 'end' || suspension === undefined || plan === null) return { ...talk, home };
+
+  // The home may have heard of its suspension only after it sent the order, which the auction then leaves out.
+  const energy = { leftWh: plan.energyWh - plan.contractedWh, quantityWh: plan.energyWh };
+  return { ...talk, home, reason: describeRemainder(energy, { energyWh: energy.leftWh, reason: SUSPENDED }) };
+}
+
+function listEntries(record: HomeStep): Entry[] {
+  const { home, isWhole, plan, negotiations, suspension } = record;
   return [
+    ...(suspension === undefined ? [] : [describeSuspension(suspension)]),
     ...(isWhole ? [] : [{ home, kind: 'missing', reason: MISSING_REASON }]),
     ...(plan === null ? [] : [describePlan(home, plan)]),
-    ...negotiations.map((talk) => ({ ...talk, home })),
+    ...negotiations.map((talk) => describeTalk(record, talk)),
   ];
 }
 

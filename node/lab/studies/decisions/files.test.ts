@@ -68,21 +68,41 @@ it('writes every decision of a simulation, and reports the largest negotiated tr
     '1 p-0001 plan-buy',
   ]);
 
-  // The buyer has its own tariff, so the report's data has its offers only.
+  // A simulation also shows the plan and reasons of the buyer, which has its own tariff.
   writeOutFiles(dir, books.files);
   const input = readReportInput(dir);
-  expect(input.negotiation.buyer.plan).toBeNull();
+  expect(input.negotiation.buyer.plan.reason).toContain('limit drawn at random between 226667 and 300000');
   expect(input.negotiation.moves.map(Object.values)).toEqual([
     ['p-0000', 'propose', 100, 200_000, 'the only buyer; asks "<high>", at first'],
-    ['p-0001', 'counter', 100, 190_000, null],
+    ['p-0001', 'counter', 100, 190_000, 'my supplier takes 0.35'],
     ['p-0000', 'accept', 100, 190_000, 'good enough'],
-    ['p-0001', 'contract', 100, 190_000, null],
+    ['p-0001', 'contract', 100, 190_000, 'both have signed'],
   ]);
 
   const html = negotiationHtml(input.negotiation, input.figures, createNamer(input));
   expect(html).toContain('Roof sold 0.100 kWh to =Flat at 0.1900 EUR/kWh, for step 0 (2024-06-10 12:00).');
   expect(html).toContain('The grid paid 0.0800 and charged 0.3000 EUR/kWh.');
   expect(html).toContain('&lt;high&gt;');
+  expect(html).not.toContain('own tariff');
+});
+
+it('masks a home with its own tariff, unless the caller says otherwise', async () => {
+  const { dir, path } = scratchFile();
+  const terms = { energyWh: 20, priceMicroEurPerKwh: 5 };
+  const plan = { side: 'bid', energyWh: 20, limitMicroEurPerKwh: 271_300, reason: 'pays 271300' };
+  const talk = { ...terms, kind: 'accept', partner: 'p-0001', dialogue: '1/0', reason: 'below 271300' };
+  writeFileSync(
+    path,
+    `${JSON.stringify({ step: 0, isWhole: true, plan, negotiations: [talk], hasOwnTariff: true })}\n`,
+  );
+
+  const trades = [{ ...terms, id: 'a', kind: 'P2P', step: 0, seller: 'p-0001', buyer: 'p-0000' }];
+  const run = { data: { trades, settlements: [] }, calendar: { startMs: 0, stepMs: 3_600_000 }, steps: 1 };
+  await writeDecisionFiles(dir, run, new Map([['p-0000', path]]));
+
+  const text = readFileSync(join(dir, 'negotiation.json'), 'utf8');
+  expect(JSON.parse(text).moves).toEqual([{ ...terms, home: 'p-0000', kind: 'accept', reason: null }]);
+  expect(text).not.toContain('271300');
 });
 
 it("marks the steps that a home's record lacks, and gives the auction's mean price", async () => {

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readDecisionFile } from '../../../daemon/roles/member/decision-file.ts';
 import { addTradeIds, type NegotiatedTrade } from '../../../daemon/roles/member/decision-trades.ts';
+import { suspendsIn } from '../../../home/analytics/kpi/sanctions.ts';
 import { groupByStep } from '../../../outputs/reports/chain/steps.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { type FinishedChain, listMemberNames } from '../chain-results.ts';
@@ -16,7 +17,12 @@ type RecordedRun = Pick<FinishedChain, 'data' | 'calendar' | 'steps' | 'communit
 /** Reads a home's steps in ascending order; null for a step in which it was no member. */
 type ReadStep = (step: number, trades: readonly NegotiatedTrade[]) => HomeStep | null;
 
-function openRecord(home: string, path: string, { memberChanges = [] }: RecordedRun['data']): ReadStep {
+function openRecord(
+  home: string,
+  path: string,
+  { memberChanges = [], sanctions = [] }: RecordedRun['data'],
+): ReadStep {
+  const ownSanctions = sanctions.filter(({ member }) => member === home);
   const records = readDecisionFile(path);
   let next = records.next().value;
 
@@ -29,21 +35,24 @@ function openRecord(home: string, path: string, { memberChanges = [] }: Recorded
     while (next !== undefined && next.step < step) next = records.next().value;
     if (step < fromStep || (left !== undefined && step >= left.step)) return null;
 
+    const suspension = ownSanctions.findLast((sanction) => suspendsIn(sanction, step));
     if (next?.step !== step)
-      return { home, isWhole: false, plan: null, negotiations: [], hasOwnTariff: false };
-    return { ...next, home, negotiations: addTradeIds(home, next.negotiations, trades) };
+      return { home, suspension, isWhole: false, plan: null, negotiations: [], hasOwnTariff: false };
+    return { ...next, home, suspension, negotiations: addTradeIds(home, next.negotiations, trades) };
   };
 }
 
 /**
  * Returns the paths that it wrote, and removes the file of an earlier run that this one lacks. Throws OUT_FOLDER.
  *
- * `records` has the path of each home's record by member id, and is empty if they are out of reach.
+ * `records` has the path of each home's record by member id, and is empty if they are out of reach. Without
+ * `showsOwnTariffs`, `negotiation.json` leaves out the plan and the reasons of a home with its own tariff.
  */
 export async function writeDecisionFiles(
   folder: string,
   run: RecordedRun,
   records: ReadonlyMap<string, string>,
+  { showsOwnTariffs = false } = {},
 ): Promise<string[]> {
   const { data, calendar } = run;
   const names = listMemberNames(run);
@@ -59,7 +68,10 @@ export async function writeDecisionFiles(
       const homes = readers.flatMap((read) => read(step, negotiated.get(step) ?? []) ?? []);
       if (homes.length > 0) write('decisions.csv', formatStepDecisions(step, homes, { calendar, names }));
       if (step === largest?.step)
-        write('negotiation.json', jsonText(describeNegotiatedTrade(largest, homes, run)));
+        write(
+          'negotiation.json',
+          jsonText(describeNegotiatedTrade(largest, homes, run, { showsOwnTariffs })),
+        );
     }
   });
 

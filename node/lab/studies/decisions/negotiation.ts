@@ -14,7 +14,7 @@ export interface Move {
   kind: (typeof MOVE_KINDS)[number];
   energyWh: number;
   priceMicroEurPerKwh: number;
-  /** Null for a home with its own tariff. */
+  /** Null for a masked home. */
   reason: string | null;
 }
 
@@ -23,11 +23,13 @@ export interface Party {
   /** Whether the run has this home's part of the dialogue. */
   isRecorded: boolean;
   hasOwnTariff: boolean;
-  /** What it set out to trade in the step; null if that is not recorded, and for a home with its own tariff. */
+  /** Its plan and reasons are left out. Earlier releases lack this field, and masked every home with its own tariff. */
+  isMasked?: boolean;
+  /** What it set out to trade in the step; null if that is not recorded, and for a masked home. */
   plan: { energyWh: number; limitMicroEurPerKwh: number; reason: string } | null;
 }
 
-/** The content of `negotiation.json`. It holds nothing that would reveal an own tariff. */
+/** The content of `negotiation.json`. */
 export interface ShownNegotiation {
   tradeId: string;
   step: number;
@@ -70,7 +72,9 @@ function findGridPrices(
   return { buyMicroEurPerKwh: sharing.buyMicroEurPerKwh, sellMicroEurPerKwh: sharing.sellMicroEurPerKwh };
 }
 
-function listMoves(side: HomeStep | undefined, tradeId: string): Move[] {
+type Side = HomeStep & { isMasked: boolean };
+
+function listMoves(side: Side | undefined, tradeId: string): Move[] {
   if (side === undefined) return [];
 
   const describeMove = (talk: RecordedTalk): Move[] => {
@@ -78,7 +82,7 @@ function listMoves(side: HomeStep | undefined, tradeId: string): Move[] {
     if (kind === undefined || talk.tradeId !== tradeId) return [];
 
     const terms = { energyWh: talk.energyWh!, priceMicroEurPerKwh: talk.priceMicroEurPerKwh! };
-    return [{ home: side.home, kind, ...terms, reason: side.hasOwnTariff ? null : talk.reason }];
+    return [{ home: side.home, kind, ...terms, reason: side.isMasked ? null : talk.reason }];
   };
   return side.negotiations.flatMap(describeMove);
 }
@@ -90,14 +94,15 @@ function alternate(a: readonly Move[], b: readonly Move[]): Move[] {
   return Array.from({ length: turns }, (_, i) => [first[i] ?? [], second[i] ?? []].flat()).flat();
 }
 
-function describeParty(home: string, side: HomeStep | undefined, moves: readonly Move[]): Party {
-  const hasOwnTariff = side?.hasOwnTariff ?? false;
-  const plan = hasOwnTariff ? null : (side?.plan ?? null);
+function describeParty(home: string, side: Side | undefined, moves: readonly Move[]): Party {
+  const { hasOwnTariff = false, isMasked = false } = side ?? {};
+  const plan = isMasked ? null : (side?.plan ?? null);
 
   return {
     home,
     isRecorded: moves.length > 0,
     hasOwnTariff,
+    isMasked,
     plan: plan && {
       energyWh: plan.energyWh,
       limitMicroEurPerKwh: plan.limitMicroEurPerKwh,
@@ -111,10 +116,12 @@ export function describeNegotiatedTrade(
   trade: TradeReceipt,
   homes: readonly HomeStep[],
   { data, calendar }: { data: Pick<ChainData, 'trades' | 'settlements'>; calendar: StepCalendar },
+  { showsOwnTariffs }: { showsOwnTariffs: boolean },
 ): ShownNegotiation {
   const { id, step, energyWh, priceMicroEurPerKwh } = trade;
-  const seller = homes.find(({ home }) => home === trade.seller);
-  const buyer = homes.find(({ home }) => home === trade.buyer);
+  const sides = homes.map((side) => ({ ...side, isMasked: side.hasOwnTariff && !showsOwnTariffs }));
+  const seller = sides.find(({ home }) => home === trade.seller);
+  const buyer = sides.find(({ home }) => home === trade.buyer);
   const sellerMoves = listMoves(seller, id);
   const buyerMoves = listMoves(buyer, id);
 

@@ -14,7 +14,7 @@ import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis, Payloads, TransactionBody } from '../../../chain/protocol/types.ts';
 import type { Regulator } from '../../../daemon/roles/policy/regulator.ts';
 import type { HomeEnergy } from '../../../home/agent/home-forecast.ts';
-import { MIN_ORDER_WH } from '../../../home/agent/trader.ts';
+import { MIN_ORDER_WH } from '../../../home/agent/interface.ts';
 
 /** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
 export const BLOCKS_BEFORE = 2;
@@ -170,7 +170,7 @@ export function* runBlocks(
     );
 
     regulator?.observe(block.receipts, state, EVIDENCE, clockMs);
-    const ordered = regulator?.decrees(state, clockMs) ?? [];
+    const ordered = regulator?.decrees(state, clockMs, [], { isMarketOnly: true }) ?? [];
     if (ordered.length === 0) yield block;
     else {
       const decrees = execute(genesis, state, { step, height: ++height, clockMs, flows: [] }, ordered);

@@ -57,9 +57,10 @@ function tabulateMoves({ seller, buyer, moves }: ShownNegotiation, data: ChartDa
   return tableHtml({ columns, rows });
 }
 
-function explainOmissions({ home, isRecorded, hasOwnTariff }: Party, nameOf: NameOf): string[] {
+function explainOmissions(party: Party, nameOf: NameOf): string[] {
+  const { home, isRecorded, hasOwnTariff, isMasked = hasOwnTariff } = party;
   if (!isRecorded) return [`The offers of ${nameOf(home)} are not in this run's records.`];
-  return hasOwnTariff ? [`${nameOf(home)} has its own tariff, which its reasons would reveal.`] : [];
+  return isMasked ? [`${nameOf(home)} has its own tariff, so its limit and reasons are left out.`] : [];
 }
 
 export function negotiationHtml(

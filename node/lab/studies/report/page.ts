@@ -25,7 +25,7 @@ import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { formatPairedRow } from '../../../outputs/reports/paired.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
 import { describeEnergy, explainSeedLosses, periodText } from '../../../outputs/reports/run-sentences.ts';
-import { describeStrategy } from '../../../outputs/reports/strategy.ts';
+import { describeStrategyEffect, describeStrategyFailures } from '../../../outputs/reports/strategy.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { drawComparison } from '../compare/charts.ts';
@@ -256,7 +256,9 @@ ${notesHtml('What is compared', [note])}</section>`;
 function leadHtml(input: RunInput): string {
   const { summary } = input;
   const failed = input.kind === 'run' ? input.summary.checks.filter(({ ok }) => !ok) : [];
+  const strategy = input.kind === 'run' ? input.summary.strategy : undefined;
   const problems = [
+    ...describeStrategyFailures(strategy),
     ...failed.map(
       ({ name, status, detail }) =>
         `${status === 'inconclusive' ? 'Inconclusive' : 'Failed'} check: ${name}: ${detail}`,
@@ -273,7 +275,7 @@ function leadHtml(input: RunInput): string {
       .replace(/^They/, 'The homes')
       .replace(/^Their/, "The homes'"),
     ...describeController(summary.controller),
-    ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
+    ...describeStrategyEffect(strategy),
   ];
   const notes = [`All figures are for the run's ${periodText(summary)}.`, ...headline(input)];
 
