@@ -72,7 +72,7 @@ describe('intents', () => {
   it('sends nothing when the limit is out of reach, and logs why', () => {
     // The margin is 55 000, a quarter of it the slack.
     const reach = (limitMicroEurPerKwh: number, intents = []) => {
-      const driver = seller({ limitMicroEurPerKwh });
+      const driver = seller({ limitMicroEurPerKwh, strategy: scripted(undefined, 250_000) });
       for (const intent of intents) driver.hear(intent);
       for (let i = 0; i < 10; i++) driver.tick();
       return driver.negotiator.decisions().map(({ kind }) => kind);

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect, it } from 'vitest';
+import { findMethod } from '../../../daemon/rpc/schema/methods.ts';
 import { loadCommunity } from '../../../inputs/community/file/load.ts';
 import { meterCsv, writeCommunity } from '../../../inputs/community/file/testing/files.ts';
 import { scratchFile } from '../../../platform/files/testing/scratch.ts';
@@ -89,8 +90,18 @@ it('writes every decision of a simulation, and reports the largest negotiated tr
 it('masks a home with its own tariff, unless the caller says otherwise', async () => {
   const { dir, path } = scratchFile();
   const terms = { energyWh: 20, priceMicroEurPerKwh: 5 };
-  const plan = { side: 'bid', energyWh: 20, limitMicroEurPerKwh: 271_300, reason: 'pays 271300' };
-  const talk = { ...terms, kind: 'accept', partner: 'p-0001', dialogue: '1/0', reason: 'below 271300' };
+  const [example] = findMethod('prosumer_getDecisions').example().result.steps;
+  const plan = { ...example, step: 0, limitMicroEurPerKwh: 271_300, reason: 'pays 271300' };
+  const talk = {
+    ...terms,
+    atMs: 0,
+    step: 0,
+    others: [],
+    kind: 'accept',
+    partner: 'p-0001',
+    dialogue: '1/0',
+    reason: 'below 271300',
+  };
   writeFileSync(
     path,
     `${JSON.stringify({ step: 0, isWhole: true, plan, negotiations: [talk], hasOwnTariff: true })}\n`,
