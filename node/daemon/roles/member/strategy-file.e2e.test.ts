@@ -147,7 +147,7 @@ describe('a faulty strategy file', () => {
       { choose: "return [{ account: 77, reason: '' }];" },
       'unknown or duplicate partner 77',
     ],
-    ['gives nothing', { offer: '' }, 'threw Cannot '],
+    ['gives nothing', { offer: '' }, 'returned undefined, not an offer'],
     [
       'offers NaN',
       { offer: 'return { energyWh: Number.NaN, priceMicroEurPerKwh: 190_000 };' },
