@@ -66,7 +66,7 @@ export const DE: Words = {
     ended:
       'Ihre Mitgliedschaft ist beendet. Lassen Sie Ihren Wattmesh-Rechner bis zur letzten Rechnung eingeschaltet.',
     members:
-      'Bei Mitgliedern Ihrer Gemeinschaft besteht Handlungsbedarf. Bei wem und warum, sehen Sie auf Ihrem Wattmesh-Rechner unter „Technische Seiten“ oder mit dem Befehl „wattmesh status“.',
+      'Bei Mitgliedern Ihrer Gemeinschaft besteht Handlungsbedarf. Bei wem und warum, sehen Sie auf Ihrem Wattmesh-Rechner unter „Technische Seiten“ oder mit diesem Befehl: wattmesh status',
   },
   payInvoice:
     'Bezahlen Sie Ihre letzte Rechnung, falls Sie das noch nicht getan haben und nicht per Lastschrift zahlen.',

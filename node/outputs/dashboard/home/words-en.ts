@@ -44,7 +44,7 @@ const tasks: Record<HomeTask, string> = {
   expulsion: 'Your community is about to end your membership. Contact them now if you want to object.',
   ended: 'Your membership has ended. Keep your Wattmesh computer on until you have your last invoice.',
   members:
-    'Members of your community need attention. To see who and why, open “Technical pages” on your Wattmesh computer, or run “wattmesh status” there.',
+    'Members of your community need attention. To see who and why, open “Technical pages” on your Wattmesh computer, or run this command there: wattmesh status',
 };
 
 export const EN = {

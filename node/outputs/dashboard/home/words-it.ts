@@ -64,7 +64,7 @@ export const IT: Words = {
     expulsion: 'La comunità sta per porre fine alla sua adesione. La contatti subito se vuole opporsi.',
     ended: 'La sua adesione è terminata. Lasci acceso il computer Wattmesh fino all’ultima fattura.',
     members:
-      'Alcuni membri della sua comunità richiedono attenzione. Per sapere chi e perché, apra «Pagine tecniche» sul computer Wattmesh, oppure vi esegua «wattmesh status».',
+      'Alcuni membri della sua comunità richiedono attenzione. Per sapere chi e perché, apra «Pagine tecniche» sul computer Wattmesh, oppure vi esegua questo comando: wattmesh status',
   },
   payInvoice: 'Paghi l’ultima fattura, se non l’ha già fatto e non ha l’addebito diretto.',
 
