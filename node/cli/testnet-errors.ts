@@ -2,6 +2,7 @@
 import { currentTestnet, listTestnetFolders, resolveLinks } from '../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
 import { readProcessState } from '../daemon/testnet-support/listing.ts';
+import { formatResume } from '../daemon/testnet-support/paced-file.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { type ManifestNode, portsOf } from '../inputs/community/manifest.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
@@ -46,7 +47,7 @@ function explainSilentNode({ dir, node: { name }, pid, isTestnetUp }: KnownNode)
   if (!isTestnetUp) {
     return {
       message: `the testnet of ${name} is stopped`,
-      remedy: `resume it: wattmesh testnet up${where}\nor only read its chain: wattmesh testnet open${where}`,
+      remedy: `resume it: ${formatResume(dir)}\nor only read its chain: wattmesh testnet open${where}`,
     };
   }
 

@@ -1,9 +1,11 @@
 /** Heals a testnet, waits for one chain, and finds out what became of the losing sides' blocks and transactions. */
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
+import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
+import { createTimeSource, type TimeSource } from '../network/manual-clock.ts';
 import type { Network } from '../network/network.ts';
 import { waitUntil } from '../network/observer.ts';
 import { askOutcome, type TransactionOutcome } from '../network/outcomes.ts';
@@ -12,6 +14,9 @@ import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } fr
 const ONE_CHAIN_LIMIT_MS = 120_000;
 /** Reverted transactions return to the mempool, and are normally in the next block. */
 const PENDING_LIMIT_MS = 30_000;
+
+/** On a manual clock, the most block spacings that each of the two waits asks for. */
+const MANUAL_SPACINGS = 15;
 
 const FATES = {
   included: 'mined again',
@@ -61,10 +66,16 @@ async function readBodies(network: LabNetwork, bodies: Bodies): Promise<void> {
   }
 }
 
-async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly Sent[], signal: AbortSignal) {
+async function awaitFates(
+  testnet: Testnet,
+  network: LabNetwork,
+  sent: readonly Sent[],
+  { signal, time }: { signal: AbortSignal; time: TimeSource },
+) {
   const asking = { addresses: listFullNodes(network), nodes: testnet.manifest.nodes, anybody: true };
   const outcomes = new Map<string, TransactionOutcome>();
-  const endMs = performance.now() + PENDING_LIMIT_MS;
+  const endMs = performance.now() + (hasManualClock(testnet.dir) ? Infinity : PENDING_LIMIT_MS);
+  const nudge = time.allow(MANUAL_SPACINGS);
 
   const isOpen = ({ id }: Sent): boolean => (outcomes.get(id) ?? 'pending') === 'pending';
   const decided = async () => {
@@ -73,7 +84,10 @@ async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly 
     return { awaited: sent.some(isOpen) ? 'pending transactions' : null };
   };
 
-  await waitUntil(decided, { signal, givesUp: () => performance.now() > endMs });
+  await waitUntil(decided, {
+    signal,
+    givesUp: async () => performance.now() > endMs || !(await nudge(null)),
+  });
   return sent.map((transaction) => ({ ...transaction, fate: FATES[outcomes.get(transaction.id)!] }));
 }
 
@@ -81,6 +95,7 @@ async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly 
 export async function healAndWait(
   { testnet, faults, start }: Network,
   onHealed: (silent: string[]) => void,
+  time = createTimeSource(testnet, start.signal),
 ): Promise<{ silent: string[]; outcome: HealOutcome }> {
   const survey = createSurvey(testnet.dir);
   const bodies: Bodies = new Map();
@@ -98,10 +113,15 @@ export async function healAndWait(
     return { awaited: isUnited(after) ? null : 'one chain', after, durationMs };
   };
 
+  const nudge = time.allow(MANUAL_SPACINGS);
   const { awaited, after, durationMs } = await waitUntil(united, {
     signal: start.signal,
-    givesUp: (seen) =>
-      seen.durationMs > ONE_CHAIN_LIMIT_MS || seen.after.nodes.every(({ state }) => state === 'down'),
+    async givesUp({ durationMs: waitedMs, after: { nodes, groups } }) {
+      if (waitedMs > ONE_CHAIN_LIMIT_MS || nodes.every(({ state }) => state === 'down')) return true;
+
+      const tips = nodes.map(({ hash }) => hash);
+      return !(await nudge([tips, groups], groups.length === 1));
+    },
   });
   if (awaited !== null) {
     throw new WattmeshError({
@@ -117,7 +137,7 @@ export async function healAndWait(
   const droppedHashes = dropped.flatMap(({ blocks }) => blocks.map(({ hash }) => hash)).reverse();
   const read = droppedHashes.filter((hash) => bodies.has(hash)).map((hash) => bodies.get(hash)!);
   const sent = new Map(read.flat().map((transaction) => [transaction.id, transaction]));
-  const transactions = await awaitFates(testnet, after, [...sent.values()], start.signal);
+  const transactions = await awaitFates(testnet, after, [...sent.values()], { signal: start.signal, time });
 
   const height = after.branches[0]!.blocks[0]!.height;
   const unreadBlocks = droppedBlocks - read.length;

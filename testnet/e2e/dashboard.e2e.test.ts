@@ -203,6 +203,10 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await page.locator('.light.open').waitFor();
     expect((await wattmesh('testnet', 'kill', 'n01', '--dir', dir)).code).toBe(0);
     await page.locator('.light.lost').waitFor();
+    const other = page.getByRole('alert').getByRole('link', { name: 'n02' });
+    expect(await other.getAttribute('href')).toBe(`${running('n02').url}/live`);
+    expect(await page.locator('main h1').isVisible()).toBe(false);
+
     expect((await wattmesh('testnet', 'start', 'n01', '--dir', dir)).code).toBe(0);
     await page.locator('.light.open').waitFor();
     const height = page.locator('.node-state a');

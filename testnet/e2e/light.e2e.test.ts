@@ -33,6 +33,7 @@ async function follows(name: string): Promise<boolean> {
 
 /** Refusals that a full node in this testnet would give as well. */
 const ORDINARY_REFUSALS = {
+  lab_advance: 'USAGE',
   member_report: 'EVIDENCE_NONE',
   chain_getCheckpoint: 'CHECKPOINT_UNAVAILABLE',
   member_leave: 'TX_DUPLICATE',

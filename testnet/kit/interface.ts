@@ -59,7 +59,8 @@ export interface ScenarioNet {
   /**
    * Runs until that many more steps are settled, or `toStep` is, or the highest tip has grown by that many blocks (exactly,
    * with one miner), and the nodes that can reach this tip hold it. `seconds` only lets chain time pass. Resolves with the
-   * highest tip and its last settled step, or -1. Rejects with TESTNET_STALLED if the goal cannot be reached.
+   * highest tip of a node whose clock is not skewed, if one runs, and its last settled step, or -1.
+   * Rejects with TESTNET_STALLED if the goal cannot be reached.
    */
   advance(
     goal: { steps: number } | { toStep: number } | { blocks: number } | { seconds: number },

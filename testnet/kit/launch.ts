@@ -1,18 +1,15 @@
 /** Starts, saves and closes the network of `startTestnet`. */
 import '../../node/platform/util/polyfill.ts';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { usageError } from '../../node/platform/util/usage-error.ts';
-import { copyTestnet } from '../launcher/copy.ts';
 import { startBase } from '../launcher/start-base.ts';
-import { findTestnet, readClock, writeClock } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { advance } from '../network/advance.ts';
 import { BACKDATE_MS } from '../network/clock.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
+import { copySaved, saveNetwork } from '../network/save.ts';
 import { overrideSettings } from '../setup/node-settings.ts';
 import { createHandle, listNamedNodes, parseArgument } from './handle.ts';
 import type { Testnet, TestnetOptions } from './interface.ts';
@@ -60,43 +57,12 @@ async function openNetwork(
     };
   }
 
-  const startMs = readClock(findTestnet(from).dir);
-  if (startMs === null)
-    throw usageError(`${from} has no saved chain time`, 'pass a folder that net.save() wrote');
-
-  await copyTestnet(from, dir);
+  const startMs = await copySaved(from, dir);
   const opened = await applySettings(await reopen(dir, singleProcess), options);
   return {
     opened,
     network: ownNetwork(opened.testnet, { start, pacing: { speed, startMs, singleProcess } }),
   };
-}
-
-async function save(network: Network, target: string): Promise<void> {
-  const { dir } = network.testnet;
-  if (existsSync(target) && readdirSync(target).length > 0) {
-    throw new WattmeshError({
-      code: 'TESTNET_EXISTS',
-      message: `${target} is not empty`,
-      remedy: 'save into a new folder',
-    });
-  }
-
-  // The restart would end the faults unasked.
-  if (network.faults.isActive()) {
-    throw usageError(
-      'cannot save a testnet that has a fault or a stopped node',
-      'first undo it with heal, start, resume, skew or mining_start',
-    );
-  }
-
-  await network.halt();
-  try {
-    await copyTestnet(dir, target);
-    writeClock(target, network.clock.nowMs());
-  } finally {
-    await network.launch(await reopen(dir));
-  }
 }
 
 /** `signal` stands in for the caller's, which cannot enter this thread. */
@@ -130,7 +96,9 @@ export async function launchKit(
   const waits = {
     ...handle,
     save: (target: string) =>
-      network.takeTurn(() => save(network, parseArgument(z.string().min(1), target, "save('./saved')"))),
+      network.takeTurn(async () => {
+        await saveNetwork(network, parseArgument(z.string().min(1), target, "save('./saved')"));
+      }),
   };
 
   const net = {

@@ -12,7 +12,7 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { isResponding, type StartOptions, startNode } from './launcher.ts';
 import { requireNode } from './locate.ts';
-import { runningMeters, startMeters, waitForMeters } from './meters.ts';
+import { hasMeters, runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { readPacedMark, requireSupervisorIfPaced, supervisorLogPath } from './paced-mark.ts';
 import {
   isRunning,
@@ -181,15 +181,35 @@ export async function startStoppedNode(
   return running.url;
 }
 
+/** Asks the supervisor for the meters. Returns their process only on a paced testnet, where an advance may follow at once. */
+async function requestMeters(testnet: Testnet, options: StartOptions): Promise<ProcessRecord | null> {
+  const { dir, manifest } = testnet;
+  requestStart(dir, METERS);
+  if (readPacedMark(dir) === null || !hasMeters(manifest)) return null;
+
+  const endMs = performance.now() + options.startLimitMs;
+  for (; performance.now() < endMs; await delay(POLL_MS)) {
+    options.signal.throwIfAborted();
+    const meters = runningMeters(dir);
+    if (meters !== null) return meters;
+
+    requireSupervisorIfPaced(dir);
+  }
+
+  throw new WattmeshError({
+    code: 'NODE_START_TIMEOUT',
+    message: 'the testnet supervisor did not start the meters',
+    remedy: `read its log: ${supervisorLogPath(dir)}`,
+    details: { node: METERS },
+  });
+}
+
 /** Restarts the meter simulator; returns its output folder. */
 async function startStoppedMeters(testnet: Testnet, options: StartOptions): Promise<string> {
   const { dir, manifest } = testnet;
-  if (!options.bound && livingSupervisor(dir) !== null) {
-    requestStart(dir, METERS);
-    return processFolder(dir, METERS);
-  }
+  const isRequested = !options.bound && livingSupervisor(dir) !== null;
+  const meters = await (isRequested ? requestMeters : startMeters)(testnet, options);
 
-  const meters = await startMeters(testnet, options);
   // All meters can connect only while every node's broker runs.
   const canConnect =
     runningNodes(dir, manifest).size === manifest.nodes.length &&
@@ -207,7 +227,11 @@ export interface DownResult extends StopResult {
 }
 
 /** Stops the supervisor, the meters and the nodes, in this order, and reports anything that is left. */
-export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promise<DownResult> {
+export async function stopTestnet(
+  testnet: Testnet,
+  nodeGraceMs: number,
+  { keepsSupervisor = false } = {},
+): Promise<DownResult> {
   const { dir, manifest } = testnet;
   // The nodes share the CPU while they close their connections and stores.
   const graceMs = nodeGraceMs * Math.max(1, manifest.nodes.length / NODES_PER_GRACE);
@@ -242,7 +266,7 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
   }));
 
   rmSync(faultsPath(dir), { force: true });
-  forgetSupervisor(dir);
+  if (!keepsSupervisor) forgetSupervisor(dir);
 
   // If nothing was running, other programs may be using the ports by now.
   const ports =

@@ -51,9 +51,9 @@ function createEmptyFolder(dir: string): void {
   });
 }
 
-async function moveToFreePorts(manifest: Manifest): Promise<Manifest> {
+async function moveToFreePorts(manifest: Manifest, portBase: number | undefined): Promise<Manifest> {
   const total = manifest.nodes.length;
-  const { base, releaseAll } = await reservePorts(3 * total);
+  const { base, releaseAll } = await reservePorts(3 * total, portBase);
   await releaseAll();
 
   const nodes = manifest.nodes.map((node, i) => ({
@@ -99,12 +99,16 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
 }
 
 /**
- * Copies a stopped testnet, and moves the copy to free ports.
+ * Copies a stopped testnet, and moves the copy to free ports, or to those from `portBase`.
  *
  * With `only`, the other nodes keep just their JSON files and decisions, and cannot run. Throws TESTNET_MISSING,
- * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY.
+ * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY, PORT_RANGE.
  */
-export async function copyTestnet(from: string, to: string, only?: string): Promise<Testnet> {
+export async function copyTestnet(
+  from: string,
+  to: string,
+  { only, portBase }: { only?: string; portBase?: number | undefined } = {},
+): Promise<Testnet> {
   const original = findTestnet(from);
   requireStopped(original);
 
@@ -119,10 +123,10 @@ export async function copyTestnet(from: string, to: string, only?: string): Prom
     );
   };
 
+  const copy = { dir, manifest: await moveToFreePorts(original.manifest, portBase) };
   createEmptyFolder(dir);
   await cp(source, dir, { recursive: true, dereference: true, filter: isCopied });
 
-  const copy = { dir, manifest: await moveToFreePorts(original.manifest) };
   for (const node of copy.manifest.nodes) if (isWanted(node.name)) await readdressNode(copy, node);
 
   // The manifest comes last, so that it means "complete".

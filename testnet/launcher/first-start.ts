@@ -7,7 +7,8 @@ import { readdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sendWindow } from '../../node/chain/market/windows.ts';
+import { deliveryStartMs, sendWindow } from '../../node/chain/market/windows.ts';
+import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
@@ -34,6 +35,9 @@ const RETRY_MARGIN = 1.5;
 const MAX_STARTS = 5;
 /** On a jumping clock, each miner's first turn waits for a slice of hashing and for the link delay. */
 const JUMPING_TURN_RATE = 4;
+
+/** The shares of the time before step 0 that a manual clock gives to the miners' turns, and to the whole start. */
+export const MANUAL_START_SHARES = { turns: 0.25, all: 0.5 };
 
 /** How long after the genesis time mining may begin: half of the time for the first step's orders must be left. */
 function graceMs(manifest: Manifest): number {
@@ -96,13 +100,24 @@ export async function releaseMiners(
   onNote?.(`Nodes and meters are connected: mining starts ${when}`);
 
   while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
+
+  // The turns last in real time, so a slow machine would take a manual clock into the first steps.
+  const genesis = buildGenesis(manifest);
+  const fromMs = pacer?.nowMs() ?? 0;
+  const roomMs = deliveryStartMs(genesis, 0) - fromMs;
+  const limitClock = (share: number): void => {
+    if (hasManualClock(dir) && roomMs > 0) pacer?.setLimit(Math.floor(fromMs + share * roomMs));
+  };
+
+  limitClock(MANUAL_START_SHARES.turns);
   pacer?.setMaxRate(singleProcess ? JUMPING_TURN_RATE : 1);
 
   const miners = manifest.nodes.filter(({ roles }) => roles.includes('miner'));
   await startMining(
     miners.map(({ name }) => adminCall({ dir, manifest }, name)),
-    { turnMs: buildGenesis(manifest).params.spacingMs / 2, signal },
+    { turnMs: genesis.params.spacingMs / 2, signal },
   );
+  limitClock(MANUAL_START_SHARES.all);
 }
 
 /** Kills the processes of an abandoned start. Nothing of it is kept, so they need no time to shut down. */

@@ -85,7 +85,7 @@ export async function serveStopped(
   const pacer = startPacer({ startMs, steps: 0, fullNodes: 1, spacingMs, hasFaults: () => false });
   let copy: Testnet | undefined;
   try {
-    copy = await copyTestnet(testnet.dir, dir, node.name);
+    copy = await copyTestnet(testnet.dir, dir, { only: node.name });
     configureReview(nodeFolder(dir, node.name));
     writeFileAtomic(dataFolder(nodeFolder(dir, node.name)).ending, JSON.stringify(ending));
     writeState(dir, { version: 1, startedMs: Date.now(), supervisor: ownRecord(dir) });

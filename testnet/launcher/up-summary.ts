@@ -5,17 +5,28 @@ import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
+import type { PacedMark } from './paced-mark.ts';
 import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 
 /** A longer table would scroll out of sight; the full nodes come first. */
 const MAX_ROWS = 20;
 
-/** Lists the nodes and how to reach them. Only a terminal gets the token, since other output may end up in a log. */
+/** Only a terminal gets the token, since other output may end up in a log. */
+export function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean): string[] {
+  const { dataDir } = chooseFrontNode(nodes);
+  const token = isTerminal ? readToken(dataDir) : null;
+
+  return token === null
+    ? [dashboardLine(nodes), `Token for the Lab's buttons: ${dataFolder(dataDir).token}`]
+    : [`${dashboardLine(nodes)}#token=${token}`];
+}
+
+/** Lists the nodes and how to reach them. */
 export function describeUp(
   manifest: Manifest,
   nodes: readonly UpNode[],
   isTerminal: boolean,
-  isPaced = false,
+  paced: PacedMark | null = null,
 ): string[] {
   const rows = nodes.slice(0, MAX_ROWS).map(({ name, roles, rpc, p2p }) => {
     const member = manifest.nodes.find((node) => node.name === name)?.member ?? null;
@@ -29,8 +40,7 @@ export function describeUp(
   });
   const unlisted = nodes.length - rows.length;
 
-  const { rpc, dataDir } = chooseFrontNode(nodes);
-  const token = isTerminal ? readToken(dataDir) : null;
+  const { rpc } = chooseFrontNode(nodes);
   const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'chain_getInfo' });
 
   return [
@@ -39,10 +49,12 @@ export function describeUp(
     ...(unlisted === 0 ? [] : [`and ${unlisted} more; "wattmesh testnet status" lists all`]),
     '',
     `JSON-RPC:  curl ${rpc} -H 'content-type: application/json' -d '${request}'`,
-    ...(token === null
-      ? [dashboardLine(nodes), `Token for the Lab's buttons: ${dataFolder(dataDir).token}`]
-      : [`${dashboardLine(nodes)}#token=${token}`]),
-    ...(isPaced ? ['Move time forward: wattmesh testnet advance --steps 3'] : []),
+    ...describeDashboard(nodes, isTerminal),
+    ...(paced === null
+      ? []
+      : [
+          `${paced.manualClock ? 'The clock stands. To move it' : 'Move time forward'}: wattmesh testnet advance --steps 3`,
+        ]),
     'Status: wattmesh testnet status    Stop: wattmesh testnet down',
   ];
 }

@@ -18,7 +18,7 @@ import { askTips, type Tip, waitUntil } from './observer.ts';
 import { listRunning, type NetworkParts, sleep } from './parts.ts';
 import { listSides } from './sides.ts';
 
-export type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
+type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
 export type Goal = ChainGoal | { seconds: number };
 
 /** The tip that an advance follows. */
@@ -103,15 +103,10 @@ async function countMiners(parts: NetworkParts): Promise<number> {
   return infos.filter((info) => info?.enabled !== false).length;
 }
 
-async function locateTip(genesis: Genesis, tip: Tip): Promise<Position> {
+export async function locateTip(genesis: Genesis, tip: Tip): Promise<Position> {
   let settledStep = Math.max(-1, stepAt(genesis, tip.info.marketClockMs));
   while (!(await hasSettled(genesis, tip, settledStep))) settledStep--;
   return { height: tip.info.height, settledStep };
-}
-
-/** Throws TESTNET_STALLED. */
-export async function findPosition(parts: NetworkParts, genesis: Genesis): Promise<Position> {
-  return locateTip(genesis, await findGuide(parts));
 }
 
 type OnTip = (leader: Tip) => void;

@@ -14,16 +14,21 @@ import { listFolder } from '../launcher/locate.ts';
 import { readPacedMark, requireSupervisorIfPaced } from '../launcher/paced-mark.ts';
 import { isRunning, ownRecord, type ProcessRecord } from '../launcher/processes.ts';
 import { livingSupervisor } from '../launcher/state.ts';
-import type { ChainGoal, Position } from './advance.ts';
+import type { UpNode } from '../launcher/up.ts';
+import type { Goal, Position } from './advance.ts';
 
 const POLL_MS = 50;
+/** Real ms beyond its limit after which a request without any answer counts as queued behind another. */
+const QUEUED_MS = 5000;
 const SUFFIXES = { request: '.request', answer: '.answer' };
 
 export interface ClockRequest {
   /** The path of its files, without their suffixes. */
   path: string;
   /** Null: run faster for as long as the request lasts. */
-  goal: ChainGoal | null;
+  goal: Goal | { saveTo: string } | null;
+  /** On the system clock: when an advance stops, wherever it is. */
+  untilMs?: number | undefined;
   sender: ProcessRecord;
   /** A request is for one supervisor, and not for its successor. */
   supervisorPid: number | undefined;
@@ -34,16 +39,25 @@ export interface Progress {
   total: number;
 }
 
-export interface Advanced extends Position {
+export interface StepPosition extends Position {
+  /** The step in delivery; negative before step 0. */
+  step: number;
+}
+
+export interface Advanced extends StepPosition {
   /** Where the advance began. */
-  from: Position;
+  from: StepPosition;
+  /** No running full node keeps the testnet's time, so the advance followed this one. */
+  skewedNode?: string;
+  /** The time limit ended the advance before its goal. */
+  timedOut?: true;
   /** The chain's time at its end, in Unix ms. */
   chainMs: number;
 }
 
 /** An error in a form that can pass between processes. */
 export type Failure = Pick<WattmeshError, 'code' | 'message' | 'remedy' | 'details'>;
-type Answer = { progress: Progress } | { result: Advanced } | { error: Failure };
+type Answer<Result> = { progress: Progress } | { result: Result } | { error: Failure };
 
 const requestsFolder = (dir: string): string => join(dir, 'clock-requests');
 
@@ -79,18 +93,18 @@ export function sweepRequests(dir: string): ClockRequest[] {
   });
 }
 
-export function writeAnswer({ path }: ClockRequest, answer: Answer): void {
+export function writeAnswer({ path }: ClockRequest, answer: Answer<Advanced | UpNode[]>): void {
   writeFileAtomic(path + SUFFIXES.answer, JSON.stringify(answer));
 }
 
 /** Keeps a request open during the work. */
 async function withRequest<T>(
   dir: string,
-  goal: ClockRequest['goal'],
+  asked: Pick<ClockRequest, 'goal' | 'untilMs'>,
   work: (path: string) => Promise<T>,
 ): Promise<T> {
   const path = join(requestsFolder(dir), `${Date.now()}-${randomBytes(4).toString('hex')}`);
-  const stored = { goal, sender: ownRecord(dir), supervisorPid: livingSupervisor(dir)?.pid };
+  const stored = { ...asked, sender: ownRecord(dir), supervisorPid: livingSupervisor(dir)?.pid };
 
   mkdirSync(requestsFolder(dir), { recursive: true });
   writeFileAtomic(path + SUFFIXES.request, JSON.stringify(stored));
@@ -103,43 +117,72 @@ async function withRequest<T>(
 
 /** Lets a paced testnet's clock run faster during work that waits for the chain. Any other testnet keeps its speed. */
 export function hurryDuring<T>(dir: string, work: () => Promise<T>): Promise<T> {
-  return readPacedMark(dir) === null ? work() : withRequest(dir, null, work);
+  return readPacedMark(dir) === null ? work() : withRequest(dir, { goal: null }, work);
 }
 
-function requirePaced(dir: string): void {
+/** Throws USAGE, NODE_NOT_RUNNING. */
+export function requirePaced(dir: string, action: 'advanced' | 'saved'): void {
   if (readPacedMark(dir) !== null) return requireSupervisorIfPaced(dir);
 
   throw usageError(
-    'this testnet cannot be advanced, because it was not created with --paced',
-    'create one that can: wattmesh testnet up --paced',
+    `this testnet cannot be ${action}, because it was not created with --paced or --manual-clock`,
+    'create one that can: wattmesh testnet up --manual-clock',
   );
 }
 
-/** Asks the supervisor to advance, and waits for the result. Throws USAGE, NODE_NOT_RUNNING, TESTNET_STALLED. */
-export async function requestAdvance(
-  dir: string,
-  goal: ChainGoal,
-  { signal, onProgress }: { signal: AbortSignal; onProgress(progress: Progress): void },
-): Promise<Advanced> {
-  requirePaced(dir);
+interface Asking {
+  signal: AbortSignal;
+  onProgress?(progress: Progress): void;
+  /** Real ms after which an advance stops. */
+  limitMs?: number | undefined;
+}
 
-  return withRequest(dir, goal, async (path) => {
+function askSupervisor<Result>(
+  dir: string,
+  goal: NonNullable<ClockRequest['goal']>,
+  asking: Asking,
+): Promise<Result> {
+  const { signal, onProgress, limitMs } = asking;
+  const untilMs = limitMs === undefined ? undefined : Date.now() + limitMs;
+
+  return withRequest(dir, { goal, untilMs }, async (path) => {
     for (;;) {
-      const answer = readIfPresent<Answer>(path + SUFFIXES.answer);
+      const answer = readIfPresent<Answer<Result>>(path + SUFFIXES.answer);
       if (answer !== null && 'result' in answer) return answer.result;
       if (answer !== null && 'error' in answer) throw new WattmeshError(answer.error);
-      if (answer !== null) onProgress(answer.progress);
+      if (answer !== null) onProgress?.(answer.progress);
 
       requireSupervisorIfPaced(dir);
       if (!existsSync(path + SUFFIXES.request)) {
         throw new WattmeshError({
           code: 'TESTNET_STALLED',
-          message: 'the advance was cut short, by a restart of the testnet or by a full disk',
+          message: `the ${'saveTo' in goal ? 'save' : 'advance'} was cut short, by a restart of the testnet or by a full disk`,
           remedy: 'see how far it got: wattmesh testnet status',
+        });
+      }
+
+      if (answer === null && untilMs !== undefined && Date.now() > untilMs + QUEUED_MS) {
+        throw new WattmeshError({
+          code: 'ADVANCE_TIMEOUT',
+          message:
+            'the advance did not begin within its time limit, because the testnet is busy with another request',
+          remedy: 'repeat it when that has ended',
         });
       }
 
       await raceSignal(delay(POLL_MS), signal);
     }
   });
+}
+
+/** Asks the supervisor to advance, and waits for the result. Throws USAGE, NODE_NOT_RUNNING, TESTNET_STALLED, ADVANCE_TIMEOUT. */
+export async function requestAdvance(dir: string, goal: Goal, asking: Asking): Promise<Advanced> {
+  requirePaced(dir, 'advanced');
+  return askSupervisor(dir, goal, asking);
+}
+
+/** Asks the supervisor to save into an absolute path. Returns the restarted nodes. Throws USAGE, TESTNET_EXISTS. */
+export async function requestSave(dir: string, saveTo: string, signal: AbortSignal): Promise<UpNode[]> {
+  requirePaced(dir, 'saved');
+  return askSupervisor(dir, { saveTo }, { signal });
 }

@@ -3,6 +3,7 @@
 import { accountFromName } from '../../node/chain/protocol/accounts.ts';
 import { rulesOfVersion } from '../../node/chain/protocol/versions.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { describeStall } from '../../node/daemon/testnet-support/quorum.ts';
 import { askStall } from '../../node/daemon/testnet-support/quorum-facts.ts';
 import { areClocksClose } from '../../node/daemon/testnet-support/reach.ts';
@@ -112,7 +113,13 @@ async function waitFor(
   joining.onWait(awaited);
 
   const condition = async () => ({ awaited: (await holds().catch(ignoreSilence)) ? null : awaited });
-  const finding = await waitUntil(condition, { signal, givesUp: () => performance.now() > endMs });
+  // A manual clock would run on in vain, and nobody has asked for that time.
+  const isBlocked = async () => hasManualClock(joining.testnet.dir) && (await findObstacle(joining)) !== null;
+
+  const finding = await waitUntil(condition, {
+    signal,
+    givesUp: () => performance.now() > endMs || isBlocked(),
+  });
   if (finding.awaited === null) return;
 
   const first = (await findObstacle(joining)) ?? 'look for a fault: wattmesh testnet status';
@@ -122,7 +129,7 @@ async function waitFor(
       : ['Then send the rest:', ...remaining.map((command) => `  ${command}`)];
   throw new WattmeshError({
     code: 'TESTNET_STALLED',
-    message: `gave up waiting for ${awaited} after ${limitMs / 1000} s; ${name} keeps running, and what was sent still counts`,
+    message: `gave up waiting for ${awaited}${performance.now() > endMs ? ` after ${limitMs / 1000} s` : ''}; ${name} keeps running, and what was sent still counts`,
     remedy: [first, ...then].join('\n'),
     details: { node: name },
   });

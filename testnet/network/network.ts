@@ -7,14 +7,14 @@ import { type DownResult, startStoppedNode, stopTestnet } from '../launcher/cont
 import type { StartOptions } from '../launcher/launcher.ts';
 import { createSingleProcess } from '../launcher/single-process.ts';
 import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
-import { bringUp, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
+import { bringUp, type Opened, openTestnet, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { type Pacing, startClock } from './clock.ts';
 import { blameFailure } from './failures.ts';
 import { createInjector, type FaultEvent, type Injector } from './injector.ts';
 import type { NetworkParts } from './parts.ts';
 import { startWatch, type Watch } from './verdict.ts';
 
-const REQUEST_POLL_MS = 250;
+const REQUEST_POLL_MS = 100;
 
 export interface Network extends NetworkParts {
   readonly faults: Injector;
@@ -26,8 +26,8 @@ export interface Network extends NetworkParts {
   perform<T>(work: () => Promise<T>): Promise<T>;
   /** Like `perform`, for work that moves the clock: one at a time. */
   takeTurn<T>(work: () => Promise<T>): Promise<T>;
-  /** Stops all processes, and stores a paced clock's time in the folder. */
-  halt(): Promise<DownResult>;
+  /** Stops all processes for the work, and then launches them again on the same clock. */
+  whileHalted(work: () => Promise<void>): Promise<UpNode[]>;
   /** Stops a testnet that this owner launched. On any other it undoes its own faults, and returns null. */
   close(): Promise<DownResult | null>;
 }
@@ -62,6 +62,7 @@ function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeou
   }, REQUEST_POLL_MS);
 }
 
+/** Stops all processes, and stores a paced clock's time in the folder. */
 async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
   await clock.stand();
   const result = await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS);
@@ -69,7 +70,21 @@ async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
   return result;
 }
 
-/** Stops the pacer and the single process, which outlasts `halt` so that a restart finds its code compiled. */
+/** The owner stays on record, so that commands still find it. The nodes also return after work that has failed. */
+async function haltFor(network: Network, work: () => Promise<void>): Promise<UpNode[]> {
+  const { testnet, clock } = network;
+  const relaunch = async () => network.launch(await openTestnet({ dir: testnet.dir, fresh: false }));
+
+  await clock.stand();
+  await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS, { keepsSupervisor: true });
+  await work().catch(async (error: unknown) => {
+    await relaunch();
+    throw error;
+  });
+  return relaunch();
+}
+
+/** Stops the pacer and the single process, which outlasts its nodes so that a restart finds its code compiled. */
 async function release({ clock, start }: NetworkParts): Promise<void> {
   await start.singleProcess?.stop(STOP_GRACE_MS);
   await clock.pacer?.stop();
@@ -137,7 +152,12 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
       turn = Promise.allSettled([result]);
       return result;
     },
-    halt: () => halt(parts),
+    async whileHalted(work) {
+      // A node that a command starts meanwhile would disturb the work.
+      clearInterval(requests);
+      requests = undefined;
+      return haltFor(network, work);
+    },
     close() {
       closed ??= close();
       return closed;

@@ -2,17 +2,20 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { raceSignal } from '../checks/patient-call.ts';
+import { listAwaited } from '../launcher/awaited.ts';
 import { stopTestnet } from '../launcher/control.ts';
 import { type StartOptions, waitForPeers } from '../launcher/launcher.ts';
 import { rememberTestnet } from '../launcher/locate.ts';
 import { hasMeters, runningMeters } from '../launcher/meters.ts';
 import { supervisorLogPath } from '../launcher/paced-mark.ts';
 import { livingSupervisor, runningNodes, type Testnet } from '../launcher/state.ts';
-import { listAddresses, listUpNodes, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
+import { listUpNodes, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { ownNetwork } from './network.ts';
 import type { StartMessage } from './supervisor.ts';
 
@@ -60,21 +63,31 @@ async function restartStopped(testnet: Testnet, start: StartOptions): Promise<Up
   const { faults } = ownNetwork(testnet, { start });
   const running = runningNodes(dir, manifest);
   const down = manifest.nodes.filter(({ name }) => !running.has(name));
-  rememberTestnet(dir);
 
-  for (const [i, { name }] of down.entries()) {
-    await faults.start(name);
-    start.onProgress(i + 1, down.length, 'nodes started');
-  }
+  // A node that fails does not keep the others down.
+  let started = 0;
+  const errors: unknown[] = [];
+  await mapPool(down, availableParallelism(), async ({ name }, i) => {
+    start.signal.throwIfAborted();
+    await faults.start(name).then(
+      () => start.onProgress(++started, down.length, 'nodes started'),
+      (error: unknown) => {
+        errors[i] = error;
+      },
+    );
+  });
+  if (errors.length > 0) throw errors.find((error) => error !== undefined);
+
   if (hasMeters(manifest) && runningMeters(dir) === null) await faults.start(METERS);
 
-  await waitForPeers(listAddresses(testnet), start);
+  await waitForPeers(listAwaited(testnet), start);
   return listUpNodes(testnet);
 }
 
 /** Like `bringUp`, for a paced testnet. */
 export async function bringUpPaced({ testnet, ports }: Opened, start: StartOptions): Promise<UpNode[]> {
   await ports.releaseAll();
+  rememberTestnet(testnet.dir);
   if (livingSupervisor(testnet.dir) !== null) return restartStopped(testnet, start);
 
   // The nodes of a supervisor that has just died may still be shutting down.

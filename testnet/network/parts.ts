@@ -1,10 +1,10 @@
 /** What the modules of a testnet's owner share. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatResume } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
@@ -58,7 +58,7 @@ export function describeOutage(testnet: Testnet): { message: string; remedy: str
     remedy:
       paused.length > 0
         ? `resume them: wattmesh testnet resume ${paused.join(' ')}`
-        : `start them: wattmesh testnet up --dir ${shellWord(dir)}`,
+        : `start them: ${formatResume(dir)}`,
   };
 }
 

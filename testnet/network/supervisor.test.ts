@@ -7,7 +7,8 @@ import { markPaced } from '../launcher/paced-mark.ts';
 import * as processes from '../launcher/processes.ts';
 import * as state from '../launcher/state.ts';
 import { hurryDuring, sweepRequests } from './clock-requests.ts';
-import { keepRealSpeed, requireRoom, reserveChainTime } from './supervisor.ts';
+import { requireRoom } from './requested-advance.ts';
+import { keepRealSpeed, reserveChainTime } from './supervisor.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -54,6 +55,11 @@ describe('the room before real time', () => {
   it('ends with the last step that is due', () => {
     expect(ask({ settledStep: 9 }, 136_000)).not.toThrow();
     expect(ask({ settledStep: 9 }, 135_999)).toThrow('room for 6 steps, up to step 8');
+  });
+
+  it('counts seconds', () => {
+    expect(ask({ seconds: 80 }, 136_000)).not.toThrow();
+    expect(ask({ seconds: 80 }, 135_999)).toThrow('room for 79 seconds');
   });
 
   it('counts blocks at their spacing', () => {

@@ -12,6 +12,8 @@ export interface RemoteClock {
   /** Chain time per real time, since the start of the node that answered last. */
   meanRate(): number;
   readonly singleProcess: boolean;
+  /** Present if `testnet advance` can move it. */
+  readonly testnet?: { dir: string; manualClock: boolean } | undefined;
 }
 
 /** Another node can tell the time, and the checks report one that fails. */
@@ -54,5 +56,6 @@ export async function followRemoteClock(
     },
     meanRate: () => last.elapsedMs / Math.max(1, last.realElapsedMs),
     singleProcess: first.singleProcess,
+    testnet: first.testnet,
   };
 }

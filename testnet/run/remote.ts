@@ -211,10 +211,20 @@ export async function reportTestnet(
 
   const stopped: string[] = [];
   const preset = presetOf(manifest);
-  const final = options.all
-    ? await raceSignal(findFinalSteps(manifest, addresses, served.stopped), signal)
-    : null;
-  const steps = final?.steps ?? options.steps ?? served.steps ?? preset.steps;
+  const clock = await followRemoteClock([options, ...addresses]);
+  const asked = options.steps ?? served.steps ?? preset.steps;
+
+  // A report never moves time, so on a manual clock there is nothing to wait for.
+  const wanted = {
+    steps: options.all ? undefined : asked,
+    pacedDir: clock.testnet?.dir,
+    obstacle: obstacle?.text,
+  };
+  const final =
+    options.all || clock.testnet?.manualClock
+      ? await raceSignal(findFinalSteps(manifest, addresses, served.stopped, wanted), signal)
+      : null;
+  const steps = final?.steps ?? asked;
   output.line(
     `Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps from ${formatStartDate(preset)}; seed ${manifest.seed}`,
   );
@@ -230,13 +240,12 @@ export async function reportTestnet(
     localDir: options.localDir,
     localCopies: { prices: options.prices },
     unknownTariffs,
-    isPartial: final === null,
+    isPartial: !options.all,
     listStopped: () => stopped,
     startOptions: { signal },
   };
 
   // The user's limit is in real time, and the run's own length in chain time.
-  const clock = await followRemoteClock([options, ...addresses]);
   const nowMs = waitMs === undefined ? clock.nowMs : Date.now;
   const untilMs =
     waitMs === undefined
@@ -266,6 +275,6 @@ export async function reportTestnet(
     restartLimitMs,
   });
 
-  if (final) for (const line of explainFund(summary)) output.line(line);
+  if (options.all) for (const line of explainFund(summary)) output.line(line);
   return { summary, stall };
 }

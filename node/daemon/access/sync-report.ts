@@ -1,5 +1,7 @@
 /** The node's sync status in words. Readiness, warnings, `doctor`, the metrics and the dashboard all read it here. */
+
 import type { SyncStatus } from '../../chain/core/sync-status.ts';
+import { isClockManual } from '../../platform/time/waiting.ts';
 import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
@@ -109,8 +111,13 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
 export function reportSync(access: SyncAccess): SyncReport {
   const { chain, sync } = access.core;
   const status = sync.status();
+  const explanation = explainStatus(access, status);
+
+  // Synchronising needs the chain's timers.
+  const needsTime = explanation.state === 'catching-up' && isClockManual();
   return {
-    ...explainStatus(access, status),
+    ...explanation,
+    ...(needsTime && { remedy: 'move the clock: wattmesh testnet advance --blocks 1' }),
     height: chain.tip().height,
     headerHeight: chain.bestHeader().height,
     targetHeight: status.targetHeight,

@@ -94,6 +94,7 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     dev_signContract: async (...call) => (await contracts()).dev_signContract(...call),
     lab_getNodes: async (...call) => (await survey()).lab_getNodes(...call),
     lab_act: async (...call) => (await lab()).lab_act(...call),
+    lab_advance: async (...call) => (await lab()).lab_advance(...call),
     lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),
     lab_getRecord: async (...call) => (await records()).lab_getRecord(...call),
     lab_getPolicyResults: async (...call) => (await records()).lab_getPolicyResults(...call),

@@ -2,11 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { findOwningTestnet } from '../../inputs/community/folder.ts';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
 import { isDiskFull } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
+import { noteManualClock } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
@@ -15,6 +17,7 @@ import { withMember } from '../roles/member/member-services.ts';
 import { endingFile } from '../rpc/schema/ending.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
+import { readPacedMark } from '../testnet-support/paced-file.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { watchSync } from './sync-watch.ts';
 
@@ -66,8 +69,18 @@ function requireWritable(node: LiveNode): LiveNode {
   });
 }
 
-function watchPacedClock(): NodeAccess['pacedClock'] {
+/** Undefined for the kit and `testnet run`, whose clocks no command can move. */
+function findPacedTestnet(dataDir: string): { dir: string; manualClock: boolean } | undefined {
+  const dir = findOwningTestnet(dataDir);
+  const mark = dir === null ? null : readPacedMark(dir);
+  return mark === null ? undefined : { dir: dir!, manualClock: mark.manualClock === true };
+}
+
+function watchPacedClock(dataDir: string): NodeAccess['pacedClock'] {
   if (chainClock.pace() === null) return undefined;
+
+  const testnet = findPacedTestnet(dataDir);
+  noteManualClock(testnet?.manualClock === true);
 
   const since = { chainMs: chainClock.wallMs(), realMs: performance.now() };
   return () => ({
@@ -75,6 +88,7 @@ function watchPacedClock(): NodeAccess['pacedClock'] {
     elapsedMs: chainClock.wallMs() - since.chainMs,
     realElapsedMs: Math.ceil(performance.now() - since.realMs),
     singleProcess: chainClock.jumps(),
+    testnet,
   });
 }
 
@@ -92,7 +106,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     startedMs,
     bugs: node.assembly.bugs,
     nowMs: chainClock.wallMs,
-    pacedClock: watchPacedClock(),
+    pacedClock: watchPacedClock(folder.root),
     clockOffset: node.peerClock.offset,
     core,
     store,

@@ -19,6 +19,18 @@ const GRACE_MS = 30_000;
 const isUnknown = (error: unknown): boolean =>
   error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code);
 
+/** A wait never moves a testnet's manual clock, so a longer one would not help there. */
+async function adviseOnTimeout(client: RpcClient): Promise<string> {
+  const info = await client.call('node_info').catch((error: unknown) => {
+    if (error instanceof WattmeshError) return null;
+    throw error;
+  });
+
+  return info?.pacedClock?.testnet?.manualClock
+    ? 'do not submit it again; move the clock with lab_advance, or with: wattmesh testnet advance'
+    : 'wait longer instead of submitting it again; "wattmesh status" shows whether the chain advances';
+}
+
 /** Give a client without a token, which a restart would invalidate. Throws TX_WAIT_TIMEOUT and the errors of `tx_get`. */
 export async function waitForTransaction(
   client: RpcClient,
@@ -45,8 +57,7 @@ export async function waitForTransaction(
     throw new WattmeshError({
       code: 'TX_WAIT_TIMEOUT',
       message: `transaction ${id} is ${status}, and not ${until} after ${timeoutMs / 1000} s`,
-      remedy:
-        'wait longer instead of submitting it again; "wattmesh status" shows whether the chain advances',
+      remedy: await adviseOnTimeout(client),
       details: { id, status },
     });
   }

@@ -1,6 +1,7 @@
 /** Converts errors to JSON-RPC error objects. Clients match on `error.data.reason`. */
 
 import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
+import { adviseWait } from '../../platform/time/waiting.ts';
 import { categoryOf, type ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { jsonOf } from './codec.ts';
@@ -61,10 +62,14 @@ export function invalidParams(message: string, details: Record<string, unknown> 
 }
 
 const RULE_REMEDIES: Partial<Record<ErrorCode, string>> = {
-  LIGHT_DISABLED: 'wait until this node is in sync, or submit it to a full node',
+  get LIGHT_DISABLED() {
+    return `${adviseWait()} until this node is in sync, or submit it to a full node`;
+  },
   RPC_INTERNAL: "this is a bug in wattmesh: please report it with the node's log",
   TX_WINDOW_CLOSED: 'submit a transaction for an open step',
-  TX_WINDOW_NOT_OPEN: 'wait until its step opens, or submit a transaction for an open step',
+  get TX_WINDOW_NOT_OPEN() {
+    return `${adviseWait()} until its step opens, or submit a transaction for an open step`;
+  },
   ORDER_CREDIT:
     'order less, cancel an open order (wattmesh market cancel ID), pay the community what is due, or ask its regulator for a higher credit limit',
 };

@@ -1,6 +1,7 @@
 /** A partition that was injected into this node's links, as the cause of other warnings. */
 
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
+import { adviseWait } from '../../platform/time/waiting.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { CausedWarning } from '../rpc/warning-cause.ts';
@@ -40,8 +41,8 @@ export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warn
 
 /** The losing side's blocks are gone after healing, so its miners look absent until each has mined again. */
 const RECOVERY_MS = 5 * MINUTE_MS;
-const RECOVERY_REMEDY =
-  'wait: a split has just healed, and finality resumes once enough miners have mined on the common chain; wattmesh testnet status shows whether they run';
+const RECOVERY_NOTE =
+  'a split has just healed, and finality resumes once enough miners have mined on the common chain; wattmesh testnet status shows whether they run';
 
 /** Returns `explainSplit` with a memory, so that it also explains the stall that outlasts a split. */
 export function trackSplit(nowMs: () => number): typeof explainSplit {
@@ -54,7 +55,9 @@ export function trackSplit(nowMs: () => number): typeof explainSplit {
     if (isSplit || nowMs() - splitMs > RECOVERY_MS) return explained;
 
     return explained.map((warning) =>
-      warning.code === 'FINALITY_STALLED' ? { ...warning, remedy: RECOVERY_REMEDY } : warning,
+      warning.code === 'FINALITY_STALLED'
+        ? { ...warning, remedy: `${adviseWait()}: ${RECOVERY_NOTE}` }
+        : warning,
     );
   };
 }

@@ -100,3 +100,15 @@ it('does not tell a member whose key was replaced that it has yet to join', () =
     'This household is a member, but the node lacks its key. The warning above says what to do.',
   );
 });
+
+it('says at which step a manual clock stands, and nothing of another paced clock', () => {
+  const answer = (manualClock) => ({
+    node_info: { pacedClock: { testnet: { dir: '/net', manualClock } } },
+    chain_getInfo: { step: 3, height: 40, hash: 'ab', timestampMs: 0, safeMode: null },
+  });
+
+  expect(renderFrame('live', answer(true))).toMatch(
+    /The clock stands in step 3\. .*testnet advance --dir \/net/,
+  );
+  expect(renderFrame('live', answer(false))).not.toContain('The clock');
+});

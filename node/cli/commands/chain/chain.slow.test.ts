@@ -89,7 +89,7 @@ it.each([
   const { lines } = await ask('chain pending', { tx_getPending: { items, count, bytes: 242 } });
 
   expect(lines.slice(1)).toEqual([
-    'aa 00:00:01 UTC p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
+    'aa 1970-01-01 00:00:01 UTC p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
     'bb - n03 (p-0002) 3 reading',
     expect.stringMatching(total),
   ]);

@@ -1,6 +1,8 @@
 /** `wattmesh chain tx|mempool|pending`. */
+
 import type { Argv } from 'yargs';
 import { formatParty } from '../../../chain/protocol/display-terms.ts';
+import { ID_DIGITS, parseIdPrefix } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import {
@@ -13,11 +15,18 @@ import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/rep
 import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
-import { withId } from '../../lookup.ts';
+import { connectToHolder, withId } from '../../lookup.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 const MARKS = { done: '[x]', waiting: '[ ]', failed: '[!]' } as const;
+
+/** Leaves out the date only if it is today's. A paced testnet's lies in the past. */
+export function formatTime(atMs: number, nowMs = Date.now()): string {
+  const today = timeText(nowMs).slice(0, 'YYYY-MM-DD '.length);
+  const text = timeText(atMs);
+  return text.startsWith(today) ? text.slice(today.length) : text;
+}
 
 export async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
   const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
@@ -26,7 +35,7 @@ export async function loadFormats(client: RpcClient): Promise<TimelineFormats> {
     energy: withKwh,
     price: (price) => `${priceText(price)} ${currency}/kWh`,
     money: (nanoEur) => withCurrency(nanoEur, currency),
-    time: (atMs) => timeText(atMs).slice('YYYY-MM-DD '.length),
+    time: (atMs) => formatTime(atMs),
     lineKind: kindText,
   };
 }
@@ -74,7 +83,9 @@ export function txCommand(y: Argv): Argv {
         })
         .example('$0 chain tx 7b02ce41…', 'Follow an order ("market order" prints the ID)'),
     async (args) => {
-      const { client } = await connectToNode(args);
+      // A node asks the others for a whole id by itself.
+      const isWhole = parseIdPrefix(args.id)?.length === ID_DIGITS;
+      const { client } = await (isWhole ? connectToNode(args) : connectToHolder(args, args.id));
       const wanted = { kind: 'transaction', text: args.id } as const;
       const timeline = await withId(client, wanted, (id) => client.call('tx_getTimeline', { id }));
       const formats = await loadFormats(client);

@@ -2,6 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
+import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { warnOfLimit, warnOfLoss } from '../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
@@ -28,20 +29,6 @@ function scaled(value: number, factor: number, what: string, positive: boolean):
   const result = Math.round(value * factor);
   if (Number.isFinite(result) && (!positive || result > 0)) return result;
   throw usageError(`invalid ${what}: "${value}"`, 'See: wattmesh market order --help');
-}
-
-async function waitForOrder(
-  url: string,
-  id: string,
-  until: 'mined' | 'final',
-  seconds: number | undefined,
-): Promise<Pick<Result<'tx_get'>, 'status' | 'blockHash' | 'blockHeight'>> {
-  const { clientOf } = await import('../../../daemon/rpc/client-pool.ts');
-  const { waitForTransaction } = await import('../../../daemon/rpc/client-wait.ts');
-
-  const options = { until, timeoutMs: seconds && 1000 * seconds };
-  const { status, blockHash, blockHeight } = await waitForTransaction(clientOf({ url }), id, options);
-  return { status, blockHash, blockHeight };
 }
 
 /** Null on an older node, and on a light node without a state, whose refusal of the order says why. */
@@ -104,8 +91,11 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
   const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price per kWh', false);
   const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds');
-  const { client, url } = await connectToNode(args);
-  const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+  const target = await connectToNode(args);
+  const { client } = target;
+  const [info, homes] = await Promise.all([client.call('node_info'), listHomeNames(client)]);
+  const currency = currencyOf(info);
+  const paced = info.pacedClock?.testnet;
 
   // Warn first: a limit in the wrong unit may get the order refused for lack of credit.
   const unit = `${currency}/kWh`;
@@ -139,13 +129,21 @@ async function placeOrder(args: OrderArguments): Promise<void> {
       : `submitted ${id}`;
     printNote(`${sent}; waiting until it is ${args.wait}`);
   }
-  const mined = args.wait ? await waitForOrder(url, id, args.wait, waitSeconds) : null;
+  const waiting = args.wait && {
+    until: args.wait,
+    seconds: waitSeconds,
+    isManual: paced?.manualClock === true,
+  };
+  const mined = waiting
+    ? await (await import('./order-wait.ts')).waitForOrder(target, submitted, waiting)
+    : null;
 
   const result = { ...submitted, ...mined };
   printResult(args.json, result, () => [
     `${displayName(homes, result.account)} ${side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${unit} in step ${result.step}: ${result.status}${mined ? ` in block ${mined.blockHeight}` : ''}`,
     `transaction ${id}`,
     `Follow it: wattmesh chain tx ${id}`,
+    ...(paced ? [`To reach its bill: wattmesh testnet advance --to-step ${result.step}`] : []),
   ]);
   printLoss();
 }

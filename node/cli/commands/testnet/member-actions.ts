@@ -5,7 +5,6 @@ import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { requireSupervisorIfPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
-import { hurryDuring } from '../../../../testnet/network/clock-requests.ts';
 import { forgetFaults, joinSide } from '../../../../testnet/network/faults.ts';
 import {
   type Joining,
@@ -19,11 +18,12 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
 import { printWithEffect } from '../../finality-stall.ts';
-import { withInterrupt } from '../../interrupt.ts';
 import { checkCount } from '../../options.ts';
 import { printLine, printNote, printResult, printWarning } from '../../output.ts';
 import { formatSelection } from '../../selection.ts';
 import { withNetwork } from './actions.ts';
+import { awaitCatchUp, withTime } from './manual-time.ts';
+import { watchDashboard } from './other-dashboard.ts';
 
 interface AddArguments {
   dir: string | undefined;
@@ -47,7 +47,7 @@ function join(
     (json ? printNote : printLine)(`Sent: ${command}`);
   };
 
-  return withInterrupt(async (signal) => {
+  return withTime(given.testnet, async (time, signal) => {
     const joining: Joining = {
       ...given,
       miner,
@@ -56,7 +56,7 @@ function join(
       onWait: (awaited) => printNote(`Waiting for ${awaited}`),
       onObstacle: printWarning,
     };
-    return hurryDuring(given.testnet.dir, async () => {
+    return time.hurry(async () => {
       const member = await joinAsMember(joining);
       if (miner) await joinAsMiner(joining, member);
       return { member, miner, commands };
@@ -77,6 +77,8 @@ export async function add(args: AddArguments): Promise<void> {
   const side = (await joinSide(testnet, name, host)) ? ` ${host}'s side of the partition` : '';
 
   const rpc = await withNetwork(testnet, ({ faults }) => faults.start(name));
+  await awaitCatchUp(testnet, [name]);
+
   const started = `${name} has joined${side}; JSON-RPC: ${rpc}`;
   if (regulator === null) return printResult(args.json, { name, rpc }, () => [started]);
 
@@ -127,9 +129,14 @@ export async function rm({
 }): Promise<void> {
   const testnet = findTestnet(args.dir);
   const node = requireNode(testnet, args.name);
+  const findDashboard = watchDashboard(testnet);
   const rest = await removeNode(testnet, node.name);
   forgetFaults(testnet.dir, node.name);
 
-  await printWithEffect(rest, json, { removed: node.name }, () => [`Removed ${node.name} and its data`]);
+  const { fields, lines } = await findDashboard();
+  await printWithEffect(rest, json, { removed: node.name, ...fields }, () => [
+    `Removed ${node.name} and its data`,
+    ...lines,
+  ]);
   for (const text of await listRemains(rest, node)) printWarning(text);
 }

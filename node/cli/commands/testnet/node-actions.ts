@@ -1,13 +1,17 @@
 /** Implements the faults that take several nodes: `kill`, `start`, `pause`, `resume` and `black-hole`; loaded on demand. */
 
+import { availableParallelism } from 'node:os';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
 import type { Injector } from '../../../../testnet/network/injector.ts';
+import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { askEffect } from '../../finality-stall.ts';
 import { printError, printLine, printResult } from '../../output.ts';
 import { withNetwork } from './actions.ts';
+import { awaitCatchUp } from './manual-time.ts';
+import { watchDashboard } from './other-dashboard.ts';
 
 interface OnNodes {
   dir: string | undefined;
@@ -19,6 +23,10 @@ interface OnNodes {
 interface NodeFault {
   /** Whether the simulated meters may be named like a node. */
   takesMeters?: boolean;
+  /** How many nodes are acted on at once; default: one. */
+  width?: number;
+  /** The nodes then have to catch up. */
+  bringsBack?: boolean;
   /** Acts on one node, and says what has happened to it. */
   apply(faults: Injector, name: string): Promise<string>;
   /** The JSON fields beside the node's name. */
@@ -39,38 +47,48 @@ function resolveNames(testnet: Testnet, typed: readonly string[], { takesMeters 
   return [...new Set(typed.map(resolve))];
 }
 
-/** A node that refuses, such as one that is already down, does not spare the others. Its error ends the command. */
+/** Acts on the nodes, and returns for each its error, or null. A node that refuses does not spare the others. */
+function applyEach(testnet: Testnet, names: readonly string[], fault: NodeFault, json: boolean) {
+  const { undo, width = 1 } = fault;
+
+  return withNetwork(testnet, ({ faults, start }) =>
+    mapPool(names, width, async (name) => {
+      start.signal.throwIfAborted();
+      try {
+        const text = await fault.apply(faults, name);
+        const hint = undo && names.length === 1 ? `; to ${undo.verb}: ${undo.formatCommand(name)}` : '';
+        if (!json) printLine(text + hint);
+        return null;
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || start.signal.aborted) throw error;
+        return error;
+      }
+    }),
+  );
+}
+
+/** The error of a node that refuses, such as one that is already down, ends the command. */
 async function applyToNodes(args: OnNodes, fault: NodeFault): Promise<void> {
   const testnet = findTestnet(args.dir);
   const typed = splitNames(args);
   const names = resolveNames(testnet, typed, fault);
   const { undo } = fault;
 
-  const done: string[] = [];
-  const errors: WattmeshError[] = [];
-  await withNetwork(testnet, async ({ faults, start }) => {
-    for (const name of names) {
-      start.signal.throwIfAborted();
-      try {
-        const text = await fault.apply(faults, name);
-        const hint = undo && names.length === 1 ? `; to ${undo.verb}: ${undo.formatCommand(name)}` : '';
-        if (!args.json) printLine(text + hint);
-        done.push(name);
-      } catch (error) {
-        if (!(error instanceof WattmeshError) || start.signal.aborted) throw error;
-        errors.push(error);
-      }
-    }
-  });
+  const findDashboard = watchDashboard(testnet);
+  const outcomes = await applyEach(testnet, names, fault, args.json);
+  const done = names.filter((_, i) => outcomes[i] === null);
+  const errors = outcomes.filter((error) => error !== null);
 
   if (done.length > 0) {
-    const effect = await askEffect(testnet.dir);
-    const results = done.map((node) => ({ node, ...fault.fields, ...effect.fields }));
+    if (fault.bringsBack) await awaitCatchUp(testnet, done);
+
+    const [effect, dashboard] = await Promise.all([askEffect(testnet.dir), findDashboard()]);
+    const results = done.map((node) => ({ node, ...fault.fields, ...effect.fields, ...dashboard.fields }));
 
     // The effect names a command of its own.
     const needsHint = undo && names.length > 1 && effect.lines.length === 0;
     const lines = needsHint ? [`To ${undo.verb}: ${undo.formatCommand(done.join(' '))}`] : effect.lines;
-    printResult(args.json, typed.length === 1 ? results[0] : results, () => lines);
+    printResult(args.json, typed.length === 1 ? results[0] : results, () => [...dashboard.lines, ...lines]);
   }
 
   for (const error of errors.slice(0, -1)) printError(error);
@@ -92,6 +110,8 @@ export function kill(args: OnNodes): Promise<void> {
 export function start(args: OnNodes): Promise<void> {
   return applyToNodes(args, {
     takesMeters: true,
+    width: availableParallelism(),
+    bringsBack: true,
     apply: async (faults, name) => `${name} is up at ${await faults.start(name)}`,
   });
 }
@@ -113,6 +133,7 @@ export function resume(args: OnNodes): Promise<void> {
       await faults.resume(name);
       return `${name} resumed`;
     },
+    bringsBack: true,
     fields: { paused: false },
   });
 }

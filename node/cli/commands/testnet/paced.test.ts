@@ -11,6 +11,7 @@ import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { until } from '../../../platform/util/testing/until.ts';
 import { run } from '../../testing/served-chain.ts';
+import { createProgressText } from './advance-actions.ts';
 import { findResumable } from './inventory-actions.ts';
 
 let testnet: Testnet;
@@ -34,12 +35,16 @@ function supervise() {
 }
 
 it.each([
-  ['advance', 2, /not created with --paced.*\n.*wattmesh testnet up --paced\n/],
+  ['advance', 2, /not created with --paced.*\n.*wattmesh testnet up --manual-clock\n/],
+  ['save elsewhere', 2, /cannot be saved, because it was not created with --paced/],
+  ['advance --seconds 0', 2, /invalid --seconds 0/],
   ['advance --steps 0', 2, /invalid --steps 0/],
   ['advance --to-step 1.5', 2, /invalid --to-step 1.5/],
   ['advance --steps 1 --blocks 1', 2, /blocks.*steps/],
   ['up --paced --meter n01=tasmota', 2, /--paced cannot be used with --meter/],
   ['up --single-process --meter n01=tasmota', 2, /--single-process cannot be used with --meter/],
+  ['up --from elsewhere --seed 1', 2, /--seed cannot be used with --from/],
+  ['up --manual-clock', 5, /created without --manual-clock/],
   ['up --paced', 5, /created without --paced/],
 ])('on a testnet in real time, refuses %s', async (line, code, error) => {
   expect(await type(line)).toMatchObject({ code, out: '', err: expect.stringMatching(error) });
@@ -79,6 +84,7 @@ it.each([
     /^Advanced 2 steps and 13 blocks in .* s: step 4 is settled, and the tip is block 43\.\nfinality has stopped: 0 miners run/,
   ],
   ['advance --blocks 12', { blocks: 12 }, /^Advanced 2 steps and 13 blocks/],
+  ['advance --seconds 1.5', { seconds: 1.5 }, /^Advanced 1.5 seconds and 13 blocks/],
   ['advance --to-step 0', { settledStep: 0 }, /^Nothing to do: step 4 is settled/],
 ])('"%s" asks for %o, and says what was reached', async (line, goal, text) => {
   supervise();
@@ -91,4 +97,14 @@ it.each([
   expect(request.goal).toEqual(goal);
   expect((await command).out).toMatch(text);
   expect(readdirSync(join(testnet.dir, 'clock-requests'))).toEqual([]);
+});
+
+it('estimates the time left from the steps after the first', () => {
+  const describe = createProgressText('steps settled');
+
+  expect(describe({ done: 1, total: 720 }, 30_000)).toBe('1/720 steps settled');
+  expect(describe({ done: 3, total: 720 }, 34_000)).toBe('3/720 steps settled');
+  expect(describe({ done: 120, total: 720 }, 268_000)).toMatch(
+    /^120\/720 steps settled, about 20 min.* left$/,
+  );
 });

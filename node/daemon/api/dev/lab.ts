@@ -1,7 +1,9 @@
-/** Handlers of `lab_*`: surveys the testnet, and runs the CLI to inject faults. */
+/** Handlers of `lab_*`: surveys the testnet, and runs the CLI to inject faults and to move time. */
+
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { locateProgram } from '../../../platform/util/program-url.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
@@ -12,6 +14,8 @@ import { createSurvey } from '../../testnet-support/survey.ts';
 /** Requests during a survey, and for this long after it, share its result. */
 const FRESH_MS = 500;
 const ACT_LIMIT_MS = 180_000;
+/** Beyond its own limit, an advance has this long to start and to stop the clock. */
+const ADVANCE_GRACE_MS = 15_000;
 const MAX_OUTPUT = 8000;
 
 function buildArguments(given: Params<'lab_act'>): string[] {
@@ -31,25 +35,53 @@ function buildArguments(given: Params<'lab_act'>): string[] {
 }
 
 /** Runs `wattmesh testnet ...` to completion, detached so that it survives killing this node. */
-function runCommand(words: readonly string[]): Promise<{ exitCode: number; output: string }> {
+function runCommand(
+  words: readonly string[],
+  limitMs = ACT_LIMIT_MS,
+): Promise<{ exitCode: number; output: string; stdout: string }> {
   const program = fileURLToPath(locateProgram('cli'));
   return new Promise((done, reject) => {
     const child = spawn(process.execPath, [program, 'testnet', ...words], {
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
-      timeout: ACT_LIMIT_MS,
+      timeout: limitMs,
     });
 
     let output = '';
+    let stdout = '';
     const keep = (part: unknown) => {
       output = (output + String(part)).slice(-MAX_OUTPUT);
     };
-    child.stdout.on('data', keep);
+    child.stdout.on('data', (part) => {
+      keep(part);
+      stdout += String(part);
+    });
     child.stderr.on('data', keep);
 
     child.once('error', reject);
-    child.once('close', (code) => done({ exitCode: code ?? 255, output }));
+    child.once('close', (code) => done({ exitCode: code ?? 255, output, stdout }));
   });
+}
+
+/** Runs `testnet advance`, and returns its result or throws its error. */
+async function advance(folder: string, given: Params<'lab_advance'>): Promise<Result<'lab_advance'>> {
+  const flags = Object.entries(given).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}=${value}`,
+  );
+  const words = ['advance', ...flags, '--json', '--json-errors', '--dir', folder];
+  const { exitCode, output, stdout } = await runCommand(words, 1000 * given.waitSeconds + ADVANCE_GRACE_MS);
+
+  if (exitCode !== 0) {
+    throw new WattmeshError({
+      code: 'TESTNET_STALLED',
+      message: `the advance ended with exit code ${exitCode}: ${output.trim().slice(-1000)}`,
+      remedy: 'see how far it got: wattmesh testnet status',
+    });
+  }
+
+  const answer = JSON.parse(stdout);
+  if ('error' in answer) throw new WattmeshError(answer.error);
+  return answer;
 }
 
 export function surveyHandlers(access: NodeAccess): Pick<RpcHandlers, 'lab_getNodes'> {
@@ -79,8 +111,9 @@ export function surveyHandlers(access: NodeAccess): Pick<RpcHandlers, 'lab_getNo
   };
 }
 
-export function faultHandlers(folder: string): Pick<RpcHandlers, 'lab_act'> {
+export function faultHandlers(folder: string): Pick<RpcHandlers, 'lab_act' | 'lab_advance'> {
   return {
+    lab_advance: (given) => advance(folder, given),
     async lab_act(given) {
       const words = buildArguments(given);
       const startedMs = performance.now();

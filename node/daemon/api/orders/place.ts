@@ -12,6 +12,7 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { KINDS } from '../../../chain/protocol/kinds.ts';
 import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
+import { adviseWait } from '../../../platform/time/waiting.ts';
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
@@ -27,18 +28,20 @@ import { requireMember, signBody, type Write } from '../writes/signing.ts';
 import { checkSync, listOpenSteps, readOwnClockMs } from '../writes/windows.ts';
 import { mayGetCredit } from './pending-credit.ts';
 
-const FREE_ROOM = 'cancel an order ("wattmesh market orders" lists them) and wait until that is mined';
 const NAME_OPEN_STEP = 'name an open step, or none to take any that can accept the order';
 
-const REMEDIES: Partial<Record<ErrorCode, string>> = {
-  TX_WINDOW_CLOSED: NAME_OPEN_STEP,
-  TX_WINDOW_NOT_OPEN: NAME_OPEN_STEP,
-  TX_OVER_QUOTA: 'place the order in another step',
-  TX_SUSPENDED: 'order once the suspension has ended: wattmesh member status',
-  ORDER_BOTH_SIDES: `choose another step or wait for the next; unless a negotiated trade is in the way, you can also ${FREE_ROOM}`,
-  ORDER_ENERGY: `order less, or ${FREE_ROOM}`,
-  ORDER_WINDOW_CLOSED: `retry in the next step, or ${FREE_ROOM}`,
-};
+function listRemedies(): Partial<Record<ErrorCode, string>> {
+  const freeRoom = `cancel an order ("wattmesh market orders" lists them) and ${adviseWait()} until that is mined`;
+  return {
+    TX_WINDOW_CLOSED: NAME_OPEN_STEP,
+    TX_WINDOW_NOT_OPEN: NAME_OPEN_STEP,
+    TX_OVER_QUOTA: 'place the order in another step',
+    TX_SUSPENDED: 'order once the suspension has ended: wattmesh member status',
+    ORDER_BOTH_SIDES: `choose another step or ${adviseWait()} for the next; unless a negotiated trade is in the way, you can also ${freeRoom}`,
+    ORDER_ENERGY: `order less, or ${freeRoom}`,
+    ORDER_WINDOW_CLOSED: `retry in the next step, or ${freeRoom}`,
+  };
+}
 
 /** Stands in for an order's commitment until its step is chosen, because sealing writes to disk. */
 const ANY_COMMITMENT = new Uint8Array(32).fill(1);
@@ -49,7 +52,7 @@ interface Placement {
   readonly shortfall: Violation | null;
 }
 
-const explain = (refusal: Violation): WattmeshError => rejected(refusal, REMEDIES[refusal.code]);
+const explain = (refusal: Violation): WattmeshError => rejected(refusal, listRemedies()[refusal.code]);
 
 /** The aggregator's prices in a coming step, at the newest wholesale price. */
 export function estimateTariff(access: NodeAccess, step: number) {

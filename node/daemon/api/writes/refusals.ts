@@ -1,6 +1,7 @@
 /** The errors of refused writes, each with its remedy. */
 
 import type { Violation } from '../../../chain/market/violation.ts';
+import { adviseWait } from '../../../platform/time/waiting.ts';
 import { rejected } from '../../rpc/errors.ts';
 
 /** Remedies by violation code. */
@@ -28,7 +29,9 @@ const REMEDIES: Readonly<Record<string, string>> = {
   POLICY_ORDER:
     'co-sign the earlier file first, then this one; if that was abandoned, propose this change again without --after',
   POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
-  ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
+  get ADMIN_FULL() {
+    return `${adviseWait()} until some of them take effect: wattmesh regulator actions`;
+  },
   ADMIN_SEQUENCE:
     'another action was included first: propose this one again, unless wattmesh regulator actions lists it',
   ROTATE_MINER: 'change its mining key first (protocol 6): wattmesh regulator miner rekey MEMBER KEY',

@@ -7,6 +7,7 @@ import { openSteps, orderWindow } from '../../../chain/market/windows.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import { isDecree } from '../../../chain/protocol/kinds.ts';
 import type { TransactionBody, TransactionKind } from '../../../chain/protocol/types.ts';
+import { adviseWait } from '../../../platform/time/waiting.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { requireDiskSpace } from '../../access/disk-space.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
@@ -33,7 +34,7 @@ function createSyncError(access: NodeAccess, consequence: string): WattmeshError
   return new WattmeshError({
     code: 'NODE_NOT_IN_SYNC',
     message: `this node is not in sync (${sync.detail}), and ${consequence}`,
-    remedy: `nothing was submitted; ${sync.remedy ?? 'wait'}, and repeat it once "wattmesh status" shows the node in sync`,
+    remedy: `nothing was submitted; ${sync.remedy ?? adviseWait()}, and repeat it once "wattmesh status" shows the node in sync`,
     details: { sync },
   });
 }
@@ -103,6 +104,6 @@ export function lastOpenStep(access: NodeAccess): number {
   throw new WattmeshError({
     code: 'TX_WINDOW_NOT_OPEN',
     message: 'the first order window has not opened',
-    remedy: 'retry shortly; "wattmesh market step 0" shows when it opens',
+    remedy: `${adviseWait()}, and retry; "wattmesh market step 0" shows when it opens`,
   });
 }

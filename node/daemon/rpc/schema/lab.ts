@@ -21,6 +21,9 @@ export const LAB_VERBS = [
 /** up: responds; silent: its process runs but does not respond; down: no process. */
 const LAB_STATES = ['up', 'silent', 'down'] as const;
 
+/** A request must not hold its connection for longer. */
+export const MAX_ADVANCE_SECONDS = 180;
+
 const nodeName = () => z.string().regex(/^[a-z][a-z0-9-]{0,31}$/);
 const anyName = () => z.string().regex(/^[a-zA-Z0-9][a-zA-Z0-9-]{0,63}$/);
 
@@ -91,6 +94,14 @@ function labNetwork() {
   });
 }
 
+function position() {
+  return z.strictObject({
+    height: uint32(),
+    settledStep: z.int().min(-1).describe('the last settled step; -1: none'),
+    step: z.int().describe('the step in delivery; negative before step 0'),
+  });
+}
+
 export type FinalityStall = z.infer<ReturnType<typeof finalityStall>>;
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
 export type LabGuest = NonNullable<LabNetwork['guests']>[number];
@@ -141,6 +152,54 @@ export const labMethods = {
         ],
         finalHeight: 30,
         faults: [],
+      },
+    }),
+  }),
+  lab_advance: method({
+    summary: 'Development only: move the time of a paced testnet forward, like "testnet advance"',
+    access: 'admin',
+    light: true,
+    params: () =>
+      z
+        .strictObject({
+          steps: uint32().min(1).optional().describe('until this many more steps are settled; default: 1'),
+          toStep: uint32().optional().describe('until this step is settled'),
+          blocks: uint32().min(1).optional().describe('by at least this many blocks'),
+          seconds: uint32().min(1).optional().describe('by this much chain time'),
+          waitSeconds: uint(MAX_ADVANCE_SECONDS)
+            .min(1)
+            .default(MAX_ADVANCE_SECONDS)
+            .describe(
+              'real time after which it stops; the error ADVANCE_TIMEOUT then has the fields of the result',
+            ),
+        })
+        .refine(
+          ({ steps, toStep, blocks, seconds }) =>
+            [steps, toStep, blocks, seconds].filter((goal) => goal !== undefined).length <= 1,
+          { message: 'give only one of steps, toStep, blocks and seconds' },
+        ),
+    result: () =>
+      z.strictObject({
+        ...position().shape,
+        from: position().describe('where the advance began'),
+        chainMs: ms().describe('chain time at its end'),
+        durationMs: ms(),
+        skewedNode: nodeName()
+          .optional()
+          .describe("no running full node keeps the testnet's time, so the advance followed this one"),
+        finalityStall: finalityStall()
+          .optional()
+          .describe('present while too few miners run to make blocks final'),
+      }),
+    example: () => ({
+      params: { steps: 2 },
+      result: {
+        height: 54,
+        settledStep: 3,
+        step: 5,
+        from: { height: 42, settledStep: 1, step: 3 },
+        chainMs: 1_723_712_508_000,
+        durationMs: 4200,
       },
     }),
   }),

@@ -103,6 +103,13 @@ export const nodeMethods = {
             elapsedMs: ms().describe('chain time since the node started'),
             realElapsedMs: ms().describe('real time since the node started'),
             singleProcess: z.boolean().describe('all nodes share one process'),
+            testnet: z
+              .strictObject({
+                dir: text(4096),
+                manualClock: z.boolean().describe('chain time stands between advances'),
+              })
+              .optional()
+              .describe('present where lab_advance and "testnet advance" work'),
           })
           .optional()
           .describe("a testnet paces this node's clock; absent: chain time is the system's"),

@@ -9,6 +9,8 @@ import { messages } from '../messages.ts';
 import { useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { BlockStrip } from './block-strip.tsx';
+import { ManualClock, usePacedTestnet } from './manual-clock.tsx';
+import { UnlessOutage, useOutage } from './outage.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
 import { ledgerHref } from './urls.ts';
@@ -18,6 +20,7 @@ const TICK_MS = 1000;
 
 export function Frame({ page, children }: { page: PageName; children: ReactNode }) {
   const hasMember = typeof useRpc('node_info', {}, { fresh: 'step' }).data?.member === 'string';
+  const isLive = useOutage() === null;
   return (
     <>
       <a className="skip" href="#content">
@@ -51,15 +54,18 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
         ))}
       </nav>
       <main id="content" tabIndex={-1}>
-        <Warnings />
-        <FaultBanner hasLink={page !== 'network'} />
-        {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
-        {page !== 'network' && page !== 'lab' && <NodeWarnings />}
-        {children}
-        <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
+        <UnlessOutage page={page}>
+          <Warnings />
+          <ManualClock />
+          <FaultBanner hasLink={page !== 'network'} />
+          {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
+          {page !== 'network' && page !== 'lab' && <NodeWarnings />}
+          {children}
+          <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
+        </UnlessOutage>
       </main>
       {/* The Ledger draws the chain itself. */}
-      <BlockStrip isShown={page !== 'ledger'} />
+      <BlockStrip isShown={page !== 'ledger' && isLive} />
     </>
   );
 }
@@ -68,7 +74,9 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
 function NodeState() {
   const { state: connection, heardAtMs } = useLive();
   const info = useRpc('chain_getInfo', {});
-  const state = connection === 'open' && info.data?.ended ? 'ended' : connection;
+  const isGone = useOutage() !== null;
+  const isManual = usePacedTestnet()?.manualClock === true;
+  const state = isGone ? 'lost' : connection === 'open' && info.data?.ended ? 'ended' : connection;
   const [nowMs, setNowMs] = useState(Date.now);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), TICK_MS);
@@ -79,14 +87,16 @@ function NodeState() {
     <p className="node-state">
       <span className={`light ${state}`} aria-hidden="true" />
       <span role="status">{messages.app.connection[state]}</span>
-      {info.data !== undefined && (
+      {info.data !== undefined && !isGone && (
         <>
           <strong>{info.data.chainName}</strong>
           <Link href={ledgerHref('block', info.data.hash)}>
             {messages.app.block} {count(info.data.height)}
           </Link>
           <span className="quiet age" title={clock(info.data.timestampMs)}>
-            {heardAtMs !== null && !info.data.ended && messages.app.heard(ageS)}
+            {isManual
+              ? messages.app.manualClock.label
+              : heardAtMs !== null && !info.data.ended && messages.app.heard(ageS)}
           </span>
         </>
       )}
@@ -99,7 +109,7 @@ function Warnings() {
   if (data === undefined) return null;
   return (
     <>
-      {error !== null && (
+      {error !== null && error.code !== 'NODE_UNREACHABLE' && (
         <p className="notice bad" role="alert">
           {messages.app.notRenewed} {error.message} {error.remedy}
         </p>

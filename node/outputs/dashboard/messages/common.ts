@@ -46,6 +46,20 @@ export const app = {
   tokenHint: 'from <data-dir>/token',
   tokenRefused: 'Invalid token. The node generates a new token on every start; enter the current one.',
   notRenewed: 'Updates failed; this data may be out of date.',
+  outage: {
+    title: (node: string | undefined, time: string) =>
+      `${node ?? 'This node'} has not answered since ${time}.`,
+    retries: 'This page resumes when it is back.',
+    others: 'These nodes ran at that time, and each has a dashboard:',
+    show: 'Show the last state',
+    old: 'What follows is the state at that time.',
+  },
+  manualClock: {
+    label: 'manual clock',
+    stands: (step: string) => `The clock stands ${step}.`,
+    move: 'Move it in the',
+    orRun: ', or run',
+  },
   heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),
   jump: (digit: number) => `Shortcut: g ${digit}`,
   warning: 'Warning:',

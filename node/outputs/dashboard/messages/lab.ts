@@ -17,6 +17,10 @@ export const lab = {
     skew: 'Skew clock +14 s',
     corrupt: 'Corrupt storage',
   },
+  nextBlock: 'Next block',
+  nextStep: 'Next step',
+  advanced: (settledStep: number, height: number) =>
+    `${settledStep < 0 ? 'No step is settled yet' : `Step ${settledStep} is settled`}, and the tip is block ${height}.`,
   working: (verb: string) => `${verb} …`,
   tamper: 'Tamper with a receipt',
   tamperIntro: (step: number, seller: string, buyer: string) =>

@@ -2,6 +2,7 @@
 
 import type { MethodName, ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { SIGNING_METHODS } from '../../../daemon/rpc/signing-methods.ts';
+import { noteAnswer, noteFailure } from './outage.ts';
 
 /** An error returned by the node, or a failure to get a valid response. */
 export class RpcFailure extends Error {
@@ -33,7 +34,8 @@ interface Answer {
 /** The server takes up to 100 calls in a batch. */
 const MAX_BATCH = 50;
 const TIMEOUT_MS = 20_000;
-/** The node answers `lab_act` when the command has ended, which it allows three minutes. */
+/** The node answers these when their command has ended, which it allows three minutes. */
+const LAB_METHODS = ['lab_act', 'lab_advance'];
 const LAB_TIMEOUT_MS = 200_000;
 
 let waiting: Waiting[] = [];
@@ -126,12 +128,15 @@ function flush(): void {
 
 async function send(calls: Waiting[]): Promise<void> {
   const body = calls.map(({ id, method, params }) => ({ jsonrpc: '2.0', id, method, params }));
-  const timeoutMs = calls.some(({ method }) => method === 'lab_act') ? LAB_TIMEOUT_MS : TIMEOUT_MS;
+  const timeoutMs = calls.some(({ method }) => LAB_METHODS.includes(method)) ? LAB_TIMEOUT_MS : TIMEOUT_MS;
+  const sentMs = Date.now();
   let answers: Answer[];
   try {
     answers = await post(JSON.stringify(body.length === 1 ? body[0] : body), timeoutMs);
+    noteAnswer();
   } catch (error) {
     const failure = error instanceof RpcFailure ? error : unreachable();
+    noteFailure(sentMs);
     for (const { reject } of calls) reject(failure);
     return;
   }

@@ -72,6 +72,9 @@ export function connectLive(): void {
   };
   opened.onclose = () => {
     socket = null;
+
+    // The calls show whether the node is gone, or only this connection.
+    if (live.state === 'open') refreshSoon('block');
     update({ state: 'lost' });
     setTimeout(connectLive, retryMs);
     retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);

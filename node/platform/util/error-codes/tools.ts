@@ -56,6 +56,7 @@ export const TOOLS_ERRORS = {
   RUN_FILE_NOT_FOUND: ['notFound', 'The run file cannot be opened.'],
   SCENARIO_FILE: ['usage', 'A scenario file or the plan of a storm cannot be loaded, or is invalid.'],
   SCENARIO_NOT_FOUND: ['notFound', 'Unknown chaos scenario.'],
+  ADVANCE_TIMEOUT: ['timeout', 'An advance stopped at its time limit; the error says how far it got.'],
   TESTNET_CLOSED: ['refused', 'The test kit was used after `close`.'],
   TESTNET_EXISTS: ['refused', 'The folder is already in use; choose another `--dir`.'],
   TESTNET_LOCK_UNSUPPORTED: ['failure', 'Processes cannot be tracked; use a local disk.'],

@@ -2,6 +2,7 @@
 
 import { useState } from 'react';
 import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { usePacedTestnet } from '../../app/manual-clock.tsx';
 import { Await, Failure, Panel } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
@@ -16,6 +17,10 @@ import { Tamper } from './tamper.tsx';
 
 const text = messages.lab;
 const NODE_VERBS = ['kill', 'start', 'pause', 'resume', 'slow', 'skew', 'corrupt'] as const;
+const ADVANCES = [
+  { unit: 'blocks', label: text.nextBlock },
+  { unit: 'steps', label: text.nextStep },
+] as const;
 
 type Act = ParamsInput<'lab_act'>;
 interface Done {
@@ -67,20 +72,30 @@ export default function LabPage() {
   );
 }
 
+/** Advances by one block or step, and words the result like a command's. */
+async function advance(unit: 'blocks' | 'steps'): Promise<Result<'lab_act'>> {
+  const { settledStep, height, durationMs } = await call('lab_advance', { [unit]: 1 });
+  const command = `wattmesh testnet advance --${unit} 1`;
+  return { ok: true, exitCode: 0, command, output: text.advanced(settledStep, height), durationMs };
+}
+
 function Faults({ names, self }: { names: readonly string[]; self: string }) {
   const [node, setNode] = useState(names.find((name) => name !== self) ?? self);
   const [busy, setBusy] = useState<string | null>(null);
   const [done, setDone] = useState<Done>({ answer: null, failure: null });
-  const act = async (given: Act) => {
-    setBusy(text.verbs[given.verb]);
+  const isPaced = usePacedTestnet() !== undefined;
+  const run = async (label: string, send: () => Promise<Result<'lab_act'>>) => {
+    setBusy(label);
     try {
-      setDone({ answer: await call('lab_act', given), failure: null });
+      setDone({ answer: await send(), failure: null });
     } catch (error) {
       setDone({ answer: null, failure: error as RpcFailure });
     } finally {
       setBusy(null);
     }
   };
+  const act = (given: Act) => run(text.verbs[given.verb], () => call('lab_act', given));
+
   return (
     <>
       <div className="form">
@@ -113,7 +128,26 @@ function Faults({ names, self }: { names: readonly string[]; self: string }) {
         <button type="button" disabled={busy !== null} onClick={() => void act({ verb: 'heal', wait: true })}>
           {text.verbs.heal}
         </button>
+        {isPaced &&
+          ADVANCES.map(({ unit, label }) => (
+            <button
+              key={unit}
+              type="button"
+              disabled={busy !== null}
+              onClick={() => void run(label, () => advance(unit))}
+            >
+              {label}
+            </button>
+          ))}
       </p>
+      <Outcome busy={busy} done={done} />
+    </>
+  );
+}
+
+function Outcome({ busy, done }: { busy: string | null; done: Done }) {
+  return (
+    <>
       {busy !== null && <p role="status">{text.working(busy)}</p>}
       <Failure failure={done.failure} />
       {done.answer !== null && (

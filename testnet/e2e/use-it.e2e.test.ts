@@ -1,0 +1,65 @@
+/** Runs the commands of the README's "Use it" as they are printed. */
+import { exec } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { afterAll, expect, it } from 'vitest';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { BUILT_COMMAND, wattmesh } from '../testing/daemon.ts';
+import { makeTestnetHome } from '../testing/testnet.ts';
+
+const LIMIT_MS = 900_000;
+
+const { remove } = makeTestnetHome();
+afterAll(async () => {
+  await wattmesh('testnet', 'down');
+  await remove();
+}, LIMIT_MS);
+
+const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
+const section = readme.split('\n## ').find((text) => text.startsWith('Use it'));
+const lines = [...section.replaceAll('\\\n', '').matchAll(/^(?:\$ (.*)|(curl .*))/gm)].map(
+  ([, command, curl]) => command ?? curl,
+);
+
+/** Runs the README's next command, which must contain `words` and succeed. The reader types an id of their own. */
+async function type(words, id = '') {
+  const line = lines.shift();
+  expect(line).toContain(words);
+
+  const command = line
+    .replace('npx wattmesh', `'${process.execPath}' '${BUILT_COMMAND}'`)
+    .replace(/(?<=chain tx )\w+/, id);
+  return (await promisify(exec)(command, { env: { ...process.env, NO_COLOR: '1' } })).stdout;
+}
+
+it('bills an order, stops finality, forks and heals, in sight of the printed dashboard', {
+  timeout: LIMIT_MS,
+}, async () => {
+  await wattmesh('--version');
+  const [, url] = /^Dashboard: (.*)\/live/m.exec(await type('testnet up --manual-clock'));
+  const dashboard = callOf({ url });
+  expect((await dashboard('chain_getInfo')).step).toBeLessThan(0);
+
+  const [, id] = /in step 1: pending\ntransaction (\w{8})/.exec(await type('market order'));
+  await type('testnet advance');
+  const [, kwh] = /bought in the auction, ([\d.]+) kWh/.exec(await type('chain tx', id));
+  expect(Number(kwh)).toBeGreaterThanOrEqual(0.3);
+  expect(JSON.parse(await type('curl')).result.height).toBeGreaterThan(0);
+
+  const [stall] = /^finality has stopped.*/m.exec(section);
+  expect(await type('testnet kill')).toContain(stall);
+  const killedAt = await dashboard('chain_getInfo');
+  expect(await type('testnet advance')).toContain(stall);
+  expect((await dashboard('chain_getInfo')).finalHeight).toBeLessThan(killedAt.height);
+
+  await type('testnet up');
+  await type('testnet partition');
+  await type('testnet advance');
+  const { groups, branches } = await dashboard('lab_getNodes');
+  expect(groups).toHaveLength(2);
+  expect(branches.filter(({ dropped }) => !dropped).length).toBeGreaterThanOrEqual(2);
+
+  expect(await type('testnet heal')).toMatch(/^Lost: .* dropped \d+ blocks? /m);
+  await type('testnet down');
+  expect(lines).toEqual([]);
+});

@@ -1,0 +1,46 @@
+/** Which nodes a start can wait for, under the faults that it leaves in place. */
+import { hasSlowLinks } from '../../node/daemon/testnet-support/faults-file.ts';
+import { listLocalTestnet } from '../../node/daemon/testnet-support/listing.ts';
+import { canLink, listCutPeers } from '../../node/daemon/testnet-support/reach.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import type { Addresses } from './launcher.ts';
+import type { Testnet } from './state.ts';
+
+/** Lists each node's URL. One that is still starting has recorded none, so it gets that of its planned port. */
+function listUrls({ dir, manifest }: Testnet): Addresses {
+  return manifest.nodes.map(({ name, rpcPort }) => ({
+    name,
+    url: readRunningFile(nodeFolder(dir, name))?.url ?? `http://127.0.0.1:${rpcPort}`,
+  }));
+}
+
+/**
+ * Without a fault these are all nodes. Otherwise they are those that can answer and can reach a full node, and one peer
+ * is enough: a node may know no other address on its side.
+ */
+export function listAwaited(testnet: Testnet): Addresses {
+  const { nodes, faults } = listLocalTestnet(testnet.dir);
+  const { links, skewsMs } = faults;
+  const isFaultless =
+    !nodes.some(({ paused }) => paused) && Object.keys({ ...links, ...skewsMs }).length === 0;
+  if (isFaultless) return listUrls(testnet);
+
+  // A handshake may time out on a slow link.
+  const vertices = nodes
+    .filter(({ name, paused }) => !paused && !hasSlowLinks({ links: { [name]: links[name] ?? [] } }))
+    .map(({ name, peerId, roles }) => ({
+      name,
+      peerId: peerId ?? '',
+      isLight: roles.includes('light'),
+      cutOff: new Set(listCutPeers(faults, name)),
+      skewMs: skewsMs[name] ?? 0,
+    }));
+  const linked = vertices.filter((node) =>
+    vertices.some((other) => other !== node && !other.isLight && canLink(node, other)),
+  );
+
+  return listUrls(testnet).flatMap((address) =>
+    linked.some(({ name }) => name === address.name) ? { ...address, peers: 1 } : [],
+  );
+}

@@ -1,0 +1,120 @@
+/**
+ * Time for the commands that wait for a testnet whose clock is manual. Messages travel while it stands, so a command
+ * first waits for them, and asks for time only when nothing changes any more.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
+import type { Testnet } from '../launcher/state.ts';
+import { type Advanced, hurryDuring, requestAdvance } from './clock-requests.ts';
+import { askTips, waitUntil } from './observer.ts';
+import { hasFullNode, listRunning } from './parts.ts';
+import { listSides } from './sides.ts';
+
+/** Real ms without a change before time is asked for. Dialling takes real time, and chain time does not speed it up. */
+const QUIET_MS = { connected: 1000, dialling: 10_000 };
+/** In block spacings: how much time passes at once, and the most that catching up may take. */
+const NUDGE_SPACINGS = 0.5;
+const CATCH_UP_SPACINGS = 10;
+
+/** On any other clock it asks for nothing. */
+export interface TimeSource {
+  /**
+   * Returns a function to call after each poll that was in vain, with what the poll saw. That lets a little time pass if
+   * it has seen the same for a while, and gives false once this many block spacings are spent.
+   */
+  allow(spacings: number): (seen: unknown, isConnected?: boolean) => Promise<boolean>;
+  /** Lets any paced clock run fast during the work. */
+  hurry<T>(work: () => Promise<T>): Promise<T>;
+  /** The steps before and after the time that was asked for; null if there was none. */
+  readSteps(): { from: number; to: number } | null;
+}
+
+export function createTimeSource(testnet: Testnet, signal: AbortSignal): TimeSource {
+  const { dir, manifest } = testnet;
+  const isManual = hasManualClock(dir);
+  let steps: { from: number; to: number } | null = null;
+
+  const record = ({ from, step }: Advanced): void => {
+    steps = { from: steps?.from ?? from.step, to: step };
+  };
+  const pass = (seconds: number): Promise<void> => requestAdvance(dir, { seconds }, { signal }).then(record);
+
+  return {
+    allow(spacings) {
+      let left = spacings;
+      let last = { seen: undefined as unknown, atMs: performance.now() };
+
+      return async (seen, isConnected = true) => {
+        if (!isManual) return true;
+        if (!isDeepStrictEqual(seen, last.seen)) last = { seen, atMs: performance.now() };
+        if (performance.now() - last.atMs < QUIET_MS[isConnected ? 'connected' : 'dialling']) return true;
+        if (left < NUDGE_SPACINGS || !hasFullNode(testnet)) return false;
+
+        left -= NUDGE_SPACINGS;
+        await pass((NUDGE_SPACINGS * presetOf(manifest).params.spacingMs) / 1000);
+        return true;
+      };
+    },
+    async hurry(work) {
+      if (!isManual) return hurryDuring(dir, work);
+
+      // An advance by nothing gives the step, and ends only once the clock stands.
+      await pass(0);
+      try {
+        return await hurryDuring(dir, work);
+      } finally {
+        if (!signal.aborted && hasFullNode(testnet)) await pass(0);
+      }
+    },
+    readSteps: () => steps,
+  };
+}
+
+/** Finds those of the named nodes that are still catching up, or whose side has no common tip. */
+async function findLagging(testnet: Testnet, names: readonly string[]) {
+  const running = listRunning(testnet);
+  const sides = listSides(testnet)
+    .map((side) => running.filter(({ name }) => side.includes(name)))
+    .filter((side) => side.length > 1 && side.some(({ isLight }) => !isLight))
+    .filter((side) => side.some(({ name }) => names.includes(name)));
+
+  const named = sides.flat().filter(({ name }) => names.includes(name));
+  const [tips, syncs] = await Promise.all([
+    askTips(sides.flat()),
+    mapNodes(named, async (node) => (await callOf(node)('node_health', {}).catch(ignoreSilence))?.sync),
+  ]);
+
+  const hashes = Object.fromEntries(tips.map(({ name, info }) => [name, info.hash]));
+  const apart = sides.filter((side) => new Set(side.map(({ name }) => hashes[name])).size > 1).flat();
+  const lagging = named.filter((node, i) => apart.includes(node) || syncs[i]?.state !== 'in-sync');
+
+  return {
+    awaited: lagging.length === 0 ? null : 'the nodes to catch up',
+    lagging: lagging.map(({ name }) => name),
+    seen: [hashes, syncs.map((sync) => [sync?.state, sync?.headerHeight])],
+    isConnected: syncs.every((sync) => sync?.cause !== 'no-peers'),
+  };
+}
+
+/** Lets nodes that have returned to a manual clock catch up, which takes the chain's timers. Returns those that still lag. */
+export async function catchUp(
+  testnet: Testnet,
+  names: readonly string[],
+  {
+    time,
+    signal,
+    spacings = CATCH_UP_SPACINGS,
+  }: { time: TimeSource; signal: AbortSignal; spacings?: number | undefined },
+): Promise<string[]> {
+  if (!hasManualClock(testnet.dir)) return [];
+
+  const nudge = time.allow(spacings);
+  const { lagging } = await waitUntil(() => findLagging(testnet, names), {
+    signal,
+    givesUp: async ({ seen, isConnected }) => !(await nudge(seen, isConnected)),
+  });
+  return lagging;
+}

@@ -1,0 +1,73 @@
+/** `testnet save` and `testnet up --from`: a saved folder appears whole or not at all, and only its copies run. */
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import { resolveLinks } from '../launcher/locate.ts';
+import { readPacedMark, writePacedMark } from '../launcher/paced-mark.ts';
+import { requireJumpingClock } from '../launcher/single-process.ts';
+import { findTestnet } from '../launcher/state.ts';
+import { nameNewFolder, testnetExistsError, type UpNode, type UpOptions } from '../launcher/up.ts';
+import type { Network } from './network.ts';
+import { copySaved, isOccupied, requireUnused, saveNetwork } from './save.ts';
+
+/** The real path of something that need not exist yet. */
+function resolveFully(path: string): string {
+  const whole = resolve(path);
+  const isKnown = existsSync(whole) || dirname(whole) === whole;
+  return isKnown ? resolveLinks(whole) : join(resolveFully(dirname(whole)), basename(whole));
+}
+
+/** Throws USAGE. */
+function requireOutside(path: string, dir: string): void {
+  if (!resolveFully(path).startsWith(resolveLinks(dir) + sep)) return;
+  throw usageError(`${path} is inside the folder that is to be copied`, `choose a folder outside ${dir}`);
+}
+
+/** For the supervisor. Returns the restarted nodes. Throws TESTNET_EXISTS, USAGE. */
+export async function savePaced(network: Network, path: string): Promise<UpNode[]> {
+  const { dir } = network.testnet;
+  const target = resolveFully(path);
+  requireUnused(target);
+  requireOutside(target, dir);
+
+  mkdirSync(dirname(target), { recursive: true });
+  const partial = mkdtempSync(`${target}.partial-`);
+  try {
+    return await saveNetwork(network, partial, () => {
+      writePacedMark(partial, { ...readPacedMark(dir)!, saved: true });
+
+      // Windows renames nothing onto a folder, even an empty one.
+      requireUnused(target);
+      if (existsSync(target)) rmdirSync(target);
+      renameSync(partial, target);
+    });
+  } finally {
+    rmSync(partial, { recursive: true, force: true });
+  }
+}
+
+type RestoreOptions = Pick<UpOptions, 'dir' | 'portBase' | 'paced' | 'manualClock' | 'singleProcess'>;
+
+/** Makes a new paced testnet from a saved one, and returns its folder. Throws TESTNET_EXISTS, USAGE, PORT_BUSY. */
+export async function restorePaced(from: string, options: RestoreOptions): Promise<string> {
+  const saved = findTestnet(from);
+  const dir = resolve(options.dir ?? nameNewFolder(saved.manifest));
+  if (isOccupied(dir)) throw testnetExistsError(dir, 'is not empty');
+  requireOutside(dir, saved.dir);
+
+  // The kit leaves no mark, and its clock stands between calls.
+  const mark = readPacedMark(saved.dir) ?? { singleProcess: false, manualClock: !options.paced };
+  const singleProcess = options.singleProcess || mark.singleProcess;
+  const manualClock = options.manualClock || mark.manualClock;
+  if (singleProcess) requireJumpingClock();
+
+  const wasThere = existsSync(dir);
+  try {
+    await copySaved(saved.dir, dir, options.portBase);
+    writePacedMark(dir, { singleProcess, ...(manualClock && { manualClock }) });
+    return dir;
+  } catch (error) {
+    if (!wasThere) rmSync(dir, { recursive: true, force: true });
+    throw error;
+  }
+}
