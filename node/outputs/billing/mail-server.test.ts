@@ -87,7 +87,9 @@ it.each([
   ['MAIL', HANG_UP],
   ['RCPT', '452 too many recipients'],
   ['RCPT', '550 5.5.3 too many recipients'],
+  ['RCPT', '550 too many messages in one session'],
   ['DATA', '554 too many messages'],
+  ['.', '554 5.7.1 too many messages'],
   ['.', '451 try again'],
 ])(
   'delivers each mail once if a connection takes three, and then answers %s with "%s"',
@@ -100,7 +102,8 @@ it.each([
 
 describe('a refusal of one mail stops no other', () => {
   it.each([
-    ['RCPT', '550 no such user', 1],
+    ['RCPT', '550 5.1.1 no such user', 1],
+    ['RCPT', '550 no such user', 2],
     ['RCPT', '452 4.2.2 mailbox full', 1],
     ['RCPT', '450 greylisted', 2],
     ['.', '552 too large', 1],
@@ -113,6 +116,14 @@ describe('a refusal of one mail stops no other', () => {
       statuses: 'sent sent failed failed sent sent sent',
     });
     expect(result.asked).toBe(logins === 1 ? 'abcdefg' : 'abccdefg');
+  });
+
+  it.each(['RCPT', '.'])('if a run begins with mails whose %s is deferred', async (at) => {
+    const result = await sendAll(
+      (command, { to }) => command === at && 'abcd'.includes(to) && '451 4.3.0 later',
+    );
+
+    expect(result).toMatchObject({ logins: 1, taken: 'efg' });
   });
 
   it('if the server hangs up after two errors', async () => {
@@ -131,6 +142,7 @@ describe('a server that takes no more ends the run after one more login', () => 
     ['MAIL', '550 quota exceeded', 'sent sent ready'],
     ['RCPT', '452 4.5.3 quota exceeded', 'sent sent ready'],
     ['RCPT', '450 4.7.1 quota exceeded', 'sent sent failed failed ready'],
+    ['.', '451 quota exceeded', 'sent sent ready'],
     ['.', '550 5.4.5 daily quota exceeded', 'sent sent ready'],
   ])('if %s gets "%s"', async (at, answer, statuses) => {
     const result = await sendAll((command, { taken }) => command === at && taken.length === 2 && answer);

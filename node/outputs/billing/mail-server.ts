@@ -18,11 +18,17 @@ export interface MailAccount {
  */
 export type Delivery = { status: 'sent' } | { status: 'failed' | 'ready' | 'unknown'; error: string };
 
-/** `unclear` is a temporary refusal of a recipient, which is also how many servers state a quota. */
-type Cause = 'mail' | 'unclear' | 'server' | 'lost';
+/**
+ * What a failure is about. Three kinds concern either the mail or a limit of the connection or the account: a lasting
+ * refusal without a telling code, and a temporary one of the recipient or of the data.
+ */
+type Cause = 'mail' | 'server' | 'lost' | 'unclear' | 'recipient-deferred' | 'data-deferred';
 
-/** After this many unclear refusals in a row, the cause is the server. */
-const MAX_UNCLEAR = 3;
+/** What a connection has done so far. */
+type Use = 'nothing' | 'refused' | 'carried';
+
+/** Many servers state a quota by deferring each recipient, so this many in a row end the run. */
+const MAX_DEFERRED = 3;
 /** Enhanced status codes (RFC 3463) without their class: an address or a mailbox; congestion or too many recipients. */
 const ABOUT_MAILBOX = /^\d{3}[ -]\d\.(?:1\.[0-6]|2\.\d+)\b/;
 const ABOUT_LIMIT = /^\d{3}[ -]\d\.(?:4\.5|5\.3)\b/;
@@ -36,10 +42,17 @@ function findCause({ command, code, response = '', responseCode = 0 }: SMTPError
   if (command !== 'RCPT TO' && command !== 'DATA') return 'server';
   if (ABOUT_MAILBOX.test(response)) return 'mail';
 
-  // 552 to a recipient counts as temporary (RFC 5321, 4.5.3.1.10).
-  if (command === 'RCPT TO') return responseCode < 500 || responseCode === 552 ? 'unclear' : 'mail';
-  if (responseCode < 500) return 'server';
-  return hasBegun ? 'mail' : 'unclear';
+  // 552 is temporary for a recipient (RFC 5321, 4.5.3.1.10), and otherwise means that the mail is too large.
+  if (command === 'RCPT TO')
+    return responseCode < 500 || responseCode === 552 ? 'recipient-deferred' : 'unclear';
+  if (responseCode < 500) return 'data-deferred';
+  return responseCode === 552 ? 'mail' : 'unclear';
+}
+
+/** Servers limit the mails and the errors of one connection, so a new one may take what a used one refuses. */
+function mayBeSpent(use: Use, cause: Cause): boolean {
+  if (cause === 'mail' || cause === 'lost') return false;
+  return use === 'carried' || (use === 'refused' && cause === 'server');
 }
 
 /** Runs one operation of the library, which reports a failure by its callback or by an event. */
@@ -63,9 +76,10 @@ function perform(
 export class MailServer {
   readonly #account: MailAccount;
   #connection: SMTPConnection | null = null;
-  /** What the connection has done so far. */
-  #use: 'nothing' | 'refused' | 'carried' = 'nothing';
-  #unclear = 0;
+  #use: Use = 'nothing';
+  #hasSent = false;
+  /** Recipients that were deferred in a row. */
+  #deferred = 0;
 
   constructor(account: MailAccount) {
     this.#account = account;
@@ -111,23 +125,22 @@ export class MailServer {
     const mail = new MailComposer(message).compile();
     const [envelope, bytes] = [mail.getEnvelope(), await mail.build()];
 
-    // Servers limit the mails and the errors of one connection, so a new one may take what this one refuses.
     const use = this.#connection === null ? 'nothing' : this.#use;
     let failure = await this.#transmit(envelope, bytes);
-    if (
-      (failure?.cause === 'server' && use !== 'nothing') ||
-      (failure?.cause === 'unclear' && use === 'carried')
-    ) {
+    if (failure !== null && mayBeSpent(use, failure.cause)) {
       this.close();
       failure = await this.#transmit(envelope, bytes);
     }
 
-    this.#unclear = failure?.cause === 'unclear' ? this.#unclear + 1 : 0;
+    this.#deferred = failure?.cause === 'recipient-deferred' ? this.#deferred + 1 : 0;
     if (failure === null) return { status: 'sent' };
 
     const { cause, error } = failure;
     if (cause === 'lost') return { status: 'unknown', error };
-    if (cause === 'server' || this.#unclear === MAX_UNCLEAR) return { status: 'ready', error };
+
+    // A later run begins with the deferred mails, and must get past them.
+    const isQuota = this.#hasSent && (cause === 'data-deferred' || this.#deferred === MAX_DEFERRED);
+    if (cause === 'server' || isQuota) return { status: 'ready', error };
 
     await this.#reset();
     return { status: 'failed', error };
@@ -164,6 +177,7 @@ export class MailServer {
     }
 
     this.#use = 'carried';
+    this.#hasSent = true;
     return null;
   }
 

@@ -79,9 +79,10 @@ export async function runMailing<T extends Mail>(
   if (last !== undefined && count(results, 'ready') > 0) {
     const unsent = results.filter(({ status }) => status === 'ready' || status === 'failed');
     const commands = listResumptions(unsent).map((words) => formatCommand(args, words));
+    const doubt = last.status === 'unknown' ? `, and the mail to ${last.to} ${STATUS.unknown}` : '';
     throw new WattmeshError({
       code: 'BILLING_MAIL',
-      message: `the mail server takes no more for now (${last.error}); ${unsent.length} mail(s) are left`,
+      message: `the mail server takes no more for now (${last.error})${doubt}; ${unsent.length} mail(s) are left`,
       remedy: `go on later, and nobody gets a mail twice: ${commands.join('; ')}`,
     });
   }
