@@ -41,28 +41,54 @@ export function findLongString(text: string): number | undefined {
   return undefined;
 }
 
+export const DEEP_NESTING = `brackets are nested more than ${MAX_DEPTH} deep`;
+
+/** The position of the quote that closes the string at `start`, or -1. */
+export function findClosingQuote(text: string, start: number): number {
+  for (let end = text.indexOf(text[start]!, start + 1); end >= 0; end = text.indexOf(text[start]!, end + 1)) {
+    let escapes = 0;
+    while (text[end - escapes - 1] === '\\') escapes++;
+    if (escapes % 2 === 0) return end;
+  }
+  return -1;
+}
+
+/** The line of the first bracket that is nested too deep. A parser would first build every level in memory. */
+export function findDeepNesting(text: string): number | undefined {
+  const starts = /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|["'[\]{}]/g;
+  let depth = 0;
+
+  for (let match = starts.exec(text); match !== null; match = starts.exec(text)) {
+    const { 0: token, index } = match;
+    if (token === '[' || token === '{') depth++;
+    else if (token === ']' || token === '}') depth--;
+    else if (token === '"' || token === "'")
+      starts.lastIndex = findClosingQuote(text, index) + 1 || text.length;
+
+    if (depth > MAX_DEPTH) return text.slice(0, index).split('\n').length;
+  }
+  return undefined;
+}
+
 export function hasComments(text: string): boolean {
   return (text.match(TOKENS) ?? []).some((token) => token.startsWith('/'));
 }
 
 const keyOf = (token: string): string => (/^["']/.test(token) ? (JSON5.parse(token) as string) : token);
 
-/** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. Throws JsonTextError beyond `maxDepth`. */
+/** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. */
 export function linesOfKeys(
   text: string,
   onDuplicate: (path: string, line: number, firstLine: number) => never,
-  maxDepth = Number.POSITIVE_INFINITY,
 ): Map<string, number> {
   const lines = new Map<string, number>();
   const open: { isObject: boolean; key: string; isAtKey: boolean; index: number }[] = [];
   let line = 1;
   for (const [token] of text.matchAll(TOKENS)) {
     const top = open.at(-1);
-    if (token === '{' || token.startsWith('[')) {
-      if (open.length === maxDepth)
-        throw new JsonTextError(`brackets are nested more than ${maxDepth} deep`, line);
-      if (token.length === 1) open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
-    } else if (token === '}' || token === ']') open.pop();
+    if (token === '{' || token === '[')
+      open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
+    else if (token === '}' || token === ']') open.pop();
     else if (token === ',' && top !== undefined) {
       top.isAtKey = true;
       if (!top.isObject) top.key = String(++top.index);
@@ -93,6 +119,9 @@ export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap
   const longLine = findLongString(text);
   if (longLine !== undefined) throw new JsonTextError(LONG_STRING, longLine);
 
+  const deepLine = findDeepNesting(text);
+  if (deepLine !== undefined) throw new JsonTextError(DEEP_NESTING, deepLine);
+
   let value: unknown;
   try {
     value = parseJson5(text);
@@ -100,13 +129,9 @@ export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap
     const { message, lineNumber } = cause as Error & { lineNumber?: number };
     throw new JsonTextError(message.replace(/^JSON5: | at \d+:\d+$/g, ''), lineNumber ?? 1);
   }
-  const lines = linesOfKeys(
-    text,
-    (path, line, first) => {
-      throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
-    },
-    MAX_DEPTH,
-  );
+  const lines = linesOfKeys(text, (path, line, first) => {
+    throw new JsonTextError(`${path} is given twice, first in line ${first}`, line);
+  });
   return { value, lines };
 }
 

@@ -1,21 +1,18 @@
 /** Reads JSON5 that consists mostly of long strings. JSON5's parser needs about 45 bytes of memory for each byte. */
 import JSON5 from 'json5';
 import { MAX_BYTES } from '../../platform/files/read-file.ts';
-import { isObject, JsonTextError, readJsonText } from './json-text.ts';
+import {
+  DEEP_NESTING,
+  findClosingQuote,
+  findDeepNesting,
+  isObject,
+  JsonTextError,
+  readJsonText,
+} from './json-text.ts';
 
 const MAX_KEPT_LENGTH = 32;
 /** Begins the placeholder of a string. Its number follows. */
 const MARK = '\uFDD0';
-
-/** The position of the quote that closes the string at `start`, or -1. */
-function findClosingQuote(text: string, start: number): number {
-  for (let end = text.indexOf(text[start]!, start + 1); end >= 0; end = text.indexOf(text[start]!, end + 1)) {
-    let escapes = 0;
-    while (text[end - escapes - 1] === '\\') escapes++;
-    if (escapes % 2 === 0) return end;
-  }
-  return -1;
-}
 
 /** Undefined for an invalid string. */
 function parseString(quoted: string): string | undefined {
@@ -71,6 +68,9 @@ function restoreStrings(value: unknown, strings: readonly string[]): unknown {
 
 /** Throws JsonTextError, which never quotes a value. */
 export function parseLargeJson5(text: string): unknown {
+  const deepLine = findDeepNesting(text);
+  if (deepLine !== undefined) throw new JsonTextError(DEEP_NESTING, deepLine);
+
   try {
     return JSON.parse(text);
   } catch (error) {

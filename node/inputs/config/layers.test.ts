@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import { readJsonText } from './json-text.ts';
+import { parseLargeJson5 } from './large-json.ts';
 import { originOf, originText, readNodeConfig, SETTINGS, variableOf } from './layers.ts';
 
 let dir: string;
@@ -66,6 +67,11 @@ describe('JSON5', () => {
     );
     expect(readJsonText(`"${'x'.repeat(2 ** 20)}"`).value).toHaveLength(2 ** 20);
     expect(() => readJsonText(nest(65))).toThrow('nested more than 64 deep');
+
+    // The brackets are never closed, so a parser would complain of the file's end instead.
+    for (const read of [readJsonText, parseLargeJson5])
+      expect(() => read(`{"actions":${'['.repeat(100)}`)).toThrow('nested more than 64 deep');
+    expect(readJsonText(`// ${'['.repeat(70)}\n["\\"${'['.repeat(70)}"]`).value).toHaveLength(1);
   });
 
   it('includes list indices in key paths', () => {

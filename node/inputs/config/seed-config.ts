@@ -8,7 +8,14 @@ import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { editDistance } from '../../platform/util/edit-distance.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { COMMUNITY_TIME_ZONE, HOUR_MS, MAX_RUN_STEPS } from '../../platform/util/time.ts';
-import { findLongString, isObject, LONG_STRING, linesOfKeys } from './json-text.ts';
+import {
+  DEEP_NESTING,
+  findDeepNesting,
+  findLongString,
+  isObject,
+  LONG_STRING,
+  linesOfKeys,
+} from './json-text.ts';
 import { MAX_TIERS, MICRO_DEG, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -131,6 +138,9 @@ function sourceOf(text: string): Source {
   if (longLine !== undefined) fail(`line ${longLine}`, LONG_STRING);
 
   const json = withoutComments(text.replace(/^\uFEFF/, ''));
+  const deepLine = findDeepNesting(json);
+  if (deepLine !== undefined) fail(`line ${deepLine}`, DEEP_NESTING);
+
   const root = parseJson(json);
   if (!isObject(root)) return fail('file', 'expected an object of keys');
   const lines = linesOfKeys(json, (path, line, first) =>
