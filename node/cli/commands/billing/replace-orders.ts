@@ -29,7 +29,7 @@ export async function chooseReplacement(
   if (issue.revision === 1) return { withdrawn: [], warnings: [] };
 
   const { dir } = request.books;
-  const { replaceable, past } = findWrongOrders(request, issue);
+  const { replaceable, raised, past } = findWrongOrders(request, issue);
   const warnings =
     past.length === 0
       ? []
@@ -38,14 +38,26 @@ export async function chooseReplacement(
         ];
   if (replaceable.length === 0 || mode === 'replace') return { withdrawn: replaceable, warnings };
 
-  const list = listOrders(dir, replaceable);
+  const [wrongList, raisedList] = [replaceable.filter((order) => !raised.includes(order)), raised].map(
+    (orders) => listOrders(dir, orders),
+  );
   if (mode === 'ask') {
-    printLine(`This revision makes these orders wrong:${list}`);
+    if (wrongList) printLine(`This revision makes these orders wrong:${wrongList}`);
+    if (raisedList)
+      printLine(
+        `This revision adds to these orders. They can stand, or be combined with the new amounts:${raisedList}`,
+      );
     const question =
       'Replace them? Say yes only if you have not uploaded them, or have cancelled them at your bank.';
     if (await askYesNo(question)) return { withdrawn: replaceable, warnings };
   }
 
-  const kept = `these orders are wrong after the revision, and still stand. Unless your bank has them, add --replace-orders to "billing close --revise", now or in a second run:${list}`;
-  return { withdrawn: [], warnings: [kept, ...warnings] };
+  const remedy = 'add --replace-orders to "billing close --revise", now or in a second run';
+  const kept = [
+    wrongList &&
+      `these orders are wrong after the revision, and still stand. Unless your bank has them, ${remedy}:${wrongList}`,
+    raisedList &&
+      `the revision only adds to these orders, so they can stand. To combine them with the new amounts, unless your bank has them, ${remedy}:${raisedList}`,
+  ];
+  return { withdrawn: [], warnings: [...kept.filter((text): text is string => Boolean(text)), ...warnings] };
 }

@@ -52,8 +52,11 @@ function wrongNoticeWarnings(
   const last = notices.at(-1)?.issue;
   if (last === undefined) return [];
 
-  return findWrongOrders(request, { ...last, invoices: [], issueDate: today })
-    .replaceable.filter(({ number }) => notices.some(({ invoice }) => invoice.number === number))
+  const { replaceable, raised } = findWrongOrders(request, { ...last, invoices: [], issueDate: today });
+  return replaceable
+    .filter(
+      (order) => !raised.includes(order) && notices.some(({ invoice }) => invoice.number === order.number),
+    )
     .map(
       (order) =>
         `${describeOrder(order)} is wrong but stands, so its notice is mailed. Unless your bank has it, first run "billing close" with --revise --replace-orders`,

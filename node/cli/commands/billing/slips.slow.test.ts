@@ -47,6 +47,19 @@ describe('a wrong close', () => {
     expect(ordered(lane, '2026-11')).toEqual([]);
   });
 
+  it('calls no order wrong that a revision only adds to, and still combines them on request', async () => {
+    const lane = testLane();
+    await close(lane, '2026-11');
+
+    setPrices(lane, 0.275, 0.22);
+    const { err } = await close(lane, '2026-11', '--revise', '--reprice');
+    expect(err).toMatch(/only adds to these orders.*30\.00 for "Flat".*84\.00 for "Roof"/s);
+    expect(err).not.toContain('wrong');
+
+    await close(lane, '2026-11', '--revise', '--replace-orders');
+    expect(ordered(lane, '2026-11-revision-3')).toEqual([3300, 6600, -9240]);
+  });
+
   it('keeps the right orders of a file, and mails no withdrawn notice', async () => {
     const lane = testLane();
     await close(lane, '2026-11');

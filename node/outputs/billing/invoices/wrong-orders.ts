@@ -14,6 +14,8 @@ import { buildJournalEntry, openDraft } from '../payments/draft.ts';
 interface WrongOrders {
   /** Before their execution day. */
   readonly replaceable: Order[];
+  /** Those of `replaceable` that are only too small. A further order adds the rest, so they may stand. */
+  readonly raised: Order[];
   /** Too large, and probably executed. */
   readonly past: Order[];
 }
@@ -28,8 +30,10 @@ export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): 
     (order) => order.issue !== issue && orderState(order) === 'ordered' && isBilled(order.invoice.account),
   );
 
-  const isCorrected = (order: Order) =>
-    sumCorrectionsSince(ensureAccount(ledger, order.invoice.account), order) !== 0;
+  const sumCorrections = (order: Order) =>
+    sumCorrectionsSince(ensureAccount(ledger, order.invoice.account), order);
+  const isCorrected = (order: Order) => sumCorrections(order) !== 0;
+  const isRaised = (order: Order) => sumCorrections(order) * order.cents > 0;
   const isTooLarge = ({ invoice, cents }: Order) =>
     uncoveredCents(ensureAccount(ledger, invoice.account)) * cents < 0;
   const hasOtherBank = ({ invoice: { account, recipient, mandate }, issue: { issuer } }: Order) => {
@@ -45,8 +49,10 @@ export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): 
   // The due date of a rebuilt month is later than the day on which the bank executed its orders.
   const isPast = (order: Order) => order.issue.isRebuilt || order.issue.dueDate <= issue.issueDate;
 
+  const replaceable = open.filter((order) => !isPast(order) && (isCorrected(order) || hasOtherBank(order)));
   return {
-    replaceable: open.filter((order) => !isPast(order) && (isCorrected(order) || hasOtherBank(order))),
+    replaceable,
+    raised: replaceable.filter((order) => isRaised(order) && !isTooLarge(order) && !hasOtherBank(order)),
     past: open.filter((order) => isPast(order) && isCorrected(order) && isTooLarge(order)),
   };
 }

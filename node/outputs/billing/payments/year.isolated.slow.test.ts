@@ -69,7 +69,7 @@ const FAULTS = {
   'a write-off is paid out': () => vi.spyOn(writeOffs, 'findReversal').mockReturnValue(0),
   'a withdrawn order stays in its file': () => vi.spyOn(bankFiles, 'updateBankFiles').mockReturnValue([]),
   'wrong orders stand': () =>
-    vi.spyOn(wrongOrders, 'findWrongOrders').mockReturnValue({ replaceable: [], past: [] }),
+    vi.spyOn(wrongOrders, 'findWrongOrders').mockReturnValue({ replaceable: [], raised: [], past: [] }),
   'each payment code asks for the whole debt': () =>
     vi.spyOn(demands, 'stateDemand').mockImplementation((_, invoice) => invoice),
   'a late move names no month': () => vi.spyOn(members, 'checkMoves').mockReturnValue([]),
