@@ -58,16 +58,16 @@ function checkReadings(genesis: Genesis, state: StateStore, own: number | null):
 
   const code = 'MEMBERS_UNMETERED';
   if (!isMost(missing.length, homes.length)) {
-    const message = `members that are billed on estimates: ${describeMembers(members)}`;
+    const message = `members without readings, whose energy is not shared: ${describeMembers(members)}`;
     const remedy =
-      'ask the homes without readings to check that their node and meter are on; their page "My home" says what to do, and they are billed on estimates meanwhile';
+      'ask the homes without readings to check that their node and meter are on; their page "My home" says what to do, and official meter data can correct the gap';
     return [{ code, message, remedy, members }];
   }
 
   const latestMs = members.reduce((latest, { sinceMs }) => Math.max(latest, sinceMs), 0);
-  const message = `${missing.length} of ${homes.length} homes have sent no readings since ${formatTime(state, latestMs)} or longer, and are billed on estimates`;
+  const message = `${missing.length} of ${homes.length} homes have sent no readings since ${formatTime(state, latestMs)} or longer, so their energy is not shared`;
   const remedy =
-    "look for a common cause, such as a shared broker, a power cut or a split network; each home's last reading is in: wattmesh member list";
+    "look for a common cause, such as a shared broker, a power cut or a split network; official meter data can correct the gaps; each home's last reading is in: wattmesh member list";
   return [{ code, message, remedy, members, isWidespread: true }];
 }
 

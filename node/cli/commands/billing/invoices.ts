@@ -36,7 +36,7 @@ import { listMoneyWarnings } from '../../../outputs/billing/invoices/notices.ts'
 import { summariseInvoice } from '../../../outputs/billing/invoices/summary.ts';
 import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
 import type { Invoice, Issue } from '../../../outputs/billing/model/invoice.ts';
-import type { MonthData } from '../../../outputs/billing/model/totals.ts';
+import type { Estimate, MonthData } from '../../../outputs/billing/model/totals.ts';
 import { viewOf } from '../../../outputs/billing/print/view.ts';
 import {
   formatReviewLine,
@@ -80,6 +80,17 @@ const SETTLED_BY = {
   nothing: '',
 };
 
+function describeGaps({ steps, kinds }: Estimate): string {
+  if (kinds === undefined) return `${steps} step(s) estimated`;
+
+  const { late, open } = kinds;
+  const parts = [
+    late.steps > 0 && `${late.steps} step(s) read late`,
+    open.steps > 0 && `${open.steps} step(s) estimated`,
+  ];
+  return `${parts.filter(Boolean).join(', ')}, not shared`;
+}
+
 function remarks({ settledBy, carried, repeats, corrects, isFinal, estimate }: Invoice): string {
   return [
     settledBy === 'payout' && carried
@@ -89,7 +100,7 @@ function remarks({ settledBy, carried, repeats, corrects, isFinal, estimate }: I
     repeats && `${centsText(repeats.cents)} requested before`,
     corrects && `corrects ${corrects}`,
     isFinal && 'final bill',
-    estimate && `${estimate.steps} step(s) estimated`,
+    estimate && describeGaps(estimate),
   ]
     .filter(Boolean)
     .join(', ');
@@ -241,6 +252,8 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
   const data = await readMonth(request, month);
   const { missing, errors } = data;
   printWarnings([...data.warnings, ...errors, ...missing]);
+  if (missing.length > 0 && data.remedy !== undefined) printNote(data.remedy);
+
   const { issue, review, stops } = await prepare(args, request, data, false);
   const shown = selectInvoices(request, issue, args.member);
   if (shown.length === 0 && issue.revision === 1)

@@ -18,7 +18,8 @@ import type { Item, MemberTotals, MonthData } from '../model/totals.ts';
 import { type Period, spanText, stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import { chainPayments, earlierCorrections, firstChainMonth } from './clearing.ts';
-import { estimatedSteps, lacksDirection, missingText, noticesOf, staleText } from './report.ts';
+import { sumGaps } from './gaps.ts';
+import { lacksDirection, missingText, noticesOf, staleText } from './report.ts';
 import type { SettledMember, SettledMonth } from './settle-month.ts';
 import { withStanding } from './standing.ts';
 
@@ -70,10 +71,6 @@ function totalsOf(
   });
   const more: Partial<Record<Item['kind'], bigint>> = ledgerItems(request, month, account);
   const items: Item[] = [...part.items, { kind: 'earlier', energyWh: 0, netNanoEur: 0n }];
-  const estimated = estimatedSteps(member).map((i) => readings[i]!);
-  const energyWh = sum(
-    estimated.map(({ importWh, exportWh, gap }) => importWh + exportWh - gap!.correctedWh),
-  );
   return {
     name,
     member: id,
@@ -81,10 +78,7 @@ function totalsOf(
     untilMs: stepStartMs(period, month.fromStep + own.findLastIndex(Boolean) + 1),
     ...part,
     items: items.map((item) => ({ ...item, netNanoEur: item.netNanoEur + (more[item.kind] ?? 0n) })),
-    estimate:
-      estimated.length === 0
-        ? null
-        : { method: 'chain', steps: estimated.length, energyWh: Math.max(0, energyWh) },
+    estimate: sumGaps(member, period.stepMs),
     isAllocated: readings.some((reading) => reading?.allocation !== undefined),
     openingCents: 0 - centsOf(balancesOf(account).openingNanoEur, period.currency),
     payments: chainPayments(month, account, request.books).map(({ id, step, amountNanoEur }) => ({

@@ -146,7 +146,7 @@ export function requireClosable({ data, unbooked }: InvoiceMonth): void {
   if (data.missing.length === 0) return;
 
   const remedy =
-    'Book the missing data with "billing reconcile FILES --book", or accept the estimates with --estimate chain; the invoice will say so.';
+    'Book the missing data with "billing reconcile FILES --book", or bill the gaps unshared with --estimate chain. The invoice will say so, and official data can still correct it.';
   throw new WattmeshError({
     code: 'BILLING_DATA',
     message: `the data of ${data.totals.month} are incomplete; nothing was written`,

@@ -147,7 +147,7 @@ export function missingText({ month }: SettledMonth, member: SettledMember): str
   const [fromStep] = steps;
   if (fromStep === undefined) return null;
   const untilStep = steps.findLast((step, k) => step === fromStep + k)! + 1;
-  return `${member.id}: ${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}`;
+  return `${member.id}: ${steps.length} step(s) have neither a reading of their own nor official data, first from ${spanText(month.period, { fromStep, untilStep })}; their energy is not shared unless official data correct them`;
 }
 
 /** Whether an outage was settled with 0 for a direction that neither the files nor a late reading give. */

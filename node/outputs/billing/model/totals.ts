@@ -59,6 +59,24 @@ export interface Payment {
   readonly cents: number;
 }
 
+export interface GapTotals {
+  readonly steps: number;
+  /** Import and export. */
+  readonly energyWh: number;
+}
+
+/** The steps without a reading of their own, and the energy that was counted for them. */
+export interface Estimate extends GapTotals {
+  readonly method: 'similar-days' | 'zero' | 'chain';
+  /**
+   * A chain's gaps by kind: a `late` reading has measured their energy, or they are still `open` and estimated. Neither
+   * is shared. Absent up to release 0.8.0.
+   */
+  readonly kinds?: Readonly<Record<'late' | 'open', GapTotals>>;
+  /** The length of a chain's step, which the community file need not state. Default: that of the terms. */
+  readonly stepMinutes?: number;
+}
+
 export interface MemberTotals extends Energy {
   /** As in the community file, which supplies the address and bank details. */
   readonly name: string;
@@ -77,8 +95,8 @@ export interface MemberTotals extends Energy {
   readonly incentiveNanoEur?: bigint;
   /** One entry per local day from `fromMs` on, for the chart. May be empty. */
   readonly days: readonly Energy[];
-  /** Null if every step was measured. `energyWh` is the import and export that was assumed. */
-  readonly estimate: { method: 'similar-days' | 'zero' | 'chain'; steps: number; energyWh: number } | null;
+  /** Null if every step was measured. */
+  readonly estimate: Estimate | null;
   /** Whether the shared energy is the grid operator's own allocation. */
   readonly isAllocated?: boolean;
   /** Owed by the member before its first invoice. Ignored once the books hold an invoice for it. */

@@ -10,6 +10,7 @@ import {
   supplierEnergy,
 } from '../model/invoice.ts';
 import { changesTariff, ratesOn } from '../model/terms.ts';
+import type { GapTotals } from '../model/totals.ts';
 import { isSaleLine, sumVat, supplyVatCents } from '../model/vat.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
 import { type Context, type Field, present } from './context.ts';
@@ -242,10 +243,33 @@ function notesOf(context: Context): string[] {
   ]);
 }
 
+/** Estimates from files are shared like readings. A chain's gaps are not. */
+function describeGaps({
+  issue,
+  invoice: { estimate },
+  speaker: { say, number, kwh },
+}: Context): string | null {
+  if (estimate === null) return null;
+
+  const { stepMinutes = issue.terms.stepMinutes } = estimate;
+  const format = ({ steps, energyWh }: GapTotals) => ({
+    hours: number((steps * stepMinutes) / 60),
+    kwh: kwh(energyWh),
+  });
+  if (estimate.kinds === undefined) return say(estimate.method, format(estimate));
+
+  const { late, open } = estimate.kinds;
+  return present<string>([
+    late.steps > 0 && say('lateGap', format(late)),
+    open.steps > 0 && say('openGap', format(open)),
+    say('gapRemedy'),
+  ]).join(' ');
+}
+
 function noticesOf(context: Context): string[] {
   const { issue, invoice, speaker, isDraft } = context;
   const { say } = speaker;
-  const { corrects, isFinal, estimate } = invoice;
+  const { corrects, isFinal } = invoice;
   return present<string>([
     isDraft && say('draftNotice'),
     corrects && say('corrects', { number: corrects }),
@@ -257,11 +281,7 @@ function noticesOf(context: Context): string[] {
     ),
     isSelfBilled(context) && say('selfBillingNotice'),
     isFinal && !corrects && say('final', { date: speaker.date(invoice.to) }),
-    estimate &&
-      say(estimate.method, {
-        hours: speaker.number((estimate.steps * issue.terms.stepMinutes) / 60),
-        kwh: speaker.kwh(estimate.energyWh),
-      }),
+    describeGaps(context),
     issue.incentive?.isEstimate === true && say('incentiveEstimate'),
   ]);
 }

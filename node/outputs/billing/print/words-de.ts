@@ -136,6 +136,11 @@ export const DE: Words = {
     'Für {hours} h fehlen Zählerwerte. Sie wurden aus den nächsten gemessenen Tagen geschätzt: {kwh} kWh.',
   zero: 'Für {hours} h fehlen Zählerwerte. Für diese Zeit wurde kein Strom gezählt.',
   chain: 'Für {hours} h fehlen Zählerwerte; sie wurden geschätzt: {kwh} kWh.',
+  lateGap:
+    'Für {hours} h kamen Ihre Zählerwerte nicht rechtzeitig an. Die {kwh} kWh dieser Zeit wurden gemessen, aber nicht mit der Gemeinschaft geteilt.',
+  openGap:
+    'Für {hours} h fehlen Zählerwerte; sie wurden geschätzt: {kwh} kWh. Ihr Strom dieser Zeit wurde nicht mit der Gemeinschaft geteilt.',
+  gapRemedy: 'Mit den offiziellen Zählerdaten lässt sich das korrigieren.',
   root: 'Prüfsumme der Daten zu diesem Beleg: {root}',
 
   reminder: 'Zahlungserinnerung',

@@ -133,6 +133,11 @@ export const EN = {
     'Meter values are missing for {hours} h. They were estimated from the nearest measured days: {kwh} kWh.',
   zero: 'Meter values are missing for {hours} h. No electricity was counted for that time.',
   chain: 'Meter values are missing for {hours} h and were estimated: {kwh} kWh.',
+  lateGap:
+    'For {hours} h, your meter readings did not arrive in time. The {kwh} kWh of that time were measured, but not shared with the community.',
+  openGap:
+    'Meter values are missing for {hours} h and were estimated: {kwh} kWh. Your electricity of that time was not shared with the community.',
+  gapRemedy: 'Official meter data can correct this.',
   root: 'Fingerprint of the data behind this document: {root}',
 
   reminder: 'Payment reminder',

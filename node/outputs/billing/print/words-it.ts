@@ -135,6 +135,11 @@ export const IT: Words = {
     'Mancano le letture di {hours} h. Sono state stimate dai giorni misurati più vicini: {kwh} kWh.',
   zero: 'Mancano le letture di {hours} h. Per quel periodo non è stata conteggiata energia.',
   chain: 'Mancano le letture di {hours} h; sono state stimate: {kwh} kWh.',
+  lateGap:
+    'Per {hours} h le sue letture non sono arrivate in tempo. I {kwh} kWh di quel periodo sono stati misurati, ma non condivisi con la comunità.',
+  openGap:
+    'Mancano le letture di {hours} h; sono state stimate: {kwh} kWh. La sua energia di quel periodo non è stata condivisa con la comunità.',
+  gapRemedy: 'I dati ufficiali del contatore permettono di correggere il conteggio.',
   root: 'Impronta dei dati di questo documento: {root}',
 
   reminder: 'Sollecito di pagamento',

@@ -40,9 +40,9 @@ export const DE: Words = {
     'meter-rare':
       'Ihr Lesegerät ist online, sendet den Zählerstand aber zu selten; Ihr Haushalt kann daher oft nicht handeln. Bitten Sie die Person, die es eingerichtet hat, es jede Minute senden zu lassen. Dieser Hinweis kann danach noch einen Tag bleiben.',
     'readings-refused':
-      'Ihre Zählerwerte sind nicht verwendbar; Ihr Strom wird daher vorerst geschätzt. Wenden Sie sich an die Person, die Ihr Lesegerät eingerichtet hat. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
+      'Ihre Zählerwerte sind nicht verwendbar; Ihr Strom wird daher vorerst geschätzt und nicht mit der Gemeinschaft geteilt. Wenden Sie sich an die Person, die Ihr Lesegerät eingerichtet hat. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
     'readings-late':
-      'Ihr Zähler funktioniert, aber einige Werte haben die Gemeinschaft zu spät erreicht. Bis der nächste ankommt, werden sie geschätzt. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online.',
+      'Ihr Zähler funktioniert, aber einige Werte haben die Gemeinschaft zu spät erreicht. Ihr Strom dieser Zeit wird nicht geteilt; mit den offiziellen Zählerdaten lässt sich das korrigieren. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online.',
     devices:
       'Die Meldungen Ihrer Batterie oder Solaranlage sind nicht lesbar oder passen nicht zum Zähler. Wenden Sie sich an die Person, die sie eingerichtet hat.',
     'battery-silent':
@@ -90,7 +90,8 @@ export const DE: Words = {
   },
   lossCauses:
     'Über wenige Tage kann das vorkommen: Umlagen fallen vor Prämien und Erstattungen an, und im Voraus vereinbarter Strom kann von Ihren Zählerwerten abweichen.',
-  estimates: 'Einige Zählerwerte fehlten und sind geschätzt.',
+  estimates:
+    'Einige Zählerwerte fehlten oder kamen zu spät. Ihr Strom dieser Zeit wurde nicht mit der Gemeinschaft geteilt. Mit den offiziellen Zählerdaten lässt sich das auf Ihrer Rechnung korrigieren.',
   'settled-elsewhere': 'Dieser Monat ist abgerechnet. Die endgültige Ersparnis steht auf Ihrer Rechnung.',
   'no-readings':
     'Für diesen Monat gibt es noch keine Zählerwerte. Ersparnis und Strommengen sind daher unbekannt.',

@@ -21,9 +21,9 @@ const tasks: Record<HomeTask, string> = {
   'meter-rare':
     'Your meter reader is online, but sends its energy count too rarely, so your home often cannot trade. Ask the person who set it up to make it report every minute. This note can stay for a day after that.',
   'readings-refused':
-    'Your meter readings cannot be used, so your electricity is estimated for now. Tell the person who set up your meter reader. If this stays, tell your community.',
+    'Your meter readings cannot be used, so your electricity is estimated for now, and not shared with the community. Tell the person who set up your meter reader. If this stays, tell your community.',
   'readings-late':
-    'Your meter works, but some readings reached the community too late. They are estimated until the next one arrives. Keep your Wattmesh computer on and online.',
+    'Your meter works, but some readings reached the community too late. Your electricity of that time is not shared; official meter data can correct this. Keep your Wattmesh computer on and online.',
   devices:
     'The reports of your battery or solar system are unreadable or do not match your meter. Tell the person who set them up.',
   'battery-silent':
@@ -88,7 +88,8 @@ export const EN = {
   },
   lossCauses:
     'Over a few days this can happen: levies are charged before rewards and refunds arrive, and electricity agreed ahead may not match what your meter shows.',
-  estimates: 'Some meter readings were missing and are estimated.',
+  estimates:
+    'Some meter readings were missing or late. Your electricity of that time was not shared with the community. Official meter data can correct this on your invoice.',
   'settled-elsewhere': 'This month has been settled. Your invoice shows the final saving.',
   'no-readings':
     'There are no meter readings for this month yet, so your saving and your electricity are not known.',

@@ -40,9 +40,9 @@ export const IT: Words = {
     'meter-rare':
       'Il lettore del contatore è in rete, ma invia il conteggio dell’energia troppo di rado, quindi spesso la sua casa non può fare scambi. Chieda a chi lo ha installato di impostare un invio al minuto. Questo avviso può restare ancora per un giorno.',
     'readings-refused':
-      'Le letture del contatore non sono utilizzabili, quindi per ora la sua energia è stimata. Avvisi chi ha installato il lettore. Se il problema resta, avvisi la comunità.',
+      'Le letture del contatore non sono utilizzabili, quindi per ora la sua energia è stimata e non condivisa con la comunità. Avvisi chi ha installato il lettore. Se il problema resta, avvisi la comunità.',
     'readings-late':
-      'Il contatore funziona, ma alcune letture sono arrivate alla comunità troppo tardi. Sono stimate fino all’arrivo della prossima. Tenga il computer Wattmesh acceso e connesso.',
+      'Il contatore funziona, ma alcune letture sono arrivate alla comunità troppo tardi. La sua energia di quel periodo non viene condivisa; i dati ufficiali del contatore permettono di correggerlo. Tenga il computer Wattmesh acceso e connesso.',
     devices:
       'I dati della batteria o dell’impianto solare non sono leggibili o non corrispondono al contatore. Avvisi chi li ha installati.',
     'battery-silent':
@@ -87,7 +87,8 @@ export const IT: Words = {
   },
   lossCauses:
     'Su pochi giorni può succedere: i contributi sono addebitati prima di premi e rimborsi, e l’energia concordata in anticipo può differire da quella misurata dal contatore.',
-  estimates: 'Alcune letture del contatore mancavano e sono stimate.',
+  estimates:
+    'Alcune letture del contatore mancavano o sono arrivate tardi. La sua energia di quel periodo non è stata condivisa con la comunità. I dati ufficiali del contatore permettono di correggerlo in fattura.',
   'settled-elsewhere': 'Questo mese è stato conguagliato. Il risparmio definitivo è in fattura.',
   'no-readings':
     'Per questo mese non ci sono ancora letture del contatore, quindi risparmio ed energia non sono noti.',

@@ -7,10 +7,7 @@ export const MEMBERSHIP_ERRORS = {
     'The household asks for unusually much credit; name the limit to grant.',
   ],
   AMEND_RANGE: ['adminRejected', 'The change to the member is empty, out of range or not allowed.'],
-  MEMBERS_UNMETERED: [
-    'failure',
-    'The readings of some members have stopped, so they are billed on estimates.',
-  ],
+  MEMBERS_UNMETERED: ['failure', 'The readings of some members have stopped, so their energy is not shared.'],
   MEMBER_KEY_REPLACED: ['failure', 'The node lacks the account key that its member has, or is about to get.'],
   MEMBER_LEFT: ['rejected', 'The member has left and is no longer settled.'],
   METER_RECORD: ['rejected', 'The opening or closing registers cannot be recorded.'],
