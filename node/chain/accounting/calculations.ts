@@ -6,20 +6,26 @@ interface CalculationRules {
   readonly carriesOver: boolean;
   /** In a step that the published price inverts, trades count only as far as they were delivered. */
   readonly cancelsUndelivered: boolean;
-  /** In meter files, an empty cell is zero beside a register that stands still, and "hoog" is a tariff. */
-  readonly readsZerosAndHighTariff: boolean;
+  /**
+   * How it reads official files:
+   * 1. Every empty cell is a gap.
+   * 2. An empty cell is zero beside a register that stands still, and "hoog" is a tariff.
+   * 3. That register must also go on without a jump. Gas, water and marked columns are left out.
+   */
+  readonly reading: 1 | 2 | 3;
 }
 
 export const CALCULATIONS = {
-  1: { carriesOver: false, cancelsUndelivered: false, readsZerosAndHighTariff: false },
-  2: { carriesOver: true, cancelsUndelivered: true, readsZerosAndHighTariff: false },
-  3: { carriesOver: true, cancelsUndelivered: true, readsZerosAndHighTariff: true },
+  1: { carriesOver: false, cancelsUndelivered: false, reading: 1 },
+  2: { carriesOver: true, cancelsUndelivered: true, reading: 1 },
+  3: { carriesOver: true, cancelsUndelivered: true, reading: 2 },
+  4: { carriesOver: true, cancelsUndelivered: true, reading: 3 },
 } as const satisfies Record<number, CalculationRules>;
 
 export type Calculation = keyof typeof CALCULATIONS;
-export const LATEST_CALCULATION: Calculation = 3;
-/** Differs from the latest only in how it reads meter files. */
-export const EARLIER_READING: Calculation = 2;
+export const LATEST_CALCULATION: Calculation = 4;
+/** They differ from the latest only in how they read files. The newest comes first. */
+export const EARLIER_READINGS: readonly Calculation[] = [3, 2];
 
 /** What a month's result depends on, besides its steps and official data. */
 export interface Basis {

@@ -8,7 +8,7 @@ import { isCumulative, trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { spreadReadings } from './merged-readings.ts';
 import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
-import { type Interval, isoTime, type Series, seriesOf } from './series.ts';
+import { type Interval, isoTime, type Period, periodText, type Series, seriesOf } from './series.ts';
 import { findSign, type SignRequest } from './signs.ts';
 import type { ProfileSource } from './source.ts';
 import { usualDistance } from './timeline.ts';
@@ -160,6 +160,11 @@ function intervalEnergy(
   return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
 }
 
+function describeStandstills(name: string, periods: readonly Period[]): string {
+  const times = periodText({ startMs: periods[0]!.startMs, endMs: periods.at(-1)!.endMs });
+  return `"${name}" has gaps from ${times}: its register stood still. To show that the meter was idle, use a download that begins before it stopped and reaches its next movement`;
+}
+
 const registerReadings = (column: Column, scale: number): RegisterReading[] =>
   Array.from(valuesOf(column), (value, i) => ({
     atMs: column.timeline.stampMs[i]!,
@@ -232,7 +237,12 @@ export function convert(
     );
     if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
     checkStamp(file, column, isPower(unit), conversion);
-    return { series: { ...seriesOf(intervals), estimated: column.estimated }, unit, cumulative };
+
+    const { standstills = [], interpolated } = column.emptyAs ?? {};
+    if (standstills.length > 0 && !conversion.isSummand)
+      notify(describeStandstills(column.name, standstills));
+    const series = { ...seriesOf(intervals, interpolated), estimated: column.estimated };
+    return { series: standstills.length > 0 ? { ...series, standstills } : series, unit, cumulative };
   }
   if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
   if (!file.layout.states) checkOneRegister(column);

@@ -2,9 +2,11 @@
 import { listOf } from '../tables/table.ts';
 import { readAllocation } from './allocation.ts';
 import { ChoiceError } from './choices.ts';
+import { namesOf } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesOwnUse, namesRest, namesSharing } from './headings.ts';
-import { isSumOf, isZero } from './relations.ts';
+import { formOf, isSumOf, isZero } from './relations.ts';
+import { judgeWhole, listTariffs, repeats } from './repetitions.ts';
 import type { Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
 
@@ -13,6 +15,9 @@ interface Doubt {
   /** Whether the file confirms it, which stops an invoice. One word is only a suspicion. */
   readonly isProven: boolean;
 }
+
+/** Comparing every pair of chosen columns is affordable up to here. */
+const MAX_CHOSEN = 12;
 
 /** Whether the column and the home's own use add up to its generation or consumption. */
 function followsOwnUse(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
@@ -42,13 +47,45 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt |
   return { error, isProven: shared.length > 0 };
 }
 
+function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {
+  const tariffs = listTariffs(file, column, file.columns);
+  if (judgeWhole(file, column, tariffs) === 'sum') return undefined;
+
+  const error = new ChoiceError(
+    file.headerLine,
+    `"${column.name}" is read as the whole ${channel}, although it differs from ${namesOf(tariffs)}`,
+    (nameOf) =>
+      `if it holds something else, such as gas, name every tariff with ${nameOf(`${channel}Column`)}`,
+  );
+  return { error, isProven: false };
+}
+
+/** Chosen columns are added even if one repeats another. Two that are alike may be two meters. */
+function doubtChosen(file: ProfileFile, columns: readonly Column[], channel: Channel): Doubt | undefined {
+  if (columns.length > MAX_CHOSEN || columns.some(({ statedBy }) => statedBy !== 'user')) return undefined;
+
+  const copy = columns.find((column) => {
+    const others = columns.filter((other) => formOf(file, other) === 'energy');
+    return formOf(file, column) !== 'energy' && others.length > 0 && repeats(file, column, others);
+  });
+  if (copy === undefined) return undefined;
+
+  const error = new ChoiceError(
+    file.headerLine,
+    `"${copy.name}" repeats the other chosen columns, so their energy counts twice`,
+    (nameOf) => `leave it out of ${nameOf(`${channel}Column`)}`,
+  );
+  return { error, isProven: false };
+}
+
 /** `columns` add up to the channel. Throws TableError. */
 export function findDoubt(
   file: ProfileFile,
   options: ProfileSource,
-  [column, second]: readonly Column[],
+  columns: readonly Column[],
   channel: Channel,
 ): Doubt | undefined {
+  const [column, second] = columns;
   if (file.finerSheet !== undefined) {
     // The grid operator's allocation is billed as it is, however long its intervals are.
     const { received, supplied } =
@@ -62,8 +99,10 @@ export function findDoubt(
     );
     return { error, isProven: (received ?? supplied) === undefined && !isZero(column!) };
   }
-  if (second || options.column !== undefined || column!.statedBy === 'user') return undefined;
-  if (column!.energyRole === undefined) return doubtRest(file, column!, channel);
+  if (second) return doubtChosen(file, columns, channel);
+  if (options.column !== undefined || column!.statedBy === 'user') return undefined;
+  if (column!.energyRole === undefined)
+    return doubtRest(file, column!, channel) ?? doubtWhole(file, column!, channel);
 
   const error = new ChoiceError(
     file.headerLine,

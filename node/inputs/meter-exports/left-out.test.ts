@@ -49,7 +49,8 @@ describe('empty cells beside a register', () => {
   });
 
   it.each([
-    ['it moves', 95, (row, hour) => (hour === 40 ? row.with(2, '') : row)],
+    ['it moves', 95, (row, hour) => (hour === 42 ? row.with(2, '') : row)],
+    ['its next movement has no value', 89, (row, hour) => (hour === 40 ? row.with(2, '') : row)],
     ['it is empty too', 94, (row, hour) => (hour === 36 ? row.with(1, '') : row)],
     ['a status marks them', 95, (row, hour) => row.with(3, hour === 36 ? 'missing' : 'ok')],
     ['it catches up afterwards', 90, (row, hour) => (hour >= 40 ? row.with(1, row[1] + 3000) : row)],

@@ -10,6 +10,7 @@ import {
   isPart,
   isUnnamed,
   keep,
+  MAX_COMPARED,
   namesOf,
   type ReadContext,
   unknownDirection,
@@ -17,7 +18,7 @@ import {
 } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesPlace, namesSubflow, namesTotal } from './headings.ts';
-import { isZero } from './relations.ts';
+import { isZero, repetitionOf } from './relations.ts';
 import { CHANNELS, type Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
 import { isPerKwp } from './units.ts';
@@ -70,6 +71,29 @@ function restoreEnergy({ columns }: ProfileFile, selection: Selection): readonly
   );
 }
 
+/** Leaves out the marked columns, unless an option names them or there are no others. */
+function withoutMarked(inquiry: ReadContext, columns: readonly Column[], { meter }: Selection): Column[] {
+  const { file, isChosen } = inquiry;
+  const isIgnored = (column: Column) =>
+    column.isMarked && column.statedBy !== 'user' && (meter === undefined || column.owner !== meter);
+  const others = columns.filter((column) => !isIgnored(column));
+
+  // A register that repeats an unnamed column still names its direction, and is left out later.
+  const namesDirection = (column: Column) =>
+    !isChosen &&
+    columns.length <= MAX_COMPARED &&
+    others.some(
+      (other) => isUnnamed(other) && other.meter === column.meter && repetitionOf(file, column, other),
+    );
+
+  return keep(
+    inquiry,
+    columns,
+    (column) =>
+      others.length > 0 && isIgnored(column) && !namesDirection(column) && 'its heading starts with #',
+  );
+}
+
 /** The columns that may hold electrical energy, with the roles that the user chose. */
 function candidates(inquiry: ReadContext, selection: Selection): readonly Column[] {
   const { file } = inquiry;
@@ -87,14 +111,16 @@ function candidates(inquiry: ReadContext, selection: Selection): readonly Column
   const columns = restoreEnergy(file, selection).map(
     (column) => chosen.find(({ index }) => index === column.index) ?? column,
   );
-  const energy = keep(inquiry, columns, (column) => {
+  const all = keep(inquiry, columns, (column) => {
     if (selected !== undefined)
       return !selected.some(({ index }) => index === column.index) && 'another column was chosen';
     if (chosen.includes(column)) return false;
     const isReplaced = chosen.some(({ role }) => role === column.role);
     return isReplaced ? 'another column was chosen' : column.role === 'other' && column.reason;
   });
-  if (energy.length === 0) throw noElectricity(file);
+  if (all.length === 0) throw noElectricity(file);
+
+  const energy = selected === undefined ? withoutMarked(inquiry, all, selection) : all;
   const headingsWithUnit = new Set(
     energy.flatMap(({ heading, unit }) => (unit === undefined ? [] : heading)),
   );

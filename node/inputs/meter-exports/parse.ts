@@ -49,6 +49,12 @@ export interface QualityRule {
   readonly ignoresStillRegisters?: boolean | undefined;
   /** Takes "hoog" for a meter's name, as did calculations 1 to 3. */
   readonly ignoresHighTariff?: boolean | undefined;
+  /** Takes an empty cell beside a still register for zero unless a large value follows, as did calculation 4. */
+  readonly trustsStillRegisters?: boolean | undefined;
+  /** Reads no labels above the headings, and does not compare a whole with its tariffs, as did calculations 1 to 4. */
+  readonly overlooksGas?: boolean | undefined;
+  /** Counts a column whose heading starts with #, as did calculations 1 to 4. */
+  readonly countsMarked?: boolean | undefined;
   /** Ids in use, which count even if they only name the quantity. */
   readonly knownIds?: readonly string[] | undefined;
 }
@@ -132,6 +138,7 @@ function readColumns(
     width: rows.valueColumns.length,
     knownIds: options.knownIds,
     hasLowTariff: !options.ignoresHighTariff && names.some(namesLowTariff),
+    overlooksGas: options.overlooksGas === true,
   };
   const proveOrder = rows.groups.length > 1 ? createOrderProver(table.rows, times.date) : undefined;
 
@@ -160,7 +167,7 @@ function readColumns(
       const isOwn = content.units?.has(index) || source.width === 1;
       const found: Column = {
         index,
-        ...describeColumn(source, group, headingOf(table, index), { text: unitText, isStated, isOwn }),
+        ...describeColumn(source, group, index, headingOf(table, index), { text: unitText, isStated, isOwn }),
         ...read,
         examples: listExamples(group.rows, index),
         timeline,
@@ -216,7 +223,7 @@ function rewriteCells(cells: Grid, timeFormat: string | undefined): Grid {
 function readContent(
   path: string,
   cells: ReturnType<typeof readCells>,
-  { timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
+  { timeFormat, keepsUnreliable, knownIds, countsMarked }: ParseOptions & QualityRule,
 ): Content {
   const data = 'xml' in cells ? cells : rewriteCells(cells, timeFormat);
   const { layout, grid: raw } =
@@ -224,7 +231,7 @@ function readContent(
   const { grid, units } = splitCellUnits(
     layout.reshape?.(raw) ?? joinBlocks(stackTables(dayRowsToTimes(carryDays(withSerialDates(raw))))),
   );
-  const table = findTable(grid);
+  const table = findTable(grid, countsMarked);
   const times = timeColumnsOf(table);
   const rows = groupRows(table, times.all, keepsUnreliable, knownIds);
   return {
@@ -259,7 +266,7 @@ function statedStamp(
 /** Gas is billed in kWh too, beside its volume. */
 function withGasMarked(file: ProfileFile): ProfileFile {
   const volumes = file.columns
-    .filter(({ name, unknownUnit }) => /m[3³]/.test(`${name} ${unknownUnit}`))
+    .filter(({ name, unknownUnit, otherGroup }) => /m[3³]/.test(`${name} ${unknownUnit} ${otherGroup}`))
     .slice(0, 4);
   const isGas = (column: Column) =>
     column.role !== 'other' &&
@@ -292,7 +299,7 @@ export function parseProfile(
     const content = readContent(path, cells, options);
     const parseSheet = (sheet: string) => parseProfile(path, { ...options, sheet }, usual);
     const file = buildProfile(content, options, usual);
-    const filled = options.ignoresStillRegisters ? file : fillEmptyZeros(file);
+    const filled = options.ignoresStillRegisters ? file : fillEmptyZeros(file, options.trustsStillRegisters);
     return 'xml' in cells ? filled : compareSheets(filled, cells, parseSheet);
   } catch (error) {
     if (
@@ -346,6 +353,7 @@ function buildProfile(content: Content, options: ParseOptions & QualityRule, usu
     headings: table.names,
     columns,
     ignored: content.rows.ignored,
+    skipsColumnChecks: options.overlooksGas === true,
     notices: [...noticesOf(table, columns), ...describeUnheaded(table, layout), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);

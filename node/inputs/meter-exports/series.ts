@@ -22,6 +22,8 @@ export interface Series {
   readonly interpolated: readonly Period[];
   /** Intervals whose values the grid operator marks as its own estimates. */
   readonly estimated?: readonly Period[];
+  /** Times at an end of a file in which only a still register is known. Another download may cover them. */
+  readonly standstills?: readonly Period[];
   /** The merged downloads, if they disagree. A later one overrules an earlier one. */
   readonly versions?: readonly Series[];
 }
@@ -65,6 +67,21 @@ export function missingIn(series: Series, { startMs, endMs }: Period): Period[] 
   return [{ startMs, endMs: covered.startMs }, ...gapsOf(series), { startMs: covered.endMs, endMs }]
     .map((gap) => ({ startMs: Math.max(startMs, gap.startMs), endMs: Math.min(endMs, gap.endMs) }))
     .filter((gap) => gap.startMs < gap.endMs);
+}
+
+/** The standstills within a period that no reading covers. */
+export function listStandstills(series: Series, period?: Period): Period[] {
+  const { standstills = [] } = series;
+  if (standstills.length === 0) return [];
+
+  const gaps = missingIn(
+    series,
+    period ?? { startMs: standstills[0]!.startMs, endMs: standstills.at(-1)!.endMs },
+  );
+  return gaps.filter((gap) => {
+    const next = partitionPoint(0, standstills.length, (i) => standstills[i]!.endMs <= gap.startMs);
+    return next < standstills.length && standstills[next]!.startMs < gap.endMs;
+  });
 }
 
 /** The intervals that overlap a period, uncut; undefined if there is none. */
@@ -135,7 +152,10 @@ export function combine(parts: readonly Series[], join: (wh: (number | null)[]) 
     });
     if (values.some((wh) => wh !== null)) intervals.push({ startMs, endMs, wh: join(values) });
   }
+
+  const standstills = joinPeriods(parts.flatMap((part) => part.standstills ?? []));
   return {
+    ...(standstills.length > 0 && { standstills }),
     ...seriesOf(
       intervals,
       parts.flatMap(({ interpolated }) => interpolated),

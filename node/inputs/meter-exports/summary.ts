@@ -7,6 +7,8 @@ import {
   combine,
   gapsOf,
   isoTime,
+  joinPeriods,
+  listStandstills,
   type Period,
   periodOf,
   resolutionsOf,
@@ -80,7 +82,12 @@ export function summarizeMeters(meters: readonly Meter[]) {
       })),
     ),
     gaps: all.flatMap(({ meter, channel, series }) => [
-      ...gapsOf(series).map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown: false })),
+      ...joinPeriods([...gapsOf(series), ...listStandstills(series)]).map((gap) => ({
+        meter,
+        channel,
+        ...isoPeriod(gap),
+        isTotalKnown: false,
+      })),
       ...series.interpolated.map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown: true })),
     ]),
   };

@@ -11,6 +11,10 @@ export interface Table extends Grid {
   readonly titles: readonly string[];
   /** One per column, '' if it has none. A row of units is joined to the names above it. */
   readonly names: readonly string[];
+  /** By column, whether the user has marked its heading to be ignored. */
+  readonly marked: readonly boolean[];
+  /** The row directly above the header, which may label groups of columns. */
+  readonly rowAbove: Row | undefined;
   /** 0 without a header. */
   readonly headerLine: number;
   /** A column with a date in every row. */
@@ -26,7 +30,11 @@ const SUMMARY =
   /^(?:grand |sub)?(?:total\w*|totaal|sum|summe|somma|gesamt\w*|average|avg|mean|medi[ao]|moyenne|mittel\w*|durchschnitt|min|max|m(?:in|ax|ass)im\w+|base\w*|(?:off )?peak\w*)\b/;
 const TEXT_COLUMN = /note|comment|remark|status|source|zone|currency|unit/i;
 const TIME_UNIT = /^(?:|[[(].*[\])]|units?|einheit|utc|ces?t|(?:yyyy|dd|mm)\W.*)$/i;
+const TIME_HEADING = /^(?:date|datum|data|fecha|time|zeit|tijd|start|end|from|von)/i;
 const VALUE_UNIT = /^(?:\S{1,4} ?\/ ?)?[km]?w[hp]?$|^(?:€|eur|[[(].*[\])])$/i;
+
+/** Whether the user has marked a column or sheet to be ignored. */
+export const isMarked = (name: string): boolean => name.startsWith('#');
 
 const filled = (row: Row) => row.cells.filter((cell) => cell !== '');
 const isComment = (row: Row): boolean => /^(?:#(?![#A-Z/]+!?$)|\/\/|[-=]{3})/.test(textAt(row, 0));
@@ -110,10 +118,28 @@ function joinHeadings(header: readonly Row[], column: number, dateColumn: number
   return texts.join(' ').trim();
 }
 
+/** A row that starts with # is a comment, unless no other row could name the data's columns. */
+function findMarkedHeader(above: readonly Row[], data: readonly Row[], dateColumn: number): Row | undefined {
+  const width = Math.max(...data.map(({ cells }) => cells.length));
+
+  const couldBeHeader = (row: Row): boolean => {
+    const label = textAt(row, dateColumn);
+    // Rows of units or groups accompany a header, and a header may lack the last columns' names.
+    if (dateColumn > 0 && TIME_UNIT.test(label)) return false;
+    return (
+      row.cells.length >= width ||
+      (row.cells.length > 1 && TIME_HEADING.test(label) && !/\d/.test(row.cells.join()))
+    );
+  };
+  if (above.some((row) => !isComment(row) && couldBeHeader(row))) return undefined;
+
+  return above.findLast((row) => isMarked(textAt(row, 0)) && row.cells.length >= width);
+}
+
 /** Selects the header among the rows above the data: none, the names, or the names and their units. */
-function headerRows(above: readonly Row[], dateColumn: number): Row[] {
+function headerRows(above: readonly Row[], dateColumn: number, markedHeader: Row | undefined): Row[] {
   const wide = above.filter((row) => row.cells.length > 1);
-  const uncommented = wide.filter((row) => !isComment(row) || row.cells[0] === '#');
+  const uncommented = wide.filter((row) => !isComment(row) || row.cells[0] === '#' || row === markedHeader);
   const [last, before] = (uncommented.length > 0 ? uncommented : wide).toReversed();
   if (last === undefined) return [];
   const label = textAt(last, dateColumn);
@@ -167,8 +193,11 @@ function isUnlabelledTotal(row: Row, rows: readonly Row[], dateColumn: number): 
   );
 }
 
-/** Throws TableError if there is no data, or a row has values without a date or does not fit the header. */
-export function findTable(grid: Grid): Table {
+/**
+ * `countsMarked` gives a # no meaning in a heading, as did the calculations that closed earlier months. Throws TableError
+ * if there is no data, or a row has values without a date or does not fit the header.
+ */
+export function findTable(grid: Grid, countsMarked = false): Table {
   const dateColumn = findDateColumn(grid.rows);
   if (dateColumn < 0) {
     const row = grid.rows.find((candidate) => hasValue(candidate, 0)) ?? grid.rows[1];
@@ -180,7 +209,9 @@ export function findTable(grid: Grid): Table {
   if (first < 0) first = dated.lastIndexOf(true);
   while (dated[first - 1]) first--;
   const above = grid.rows.slice(0, first);
-  const header = headerRows(above, dateColumn);
+  const sample = grid.rows.slice(first, first + SAMPLE_ROWS).filter((_, i) => dated[first + i]);
+  const markedHeader = countsMarked ? undefined : findMarkedHeader(above, sample, dateColumn);
+  const header = headerRows(above, dateColumn, markedHeader);
   const headerWidth = header[0] && Math.max(...header.map(({ cells }) => cells.length));
   const repeated = new Set(above.map(({ cells }) => cells.join()));
   const last = dated.lastIndexOf(true);
@@ -206,15 +237,21 @@ export function findTable(grid: Grid): Table {
   }
   const width = headerWidth ?? rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   if (width > MAX_COLUMNS) throw tooLarge(`${MAX_COLUMNS} columns`, 'export fewer columns');
+
+  const names = Array.from({ length: Math.max(width, dateColumn + 1) }, (_, i) =>
+    joinHeadings(header, i, dateColumn),
+  );
+  const hasMark = (name: string, i: number) =>
+    isMarked(name) || header.some((row) => isMarked(textAt(row, i)));
   return {
     ...grid,
     rows,
     titles: above
       .filter((row) => !header.some(({ line }) => line === row.line))
       .map((row) => cleanText(filled(row).join(' '))),
-    names: Array.from({ length: Math.max(width, dateColumn + 1) }, (_, i) =>
-      joinHeadings(header, i, dateColumn),
-    ),
+    names,
+    marked: names.map((name, i) => !countsMarked && hasMark(name, i)),
+    rowAbove: header[0] && above.findLast(({ line }) => line < header[0]!.line),
     headerLine: header[0]?.line ?? 0,
     dateColumn,
     skippedLines,

@@ -1,7 +1,7 @@
 /** Chooses the sheet of a workbook, whatever its format. */
-import { hasDatedRows } from './layout.ts';
+import { hasDatedRows, isMarked } from './layout.ts';
 import { type Grid, listOf, type Sheet, TableError } from './table.ts';
-import { HEADING_ROWS, holdsData, type IsHeading, isMarked } from './unread.ts';
+import { HEADING_ROWS, holdsData, type IsHeading } from './unread.ts';
 
 export interface SheetChoice {
   /** The user's choice, which must exist. */

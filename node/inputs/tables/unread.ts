@@ -1,5 +1,5 @@
 /** The rule for every table: a filled column or sheet is either read or named. */
-import { findDateColumn, hasDatedRows, isSummaryRow } from './layout.ts';
+import { findDateColumn, hasDatedRows, isMarked, isSummaryRow } from './layout.ts';
 import { findHeadingRow } from './layout-name.ts';
 import { isNumeric } from './numbers.ts';
 import {
@@ -28,9 +28,6 @@ export const HEADING_ROWS = 50;
 const MAX_DATED_NOTES = 10;
 /** So many columns and rows make a table, whatever they hold. */
 const MIN_TABLE_SIZE = 3;
-
-/** Whether the user has marked a column or sheet to be ignored. */
-export const isMarked = (name: string): boolean => name.startsWith('#');
 
 const isRemark = (heading: string): boolean => isMarked(heading) || REMARKS.test(heading);
 

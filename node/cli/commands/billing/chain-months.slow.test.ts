@@ -79,7 +79,7 @@ it('tells the proposer when a co-signer of calculation 1 would refuse', async ()
   expect((await propose(...file)).err).not.toContain('upgrade');
   await succeed(1, 'cosign', at('next.tx'), ...file);
 
-  const warning = /2027-12 follows calculation 3.*must upgrade/;
+  const warning = /2027-12 follows calculation 4.*must upgrade/;
   expect((await propose('--month=2027-12', '--json')).err).toMatch(warning);
   await succeed(1, 'cosign', at('next.tx'), '--month=2027-12');
 
@@ -226,20 +226,21 @@ it.each(['dc9b9bf6', 'f353ec12'])(
   },
 );
 
+const file = () => [at('january.csv'), '--member=p-0001'];
+
+async function expectToBook(amounts: string[], ...more: string[]): Promise<string> {
+  const { out, err } = await succeed(0, 'reconcile', ...file(), ...more);
+  expect([...out.matchAll(/^p-\d+ .* (\S+)$/gm)].map(([, amount]) => amount)).toEqual(amounts);
+  return err;
+}
+
 /**
  * The archive holds the flat's file, and that release's proposal and record. The file has 4 kWh for 10 January, empty
  * cells beside a still register for the 11th, and 3 kWh for the 12th. The extra kWh costs the flat 0.30. If the 11th is
  * zero, the flat gets back 0.20 + 2 x 0.30, and the roof sells its kWh for 0.10 instead of 0.20.
  */
 describe('a file with empty cells that release 0.7.0 settled', () => {
-  const file = () => [at('january.csv'), '--member=p-0001'];
   const NOTICE = /keeps calculation 2.*2 member\(s\) by up to 0\.80 EUR.*FILES --month 2028-01 --recalculate/;
-
-  async function expectToBook(amounts: string[], ...more: string[]): Promise<string> {
-    const { out, err } = await succeed(0, 'reconcile', ...file(), ...more);
-    expect([...out.matchAll(/^p-\d+ .* (\S+)$/gm)].map(([, amount]) => amount)).toEqual(amounts);
-    return err;
-  }
 
   it('is co-signed and read as before, until both regulators recalculate', async () => {
     await restoreRelease('9e36450c');
@@ -267,6 +268,79 @@ describe('a file with empty cells that release 0.7.0 settled', () => {
 });
 
 /**
+ * The same file, continued by a 13 January whose register stands until the end. Each reading gives another result: that
+ * release took the 13th for zero, which is worth 0.80 to the flat. `gas.csv` has two tariffs and a column of gas.
+ */
+describe('a file with an outage that release 0.8.0 settled', () => {
+  const NOTICE = /keeps calculation 3.*2 member\(s\) by up to 0\.80 EUR.*--recalculate/;
+
+  it('is co-signed and read as before, until a recalculation takes the zeros back', async () => {
+    await restoreRelease('f9e100e7');
+    expect((await succeed(1, 'cosign', at('january.tx'), ...file())).err).toMatch(NOTICE);
+    expect(await expectToBook(['0.00', '0.00'])).toMatch(NOTICE);
+
+    await expectToBook(['0.10', '-0.80'], '--recalculate');
+    await book(...file(), '--recalculate');
+    expect(await expectToBook(['0.00', '0.00'])).not.toContain('keeps calculation');
+  });
+
+  it('is read as before by a node without the record', async () => {
+    await restoreRelease('f9e100e7', 'january.tx');
+    rmSync(at('home0/billing'), { recursive: true });
+    expect(await expectToBook(['0.00', '0.00'])).toMatch(NOTICE);
+  });
+
+  it('is also co-signed and recognised as release 0.7.0 read it', async () => {
+    await restoreRelease('f9e100e7');
+    const content = readFileSync(at('january.csv'));
+    await restoreRelease('9e36450c');
+    writeFileSync(at('january.csv'), content);
+    rmSync(at('home0/billing'), { recursive: true });
+
+    await succeed(1, 'cosign', at('january.tx'), ...file());
+    expect(await expectToBook(['0.00'])).toContain('keeps calculation 2');
+  });
+
+  it('has a gap if the proposal was never signed, which that release cannot co-sign', async () => {
+    await restoreRelease('f9e100e7');
+    await expectToBook(['-0.10', '0.50']);
+    expect((await propose(...file())).err).toMatch(/before 0\.9\.0 read these files differently/);
+  });
+
+  it('is co-signed and recognised even if the latest calculation refuses it', async () => {
+    await restoreRelease('f9e100e7');
+    rmSync(at('home0/billing'), { recursive: true });
+    const gas = [at('gas.csv'), '--member=p-0001'];
+    expect((await billing(0, 'reconcile', ...gas)).err).toContain('is not the sum of');
+
+    await succeed(1, 'cosign', at('gas.tx'), ...gas);
+    expect((await succeed(0, 'reconcile', ...gas)).err).toMatch(/keeps calculation 3.*would refuse/);
+  });
+});
+
+it('says on an invoice whether a gap was estimated or read late, and that it was not shared', async () => {
+  const readInvoice = (month: string, number: string) =>
+    readFileSync(at(`home0/billing/${month}/${number}.html`), 'utf8');
+
+  // November ends with two estimates of 1 kWh. The late reading has 12 kWh for those two days and two of December.
+  expect((await succeed(0, 'close', '--month=2027-11', '--estimate=chain')).out).toContain(
+    '2 step(s) estimated, not shared',
+  );
+  expect(readInvoice('2027-11', '2028-00002')).toMatch(
+    /48 h and were estimated: 2\.000 kWh.*not shared.*Official meter data/,
+  );
+
+  expect((await succeed(0, 'close', '--month=2027-12', '--estimate=chain')).out).toContain(
+    '2 step(s) read late, not shared',
+  );
+  const december = readInvoice('2027-12', '2028-00004');
+  expect(december).toMatch(
+    /For 48 h.*10\.000 kWh of that time were measured, but not shared.*Official meter data/,
+  );
+  expect(december).not.toContain('were estimated');
+});
+
+/**
  * The archive holds what that release wrote: November, settled by both regulators and closed; December, closed at 25.80
  * without official data and so without a record; and its proposal to settle `december.csv`.
  */
@@ -286,7 +360,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 3, fundCarriedNanoEur: '-200000000' },
+      { calculation: 4, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 

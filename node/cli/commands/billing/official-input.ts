@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import {
   CALCULATIONS,
   type Calculation,
-  EARLIER_READING,
+  EARLIER_READINGS,
   LATEST_CALCULATION,
 } from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
@@ -87,7 +87,7 @@ function readMeters(
   args: OfficialOptions,
   period: Period,
   register: Register,
-  readsZerosAndHighTariff: boolean,
+  reading: number,
 ): MeterReading {
   if (!args.files?.length) return { meters: new Map(), notices: [], guesses: [] };
   const file = args.community === undefined ? null : readCommunityFile(args.community).file;
@@ -95,8 +95,11 @@ function readMeters(
   const reader = new ProfileReader({
     log,
     isBilled: true,
-    ignoresStillRegisters: !readsZerosAndHighTariff,
-    ignoresHighTariff: !readsZerosAndHighTariff,
+    ignoresStillRegisters: reading < 2,
+    ignoresHighTariff: reading < 2,
+    trustsStillRegisters: reading < 3,
+    overlooksGas: reading < 3,
+    countsMarked: reading < 3,
     // An option of this run is no stale choice.
     isStrict:
       file !== null && args.timeZone === undefined && Object.keys(profileReadOptions(args)).length === 0,
@@ -121,16 +124,28 @@ function readMeters(
   return { meters: byMember, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
 }
 
-/** Returns a function that reads the meter files by a calculation's rules, once for each set of rules. */
-function createMeterReader(args: OfficialOptions, period: Period, register: Register) {
-  const readings = new Map<boolean, MeterReading>();
+function readPrices(args: OfficialOptions, reading: number) {
+  if (args.prices === undefined) return { prices: undefined, doubts: [] };
 
-  return (calculation: Calculation): MeterReading => {
-    const isPresent = CALCULATIONS[calculation].readsZerosAndHighTariff;
+  const doubts: string[] = [];
+  const warn = (text: string) => doubts.push(`${args.prices}: ${text}`);
+  const { prices } = readPriceFile(args.prices, priceReadOptions(args), warn, reading < 3);
+  return { prices: priceSeries(prices), doubts };
+}
+
+/** Returns a function that reads the files by a calculation's rules, once for each set of rules. */
+function createFileReader(args: OfficialOptions, period: Period, register: Register) {
+  const readings = new Map<number, MeterReading & ReturnType<typeof readPrices>>();
+
+  return (calculation: Calculation) => {
+    const { reading } = CALCULATIONS[calculation];
     try {
-      return getOrInsert(readings, isPresent, () => readMeters(args, period, register, isPresent));
+      return getOrInsert(readings, reading, () => ({
+        ...readMeters(args, period, register, reading),
+        ...readPrices(args, reading),
+      }));
     } catch (error) {
-      if (isPresent || !isRefusal(error) || !readings.has(true)) throw error;
+      if (!isRefusal(error) || !readings.has(CALCULATIONS[LATEST_CALCULATION].reading)) throw error;
       throw new WattmeshError({
         code: error.code,
         message: `by calculation ${calculation}, with which the month was settled: ${error.message}`,
@@ -164,24 +179,17 @@ export async function readOfficialFiles(
     args.files?.length && args.member
       ? (await client.call('prosumer_get', { id: args.member })).id
       : undefined;
-  const read = createMeterReader({ ...args, member }, asked, register);
+  const read = createFileReader({ ...args, member }, asked, register);
 
-  // A month that keeps the earlier reading may have files that only this reading accepts.
-  const { meters, notices, guesses } =
-    ifReadable(() => read(LATEST_CALCULATION)) ??
-    ifReadable(() => read(EARLIER_READING)) ??
-    read(LATEST_CALCULATION);
+  // A month that keeps an earlier reading may have files that only this reading accepts.
+  const accepting = [LATEST_CALCULATION, ...EARLIER_READINGS].find((own) => ifReadable(() => read(own)));
+  const { meters, notices, guesses, prices, doubts } = read(accepting ?? LATEST_CALCULATION);
   if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);
-  for (const notice of notices) printNote(`warning: ${notice}`);
+  for (const notice of [...notices, ...doubts]) printNote(`warning: ${notice}`);
 
-  const warn = (text: string) => printNote(`warning: ${args.prices}: ${text}`);
-  const prices =
-    args.prices === undefined
-      ? undefined
-      : priceSeries(readPriceFile(args.prices, priceReadOptions(args), warn).prices);
   const readFiles: ReadFiles = (calculation) => ({
     meters: read(calculation).meters,
-    priceOver: prices?.meanOver,
+    priceOver: read(calculation).prices?.meanOver,
   });
 
   const spans = [...meters.values()].flatMap((official) => Object.values(official).map(periodOf));

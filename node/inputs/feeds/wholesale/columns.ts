@@ -124,8 +124,18 @@ export function choosePriceColumn(
   const hasNumbers = ({ index }: Column) => rows.some(({ cells }) => isNumeric(cells[index]));
   const isBareZone = (column: Column) =>
     !isPrice(column) && isPlausible(column) && zoneNamedIn(column.name) !== undefined && hasNumbers(column);
+
+  // A marked column is chosen only if an option names it, or if no other can hold prices.
+  const requested = requestedColumns(table, all, options, rowZone);
+  const unmarked = requested.filter(
+    ({ index }) => !table.marked[index] || table.names[index] === options.priceColumn,
+  );
+  const hasOther = unmarked.some(
+    (column) => hasNumbers(column) && isPlausible(column) && !isRowNumber(table, column),
+  );
+
   const candidates = narrow(
-    requestedColumns(table, all, options, rowZone),
+    hasOther ? unmarked : requested,
     ({ words }) => !ZONE_COLUMN.test(words),
     ({ words }) => /^pun\b/.test(words),
     isPlausible,

@@ -109,8 +109,9 @@ export function tablePrices(
   options: PriceReadOptions,
   warn: Warn,
   knownFormat?: Format,
+  countsMarked = false,
 ): PriceFileContent {
-  const whole = findTable(dayRowsToTimes(grid));
+  const whole = findTable(dayRowsToTimes(grid), countsMarked);
   const { table, zone } = selectRows(whole, options);
   const columns = findTimeColumns(table);
   const format = knownFormat ?? recognize(table, columns, options);

@@ -6,7 +6,7 @@ import { isMissing, isNumeric, readNumbers } from '../../../inputs/tables/number
 import { readGrid } from '../../../inputs/tables/read.ts';
 import { TableError } from '../../../inputs/tables/table.ts';
 import { readTimeAxis } from '../../../inputs/tables/time-axis.ts';
-import { findTimeColumns, type TimeColumns } from '../../../inputs/tables/time-columns.ts';
+import { findTimeColumns, narrow, type TimeColumns } from '../../../inputs/tables/time-columns.ts';
 import {
   describeUnreadColumns,
   describeUnreadSheets,
@@ -88,9 +88,10 @@ function warnOfUnread(table: Table): void {
 
 function pvFileOf(table: Table): PvFile {
   const columns = findTimeColumns(table);
-  const roofColumns = [...table.names.keys()].filter(
+  const named = [...table.names.keys()].filter(
     (column) => table.names[column] !== '' && !columns.all.includes(column) && !holdsRemarks(table, column),
   );
+  const roofColumns = narrow(named, (column) => !table.marked[column]);
   if (roofColumns.length === 0) throw new TableError(table.headerLine, 'the header has no PV column', REMEDY);
 
   const short = table.rows.find(({ fields }) => fields !== undefined && fields <= roofColumns.at(-1)!);

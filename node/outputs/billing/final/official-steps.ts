@@ -24,13 +24,17 @@ export interface OfficialFiles {
   readonly meters: ReadonlyMap<string, Official>;
   /** The mean wholesale price of an interval in microEUR/kWh; null if unknown. */
   readonly priceOver?: ((startMs: number, lengthMs: number) => number | null) | undefined;
+  /** The same files as the booked settlement read them, if this reading corrects that one. */
+  readonly misread?: ReadonlyMap<string, Official> | undefined;
 }
 
 /** The files as a calculation reads them. Throws if it refuses them, which another calculation may not. */
 export type ReadFiles = (calculation: Calculation) => OfficialFiles;
 
+const REFUSALS = ['BILLING_METER', 'PROFILE_FILE_INVALID', 'PRICE_FILE_FORMAT'];
+
 export const isRefusal = (error: unknown): error is WattmeshError =>
-  error instanceof WattmeshError && (error.code === 'BILLING_METER' || error.code === 'PROFILE_FILE_INVALID');
+  error instanceof WattmeshError && REFUSALS.includes(error.code);
 
 /** Null if the files are refused. For comparing with a calculation that is not the month's own. */
 export function ifReadable<T>(read: () => T): T | null {
@@ -117,13 +121,25 @@ function overlay(count: number, earlier: OfficialValues, later: OfficialValues):
   return merged;
 }
 
+/** Takes back the booked values that came from a misreading, such as zeros where the file has a gap. */
+function withoutMisread(booked: OfficialValues, misread: OfficialValues): OfficialValues {
+  return Object.fromEntries(
+    (Object.keys(booked) as (keyof OfficialValues)[]).map((key) => [
+      key,
+      booked[key]?.map((value, i) => (value === misread[key]?.[i] ? null : value)),
+    ]),
+  );
+}
+
 /** The files' values for the month, and those of an earlier settlement where the files have none. */
 export function officialData(month: ChainMonth, files: OfficialFiles, earlier: OfficialData): OfficialData {
   const { period, recorded } = month;
   const members = new Map<number, OfficialValues>();
   for (const [member, own] of groupOwnReadings(recorded)) {
-    const given = valuesOf(month, files.meters.get(accountName(member)) ?? {}, own);
-    const values = overlay(own.length, earlier.members.get(member) ?? {}, given);
+    const [given, misread] = [files.meters, files.misread].map((meters) =>
+      valuesOf(month, meters?.get(accountName(member)) ?? {}, own),
+    );
+    const values = overlay(own.length, withoutMisread(earlier.members.get(member) ?? {}, misread!), given!);
     if (Object.keys(values).length > 0) members.set(member, values);
   }
   const prices = recorded.steps.map(

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   type Basis,
   CALCULATIONS,
-  EARLIER_READING,
+  type Calculation,
+  EARLIER_READINGS,
   FIRST_BASIS,
   LATEST_CALCULATION,
 } from '../../../chain/accounting/calculations.ts';
@@ -42,8 +43,8 @@ export interface SettleOptions {
   readonly recalculate?: boolean | undefined;
   /** Repeats what a release without versioned calculations computes. */
   readonly asFirstRelease?: boolean;
-  /** Repeats what a release with the earlier reading of meter files computes. */
-  readonly withEarlierReading?: boolean;
+  /** Repeats what a release computes whose latest calculation is this one of `EARLIER_READINGS`. */
+  readonly earlierReading?: Calculation;
   /** The postings that a co-signer checks. They may correct a later month that was closed without it. */
   readonly postings?: readonly Span[];
   /** The node's own billing folder, in which a close leaves its files even if the records are elsewhere. */
@@ -123,6 +124,37 @@ function describeRecalculation(kept: SettledMonth, latest: SettledMonth | null, 
   ];
 }
 
+/** The latest calculation also takes back what an earlier one has booked from the same files. */
+function settleOnFiles(
+  month: ChainMonth,
+  readFiles: ReadFiles,
+  records: readonly SettlementRecord[],
+  basis: Basis,
+): SettledMonth {
+  const files = readFiles(basis.calculation);
+  const booked = bookedRecord(month, records)?.basis.calculation ?? LATEST_CALCULATION;
+  const isCorrecting = basis.calculation === LATEST_CALCULATION && booked !== LATEST_CALCULATION;
+
+  const misread = isCorrecting ? ifReadable(() => readFiles(booked))?.meters : undefined;
+  return settleMonth(month, { ...files, misread }, records, basis);
+}
+
+/** Without a record, the references on the chain show which reading settled the month. */
+function settleAsBooked(
+  month: ChainMonth,
+  own: Calculation,
+  settle: (calculation: Calculation) => SettledMonth,
+): SettledMonth {
+  const settled = ifReadable(() => settle(own));
+  if (settled?.hasUnknownBooking === false) return settled;
+
+  for (const calculation of hasBooked(month, 'settlement') ? EARLIER_READINGS : []) {
+    const earlier = calculation < own ? ifReadable(() => settle(calculation)) : null;
+    if (earlier?.hasUnknownBooking === false) return earlier;
+  }
+  return settled ?? settle(own);
+}
+
 /** `proposed` are the closings of earlier months of the same settlement. */
 export async function settlePeriodAgain(
   history: History,
@@ -133,7 +165,7 @@ export async function settlePeriodAgain(
 ): Promise<MonthSettlement> {
   const month = await history.chain.readMonth(period);
   const records = readRecords(history.billingDir, period);
-  const settle = (basis: Basis) => settleMonth(month, readFiles(basis.calculation), records, basis);
+  const settle = (basis: Basis) => settleOnFiles(month, readFiles, records, basis);
 
   const otherDir = options.ownDir === history.billingDir ? null : (options.ownDir ?? null);
   const fixed = options.recalculate
@@ -153,18 +185,14 @@ export async function settlePeriodAgain(
       : await history.readOpening(period, proposed);
 
   const own = basis?.calculation ?? LATEST_CALCULATION;
-  const calculation = own === LATEST_CALCULATION && options.withEarlierReading ? EARLIER_READING : own;
-  let settled = settle({ calculation, opening: basis?.opening ?? opening });
-
-  // Without a record, the references on the chain show which reading settled the month.
-  if (settled.hasUnknownBooking && calculation === LATEST_CALCULATION && !options.recalculate) {
-    const earlier = ifReadable(() => settle({ calculation: EARLIER_READING, opening }));
-    if (earlier?.hasUnknownBooking === false) settled = earlier;
-  }
+  const { earlierReading = own } = options;
+  const calculation = earlierReading < own ? earlierReading : own;
+  const settleBy = (used: Calculation) => settle({ calculation: used, opening: basis?.opening ?? opening });
+  const settled = options.recalculate ? settleBy(calculation) : settleAsBooked(month, calculation, settleBy);
 
   const used = settled.basis.calculation;
   const hasFiles = readFiles(used).meters.size > 0;
-  const mayDiffer = used !== LATEST_CALCULATION && (hasFiles || used !== EARLIER_READING);
+  const mayDiffer = used !== LATEST_CALCULATION && (hasFiles || !EARLIER_READINGS.includes(used));
   const settleLatest = () => settle({ calculation: LATEST_CALCULATION, opening });
   const changes = mayDiffer ? describeRecalculation(settled, ifReadable(settleLatest), hasFiles) : [];
   if (basis !== null) return { settled, records, readFiles, isFixed: true, notices: changes, obstacle: null };

@@ -31,13 +31,27 @@ export function missingLines(members: readonly BilledMember[], timeZone: string)
   const text = ({ startMs, endMs }: Period) =>
     `${minuteText(startMs, timeZone)} to ${minuteText(endMs, timeZone)}`;
   return members.flatMap(({ entry, readings }) =>
-    readings.gaps.map(({ what, periods, isAbsent, isAtEdge }) => {
+    readings.gaps.map(({ what, periods, isAbsent, isAtEdge, hasStandstill }) => {
       const more = periods.length > MAX_LISTED_GAPS ? ` and ${periods.length - MAX_LISTED_GAPS} more` : '';
       const times = `${periods.slice(0, MAX_LISTED_GAPS).map(text).join(', ')}${more}`;
-      const hint = isAtEdge ? ' (if the meter started or ended then, set "meterDates")' : '';
+      const edgeHint = isAtEdge ? ' (if the meter started or ended then, set "meterDates")' : '';
+      const hint = hasStandstill ? ' (the register stood still)' : edgeHint;
       return `"${entry.name}": no ${what} from ${times}${isAbsent ? ' (none found at all)' : hint}`;
     }),
   );
+}
+
+const STANDSTILL_REMEDY =
+  "Where a register stood still, replace the file by a download that reaches the register's next movement, and begins before it stopped. If the meter really was idle, add --estimate zero; if its data are lost, add --estimate similar-days.";
+
+/** Undefined unless a gap comes from a register that stood still. */
+export function describeStandstillRemedy(members: readonly BilledMember[]): string | undefined {
+  const gaps = members.flatMap(({ readings }) => readings.gaps);
+  if (!gaps.some(({ hasStandstill }) => hasStandstill)) return undefined;
+
+  const others =
+    ' An estimate also applies to the other gaps, so first add their downloads, or set "joined" or "left".';
+  return gaps.every(({ hasStandstill }) => hasStandstill) ? STANDSTILL_REMEDY : STANDSTILL_REMEDY + others;
 }
 
 /** A meter may pass from one member to another, but never belongs to two at once. */

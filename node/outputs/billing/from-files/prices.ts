@@ -19,6 +19,7 @@ export function wholesalePrices(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
+  countsMarked: boolean,
 ): number[] | null {
   const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
   const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
@@ -33,7 +34,7 @@ export function wholesalePrices(
       'add prices: {file: "prices.csv"}',
     );
   }
-  return readWholesale(source, terms, startsMs, warn);
+  return readWholesale(source, terms, startsMs, warn, countsMarked);
 }
 
 /** From the file's `prices`, which must be set. Throws CONFIG_INVALID, PRICE_FILE_*. */
@@ -42,13 +43,19 @@ export function readWholesale(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
+  countsMarked: boolean,
 ): number[] {
   const prices = source.file.prices!;
   const path = resolve(dirname(source.path), prices.file);
 
   const doubts: string[] = [];
   const read = () =>
-    readPriceFile(path, priceOptionsOf(prices), (text) => doubts.push(`${prices.file}: ${text}`));
+    readPriceFile(
+      path,
+      priceOptionsOf(prices),
+      (text) => doubts.push(`${prices.file}: ${text}`),
+      countsMarked,
+    );
   const series = priceSeries(readAt(source, ['prices'], read).prices);
   for (const doubt of doubts) warn(doubt);
 

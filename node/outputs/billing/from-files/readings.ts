@@ -3,6 +3,7 @@ import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
 import {
   joinPeriods,
+  listStandstills,
   measure,
   missingIn,
   type Period,
@@ -26,6 +27,8 @@ export interface Gap {
   readonly isAbsent: boolean;
   /** The readings begin or end within the month, as those of a new or removed meter do. */
   readonly isAtEdge: boolean;
+  /** A file begins or ends with a register that stands still, so the meter may have been idle. */
+  readonly hasStandstill: boolean;
 }
 
 /** Wh per step of the membership at one metering point. */
@@ -111,7 +114,9 @@ export function memberReadings(
     const { startMs, endMs } = series && !isAllocation ? periodOf(series) : span;
     const isAtEdge = startMs > span.startMs || endMs < span.endMs;
     const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(gaps.at(-1)?.periods);
-    if (!isRepeat) gaps.push({ what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge });
+    const hasStandstill = series !== undefined && listStandstills(series, span).length > 0;
+    if (!isRepeat)
+      gaps.push({ what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge, hasStandstill });
     for (let step = 0; step < steps; step++) isFilled[first + step] ||= stepped.filled[step]!;
     return stepped;
   };

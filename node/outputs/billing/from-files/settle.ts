@@ -98,12 +98,19 @@ export function settleDays(
     (_, step) => days.startMs + step * stepMs,
   );
 
+  const { countsMarked } = calculation;
   const doubts: string[] = [];
   const warn = (doubt: string) => void doubts.push(doubt);
-  const wholesale = wholesalePrices(source, terms, startsMs, warn);
+  const wholesale = wholesalePrices(source, terms, startsMs, warn, countsMarked);
   const tariff = toChainTariff(terms.tariff, { timeZone, currency, startMs: days.startMs });
   const calendar = { params: { calendarStartMs: days.startMs, stepNominalMs: stepMs } };
-  const suppliers = memberSuppliers(source, terms, members, { calendar, startsMs, wholesale }, warn);
+  const suppliers = memberSuppliers(
+    source,
+    terms,
+    members,
+    { calendar, startsMs, wholesale, countsMarked },
+    warn,
+  );
 
   const points = members.flatMap(({ readings }, owner) =>
     readings.points.map((_, i) => ({ owner, isFirst: i === 0, cancelledWh: 0, cancelledNanoEur: 0n })),

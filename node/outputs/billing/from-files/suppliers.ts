@@ -14,7 +14,12 @@ export function memberSuppliers(
   source: CommunitySource,
   terms: BillingTerms,
   members: readonly BilledMember[],
-  month: { calendar: StepCalendar; startsMs: readonly number[]; wholesale: readonly number[] | null },
+  month: {
+    calendar: StepCalendar;
+    startsMs: readonly number[];
+    wholesale: readonly number[] | null;
+    countsMarked: boolean;
+  },
   warn: Warn,
 ) {
   const { timeZone, currency, model } = terms;
@@ -23,7 +28,7 @@ export function memberSuppliers(
   const hasPrices = source.file.prices !== undefined;
   const wholesale =
     hasPrices && members.some(isIndexed)
-      ? readWholesale(source, terms, month.startsMs, warn)
+      ? readWholesale(source, terms, month.startsMs, warn, month.countsMarked)
       : month.wholesale;
   return members.map((member) => {
     const tariff = member.entry.tariff ?? (offChainKeyOf(terms.tariff) && terms.tariff);

@@ -1,0 +1,62 @@
+/**
+ * June as release 0.8.0 closed it, with calculation 4. The flat's file is empty from the 21st, beside a register that
+ * stands at 5,312 kWh. The barn's file has 175 kWh of electricity beside 300 cubic metres of gas.
+ */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { unzipSync } from 'fflate';
+import { expect, it } from 'vitest';
+import { FIXTURES, setDay, testLane } from './testing/test-lane.ts';
+
+function restoreJune({ isClosed }) {
+  const lane = testLane();
+  const files = unzipSync(readFileSync(join(FIXTURES, 'calculation-4.zip')));
+  for (const [name, bytes] of Object.entries(files)) lane.write(name, bytes);
+  for (const name of isClosed ? [] : ['billing', 'community.json5.bookmark'])
+    rmSync(lane.at(name), { recursive: true });
+  setDay('2027-01-08');
+
+  async function run(...argv: string[]) {
+    const { out, ...result } = await lane.billing(...argv, '--month=2026-06', '--json');
+    return { ...result, ...(result.code === 0 && JSON.parse(out)) };
+  }
+  return { ...lane, run };
+}
+
+it('stops at a register that stood still, and follows each remedy', async () => {
+  const { at, write, run } = restoreJune({ isClosed: false });
+
+  const { code, err } = await run('close');
+  expect(code).toBe(5);
+  expect(err).toMatch(
+    /2026-06-21 00:00 to 2026-07-01 00:00 \(the register stood still\).*next movement.*--estimate zero/s,
+  );
+  expect(err).not.toContain('"Meter reading (kWh)"; ');
+
+  const readFlat = async (...argv: string[]) => (await run(...argv)).bills[1];
+  expect(await readFlat('preview', '--estimate=zero')).toMatchObject({ total: 40.5, estimatedSteps: 240 });
+  expect(await readFlat('preview', '--estimate=similar-days')).toMatchObject({
+    total: 60.5,
+    estimatedSteps: 240,
+  });
+
+  write('d/flat.csv', `${readFileSync(at('d/flat.csv'), 'utf8').trim()}\n2026-07-01T01:00Z,5312.400,0.4\n`);
+  expect(await readFlat('close')).toMatchObject({ total: 40.5, estimatedSteps: 0 });
+});
+
+it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
+  const { run } = restoreJune({ isClosed: true });
+
+  const kept = await run('close', '--revise');
+  expect(kept).toMatchObject({ code: 0, alreadyClosed: true });
+  expect((await run('preview')).err).toMatch(
+    /--recalculate would correct .*"Flat", "Barn", and finds gaps: .*2026-06-21/,
+  );
+
+  expect((await run('close', '--revise', '--recalculate')).code).toBe(5);
+  expect((await run('close', '--revise', '--recalculate', '--estimate=similar-days')).bills).toMatchObject([
+    { name: 'Roof' },
+    { name: 'Flat', total: 20, estimatedSteps: 240 },
+    { name: 'Barn', importKwh: 175 },
+  ]);
+});

@@ -1,0 +1,149 @@
+/** Compares the energy of columns day by day, which works across units, registers and rounding. */
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { sumBy } from '../../platform/util/sums.ts';
+import { DAY_MS } from '../../platform/util/time.ts';
+import { TableError } from '../tables/table.ts';
+import { convert } from './convert.ts';
+import { isPart, isTariffPeriod, MAX_COMPARED } from './directions.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { formOf, isCopy, isDifference, isZero, repetitionOf } from './relations.ts';
+import { intervalsOf, measure, type Series, sumSeries } from './series.ts';
+
+/** Of the energy. Rounding, and a register that is read an interval apart, stay below it. */
+const AGREEING_SHARE = 0.05;
+/** Up to here, a difference may come from phases that are netted, or from corrected values. */
+const DOUBTFUL_SHARE = 0.1;
+/** The coarsest registers count whole kWh. */
+const MAX_DIGIT_WH = 1000;
+/** These words also name the total of a day, or the highest value. */
+const MAY_BE_NO_TARIFF = /day|dag|peak|piek/i;
+
+/** Undefined if a column cannot be read. That fault is reported if the column is used. */
+function readSum(file: ProfileFile, columns: readonly Column[], unit: Column['unit']): Series | undefined {
+  const request = { channel: 'import', kwp: 1, assumesStart: true, notify: () => undefined } as const;
+  try {
+    return sumSeries(
+      columns.map(
+        (column) => convert(file, column, { ...request, unit: column.unit ?? unit ?? 'kWh' }, []).series,
+      ),
+    );
+  } catch (error) {
+    if (error instanceof TableError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * In the times for which both have readings: the daily differences, and the energy of `own`, as shares of the energy of
+ * `others`. Undefined without such times.
+ */
+function compareEnergy(file: ProfileFile, own: readonly Column[], others: readonly Column[]) {
+  const unit = [...own, ...others].find((column) => column.unit && formOf(file, column) !== 'power')?.unit;
+  const [a, b] = [readSum(file, own, unit), readSum(file, others, unit)];
+  if (a === undefined || b === undefined) return undefined;
+
+  // Where the tariffs of a file have no energy, one that it does not list may have.
+  const hasRegister = others.some((column) => formOf(file, column) === 'register');
+  const intervals = intervalsOf(b).filter(({ wh }) => hasRegister || wh > 0);
+
+  const days = new Map<number, { ownWh: number; otherWh: number }>();
+  for (const { startMs, endMs, wh } of intervals) {
+    const measured = measure(a, startMs, endMs);
+    if (measured.coveredMs < endMs - startMs) continue;
+
+    const day = getOrInsert(days, Math.floor(startMs / DAY_MS), () => ({ ownWh: 0, otherWh: 0 }));
+    day.ownWh += measured.wh;
+    day.otherWh += wh;
+  }
+
+  const all = [...days.values()];
+  const [ownWh, otherWh] = [sumBy(all, (day) => day.ownWh), sumBy(all, (day) => day.otherWh)];
+  if (otherWh === 0) return undefined;
+
+  // A register may be a digit behind on any day, but the days make up for each other.
+  const digitWh = hasRegister ? b.wh.reduce((least, wh) => Math.min(least, wh || least), MAX_DIGIT_WH) : 0;
+  const findExcess = (differenceWh: number) => Math.max(0, Math.abs(differenceWh) - others.length * digitWh);
+  const dailyWh = sumBy(all, (day) => findExcess(day.ownWh - day.otherWh));
+  return { deviation: Math.max(dailyWh, findExcess(ownWh - otherWh)) / otherWh, ratio: ownWh / otherWh };
+}
+
+const agree = (file: ProfileFile, own: readonly Column[], others: readonly Column[]): boolean =>
+  (compareEnergy(file, own, others)?.deviation ?? 1) <= AGREEING_SHARE;
+
+/** The tariffs among the columns of one direction, in one form: per interval, or else as registers. */
+export function listTariffs(file: ProfileFile, whole: Column, columns: readonly Column[]): Column[] {
+  if (file.skipsColumnChecks || file.layout.roles || whole.statedBy !== undefined || isPart(whole)) return [];
+
+  const tariffs = columns.filter(
+    (column) =>
+      column.meter === whole.meter &&
+      column.role === whole.role &&
+      isTariffPeriod(column) &&
+      !column.isMarked &&
+      !isZero(column),
+  );
+  const select = (form: string) => tariffs.filter((column) => formOf(file, column) === form);
+  return select('energy').length >= select('register').length ? select('energy') : select('register');
+}
+
+/** Whether a plain column is the sum of tariffs. It is `doubtful` if another tariff may be missing from the file. */
+export function judgeWhole(
+  file: ProfileFile,
+  whole: Column,
+  tariffs: readonly Column[],
+): 'sum' | 'doubtful' | 'other' {
+  const found = tariffs.length === 0 ? undefined : compareEnergy(file, [whole], tariffs);
+  if (found === undefined || found.deviation <= AGREEING_SHARE) return 'sum';
+  if (found.deviation <= DOUBTFUL_SHARE) return 'doubtful';
+
+  const mayBePart = found.ratio > 1 || MAY_BE_NO_TARIFF.test(tariffs[0]!.name);
+  return tariffs.length === 1 && mayBePart ? 'doubtful' : 'other';
+}
+
+/** Whether the values show that a column holds the energy of `counted`, which are added, or of one of them. */
+export function repeats(file: ProfileFile, column: Column, counted: readonly Column[]): boolean {
+  const isSameSeries = (own: Column) =>
+    (repetitionOf(file, column, own) ?? repetitionOf(file, own, column)) !== undefined;
+  if (counted.some(isSameSeries)) return true;
+
+  // Two homes may have like days, so the sums of days count only for a register, or against several parts.
+  const isRegister = formOf(file, column) === 'register';
+  if (isRegister && counted.some((own) => agree(file, [own], [column]))) return true;
+  return (isRegister || counted.length > 1) && agree(file, counted, [column]);
+}
+
+/**
+ * Of the unused columns of one meter, those whose energy is counted in another form: as a register or power, as a copy,
+ * as a total or a net flow, or in tariffs or phases. Each of `channels` lists the columns that are added for one.
+ */
+export function findRepetitions(
+  file: ProfileFile,
+  unused: readonly Column[],
+  channels: readonly (readonly Column[])[],
+): Column[] {
+  if (unused.length + channels.flat().length > MAX_COMPARED) return [];
+
+  // A cost follows the energy too.
+  const energy = unused.filter(({ role }) => role !== 'other');
+  const singles = channels.flatMap((counted) => (counted.length === 1 ? counted : []));
+  const isNet = (column: Column) =>
+    singles.some((a) => singles.some((b) => a !== b && isDifference(column, a, b)));
+  const found = energy.filter(
+    (column) =>
+      isNet(column) ||
+      channels.some(
+        (counted) => repeats(file, column, counted) || counted.some((own) => isCopy(file, column, own)),
+      ),
+  );
+
+  const groups = new Map<string, Column[]>();
+  for (const column of energy.filter(isPart))
+    getOrInsert(groups, [column.role, formOf(file, column), isTariffPeriod(column)].join(), () => []).push(
+      column,
+    );
+  const parts = [...groups.values()].filter((group) =>
+    channels.some((counted) => agree(file, counted, group)),
+  );
+
+  return [...found, ...parts.flat()];
+}
