@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SAMPLE_READING } from '../../../daemon/rpc/schema/meters.ts';
 import { METHODS } from '../../../daemon/rpc/schema/methods.ts';
+import { startLine } from '../../../daemon/rpc/testing/line.ts';
 import { startTestServer, type TestServer } from '../../../daemon/rpc/testing/server.ts';
 import { main } from '../../main.ts';
 import { meterPassword } from './password.ts';
@@ -61,6 +62,20 @@ describe('meters', () => {
     const lines = out.trim().split('\n');
     for (const line of lines) expect(JSON.parse(line)).toEqual(SAMPLE_READING);
     expect(err).toContain('NODE_UNREACHABLE');
+  });
+
+  it('says that its line is lost', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const server = await startTestServer({ limits: { heartbeatMs: 1e9 } });
+    const line = await startLine(server.port);
+    const watching = run({ ...server, url: line.url }, 'watch');
+    await expect.poll(() => server.server.emit('meter', SAMPLE_READING) ?? out).toContain('p-0003');
+
+    line.silence();
+    await vi.advanceTimersByTimeAsync(100_000);
+    expect(await watching).toBe(3);
+    expect(err).toContain(`lost the connection to ${line.url}: it has not answered for a minute`);
   });
 
   it.each([
