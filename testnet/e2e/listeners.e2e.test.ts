@@ -38,6 +38,7 @@ const HTTP_TALKS = [
   [formatRequest('GET /', { ...WEBSOCKET_OFFER, 'sec-websocket-key': 'short' })],
   [formatRequest('GET /', { ...WEBSOCKET_OFFER, 'content-length': '4' }), 'body'],
   [formatRequest('GET /home.json', WEBSOCKET_OFFER)],
+  [formatRequest('GET /%zz/..', WEBSOCKET_OFFER)],
   [formatPost(batch) + formatRequest('GET /', WEBSOCKET_OFFER)],
   [
     formatRequest('POST /login', {

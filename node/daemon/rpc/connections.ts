@@ -120,6 +120,11 @@ export class Connections {
     return this.#waitingRequests > 0 || [...this.#all.values()].some(({ isWorking }) => isWorking);
   }
 
+  /** Unlike the server's `closeAllConnections`, this includes upgraded ones. */
+  destroyAll(): void {
+    for (const { socket } of this.#all.values()) socket.destroy();
+  }
+
   #add(socket: Socket): void {
     if (this.#all.size >= this.#limits.maxConnections) return void socket.destroy();
 

@@ -12,7 +12,11 @@ export interface HttpApp {
 
 function asksForWebSocket({ method, headers, url = '' }: IncomingMessage, path: string | undefined): boolean {
   if (method !== 'GET' || headers.upgrade?.toLowerCase() !== 'websocket') return false;
-  return URL.canParse(url, 'http://node') && new URL(url, 'http://node').pathname === path;
+
+  // The path must be the route's as it stands. The router refuses a malformed one without any hook, and nothing would
+  // then close the upgraded socket.
+  const relative = URL.canParse(url) ? url.replace(/^https?:\/\/[\w.:[\]-]+/, '') : url;
+  return relative.split('?')[0] === path && !relative.includes('#');
 }
 
 /** Every offer to upgrade is ignored, except that of a WebSocket at `webSocketPath`. */

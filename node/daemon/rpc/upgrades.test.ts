@@ -93,6 +93,18 @@ it('opens a WebSocket only on a connection that owes no response', async () => {
   expect(await listStatuses(port, formatRequest('GET /', { expect: 'more' }), upgrade)).toEqual([417, 426]);
 });
 
+it.each([
+  ['/%zz/..', 400],
+  ['http://127.0.0.1:99999/', 400],
+  ['/x/..', 404],
+  ['/?%zz', 101],
+  ['http://127.0.0.1/', 101],
+])('frees the connection of a WebSocket offered at %s', async (target, status) => {
+  const { port, url } = await startLedger({ maxConnections: 1 });
+  expect(await listStatuses(port, formatRequest(`GET ${target}`, WEBSOCKET_OFFER))).toEqual([status]);
+  await expect.poll(async () => (await http(`${url}/healthz`)).status).toBe(200);
+});
+
 it('refuses CONNECT, after answering what came before', async () => {
   const { port } = await startLedger();
   expect(await listStatuses(port, formatPost(read()), formatRequest('CONNECT localhost:1'))).toEqual([
