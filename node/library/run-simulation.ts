@@ -4,6 +4,7 @@ import { makeOutFolder, writeOutFiles } from '../lab/studies/market/files.ts';
 import { simulateMarket } from '../lab/studies/market/simulate.ts';
 import type { SavingsReport } from '../lab/studies/savings/types.ts';
 import { describeController } from '../outputs/reports/controller.ts';
+import { describeStrategyFailures } from '../outputs/reports/strategy.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 import { loadStudyInput, type Notices } from './study-input.ts';
 
@@ -30,6 +31,7 @@ async function runStudy(options: SimulateOptions, notices: Notices) {
   );
   if (folder !== undefined) writeOutFiles(folder, files);
   requireChecks(summary);
+  for (const failure of describeStrategyFailures(summary.strategy)) notices.warn(failure);
   return summary;
 }
 

@@ -162,7 +162,7 @@ it('leaves a banned home whole steps without trade, and gives only true reasons'
     'out of reach',
     'expected gain',
     'at random',
-    'withheld, as the member is suspended',
+    'not traded, as the member is suspended',
   ])
     expect(reasons).toContain(words);
 });

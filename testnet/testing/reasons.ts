@@ -25,6 +25,19 @@ const isSuspended = ({ stats }: Facts): boolean => stats.status === 'suspended';
 const isSignature = ({ event }: Row): boolean => event === 'accept' || event === 'contract';
 const priceOf = (row: Row): number => Number(row.price_micro_eur_per_kwh);
 
+/** Whether a range is the outer third or tenth of the grid's prices, at the end that is worst for the home. */
+function isTariffEnd(least: number, most: number, { stats, sign }: Facts): boolean {
+  const [sell, buy] = [Number(stats.grid_sell_micro_eur_per_kwh), Number(stats.grid_buy_micro_eur_per_kwh)];
+  const hasWidth = [3, 10].some((parts) => Math.abs(most - least - (buy - sell) / parts) <= 1);
+  return hasWidth && (sign > 0 ? least === sell : most === buy);
+}
+
+/** A suspended home's signatures may never have reached a block. */
+function sumAgreedWh(facts: Facts): number {
+  const { bought_from_members_wh: bought, sold_to_members_wh: sold } = facts.stats;
+  return isSuspended(facts) ? Number(bought) + Number(sold) : facts.signedWh;
+}
+
 const PLAN_CLAIMS: Claim[] = [
   ['battery', /battery/, (_, __, { stats }) => Number(stats.battery_capacity_wh) > 0],
   [
@@ -61,6 +74,16 @@ const PLAN_CLAIMS: Claim[] = [
     },
   ],
   ['suspension', /suspended/, (_, __, facts) => isSuspended(facts)],
+  [
+    'range',
+    /at random between (-?\d+) and (-?\d+)/,
+    ([least, most], _, facts) => isTariffEnd(least!, most!, facts),
+  ],
+  [
+    'withheld order',
+    /Wh (?:are left and )?withheld/,
+    (_, __, { stats }) => stats.trading_price_micro_eur_per_kwh === '',
+  ],
   ['netting', /left to netting$/, (_, row) => row.event === 'plan-none'],
 ];
 
@@ -106,7 +129,7 @@ const NEGOTIATION_CLAIMS: Claim[] = [
   [
     'remainder',
     /^(\d+) of (\d+) Wh/,
-    ([leftWh, wh], _, { plan, signedWh }) => wh === Number(plan.energy_wh) && leftWh === wh - signedWh,
+    ([leftWh, wh], _, facts) => wh === Number(facts.plan.energy_wh) && leftWh === wh - sumAgreedWh(facts),
   ],
   [
     'auction',
@@ -130,7 +153,7 @@ function auditRow(row: Row, facts: Facts): string[] {
   return claims.flatMap(({ name, isTrue }) => (isTrue ? [] : name));
 }
 
-/** Lists the false statements of a run with the default strategy, each beginning with the name of its claim. */
+/** Lists the false statements of a run with the default strategy, netting and no charges, each beginning with the name of its claim. */
 export function auditReasons(decisions: readonly Row[], prosumerStats: readonly Row[]): string[] {
   const rowsByHome = groupBy(decisions, ({ home, step }) => `${home} in step ${step}`);
 

@@ -6,9 +6,9 @@ import type { Withheld } from './negotiation/interface.ts';
 
 export const SUSPENDED = 'the member is suspended';
 
-/** Why a member may not trade. An expelled member's suspension has no end. */
+/** Why a member may not trade. For one that has left or been expelled, the suspension has no end. */
 export const describeBan = (suspendedUntilStep: number): string =>
-  Number.isFinite(suspendedUntilStep) ? SUSPENDED : 'the member is expelled';
+  Number.isFinite(suspendedUntilStep) ? SUSPENDED : 'the home is no longer a member';
 
 /** The energy that the battery takes at its terminals; negative if it discharges. */
 export const computeChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number =>

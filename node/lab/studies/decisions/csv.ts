@@ -2,7 +2,7 @@
 
 import { accountFromName } from '../../../chain/protocol/accounts.ts';
 import type { RecordedPlan, RecordedTalk, StepRecord } from '../../../daemon/roles/member/decision-record.ts';
-import { describeRemainder, SUSPENDED } from '../../../home/agent/reasons.ts';
+import { SUSPENDED } from '../../../home/agent/reasons.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import type { StepCalendar } from '../../../outputs/reports/chain/csv.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
@@ -31,8 +31,8 @@ const MISSING_REASON =
 /** A home's record of one step, with the trades' ids. */
 export interface HomeStep extends Omit<StepRecord, 'step' | 'controller'> {
   home: string;
-  /** The final chain's suspension of the home in that step. */
-  suspension?: Sanction | undefined;
+  /** The final chain's suspension of the home in that step, and the energy of the contracts that it kept. */
+  suspension?: (Sanction & { tradedWh: number }) | undefined;
 }
 
 interface Entry {
@@ -61,9 +61,9 @@ function describeSuspension({ member: home, fromStep, untilStep }: Sanction): En
 function describeTalk({ home, plan, suspension }: HomeStep, talk: RecordedTalk): Entry {
   if (talk.kind !== 'end' || suspension === undefined || plan === null) return { ...talk, home };
 
-  // The home may have heard of its suspension only after it sent the order, which the auction then leaves out.
-  const energy = { leftWh: plan.energyWh - plan.contractedWh, quantityWh: plan.energyWh };
-  return { ...talk, home, reason: describeRemainder(energy, { energyWh: energy.leftWh, reason: SUSPENDED }) };
+  // The home may have heard of its suspension only after it signed contracts or sent its order, so the chain decides.
+  const leftWh = Math.max(0, plan.energyWh - suspension.tradedWh);
+  return { ...talk, home, reason: `${leftWh} of ${plan.energyWh} Wh are not traded, as ${SUSPENDED}` };
 }
 
 function listEntries(record: HomeStep): Entry[] {

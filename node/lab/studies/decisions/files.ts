@@ -7,6 +7,7 @@ import { addTradeIds, type NegotiatedTrade } from '../../../daemon/roles/member/
 import { suspendsIn } from '../../../home/analytics/kpi/sanctions.ts';
 import { groupByStep } from '../../../outputs/reports/chain/steps.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { type FinishedChain, listMemberNames } from '../chain-results.ts';
 import { jsonText, streamOutFiles } from '../market/files.ts';
 import { DECISIONS_HEADER, formatStepDecisions, type HomeStep } from './csv.ts';
@@ -16,6 +17,9 @@ type RecordedRun = Pick<FinishedChain, 'data' | 'calendar' | 'steps' | 'communit
 
 /** Reads a home's steps in ascending order; null for a step in which it was no member. */
 type ReadStep = (step: number, trades: readonly NegotiatedTrade[]) => HomeStep | null;
+
+const sumTradedWh = (home: string, trades: readonly NegotiatedTrade[]): number =>
+  sumBy(trades, ({ seller, buyer, energyWh }) => (seller === home || buyer === home ? energyWh : 0));
 
 function openRecord(
   home: string,
@@ -35,7 +39,8 @@ function openRecord(
     while (next !== undefined && next.step < step) next = records.next().value;
     if (step < fromStep || (left !== undefined && step >= left.step)) return null;
 
-    const suspension = ownSanctions.findLast((sanction) => suspendsIn(sanction, step));
+    const sanction = ownSanctions.findLast((each) => suspendsIn(each, step));
+    const suspension = sanction && { ...sanction, tradedWh: sumTradedWh(home, trades) };
     if (next?.step !== step)
       return { home, suspension, isWhole: false, plan: null, negotiations: [], hasOwnTariff: false };
     return { ...next, home, suspension, negotiations: addTradeIds(home, next.negotiations, trades) };
