@@ -97,6 +97,30 @@ it.each([
   expect(Number(/about (\S+) GB/.exec(message)[1]) / measured).toBeCloseTo(1, 1);
 });
 
+// The peaks are the proportional and the resident size, with the verdict.
+it.each([
+  [24, 0.751, 0.852],
+  [240, 1.623, 1.723],
+])('estimates %i steps in one process at 1 to 1.3 times the measured peak', (steps, pssGb, rssGb) => {
+  const [warning] = plan({ steps, singleProcess: true }, { memoryMb: GIB }).warnings;
+  const estimateGb = Number(/about (\S+) GB/.exec(warning)[1]);
+
+  expect(estimateGb).toBeGreaterThanOrEqual(rssGb);
+  expect(estimateGb).toBeLessThanOrEqual(1.3 * pssGb);
+});
+
+it('only warns of the growth of a long run, which ends with full caches', () => {
+  const planFor = (steps, gib) => plan({ steps, singleProcess: true }, { memoryMb: gib * GIB }).warnings;
+
+  expect(planFor(24, 2)).toEqual([]);
+  expect(planFor(240, 2)).toEqual([
+    expect.stringMatching(/1\.9 GB of memory for 240 steps.*use fewer steps/),
+  ]);
+  expect(planFor(50_000, 4)).toEqual([]);
+  expect(plan({ plannedSteps: 720 }, { memoryMb: 3 * GIB }).warnings).toHaveLength(1);
+  expect(plan({ prosumers: 10, steps: 5000 }, { memoryMb: 4 * GIB })).toMatchObject({ nodesPerProcess: 1 });
+});
+
 it('admits a short run where a day gets a warning', () => {
   expect(plan({ prosumers: 500, steps: 6 }, { memoryMb: 12 * GIB }).warnings).toEqual([]);
 });

@@ -25,6 +25,10 @@ const LEAN_SHARE = { base: 0.31, perLightNode: 0.00071 };
 /** Full nodes share the serving of light nodes, so that part is not extrapolated beyond the measured number. */
 const SERVING_NODES = 10;
 const GROWING_STEPS = 24;
+/** A node's live heap once its caches are full. */
+const LIVE_HEAP_MB = 100;
+/** After the first day a node grows on, up to twice its live heap: garbage and the verdict's second execution come on top. */
+const LATER_GROWTH_MB = { perStep: 0.4, most: 2 * LIVE_HEAP_MB - MEMORY_MB.sharingFullNode };
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
 /** A node's CPU time on a recent server core: to start and verify, for each block, and for each member in each step. */
@@ -122,10 +126,20 @@ function estimateNeeds({
   };
 }
 
-function fitsWithReserve(size: Size, { memoryMb, openFiles }: Machine): boolean {
-  const needs = estimateNeeds(size);
-  const reserveMb = Math.max(RESERVE.leastMb, RESERVE.share * memoryMb);
-  return needs.memoryMb + reserveMb <= memoryMb && needs.openFiles <= openFiles;
+/** The peak of a run of this many steps, with its verdict. Much of it is garbage, so it only warns. */
+function estimateLongRunMb(size: Size, steps: number): number {
+  const { perStep, most } = LATER_GROWTH_MB;
+  const growthMb = Math.min(most, perStep * Math.max(0, steps - GROWING_STEPS));
+  return estimateNeeds(size).memoryMb + growthMb * (size.full + size.light);
+}
+
+function leavesReserve(neededMb: number, { memoryMb }: Machine): boolean {
+  return neededMb + Math.max(RESERVE.leastMb, RESERVE.share * memoryMb) <= memoryMb;
+}
+
+function fitsWithReserve(size: Size, machine: Machine): boolean {
+  const { memoryMb, openFiles } = estimateNeeds(size);
+  return leavesReserve(memoryMb, machine) && openFiles <= machine.openFiles;
 }
 
 /** About one process of light nodes for each core, within the limit of open files. */
@@ -137,9 +151,19 @@ function packLightNodes(size: Size, machine: Machine, few: number): Size {
   return { ...size, nodesPerProcess: Math.max(1, Math.min(NODES_PER_PROCESS.most, byCores, byFiles)) };
 }
 
+const formatGb = (megabytes: number): string => `${(megabytes / 1000).toFixed(1)} GB`;
+
+/** Warns of a run that outgrows the machine after its first day; null if it fits, or is no longer than that. */
+function describeGrowth(size: Size, steps: number, machine: Machine): string | null {
+  const peakMb = estimateLongRunMb(size, steps);
+  if (steps <= GROWING_STEPS || leavesReserve(peakMb, machine)) return null;
+
+  const need = `${size.full + size.light} nodes need about ${formatGb(peakMb)} of memory for ${steps} steps`;
+  return `${need}, and this machine has ${formatGb(machine.memoryMb)}; nodes may fail if that runs out, so use fewer steps or nodes`;
+}
+
 function describeShortage(size: Size, machine: Machine): string {
   const { memoryMb, openFiles } = estimateNeeds(size);
-  const formatGb = (megabytes: number): string => `${(megabytes / 1000).toFixed(1)} GB`;
 
   const need =
     openFiles > machine.openFiles
@@ -155,13 +179,21 @@ function adviseSize({ community }: Manifest, { full, light }: Size): string {
 
 /**
  * Packs the light nodes for this machine unless the user chose, and warns near its limits. Beyond them, throws
- * TESTNET_TOO_LARGE with advice that needs no warning.
+ * TESTNET_TOO_LARGE with advice that needs no warning. `plannedSteps` also applies to a testnet that runs on after them.
  */
 export function fitToMachine(
   manifest: Manifest,
-  { nodesPerProcess, singleProcess, steps, sizeCheck = true, warn }: SizeOptions & Pick<Size, 'steps'>,
+  options: SizeOptions & Pick<Size, 'steps'> & { plannedSteps?: number },
   machine = inspectMachine(),
 ): Manifest {
+  const {
+    nodesPerProcess,
+    singleProcess,
+    steps,
+    plannedSteps = steps ?? 0,
+    sizeCheck = true,
+    warn,
+  } = options;
   const asked = { ...measureSize(manifest), steps, singleProcess };
   const few = isDevelopment(manifest) ? 0 : FEW_LIGHT_NODES;
   const resize = (light: number): Size =>
@@ -169,13 +201,19 @@ export function fitToMachine(
 
   const size = resize(asked.light);
   const packed = { ...manifest, nodesPerProcess: size.nodesPerProcess };
-  if (fitsWithReserve(size, machine)) return packed;
+  const growth = describeGrowth(size, plannedSteps, machine);
+  if (fitsWithReserve(size, machine)) {
+    if (growth !== null) warn?.(growth);
+    return packed;
+  }
 
   const needs = estimateNeeds(size);
   const message = describeShortage(size, machine);
   const mayFit = needs.memoryMb <= REFUSAL_FACTOR * machine.memoryMb && needs.openFiles <= machine.openFiles;
   if (!sizeCheck || mayFit) {
-    warn?.(`${message}; nodes may fail if that runs out`);
+    const lacksFiles = needs.openFiles > machine.openFiles;
+    if (growth === null || lacksFiles) warn?.(`${message}; nodes may fail if that runs out`);
+    if (growth !== null) warn?.(growth);
     return packed;
   }
 
