@@ -13,6 +13,7 @@ import {
   isMiner,
   listOwners,
   type MarketEvidence,
+  type TimedBlock,
 } from './causes.ts';
 import { findObstacle, findWindow } from './chance.ts';
 import { nameSlot } from './outboxes.ts';
@@ -97,14 +98,29 @@ function findSentMs({ disturbances }: MarketEvidence, sent: SentTransaction, clo
   return Math.max(sent.acceptedMs, ...(sent.method === undefined ? skews.map(({ fromMs }) => fromMs) : []));
 }
 
-/** Judges whether the sender had a fair chance. Only blocks that are final, or that all nodes hold, can convict. */
+const agreedChains = new WeakMap<MarketEvidence, TimedBlock[]>();
+
+/** Lists the blocks that can convict: they are final, or all nodes hold them. */
+function listAgreed(evidence: MarketEvidence): TimedBlock[] {
+  return getOrInsert(agreedChains, evidence, () => {
+    const { chain, nodes, height: agreedHeight = 0, verification } = evidence;
+
+    // The chain may have gone on after a node's record was read, which then lacks its later refusals.
+    const isRecorded = ({ heldMs }: TimedBlock) =>
+      nodes.every(({ node }) => heldMs.get(node.name) !== Infinity);
+    return chain.filter(
+      (block) => block.height <= Math.max(agreedHeight, verification.height) && isRecorded(block),
+    );
+  });
+}
+
+/** Judges whether the sender had a fair chance. */
 function judgeChance(evidence: MarketEvidence, sent: SentTransaction, after: number | undefined): Ruling {
   const { kind, step, sender, fate } = sent;
   if (evidence.isPartial && step >= evidence.steps && !isDecree(kind))
     return { outcome: 'open', openReason: 'laterStep' };
 
-  const agreedHeight = Math.max(evidence.height ?? 0, evidence.verification.height);
-  const agreed = evidence.chain.filter(({ height }) => height <= agreedHeight);
+  const agreed = listAgreed(evidence);
   const window = findWindow(evidence, sent);
   const closing = agreed.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
 
@@ -112,13 +128,12 @@ function judgeChance(evidence: MarketEvidence, sent: SentTransaction, after: num
   const isDecided = fate !== undefined && !['waiting', 'invalid'].includes(fate.status);
   const open: Ruling = { outcome: 'open', openReason: isDecided ? 'notFinal' : 'notDue' };
 
-  // A decree's window outlasts a test, so one that still waits is judged by the blocks so far.
+  // A decree's window may outlast a test, so one that still waits is judged by the blocks so far.
   if (closing === undefined && !(isDecree(kind) && fate?.status === 'waiting')) return open;
-  if (after === undefined)
-    return {
-      outcome: 'noChance',
-      excuse: { text: 'the transaction that it follows is in no block', isTotal: true },
-    };
+  if (after === undefined) {
+    const excuse = { text: 'the transaction that it follows is in no block', isTotal: true };
+    return closing === undefined ? { ...open, excuse } : { outcome: 'noChance', excuse };
+  }
 
   const blocks = agreed.filter(({ height }) => height >= after);
   const sentMs = findSentMs(evidence, sent, closing?.minedMs ?? Infinity);
@@ -180,14 +195,24 @@ export function countOutcomes(evidence: MarketEvidence): { outcomes: OutcomeCoun
   return { outcomes, stillOpen };
 }
 
+/** Whether it is a sealed order whose reveal, without which it never trades, is still to come. */
+function awaitsReveal(evidence: MarketEvidence, sent: SentTransaction): boolean {
+  const reveal = { ...sent, kind: 'reveal' as const };
+  if (sent.kind !== 'sealedOrder' || nameSlot(reveal) in evidence.inclusions.slots) return false;
+
+  return (listAgreed(evidence).at(-1)?.marketClockMs ?? 0) < findWindow(evidence, reveal).untilMs;
+}
+
 /** Counts the transactions that nodes acknowledged to clients, and that have no outcome yet. */
 export function countUnjudgedWrites(evidence: MarketEvidence): number {
   const rulings = indexRulings(evidence);
   const mined = new Set(evidence.inclusions.mined);
-  const writes = [...(evidence.received ?? []), ...judgeDeliveries(evidence).filter(({ method }) => method)];
+  const own = judgeDeliveries(evidence).filter(({ method }) => method !== undefined);
+  const writes = [...(evidence.received ?? []), ...own];
 
-  const ids = [...new Set(writes.map(({ id }) => id))];
-  return ids.filter((id) => !mined.has(id) && (rulings.get(id)?.outcome ?? 'open') === 'open').length;
+  const open = writes.filter(({ id }) => !mined.has(id) && (rulings.get(id)?.outcome ?? 'open') === 'open');
+  const sealed = own.filter((each) => each.outcome === 'mined' && awaitsReveal(evidence, each));
+  return new Set([...open, ...sealed].map(({ id }) => id)).size;
 }
 
 /** Such as "not yet due", or "2 not yet due, 1 awaiting finality". */

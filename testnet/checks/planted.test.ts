@@ -477,6 +477,30 @@ describe("a test's last write, whose step has not settled,", () => {
     expect([verdict.get(WRITES), countUnjudged(verdict)]).toMatchObject([expected, unjudged]);
   });
 
+  it('is not judged by blocks that came after the records were read', () => {
+    const readEarly = (seen) => historyOf(seen, 2).tips.splice(38);
+    expect(judge(...LOSSES.order, follow(), end(39)).get(LOST).status).toBe('failed');
+    expect(countUnjudged(judge(...LOSSES.order, follow(), readEarly, end(39)))).toBe(1);
+  });
+
+  it('is not judged as a decree whose predecessor is in no block yet', () => {
+    const slot = { kind: 'post', account: 'regulator', step: 96 };
+    expect(countUnjudged(judge(acknowledge({ status: 'waiting', slot }), end(39)))).toBe(1);
+  });
+
+  it.each([
+    [[], 38, 1],
+    [[], 39, 0],
+    [[take('reveal 2 p-0001 9')], 38, 0],
+  ])(
+    'is judged as a sealed order only with its reveal, or the end of that window (%#)',
+    (plants, height, count) => {
+      const commit = acknowledge({ status: 'final', slot: { kind: 'sealedOrder' } });
+      const mine = ({ inclusions }) => inclusions.mined.push('bb');
+      expect(countUnjudged(judge(commit, mine, ...plants, end(height)))).toBe(count);
+    },
+  );
+
   it('is not held against a member that leaves with that step', () => {
     const laterMemberChanges = [{ member: 'p-0001', kind: 'left', step: 2 }];
     const { get } = judge(
@@ -495,7 +519,12 @@ describe("a test's last write, whose step has not settled,", () => {
 });
 
 it.each([
-  [[disturb(1, 'stalled', { sizeMs: 4000 })], []],
+  [[disturb(1, 'stalled', { sizeMs: 4000 }), disturb(1, 'meter', { untilSeconds: 8 })], []],
+  [[disturb(1, 'down', { fromSeconds: 90 }), set((seen) => seen, { isPartial: true })], []],
+  [
+    [disturb(1, 'meter'), set((seen) => historyOf(seen, 2), { miningStopsMs: [at(30)] })],
+    ['Faults during this run: n03 was not mining; n02 was without meter readings.'],
+  ],
   [
     [silence, disturb([1, 0], 'down'), disturb(FULL, 'links'), disturb(2, 'clock')],
     [

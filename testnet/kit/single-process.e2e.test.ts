@@ -76,6 +76,31 @@ it('passes its checks after each fault, and refuses a pause', async () => {
   expect(existsSync(net.dir)).toBe(false);
 });
 
+it('judges its last write when asked to wait for it, and otherwise counts it', async () => {
+  const net = await start({ miners: 1, prosumers: 1, agents: false });
+  const { settledStep } = await net.advance({ steps: 1 });
+  await expect(net.check({ awaitWrite: true })).rejects.toMatchObject({ code: 'USAGE' });
+
+  await net.node('n01').call('mining_stop');
+  await net
+    .node('n02')
+    .call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
+  expect(await net.check({ awaitWrites: true })).toMatchObject({
+    unjudgedWrites: 1,
+    lastJudgedStep: settledStep,
+    notAwaited: 'no running node is mining',
+  });
+
+  await net.node('n01').call('mining_start');
+  const { step } = await net.setMeter('n02', { importWh: 500 });
+  const verdict = await net.check({ awaitWrites: true });
+  expect(verdict).toMatchObject({ status: 'passed', unjudgedWrites: 0 });
+  expect(verdict.lastJudgedStep).toBeGreaterThanOrEqual(step);
+
+  const { history } = await net.node('n01').call('lab_getActivity', { steps: 1 });
+  expect(history.miningStopsMs).toHaveLength(1);
+});
+
 it("takes other terminals' commands, and outlives a node that cannot start", async () => {
   const net = await start({ miners: 1, prosumers: 1, agents: false, dir: `${dir}-commands` });
   const { height } = await net.advance({ blocks: 3 });

@@ -3,7 +3,13 @@ import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { listLacking } from './conditions.ts';
 import { askTips } from './observer.ts';
-import { listRunning, type NetworkParts } from './parts.ts';
+import { listRunning, type NetworkParts, sleep } from './parts.ts';
+
+const TRIES = 3;
+const RETRY_MS = 1000;
+
+/** Why there may be no agreed block. */
+export const NO_AGREEMENT = 'a running node is silent or far behind';
 
 export interface AgreedBlock {
   height: number;
@@ -34,6 +40,10 @@ async function searchAgreedBlock({ testnet }: NetworkParts): Promise<AgreedBlock
 }
 
 /** The highest block that every running node has on its main chain; null if one cannot tell. */
-export function findAgreedBlock(parts: NetworkParts): Promise<AgreedBlock | null> {
-  return raceSignal(searchAgreedBlock(parts), parts.start.signal);
+export async function findAgreedBlock(parts: NetworkParts): Promise<AgreedBlock | null> {
+  for (let tries = 1; ; tries++) {
+    const block = await raceSignal(searchAgreedBlock(parts), parts.start.signal);
+    if (block !== null || tries === TRIES) return block;
+    await sleep(parts, RETRY_MS);
+  }
 }

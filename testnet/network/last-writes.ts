@@ -1,15 +1,18 @@
 /** Lets the last writes of a test come due, so that the verdict can judge them. */
-import { orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
+import { orderWindow, readingWindow, revealWindow } from '../../node/chain/market/windows.ts';
 import { isDecree } from '../../node/chain/protocol/kinds.ts';
-import type { TransactionKind } from '../../node/chain/protocol/types.ts';
+import type { Genesis, TransactionKind } from '../../node/chain/protocol/types.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { askOutbox } from '../checks/outboxes.ts';
+import { askOutbox, nameSlot, type OutboxRow } from '../checks/outboxes.ts';
 import { ignoreCodes, ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import { type AfterFaults, tryAdvance, type WatchedNetwork } from './after-faults.ts';
-import { type AgreedBlock, findAgreedBlock } from './agreement.ts';
+import { type AgreedBlock, findAgreedBlock, NO_AGREEMENT } from './agreement.ts';
 import { listRunning, readNodeToken } from './parts.ts';
 import { listSides } from './sides.ts';
+
+/** Each round stops the clock, so a long wait takes one block more at a time after this many. */
+const ROUNDS_PER_STRIDE = 16;
 
 /** What the nodes had accepted when the test ended. */
 export interface LastWrites {
@@ -36,26 +39,45 @@ function findStatedDueMs({ testnet, genesis }: WatchedNetwork): number {
   );
 }
 
-/** Lists the nodes with a last write that the agreed blocks neither hold nor have closed the window of. */
+/** Whether the agreed blocks neither hold a write nor have closed its window. `rows` is its node's outbox. */
+function isUndecided(
+  genesis: Genesis,
+  row: OutboxRow,
+  rows: readonly OutboxRow[],
+  agreed: AgreedBlock,
+): boolean {
+  const { kind, step, status, closesAtMs } = row;
+  const isHeld = ({ blockHeight }: OutboxRow): boolean => (blockHeight ?? Infinity) <= agreed.height;
+
+  // A decree's window may last for days, and the wait for finality was its fair chance.
+  // So it counts only once a block has decided it, which the other nodes may still lack.
+  if (isDecree(kind as TransactionKind) && status !== 'included' && status !== 'expired') return false;
+  if (!isHeld(row)) return closesAtMs > agreed.marketClockMs;
+
+  // A sealed order trades only with its reveal, which the node signs much later.
+  if (kind !== 'sealedOrder' || revealWindow(genesis, step).untilMs <= agreed.marketClockMs) return false;
+  const slot = nameSlot({ ...row, kind: 'reveal' });
+  return !rows.some((each) => nameSlot(each) === slot && isHeld(each));
+}
+
+/** Lists the nodes with a last write that is still undecided. */
 async function listWaiting(
-  { testnet, start }: WatchedNetwork,
+  { testnet, genesis, start }: WatchedNetwork,
   nodes: readonly NodeAddress[],
   { untilMs, ids }: LastWrites,
   agreed: AgreedBlock,
 ): Promise<NodeAddress[]> {
   const asked = mapNodes(nodes, async (node) => {
     const call = callOf({ url: node.url, token: readNodeToken(testnet, node.name) });
-    const outbox = await askOutbox(call, 0).catch(ignoreCodes('RPC_METHOD_NOT_FOUND')).catch(ignoreSilence);
+    const rows = await askOutbox(call, 0)
+      .catch(ignoreCodes('RPC_METHOD_NOT_FOUND'))
+      .then((outbox) => outbox?.entries ?? [], ignoreSilence);
 
-    // A decree's window lasts for a day or more. The wait for finality was its fair chance.
-    const isWaiting = outbox?.entries.some(
-      ({ id, kind, acceptedMs, closesAtMs, blockHeight }) =>
-        (acceptedMs <= untilMs || ids.has(id)) &&
-        !isDecree(kind as TransactionKind) &&
-        closesAtMs > agreed.marketClockMs &&
-        (blockHeight ?? Infinity) > agreed.height,
-    );
-    return isWaiting ? [node] : [];
+    // A node accepts a write at most one order window before its own opens. One that is silent may hold such a write.
+    if (rows === null) return agreed.marketClockMs < untilMs + 2 * genesis.params.orderWindowMs ? [node] : [];
+
+    const last = rows.filter(({ id, acceptedMs }) => acceptedMs <= untilMs || ids.has(id));
+    return last.some((row) => isUndecided(genesis, row, rows, agreed)) ? [node] : [];
   });
   return (await raceSignal(asked, start.signal)).flat();
 }
@@ -68,16 +90,16 @@ async function advanceUntilDue(
   const statedDueMs = findStatedDueMs(network);
   let waiting = listRunning(network.testnet);
 
-  // A node accepts a write at most one order window before its own opens, so this ends within a few steps.
   for (let round = 0; ; round++) {
     const agreed = await findAgreedBlock(network);
-    if (agreed === null) return 'a running node is silent or far behind';
+    if (agreed === null) return NO_AGREEMENT;
 
     waiting = await listWaiting(network, waiting, writes, agreed);
     if (waiting.length === 0 && agreed.marketClockMs >= statedDueMs) return null;
 
     if (round === 0) tell('waiting for the last writes to come due');
-    if (!(await tryAdvance(network, { blocks: 1 }))) return 'the chain has stalled';
+    const blocks = 1 + Math.floor(round / ROUNDS_PER_STRIDE);
+    if (!(await tryAdvance(network, { blocks }))) return 'the chain has stalled';
   }
 }
 

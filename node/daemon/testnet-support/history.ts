@@ -87,6 +87,28 @@ function noteWrite(journal: Journal, { chain: { rules }, outbox }: Core, method:
   journal.note({ event: 'acknowledged', write: { id, method, step, acceptedMs, held: held ?? null } });
 }
 
+/** Notes a stop of mining when it ends. A run stops all miners for good before its verdict, which is no fault. */
+function recordIdleness(
+  journal: Journal,
+  handlers: RpcHandlers,
+): Pick<RpcHandlers, 'mining_start' | 'mining_stop'> {
+  let idleFromMs: number | undefined;
+
+  return {
+    async mining_stop(...call) {
+      const answer = await handlers.mining_stop(...call);
+      idleFromMs ??= chainClock.wallMs();
+      return answer;
+    },
+    async mining_start(...call) {
+      const answer = await handlers.mining_start(...call);
+      if (idleFromMs !== undefined) journal.note({ event: 'alive', atMs: chainClock.wallMs(), idleFromMs });
+      idleFromMs = undefined;
+      return answer;
+    },
+  };
+}
+
 /** `isCorrupted`: a command has damaged this node's chain database. `hasCheckpoint`: it may skip blocks. */
 export function watchHistory(
   journal: Journal,
@@ -125,7 +147,12 @@ export function watchHistory(
         noteFinal(info.finalHeight);
         return info;
       };
-      return { ...handlers, ...Object.fromEntries(writes), chain_getInfo };
+      return {
+        ...handlers,
+        ...Object.fromEntries(writes),
+        ...recordIdleness(journal, handlers),
+        chain_getInfo,
+      };
     },
     onGossip: (topic, bytes) => gossip?.onGossip(topic, bytes),
     stop() {

@@ -27,8 +27,8 @@ export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
   | { event: 'started'; atMs: number; version?: string; recordsIntents?: boolean }
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
-  /** `ended`: the disturbances whose fault was removed at this time. */
-  | { event: 'alive'; atMs: number; ended?: string[] }
+  /** `ended`: the disturbances whose fault was removed at this time. `idleFromMs`: it mines again, after a stop then. */
+  | { event: 'alive'; atMs: number; ended?: string[]; idleFromMs?: number }
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
   | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean; hasCheckpoint?: boolean }

@@ -198,6 +198,14 @@ export const LIVE_FAULTS: LiveFault[] = [
     command: 'chaos storm --miners 3 --prosumers 1 --single-process --minutes 0.5',
     fails: ['no transaction was lost'],
   },
+  {
+    plant: 'omit-cancels',
+    command: 'chaos --miners 1 --prosumers 1 --paced',
+    scenario: `const { call } = net.node('n02');
+      const { id } = await call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
+      await call('market_cancelOrder', { id });`,
+    fails: ['no transaction was lost', 'every acknowledged transaction'],
+  },
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
   {

@@ -136,6 +136,7 @@ function readHistory(
     writes: writes.filter(({ step }) => step >= fromStep).slice(-MAX_WRITES),
     gossip: gossip.filter(({ untilMs }) => untilMs >= fromMs).slice(-MAX_GOSSIP_PERIODS),
     ...(tips.length < MAX_TIPS && { tips }),
+    miningStopsMs: entries.flatMap((entry) => (entry.event === 'alive' ? (entry.idleFromMs ?? []) : [])),
     attacks: listAttacks(findFolder(access, node)),
     mayHaveGap: entries.some(
       (entry) => entry.event === 'final' && (entry.isCorrupted || entry.hasCheckpoint),
