@@ -7,7 +7,7 @@ import { findRecoveryMs, isVisible, TIMEOUT_MS } from '../checks/causes.ts';
 import type { Subject } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { askDisturbances } from '../checks/records.ts';
-import { advance, type ChainGoal } from './advance.ts';
+import { advance, type Goal } from './advance.ts';
 import type { Observation } from './invariants.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { awaitFinality } from './recovery.ts';
@@ -80,7 +80,7 @@ function canOverlap(network: WatchedNetwork, recorded: readonly Disturbance[], o
 }
 
 /** Returns false if the network stalls, which fails the verdict. */
-export async function tryAdvance(network: WatchedNetwork, goal: ChainGoal): Promise<boolean> {
+export async function tryAdvance(network: WatchedNetwork, goal: Goal): Promise<boolean> {
   try {
     await advance(network, goal);
     return true;
