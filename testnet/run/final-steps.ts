@@ -24,7 +24,7 @@ async function countDecidedSteps(manifest: Manifest, addresses: readonly NodeAdd
 }
 
 /** Finality takes its depth in blocks, and more while it waits for a quorum of different miners. */
-const FINALITY_DEPTHS = 3;
+const FINALITY_DEPTHS = 5;
 
 interface Wanted {
   /** The least number of steps; default: one. */
