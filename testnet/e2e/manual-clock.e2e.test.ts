@@ -100,6 +100,14 @@ it('moves only on request, and for the commands that need time', LIMIT, async ()
     status: 'final',
   });
 
+  expect((await run('lesson check finality')).out).toContain('the chain advanced from block');
+
+  // The second kill hits the dashboard that the first one named.
+  expect((await type('testnet kill n01')).dashboard).toBe(`${nodes[1].rpc}/network`);
+  await type('testnet start n01');
+  expect((await type('testnet kill n02')).dashboard).toBe(`${nodes[0].rpc}/network`);
+  await type('testnet start n02');
+
   await type('testnet kill n04');
   await type('testnet advance --blocks 6');
   await type('testnet start n04');

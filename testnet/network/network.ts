@@ -108,6 +108,10 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   let wasLaunched = false;
   let closed: Promise<DownResult | null> | undefined;
 
+  const serveRequests = (): void => {
+    if (parts.start.bound && !signal.aborted) requests ??= serveStartRequests(network);
+  };
+
   const close = async (): Promise<DownResult | null> => {
     const remedy = 'await every call before close(), or start another testnet';
     closing.abort(new WattmeshError({ code: 'TESTNET_CLOSED', message: 'the testnet is closed', remedy }));
@@ -133,7 +137,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
       const nodes = await bringUp(opened, parts.start).catch((error: unknown) => {
         throw blameFailure(testnet, sinceMs, error);
       });
-      if (parts.start.bound && !signal.aborted) requests ??= serveStartRequests(network);
+      serveRequests();
       return nodes;
     },
     watch() {
@@ -156,7 +160,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
       // A node that a command starts meanwhile would disturb the work.
       clearInterval(requests);
       requests = undefined;
-      return haltFor(network, work);
+      return haltFor(network, work).finally(serveRequests);
     },
     close() {
       closed ??= close();

@@ -1,6 +1,8 @@
 /** `testnet save` and `testnet up --from`: a saved folder appears whole or not at all, and only its copies run. */
+
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { resolveLinks } from '../launcher/locate.ts';
 import { readPacedMark, writePacedMark } from '../launcher/paced-mark.ts';
@@ -32,17 +34,37 @@ export async function savePaced(network: Network, path: string): Promise<UpNode[
 
   mkdirSync(dirname(target), { recursive: true });
   const partial = mkdtempSync(`${target}.partial-`);
-  try {
-    return await saveNetwork(network, partial, () => {
+  const discard = (): void => rmSync(partial, { recursive: true, force: true });
+  let isSaved = false;
+
+  const publish = async (copy: () => Promise<void>): Promise<void> => {
+    try {
+      await copy();
       writePacedMark(partial, { ...readPacedMark(dir)!, saved: true });
 
       // Windows renames nothing onto a folder, even an empty one.
       requireUnused(target);
       if (existsSync(target)) rmdirSync(target);
       renameSync(partial, target);
+      isSaved = true;
+    } finally {
+      // A copy that has filled the disk must be gone before the nodes restart.
+      discard();
+    }
+  };
+
+  try {
+    return await saveNetwork(network, partial, publish);
+  } catch (error) {
+    discard();
+    if (!isSaved || !(error instanceof WattmeshError)) throw error;
+
+    throw new WattmeshError({
+      code: error.code,
+      message: `saved in ${target}, but the restart failed: ${error.message}`,
+      remedy: `${error.remedy}\nthen start the nodes: wattmesh testnet up`,
+      details: error.details,
     });
-  } finally {
-    rmSync(partial, { recursive: true, force: true });
   }
 }
 

@@ -24,11 +24,11 @@ export function requireUnused(target: string): void {
   });
 }
 
-/** Stops the nodes, copies them, calls `onCopied`, and starts them again. Throws TESTNET_EXISTS, USAGE. */
+/** Stops the nodes, copies them, and starts them again. `around` wraps the copying. Throws TESTNET_EXISTS, USAGE. */
 export async function saveNetwork(
   network: Network,
   target: string,
-  onCopied?: () => void,
+  around = (copy: () => Promise<void>) => copy(),
 ): Promise<UpNode[]> {
   const { testnet, clock, faults } = network;
   requireUnused(target);
@@ -37,11 +37,11 @@ export async function saveNetwork(
   if (faults.isActive())
     throw usageError(FAULT_REFUSAL, 'first undo it with heal, start, resume, skew or mining_start');
 
-  return network.whileHalted(async () => {
+  const copy = async (): Promise<void> => {
     await copyTestnet(testnet.dir, target);
     writeClock(target, clock.pacer?.latestMs() ?? clock.nowMs());
-    onCopied?.();
-  });
+  };
+  return network.whileHalted(() => around(copy));
 }
 
 /** Copies a saved testnet into `dir`, and returns its chain time. Throws USAGE, and the errors of `copyTestnet`. */

@@ -1,8 +1,10 @@
 /** Brings a node that is behind its peers' pruning back, from its checkpoint (docs/adr/0056-sync-status.md). */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLackOfSpace, NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import type { Store } from '../../platform/storage/interface.ts';
+import { adviseWait } from '../../platform/time/waiting.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import { joinFromCheckpoint } from '../store/chain/checkpoint/join.ts';
 import { contradicts, prepareReplacement } from '../store/chain/checkpoint/replace.ts';
@@ -35,7 +37,7 @@ export function startRejoin(node: LiveNode, network: Network): () => string | nu
   if (checkpoint === undefined || config.review) return () => null;
 
   const stopping = new AbortController();
-  const note = 'wait: it downloads its checkpoint, and then continues from there';
+  const note = `${adviseWait()}: it downloads its checkpoint, and then continues from there`;
   const rejoin: Rejoin = { node, network, checkpoint, signal: stopping.signal, note };
 
   const done = watch(rejoin).catch((err: unknown) => {

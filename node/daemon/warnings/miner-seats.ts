@@ -4,6 +4,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
+import { adviseWait } from '../../platform/time/waiting.ts';
 import { hasNode } from '../access/last-reading.ts';
 
 /** False once a decree has taken the seat away, even if it counts until that decree is final. */
@@ -38,7 +39,7 @@ function adviseOnChange(state: StateStore, holders: readonly number[]): string {
 export function adviseOnSeats(state: StateStore, silent: readonly number[]): string {
   const holders = silent.filter((member) => keepsSeat(state, member));
   if (holders.length === 0) {
-    return 'wait until the change of miners is final; it is listed by: wattmesh regulator authorities';
+    return `${adviseWait()} until the change of miners is final; it is listed by: wattmesh regulator authorities`;
   }
 
   const need = 'finality needs over two thirds of the miners';

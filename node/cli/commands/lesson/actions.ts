@@ -1,14 +1,44 @@
 /** Implements `wattmesh lesson list|start|check`; loaded on demand. */
 
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
+import { withNextBlock } from '../../next-block.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
 import { LESSONS, requireLesson } from './lessons/table.ts';
+
+const POLL_MS = 500;
+/** A node that is cut off never sees the blocks, so a check asks a manual clock for no more than these. */
+const MAX_BLOCKS = 30;
+
+/** Returns a function that waits a moment, or asks a manual clock for a block. That throws TESTNET_STALLED. */
+function createTimePasser(
+  client: RpcClient,
+  signal: AbortSignal,
+  nextBlock: () => Promise<unknown>,
+): () => Promise<void> {
+  let isManual: boolean | undefined;
+  let blocks = 0;
+
+  return async () => {
+    isManual ??= (await client.call('node_info')).pacedClock?.testnet?.manualClock === true;
+    if (!isManual) return delay(POLL_MS, undefined, { signal });
+
+    signal.throwIfAborted();
+    if (blocks++ < MAX_BLOCKS) return void (await nextBlock());
+    throw new WattmeshError({
+      code: 'TESTNET_STALLED',
+      message: `this node has not seen what the check needs within ${MAX_BLOCKS} blocks`,
+      remedy: 'look for a fault: wattmesh testnet status',
+    });
+  };
+}
 
 export function list({ json }: { json: boolean }): void {
   const rows = LESSONS.map(({ name, minutes, question }) => ({ name, minutes, question }));
@@ -36,9 +66,14 @@ export async function check(
 ): Promise<void> {
   const lesson = requireLesson(args.name);
   await installHasher();
-  const { client } = await findNode(args);
+  const target = await findNode(args);
+  const { client } = target;
   const { file, answer } = args;
-  const marks = await withInterrupt((signal) => lesson.check({ client, file, answer, signal }));
+  const marks = await withInterrupt((signal) =>
+    withNextBlock(target, (nextBlock) =>
+      lesson.check({ client, file, answer, passTime: createTimePasser(client, signal, nextBlock) }),
+    ),
+  );
   const passed = marks.every(({ ok }) => ok);
   const colors = colorsOf(process.stdout);
   printResult(args.json, { lesson: lesson.name, passed, marks }, () => [

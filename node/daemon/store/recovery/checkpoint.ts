@@ -15,6 +15,7 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { authoritiesOf } from '../../../chain/protocol/authorities.ts';
 import { blockId } from '../../../chain/protocol/codec.ts';
 import { type Signer, signingMessage, verifySignature } from '../../../chain/protocol/signing.ts';
+import { adviseWait } from '../../../platform/time/waiting.ts';
 import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { CheckpointFile } from '../../rpc/schema/authorities.ts';
@@ -145,8 +146,7 @@ export function signCheckpoint(
     throw new WattmeshError({
       code: 'RECOVERY_NOT_NEEDED',
       message: 'a quorum of the current miners has voted for this change, so a recovery would be unsafe',
-      remedy:
-        'wait for it to take effect; if a miner was lost since, replace it too and create a new checkpoint',
+      remedy: `${adviseWait()} for it to take effect; if a miner was lost since, replace it too and create a new checkpoint`,
     });
   }
 

@@ -1,9 +1,7 @@
 /** The lab on selling the same energy twice. */
-import { setTimeout } from 'node:timers/promises';
 import { WattmeshError } from '../../../../platform/util/errors.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
-const POLL_MS = 500;
 /** 10 EUR/kWh: too high to match, so the lab moves no money. */
 const NOBODY_PAYS_MICRO_EUR_PER_KWH = 10_000_000;
 
@@ -11,7 +9,7 @@ const NOBODY_PAYS_MICRO_EUR_PER_KWH = 10_000_000;
  * Offers the connection's full capacity for a step, waits for inclusion in a block, then offers one more Wh. If the
  * member has already sold in this step, the same rule rejects the first order.
  */
-async function sellTwice({ client, signal }: Attempt): Promise<WattmeshError | null> {
+async function sellTwice({ client, passTime }: Attempt): Promise<WattmeshError | null> {
   const { member } = await client.call('node_info');
   const { connectionW } = await client.call('prosumer_get', { id: member ?? '' });
   const { calendarMs, step } = await client.call('market_getStep');
@@ -21,12 +19,13 @@ async function sellTwice({ client, signal }: Attempt): Promise<WattmeshError | n
   try {
     const first = await client.call('market_submitOrder', { ...ask, energyWh });
     while ((await client.call('tx_get', { id: first.id })).status === 'pending') {
-      await setTimeout(POLL_MS, undefined, { signal });
+      await passTime();
     }
     await client.call('market_submitOrder', { ...ask, energyWh: 1, step: first.step });
     return null;
   } catch (error) {
-    if (error instanceof WattmeshError) return error;
+    // A failure to move the clock is no refusal of the order.
+    if (error instanceof WattmeshError && error.code !== 'TESTNET_STALLED') return error;
     throw error;
   }
 }

@@ -1,16 +1,14 @@
 /** The finality lab: without a quorum, blocks are still mined but none becomes final. */
-import { setTimeout } from 'node:timers/promises';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
 /** Blocks that the check waits for. */
 const WATCHED = 6;
-const POLL_MS = 500;
 
-async function check({ client, answer, signal }: Attempt): Promise<Mark[]> {
+async function check({ client, answer, passTime }: Attempt): Promise<Mark[]> {
   const before = await client.call('chain_getInfo');
   let after = before;
   while (after.height < before.height + WATCHED) {
-    await setTimeout(POLL_MS, undefined, { signal });
+    await passTime();
     after = await client.call('chain_getInfo');
   }
   const { items } = await client.call('chain_getBlocks', {

@@ -8,7 +8,8 @@ export interface Attempt {
   file: string | undefined;
   /** The student's answer. */
   answer: string | undefined;
-  signal: AbortSignal;
+  /** Call it between two polls of the chain. Rejects when the user interrupts. */
+  passTime(): Promise<void>;
 }
 
 /** The result of one check. */
