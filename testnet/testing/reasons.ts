@@ -27,9 +27,12 @@ const priceOf = (row: Row): number => Number(row.price_micro_eur_per_kwh);
 
 /** Whether a range is the outer third or tenth of the grid's prices, at the end that is worst for the home. */
 function isTariffEnd(least: number, most: number, { stats, sign }: Facts): boolean {
-  const [sell, buy] = [Number(stats.grid_sell_micro_eur_per_kwh), Number(stats.grid_buy_micro_eur_per_kwh)];
+  // The pool's price lies midway between the feed-in price and the purchase price less charges.
+  const sell = Number(stats.grid_sell_micro_eur_per_kwh);
+  const buy = 2 * Number(stats.pool_price_micro_eur_per_kwh) - sell;
+
   const hasWidth = [3, 10].some((parts) => Math.abs(most - least - (buy - sell) / parts) <= 1);
-  return hasWidth && (sign > 0 ? least === sell : most === buy);
+  return hasWidth && (sign > 0 ? least === sell : Math.abs(most - buy) <= 1);
 }
 
 /** A suspended home's signatures may never have reached a block. */
@@ -153,7 +156,7 @@ function auditRow(row: Row, facts: Facts): string[] {
   return claims.flatMap(({ name, isTrue }) => (isTrue ? [] : name));
 }
 
-/** Lists the false statements of a run with the default strategy, netting and no charges, each beginning with the name of its claim. */
+/** Lists the false statements of a run with the default strategy and netting, each beginning with the name of its claim. */
 export function auditReasons(decisions: readonly Row[], prosumerStats: readonly Row[]): string[] {
   const rowsByHome = groupBy(decisions, ({ home, step }) => `${home} in step ${step}`);
 
