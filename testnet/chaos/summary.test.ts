@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkThat } from '../../node/outputs/reports/chain/check.ts';
+import { checkThat, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { formatSummary } from './summary.ts';
 
 const FAULTS = 'kill pause corrupt skew partition one-way topology black-hole slow throttle'.split(' ');
@@ -37,3 +37,32 @@ it.each([0, 1, 2, 30])(
     expect(text.includes('FAILED check 0')).toBe(failures > 0);
   },
 );
+
+it('says what it did not check or judge, also beside a failure', () => {
+  const lines = formatSummary({
+    scenario: 'mine',
+    seed: '1',
+    ok: false,
+    status: 'failed',
+    clock: 'real-time',
+    durationMs: 1000,
+    checks: [checkThat('one tip', false, 'two'), concludeCheck('finality returns', { skip: 'no tip' })],
+    bars: [],
+    figures: {
+      faults: { partition: 1 },
+      outcomes: { mined: 9, refused: 0, displaced: 0, noChance: 0, open: 2, lost: 0 },
+      stillOpen: { notDue: 2, notFinal: 0, laterStep: 0 },
+      unjudgedWrites: 1,
+      lastJudgedStep: 4,
+      notAwaited: 'a split',
+    },
+  });
+
+  expect(lines.slice(2)).toEqual([
+    '  transactions    11 sent: 9 in blocks, 2 still open (not yet due), 0 lost',
+    'Checks: 1 failed, 1 skipped',
+    '  FAILED one tip: two',
+    '  Not checked: whether finality returns (no tip)',
+    '  Not judged: 1 write of clients, and the steps after 4 (a split)',
+  ]);
+});

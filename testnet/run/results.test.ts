@@ -54,6 +54,8 @@ it('reports on a home that joined, under the name of its node', async () => {
   const recording = readFileSync(new URL('../checks/testing/recording.json.gz', import.meta.url));
   const seen = addHome(JSON.parse(gunzipSync(recording).toString()));
   const { manifest, steps, finality, verification } = seen;
+  seen.nodes[1].activity.disturbances.push({ cause: 'down', fromMs: 0, untilMs: manifest.timeMs + 60_000 });
+  seen.data.settlements.find(({ member }) => member === 'p-0001').substituted = true;
   serve(seen);
 
   const { dir } = scratchFile();
@@ -85,7 +87,11 @@ it('reports on a home that joined, under the name of its node', async () => {
   ]);
   expect(readRows('savings.csv').at(-1).member).toBe('p-0005');
 
-  // The page opens with the verdict.
+  // The page opens with the verdict, and with what weighs on it.
   const [top] = renderReport(readReportInput(dir), '').html.split('<h2');
   expect(top).toMatch(/All 5 nodes agree on 61 final blocks.*Checks: /);
+  expect(top).toMatch(
+    /Faults during this run: n02 was down\..*1 of 22 readings was estimated: 1 \(n02 was down\)/,
+  );
+  expect(top).toContain('Not checked: whether no node met a bug (');
 });

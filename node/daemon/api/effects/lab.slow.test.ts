@@ -140,6 +140,18 @@ describe('records', () => {
     expect(history.gossip.flatMap(({ authors }) => authors)).toEqual([2, 3, 4, 5]);
   });
 
+  it('of activity include the refusals of later transactions, whose windows may have closed', async () => {
+    const refuse = (refusal) => ({ event: 'refused', refusal: { kind: 'order', step: 7, ...refusal } });
+    const { call } = await createLab({
+      journal: [refuse({ id: HASH, code: 'ORDER_CREDIT' }), refuse({ code: 'AGENT_FAILED' })],
+    });
+
+    expect(await call('lab_getActivity', { steps: 4 })).toMatchObject({
+      refused: [{ id: HASH, step: 7 }],
+      hasLaterRefusals: true,
+    });
+  });
+
   it('of deliveries, policies and homes end before the given step', async () => {
     const { call, folder } = await createLab({ journal });
     writeLines(
