@@ -4,11 +4,12 @@ import { readAllocation } from './allocation.ts';
 import { ChoiceError } from './choices.ts';
 import { namesOf } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { namesOwnUse, namesRest, namesSharing } from './headings.ts';
-import { formOf, isSumOf, isZero } from './relations.ts';
+import { namesOwnUse, namesRegister, namesRest, namesSharing } from './headings.ts';
+import { formOf, isSumOf, isZero, numbersOf } from './relations.ts';
 import { judgeWhole, listTariffs, repeats } from './repetitions.ts';
 import type { Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
+import { scaleOf } from './units.ts';
 
 interface Doubt {
   readonly error: ChoiceError;
@@ -18,6 +19,9 @@ interface Doubt {
 
 /** Comparing every pair of chosen columns is affordable up to here. */
 const MAX_CHOSEN = 12;
+/** A day of equal values above this energy is no home's use. */
+const MIN_STILL_READINGS = 24;
+const MIN_REGISTER_WH = 20_000;
 
 /** Whether the column and the home's own use add up to its generation or consumption. */
 function followsOwnUse(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
@@ -45,6 +49,26 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt |
       `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
   );
   return { error, isProven: shared.length > 0 };
+}
+
+/** A register that never moves does not look like one, and would be billed as the energy of every interval. */
+function doubtStillRegister(file: ProfileFile, column: Column): Doubt | undefined {
+  const values = numbersOf(column).filter((value) => !Number.isNaN(value));
+  const isStill =
+    namesRegister(column.name) &&
+    formOf(file, column) === 'energy' &&
+    values.length >= MIN_STILL_READINGS &&
+    values[0]! * scaleOf(column.unit ?? 'kWh') > MIN_REGISTER_WH &&
+    values.every((value) => value === values[0]);
+  if (!isStill || file.skipsColumnChecks) return undefined;
+
+  const error = new ChoiceError(
+    file.headerLine,
+    `"${column.name}" seems to be a register that stood still in the whole file`,
+    (nameOf) =>
+      `use a download that reaches its next movement. If the meter really was idle, set true with ${nameOf('cumulative')}`,
+  );
+  return { error, isProven: true };
 }
 
 function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {
@@ -101,6 +125,10 @@ export function findDoubt(
   }
   if (second) return doubtChosen(file, columns, channel);
   if (options.column !== undefined || column!.statedBy === 'user') return undefined;
+
+  const still = options.cumulative === undefined ? doubtStillRegister(file, column!) : undefined;
+  if (still !== undefined) return still;
+
   if (column!.energyRole === undefined)
     return doubtRest(file, column!, channel) ?? doubtWhole(file, column!, channel);
 

@@ -34,14 +34,19 @@ export function findOtherGroup(
 
   // A title such as "Supplier, British Gas" also has a cell above the times.
   const isGroupRow = textAt(row, dateColumn) === '';
-  if (namesElectricity(label) || !(isGroupRow || isBare(label))) return undefined;
+  const isLabel = hasEnergyUnit
+    ? isGroupRow && row.cells.filter(Boolean).length > 1
+    : isGroupRow || namesGas([label.split(' ')[0]!]);
+  const isGas = (isLabel || isBare(label)) && namesGas([label]);
+
+  // Water is also a part of many names and addresses.
+  const isWater = !hasEnergyUnit && namesWater(label) && isBare(label);
+  if (namesElectricity(label) || !(isGas || isWater || namesVolume(label))) return undefined;
 
   const isOwn = first === column || row.merged?.[column]?.column === first;
   const isFeed = ['export', 'pv'].includes(roleNamedIn(names[column]!));
   const isCovered = isOwn
     ? first !== dateColumn
     : isGroupRow && first > dateColumn && !hasEnergyUnit && !isFeed;
-
-  const isOther = namesGas([label]) || namesVolume(label) || (namesWater(label) && !hasEnergyUnit);
-  return isCovered && isOther ? label : undefined;
+  return isCovered ? label : undefined;
 }

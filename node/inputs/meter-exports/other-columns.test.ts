@@ -32,14 +32,19 @@ describe('gas and water', () => {
   const TARIFFS = ['Verbruik laag (kWh)', 'Verbruik hoog (kWh)'];
   const HEADER = `Start;${TARIFFS.join(';')};Verbruik`;
 
-  it.each([';Stroom;;Gas', ';;;[m³]', 'Periode;Stroom;;Water', ';;;Gasmeter G4 woning', ';Luce;;Acqua'])(
-    'are left out below %j',
-    (groups) => {
-      const text = buildTable(`${groups}\n${HEADER}`, low, high, other);
-      expect(read(text)).toMatchObject({ kwh: 36, layoutName: HEADER.replaceAll(';', ' | ') });
-      expect(read(text, {}, { overlooksGas: true }).kwh).toBe(144);
-    },
-  );
+  it.each([
+    ';Stroom;;Gas',
+    ';;;[m³]',
+    'Periode;Stroom;;Water',
+    ';;;Gasmeter G4 woning',
+    ';Luce;;Acqua',
+    'Zähler;Haus;;Heizung [m³]',
+    'Zähler;Haus;;Gas Keller',
+  ])('are left out below %j', (groups) => {
+    const text = buildTable(`${groups}\n${HEADER}`, low, high, other);
+    expect(read(text)).toMatchObject({ kwh: 36, layoutName: HEADER.replaceAll(';', ' | ') });
+    expect(read(text, {}, { overlooksGas: true }).kwh).toBe(144);
+  });
 
   it('are left out in every column of their group, and under their own name', () => {
     const groups = ';Gas [m3];;Stroom [kWh]\nStart;Verbruik dag;Verbruik nacht;Verbruik';
@@ -47,10 +52,15 @@ describe('gas and water', () => {
     expect(read(buildTable('Start;Consumo (kWh);Consumo acqua', use, other)).kwh).toBe(36);
   });
 
-  it.each(['Supplier;British Gas', 'Address;5 Water Lane', ';Gas und Strom', ';Water heater', 'Gas;'])(
-    'are not suspected below %j',
-    (title) =>
-      expect(read(buildTable(`${title}\nStart;Import (kWh);Export (kWh)`, use, () => 0)).kwh).toBe(36),
+  it.each([
+    'Supplier;British Gas',
+    ';British Gas',
+    'Address;5 Water Lane',
+    ';Gas und Strom',
+    ';Water heater',
+    'Gas;',
+  ])('are not suspected below %j', (title) =>
+    expect(read(buildTable(`${title}\nStart;Import (kWh);Export (kWh)`, use, () => 0)).kwh).toBe(36),
   );
 
   it.each([
@@ -65,6 +75,10 @@ describe('gas and water', () => {
       }),
     );
     expect(read(text, { importColumn: TARIFFS }).kwh).toBe(36);
+  });
+
+  it('are not suspected below an address', () => {
+    expect(read(buildTable(';Flat 2 Water Lane\nStart;Import', use)).kwh).toBe(36);
   });
 
   it('stop a file whose tariffs are registers', () => {
@@ -95,6 +109,7 @@ describe('a column that repeats a counted one', () => {
     ['Import (kWh);Import (W)', use, (hour) => 1000 * use(hour)],
     ['Import (kWh);Import HT (kWh);Import NT (kWh)', use, high, low],
     ['Import (kWh);Import HT (kWh)', use, high],
+    ['Import HT (kWh);Import NT (kWh);Import total (kWh)', high, low, use],
     [
       'Import (kWh);Meter reading import HT (kWh);Meter reading import NT (kWh)',
       use,
@@ -133,6 +148,9 @@ describe('a heading that starts with #', () => {
     expect(read(TWO, { column: '#Import B (kWh)' }).kwh).toBe(144);
     expect(read(TWO, { importColumn: '#Import B (kWh)' }).kwh).toBe(144);
     expect(read(buildTable('Start;#Import (kWh)', use)).kwh).toBe(36);
+    expect(
+      read(buildTable('Start;#1 Import (kWh);#2 Import (kWh);Shop Import (kWh)', use, use, other)).kwh,
+    ).toBe(216);
     expect(read(TWO, {}, { countsMarked: true }).kwh).toBe(180);
   });
 

@@ -69,11 +69,14 @@ const readRoof = (rows) => read(rows, 'Meter reading (kWh),Export (kWh)');
 
 it('never loses energy outside a named gap', () => {
   const use = fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 96, maxLength: 96, size: 'max' });
-  const outage = fc.tuple(fc.integer({ min: 6, max: 95 }), fc.integer({ min: 1, max: 80 }));
+  const outage = fc.tuple(
+    fc.oneof(fc.constant(0), fc.integer({ min: 6, max: 95 })),
+    fc.integer({ min: 1, max: 80 }),
+  );
 
   fc.assert(
     fc.property(use, outage, fc.constantFrom(...Object.keys(REGISTERS)), (hours, [from, length], habit) => {
-      const until = habit === 'stands' ? 96 : Math.min(96, from + length);
+      const until = habit === 'stands' && from > 0 ? 96 : Math.min(96, from + length);
       const { series, gaps } = read(buildColumns(hours, [from, until], habit));
 
       const isNamed = (hour: number) => gaps.some(([first, end]) => first <= hour && hour < end);
@@ -115,8 +118,41 @@ describe('a still register', () => {
     const rows = buildColumns(use, [30, 60]);
     rows[60][1] = totalWh({ wh: use.slice(30, 61) }) / 1000;
 
-    const { series, gaps } = read(rows);
+    const { series, gaps, notices } = read(rows);
+    expect(notices).toEqual([]);
     expect([gaps, totalWh(series)]).toEqual([[[30, 61]], totalWh({ wh: use })]);
+  });
+
+  it('is zero before a large value that comes every day', () => {
+    const boiler = (hour: number) => (hour % 24 === 1 ? 2500 + hour : hour % 24 < 6 ? home(hour) / 2 : 0);
+    expect(
+      read(buildColumns(listHours(4, (hour) => (hour % 24 === 0 && hour > 0 ? 0 : boiler(hour))))).gaps,
+    ).toEqual([]);
+  });
+
+  it('is not billed as energy if it never moves', () => {
+    const lines = listHours(2, (hour) => `${new Date(START + hour * HOUR).toISOString()},5000,`);
+    const file = write(['End,Meter reading (kWh),Import (kWh)', ...lines].join('\n'));
+    const bill = (options) =>
+      new ProfileReader({ isStrict: true }).series({ file, ...options }, 'import').series;
+
+    expect(() => bill({})).toThrow(
+      expect.objectContaining({ remedy: expect.stringContaining('"cumulative"') }),
+    );
+    expect(totalWh(bill({ cumulative: true }))).toBe(0);
+  });
+
+  it("follows the local clock in a shop's closed hours", () => {
+    const startMs = Date.UTC(2026, 2, 25);
+    const isOpen = (hour: number) => Math.abs(((hour + (hour > 96 ? 2 : 1)) % 24) - 12.5) < 5;
+    const rows = buildColumns(listHours(7, (hour) => (isOpen(hour) ? 2000 + home(hour) : 0)));
+    const lines = rows.map((row, hour) =>
+      [new Date(startMs + (hour + 1) * HOUR).toISOString(), ...row].join(),
+    );
+
+    const file = write(['End,Meter reading (kWh),Import (kWh)', ...lines].join('\n'));
+    const { series } = new ProfileReader({ timeZone: 'Europe/Berlin' }).series({ file }, 'import');
+    expect([series.wh.length, listStandstills(series)]).toEqual([167, []]);
   });
 
   it('does not replace a few values that it outnumbers', () => {
@@ -170,6 +206,19 @@ describe('two tariffs', () => {
     ['stands', [80, 120]],
   ])('do not fill each other with zeros while the register %s', (habit, outage) => {
     expect(readTariffs(outage, habit).gaps).toEqual([outage]);
+  });
+
+  it('are not taken for gas if only their registers catch up', () => {
+    const [high, low] = [true, false].map((wanted) =>
+      buildColumns(
+        listHours(5, (hour) => (isDay(hour) === wanted ? home(hour) : 0)),
+        [30, 80],
+      ),
+    );
+    const rows = high.map(([reading, kwh], hour) => [reading, low[hour][0], kwh || low[hour][1]]);
+    expect(read(rows, 'Import HT reading (kWh),Import NT reading (kWh),Import (kWh)').gaps).toEqual([
+      [30, 80],
+    ]);
   });
 
   it('have no gap and no unread column while they take turns', () => {

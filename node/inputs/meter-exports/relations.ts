@@ -212,6 +212,12 @@ export function isSumOf(file: ProfileFile, total: Column, parts: readonly Column
   return rows.length > 0 && fits.length >= 0.9 * rows.length;
 }
 
+/** Whether a column has energy in nine of ten of its rows in which one of `others` has. */
+export function coversTimes(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
+  const rows = align([column, ...others].map((own) => flowOf(file, own))).filter((row) => row.some(Boolean));
+  return rows.filter(([value]) => value).length >= 0.9 * rows.length;
+}
+
 /** Whether columns have energy one at a time, as tariff registers do. An interval may span a change of tariff. */
 export function takeTurns(file: ProfileFile, columns: readonly Column[]): boolean {
   const active = new Map<number, number>();

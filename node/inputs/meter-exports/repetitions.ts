@@ -13,6 +13,7 @@ import { intervalsOf, measure, type Series, sumSeries } from './series.ts';
 const AGREEING_SHARE = 0.05;
 /** Up to here, a difference may come from phases that are netted, or from corrected values. */
 const DOUBTFUL_SHARE = 0.1;
+const CATCH_UP_INTERVALS = 2;
 /** The coarsest registers count whole kWh. */
 const MAX_DIGIT_WH = 1000;
 /** These words also name the total of a day, or the highest value. */
@@ -47,9 +48,13 @@ function compareEnergy(file: ProfileFile, own: readonly Column[], others: readon
   const intervals = intervalsOf(b).filter(({ wh }) => hasRegister || wh > 0);
 
   const days = new Map<number, { ownWh: number; otherWh: number }>();
-  for (const { startMs, endMs, wh } of intervals) {
+  let lastGap = Number.NEGATIVE_INFINITY;
+  for (const [i, { startMs, endMs, wh }] of intervals.entries()) {
     const measured = measure(a, startMs, endMs);
-    if (measured.coveredMs < endMs - startMs) continue;
+    if (measured.coveredMs < endMs - startMs) lastGap = i;
+
+    // After a gap, a register may catch up.
+    if (i - lastGap <= (hasRegister ? CATCH_UP_INTERVALS : 0)) continue;
 
     const day = getOrInsert(days, Math.floor(startMs / DAY_MS), () => ({ ownWh: 0, otherWh: 0 }));
     day.ownWh += measured.wh;
@@ -103,6 +108,7 @@ export function judgeWhole(
 /** Whether the values show that a column holds the energy of `counted`, which are added, or of one of them. */
 export function repeats(file: ProfileFile, column: Column, counted: readonly Column[]): boolean {
   const isSameSeries = (own: Column) =>
+    own.emptyAs?.register === column.index ||
     (repetitionOf(file, column, own) ?? repetitionOf(file, own, column)) !== undefined;
   if (counted.some(isSameSeries)) return true;
 

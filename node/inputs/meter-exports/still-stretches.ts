@@ -19,7 +19,7 @@ const MAX_ROUNDING_SHARE = 0.1;
 /** A value of this many times the largest other one is not the energy of one interval. */
 const SUM_FACTOR = 3;
 
-/** How the register's rises relate to the values, in the rows that do not follow a missing value. */
+/** How the register's rises relate to the values. A row after a missing value does not show the rounding. */
 function compareRises(values: Float64Array, rises: Float64Array) {
   const active = [...values.keys()].filter((i) => Math.abs(values[i]!) > 0 && rises[i]! > 0);
   const findMedian = (read: (i: number) => number) => nearestRankQuantile(active.map(read), 0.5);
@@ -28,19 +28,17 @@ function compareRises(values: Float64Array, rises: Float64Array) {
 
   // Subtracting large readings leaves an error even in a file without rounding.
   let rounding = 1e-5 * usualRise;
-  let [largestRise, count] = [0, 0];
   for (const i of active.filter((position) => !Number.isNaN(values[position - 1]))) {
     const error = Math.abs(rises[i]! - factor * Math.abs(values[i]!));
-    if (error > MAX_ROUNDING_SHARE * Math.max(rises[i]!, usualRise)) continue;
-
-    rounding = Math.max(rounding, 1.5 * error);
-    largestRise = Math.max(largestRise, rises[i]!);
-    count++;
+    if (error <= MAX_ROUNDING_SHARE * Math.max(rises[i]!, usualRise))
+      rounding = Math.max(rounding, 1.5 * error);
   }
 
-  // A load that runs for one interval at a time has too few other values to compare with.
-  const sumLimit = 2 * count > active.length ? SUM_FACTOR * largestRise : Number.POSITIVE_INFINITY;
-  return { factor, rounding, sumLimit };
+  const secondLargest =
+    Float64Array.from(active, (i) => rises[i]!)
+      .sort()
+      .at(-2) ?? Number.NaN;
+  return { factor, rounding, usualRise, secondLargest };
 }
 
 function listRuns(positions: readonly number[]): { first: number; end: number }[] {
@@ -87,7 +85,7 @@ export function findStillStretches(
   bounds: Float64Array,
 ): Stretch[] {
   const rises = listRises(bounds);
-  const { factor, rounding, sumLimit } = compareRises(values, rises);
+  const { factor, rounding, usualRise, secondLargest } = compareRises(values, rises);
   const [before, after] = [findMovements(values, bounds, -1), findMovements(values, bounds, 1)];
 
   const judge = (first: number, end: number): Stretch['kind'] => {
@@ -95,7 +93,11 @@ export function findStillStretches(
 
     // During an outage a portal may write 0 for the register, or repeat its last reading and catch up afterwards.
     if (earlier < 0 || later < 0 || later - factor * after.explained[first]! > rounding) return 'outage';
+
+    // A boiler starts with a large value every day, and a sum must be large enough to fill its stretch.
+    const sumLimit = Math.max(SUM_FACTOR * secondLargest, ((end - first) * usualRise) / 2);
     if (after.at[first] === end && rises[end]! > sumLimit && end - first >= SUM_FACTOR) return 'summed';
+
     return Number.isNaN(earlier) || Number.isNaN(later) ? 'edge' : 'idle';
   };
 

@@ -161,6 +161,15 @@ function headerRows(above: readonly Row[], dateColumn: number, markedHeader: Row
   return fillMerged([before, last], () => true).slice(1);
 }
 
+/** By column, whether a heading is marked. Several such as "#1" and "#2" are only numbered. */
+function findMarks(header: readonly Row[], names: readonly string[]): boolean[] {
+  const texts = names.map((name, i) => [name, ...header.map((row) => textAt(row, i))]);
+  const isNumber = (text: string) => /^#\d{1,3}(?: |$)/.test(text);
+  const areNumbered = texts.filter((own) => own.some(isNumber)).length > 1;
+
+  return texts.map((own) => own.some((text) => isMarked(text) && !(areNumbered && isNumber(text))));
+}
+
 /** Refuses surplus cells that may have moved a value to another column. A trailing remark is harmless. */
 function checkWidth(row: Row, header: Row, dateColumn: number, separator: string | undefined): void {
   const width = header.cells.length;
@@ -241,8 +250,6 @@ export function findTable(grid: Grid, countsMarked = false): Table {
   const names = Array.from({ length: Math.max(width, dateColumn + 1) }, (_, i) =>
     joinHeadings(header, i, dateColumn),
   );
-  const hasMark = (name: string, i: number) =>
-    isMarked(name) || header.some((row) => isMarked(textAt(row, i)));
   return {
     ...grid,
     rows,
@@ -250,7 +257,7 @@ export function findTable(grid: Grid, countsMarked = false): Table {
       .filter((row) => !header.some(({ line }) => line === row.line))
       .map((row) => cleanText(filled(row).join(' '))),
     names,
-    marked: names.map((name, i) => !countsMarked && hasMark(name, i)),
+    marked: countsMarked ? names.map(() => false) : findMarks(header, names),
     rowAbove: header[0] && above.findLast(({ line }) => line < header[0]!.line),
     headerLine: header[0]?.line ?? 0,
     dateColumn,

@@ -307,6 +307,14 @@ describe('a file with an outage that release 0.8.0 settled', () => {
     expect((await propose(...file())).err).toMatch(/before 0\.9\.0 read these files differently/);
   });
 
+  it('lends its reading to no month that the latest calculation has settled', async () => {
+    await restoreRelease('f9e100e7');
+    await book(...file());
+
+    const { code, err } = await billing(0, 'reconcile', at('gas.csv'), '--member=p-0001');
+    expect([code === 0, err]).toEqual([false, expect.stringContaining('is not the sum of')]);
+  });
+
   it('is co-signed and recognised even if the latest calculation refuses it', async () => {
     await restoreRelease('f9e100e7');
     rmSync(at('home0/billing'), { recursive: true });

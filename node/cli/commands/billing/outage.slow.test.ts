@@ -44,6 +44,15 @@ it('stops at a register that stood still, and follows each remedy', async () => 
   expect(await readFlat('close')).toMatchObject({ total: 40.5, estimatedSteps: 0 });
 });
 
+it('does not call an outage elsewhere in that file a standstill', async () => {
+  const { at, write, run } = restoreJune({ isClosed: false });
+  write('d/flat.csv', readFileSync(at('d/flat.csv'), 'utf8').replace(/^(2026-06-10T12:00Z,.*,).*/m, '$1'));
+
+  expect((await run('close')).err).toMatch(
+    /from 2026-06-10 11:00 to 2026-06-10 12:00\n.*stood still\).*also applies to the other gaps/s,
+  );
+});
+
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
   const { run } = restoreJune({ isClosed: true });
 

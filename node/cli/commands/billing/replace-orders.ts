@@ -52,12 +52,11 @@ export async function chooseReplacement(
     if (await askYesNo(question)) return { withdrawn: replaceable, warnings };
   }
 
-  const remedy = 'add --replace-orders to "billing close --revise", now or in a second run';
   const kept = [
     wrongList &&
-      `these orders are wrong after the revision, and still stand. Unless your bank has them, ${remedy}:${wrongList}`,
+      `these orders are wrong after the revision, and still stand. Unless your bank has them, add --replace-orders to "billing close --revise", now or in a second run:${wrongList}`,
     raisedList &&
-      `the revision only adds to these orders, so they can stand. To combine them with the new amounts, unless your bank has them, ${remedy}:${raisedList}`,
+      `the revision only adds to these orders, so they stand, and the rest is ordered separately. Until the revision is issued, --replace-orders can combine both, unless your bank has them:${raisedList}`,
   ];
   return { withdrawn: [], warnings: [...kept.filter((text): text is string => Boolean(text)), ...warnings] };
 }

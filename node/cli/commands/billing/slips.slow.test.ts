@@ -52,12 +52,18 @@ describe('a wrong close', () => {
     await close(lane, '2026-11');
 
     setPrices(lane, 0.275, 0.22);
-    const { err } = await close(lane, '2026-11', '--revise', '--reprice');
+    const { err } = await lane.billing(
+      'preview',
+      '--month=2026-11',
+      '--reprice',
+      '--readings',
+      lane.at('downloads'),
+    );
     expect(err).toMatch(/only adds to these orders.*30\.00 for "Flat".*84\.00 for "Roof"/s);
     expect(err).not.toContain('wrong');
 
-    await close(lane, '2026-11', '--revise', '--replace-orders');
-    expect(ordered(lane, '2026-11-revision-3')).toEqual([3300, 6600, -9240]);
+    await close(lane, '2026-11', '--revise', '--reprice', '--replace-orders');
+    expect(ordered(lane, '2026-11-revision-2')).toEqual([3300, 6600, -9240]);
   });
 
   it('keeps the right orders of a file, and mails no withdrawn notice', async () => {

@@ -142,13 +142,18 @@ function settleOnFiles(
 /** Without a record, the references on the chain show which reading settled the month. */
 function settleAsBooked(
   month: ChainMonth,
+  records: readonly SettlementRecord[],
   own: Calculation,
   settle: (calculation: Calculation) => SettledMonth,
 ): SettledMonth {
   const settled = ifReadable(() => settle(own));
   if (settled?.hasUnknownBooking === false) return settled;
 
-  for (const calculation of hasBooked(month, 'settlement') ? EARLIER_READINGS : []) {
+  // A record explains the booking by itself, so an earlier reading would seem to fit any files.
+  const isUnexplained =
+    settled !== null || (hasBooked(month, 'settlement') && bookedRecord(month, records) === undefined);
+
+  for (const calculation of isUnexplained ? EARLIER_READINGS : []) {
     const earlier = calculation < own ? ifReadable(() => settle(calculation)) : null;
     if (earlier?.hasUnknownBooking === false) return earlier;
   }
@@ -188,7 +193,9 @@ export async function settlePeriodAgain(
   const { earlierReading = own } = options;
   const calculation = earlierReading < own ? earlierReading : own;
   const settleBy = (used: Calculation) => settle({ calculation: used, opening: basis?.opening ?? opening });
-  const settled = options.recalculate ? settleBy(calculation) : settleAsBooked(month, calculation, settleBy);
+  const settled = options.recalculate
+    ? settleBy(calculation)
+    : settleAsBooked(month, records, calculation, settleBy);
 
   const used = settled.basis.calculation;
   const hasFiles = readFiles(used).meters.size > 0;

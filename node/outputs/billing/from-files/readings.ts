@@ -91,6 +91,22 @@ export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
   return [...points.values()];
 }
 
+/** The times of a standstill have another remedy than the series' other gaps. */
+function splitGap(gap: Omit<Gap, 'hasStandstill'>, series: Series | undefined, span: Period): Gap[] {
+  const standstills = series === undefined ? [] : listStandstills(series, span);
+  const isStill = ({ startMs, endMs }: Period) =>
+    standstills.some((own) => own.startMs < endMs && startMs < own.endMs);
+
+  return [false, true]
+    .map((hasStandstill) => ({
+      ...gap,
+      periods: gap.periods.filter((period) => isStill(period) === hasStandstill),
+      isAtEdge: gap.isAtEdge && standstills.length === 0,
+      hasStandstill,
+    }))
+    .filter(({ periods }) => periods.length > 0);
+}
+
 /** A step that lacks a value is estimated by `method`; the caller decides whether that is acceptable. */
 export function memberReadings(
   flowsByPoint: readonly (readonly Flow[])[],
@@ -103,6 +119,7 @@ export function memberReadings(
   const isAllocated = flowsByPoint.flat().some(({ allocation }) => allocation !== undefined);
   const isFilled = column();
   const gaps: Gap[] = [];
+  let lastPeriods: readonly Period[] = [];
   let estimatedWh = 0;
 
   const read = (what: string, series: Series | undefined, span: Period): Stepped => {
@@ -113,10 +130,17 @@ export function memberReadings(
     const isAllocation = what.startsWith('allocation');
     const { startMs, endMs } = series && !isAllocation ? periodOf(series) : span;
     const isAtEdge = startMs > span.startMs || endMs < span.endMs;
-    const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(gaps.at(-1)?.periods);
-    const hasStandstill = series !== undefined && listStandstills(series, span).length > 0;
-    if (!isRepeat)
-      gaps.push({ what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge, hasStandstill });
+    const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(lastPeriods);
+    if (!isRepeat) {
+      gaps.push(
+        ...splitGap(
+          { what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge },
+          series,
+          span,
+        ),
+      );
+      lastPeriods = stepped.periods;
+    }
     for (let step = 0; step < steps; step++) isFilled[first + step] ||= stepped.filled[step]!;
     return stepped;
   };
