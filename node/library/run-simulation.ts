@@ -2,9 +2,8 @@
 import { requireChecks } from '../lab/studies/community/checks.ts';
 import { makeOutFolder, writeOutFiles } from '../lab/studies/market/files.ts';
 import { simulateMarket } from '../lab/studies/market/simulate.ts';
+import { listPluginFailures } from '../lab/studies/plugin-failures.ts';
 import type { SavingsReport } from '../lab/studies/savings/types.ts';
-import { describeController } from '../outputs/reports/controller.ts';
-import { describeStrategyFailures } from '../outputs/reports/strategy.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 import { loadStudyInput, type Notices } from './study-input.ts';
 
@@ -31,19 +30,19 @@ async function runStudy(options: SimulateOptions, notices: Notices) {
   );
   if (folder !== undefined) writeOutFiles(folder, files);
   requireChecks(summary);
-  for (const failure of describeStrategyFailures(summary.strategy)) notices.warn(failure);
   return summary;
 }
 
 /** The report also holds the warnings that the command would print. */
 export async function runSimulation(options: SimulateOptions): Promise<SavingsReport> {
   const warnings: string[] = [];
-  const { savings: report, controller } = await runStudy(options, {
+  const summary = await runStudy(options, {
     warn: (warning) => warnings.push(warning),
     note: () => {},
   });
-  if (controller?.firstFault)
-    warnings.push(...describeController({ ...controller, effect: null, unitWarning: undefined }));
+
+  const { savings: report, controller } = summary;
+  warnings.push(...listPluginFailures(summary));
   if (controller?.unitWarning !== undefined)
     warnings.push(`${options.controller}: ${controller.unitWarning}`);
 
