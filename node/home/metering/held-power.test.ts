@@ -27,12 +27,16 @@ function nameState(mismatch) {
 }
 
 /** Each change of the finding, with its minute. `power`, `share` and `stepWh` turn the truth into what the device sends. */
-function follow(everyMinutes, { load = flat, power = load, share = () => 1, stepWh = 1, parts, days = 3 }) {
-  const check = new PowerCheck(null, true);
+function follow(
+  everyMinutes,
+  { load = flat, power = load, share = () => 1, stepWh = 1, parts, days = 3, restartAt },
+) {
+  let check = new PowerCheck(null, true);
   const counted = { importWh: 0, exportWh: 0 };
   const changes = [];
 
   for (let minute = 0; minute <= days * DAY; minute++) {
+    if (minute === restartAt) check = new PowerCheck(check.mismatch, true);
     if (minute % everyMinutes === 0) {
       const show = (wh) => stepWh * Math.floor(wh / stepWh);
       const registers = { importWh: show(counted.importWh), exportWh: show(counted.exportWh) };
@@ -62,6 +66,7 @@ describe.each([1, 5, 15])('with a report every %i minutes', (every) => {
     ['a round 1000 W', { power: freeze(1000, HOUR) }, 12 * HOUR],
     ['3400 W in the evening', { power: freeze(3400, 18 * HOUR) }, 24 * HOUR],
     ['an export', { power: freeze(-2300, HOUR) }, 10 * HOUR],
+    ['a 330 W that is always near the load', { power: freeze(330, HOUR) }, 12 * HOUR],
     ['a low 35 W', { power: freeze(35, HOUR) }, 10 * HOUR],
     ['1150 W beside steps of 100 Wh', { power: freeze(1150, HOUR), stepWh: 100 }, 12 * HOUR],
     ['1150 W beside whole kWh', { power: freeze(1150, HOUR), stepWh: 1000 }, 48 * HOUR],
@@ -110,6 +115,15 @@ describe.each([1, 5, 15])('with a report every %i minutes', (every) => {
     ]);
   });
 
+  it('a restart delays the finding of that stop by three hours at most', () => {
+    const device = {
+      power: freeze(1150, HOUR),
+      share: (minute) => Number(minute < DAY),
+      restartAt: DAY + HOUR,
+    };
+    expect(follow(every, device).at(-1)).toEqual(['short', DAY + 4 * HOUR + every]);
+  });
+
   it.each([
     ['a live power', {}],
     ['a power in steps of 100 W', { power: round(100) }],
@@ -120,6 +134,8 @@ describe.each([1, 5, 15])('with a report every %i minutes', (every) => {
     ['a steady load, from the third hour', { load: () => 1200, share: (minute) => (minute < 127 ? 1 : 0.1) }],
     ['a power that freezes later', { power: freeze(1150, 19 * HOUR) }],
     ['a power that freezes later, below the register', { power: freeze(60, 19 * HOUR) }],
+    ["a power that freezes later, at the register's level", { power: freeze(120, 19 * HOUR) }],
+    ["a power that freezes at night, at the register's evening level", { power: freeze(120, DAY) }],
   ])('a register that counts a tenth stays short beside %s', (_, device) => {
     expect(listStates(every, { share: tenth, ...device })).toEqual(['short']);
   });

@@ -79,10 +79,19 @@ export class HeldPower {
   #heldMs = 0;
   #stoodMs = 0;
   #rates = new RateSpread(0);
-  /** The register's smallest move. */
-  #resolutionWh = COARSEST_WH;
+  #resolutionWh: number;
   /** Since the move at which the last rate ended; null: no move has been seen with this value. */
   #interval: { from: HoldSample; longestGapMs: number } | null = null;
+
+  /** `resolutionWh` is what was known of it before a restart. */
+  constructor(resolutionWh = COARSEST_WH) {
+    this.#resolutionWh = resolutionWh;
+  }
+
+  /** The register's smallest move. */
+  get resolutionWh(): number {
+    return this.#resolutionWh;
+  }
 
   get powerW(): number {
     return this.#last?.powerW ?? 0;
@@ -98,9 +107,10 @@ export class HeldPower {
     return this.powerW !== 0 && this.#heldMs >= MIN_FROZEN_MS && this.#rates.hasChanged;
   }
 
-  /** Whether both registers have stood still, beside this value, for longer than their resolution explains. */
-  get hasStopped(): boolean {
-    return this.#stoodMs > Math.max(MAX_UNSENT_MS, (this.#resolutionWh * HOUR_MS) / LEAST_LOAD_W);
+  /** What this value adds up to while both registers have stood still; 0 as long as their resolution explains that. */
+  get missedWh(): number {
+    const limitMs = Math.max(MAX_UNSENT_MS, (this.#resolutionWh * HOUR_MS) / LEAST_LOAD_W);
+    return this.#stoodMs > limitMs ? Math.round((Math.abs(this.powerW) * this.#stoodMs) / HOUR_MS) : 0;
   }
 
   observe(sample: HoldSample): void {

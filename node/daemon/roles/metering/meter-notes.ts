@@ -18,6 +18,7 @@ const Notes = z.object({
         isOneWay: z.boolean(),
         steadyW: z.number().optional(),
         frozen: z.enum(['always', 'exporting']).optional(),
+        resolutionWh: z.number().optional(),
         isConfirmed: z.boolean().optional(),
         atMs: z.number(),
       }),
