@@ -36,13 +36,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no peers.'
 
-      # One alert for each member, however many regulators list it. One more, without the label "member", fires if
-      # the count has members without a series of their own: most homes share a problem, or a node lacks that gauge.
+      # One alert for each member, and one for each problem of most homes, however many regulators list them.
+      # The last part covers nodes that lack those gauges, with one alert for their count.
       - alert: WattmeshMembersNeedAttention
         expr: |
           max by (job, member) (wattmesh_member_listed)
+          or max by (job, code) (wattmesh_most_members_listed)
           or (
             max by (job) (wattmesh_attention_members) > 0
+            unless on (job) wattmesh_most_members_listed
             unless max by (job) (wattmesh_attention_members)
               <= count by (job) (max by (job, member) (wattmesh_member_listed))
           )
@@ -50,6 +52,7 @@ groups:
         annotations:
           summary: >-
             {{ if $labels.member }}{{ $labels.member }} needs attention.
+            {{- else if $labels.code }}Most members need attention for {{ $labels.code }}.
             {{- else }}Members that need attention: {{ $value }}.{{ end }}
             Run wattmesh status on a regulator's node.
 

@@ -154,6 +154,10 @@ tests:
         values: '1x10'
       - series: wattmesh_attention_members{job="wattmesh", instance="first"}
         values: '8x10'
+      - series: wattmesh_most_members_listed{job="wattmesh", instance="first", code="MEMBERS_UNMETERED"}
+        values: '1x10'
+      - series: wattmesh_most_members_listed{job="wattmesh", instance="second", code="MEMBERS_UNMETERED"}
+        values: '1x10'
       - series: wattmesh_member_listed{job="wattmesh-mixed", instance="new", member="p-0003", code="MINERS_SILENT"}
         values: '1x10'
       - series: wattmesh_attention_members{job="wattmesh-mixed", instance="new"}
@@ -167,9 +171,9 @@ tests:
         eval_time: 10m
         exp_alerts:
           - *first-member
-          - exp_labels: { job: wattmesh }
+          - exp_labels: { job: wattmesh, code: MEMBERS_UNMETERED }
             exp_annotations:
-              summary: "Members that need attention: 8. Run wattmesh status on a regulator's node."
+              summary: Most members need attention for MEMBERS_UNMETERED. Run wattmesh status on a regulator's node.
           - exp_labels: { job: wattmesh-mixed, member: p-0003 }
             exp_annotations:
               summary: p-0003 needs attention. Run wattmesh status on a regulator's node.

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { createTestGenesis, createTestMarket } from '../../chain/market/testing/helpers.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import { NO_METER_KEY } from '../roles/member/without-node.ts';
 import { adviseOnSeats } from './miner-seats.ts';
@@ -6,12 +7,13 @@ import { adviseOnSeats } from './miner-seats.ts';
 const LEFT = { status: STATUS.left };
 
 /** The first members mine. `changes` has what differs from an active member with a node, by number. */
-function advise(miners, members, changes, silent) {
-  const state = {
+function advise(miners, members, changes, silent, version = 7) {
+  const founded = createTestMarket(createTestGenesis({ members: 1, miners: 1, version })).state();
+  const state = Object.assign(Object.create(founded), {
     miners: () => Array.from({ length: miners }, (_, member) => ({ member })),
     memberCount: () => members,
     member: (member) => ({ status: STATUS.active, meterKey: new Uint8Array(32).fill(7), ...changes[member] }),
-  };
+  });
   return adviseOnSeats(state, silent);
 }
 
@@ -35,4 +37,8 @@ it.each([
 it('asks only members to mine again', () => {
   expect(advise(10, 11, { 3: LEFT }, [3])).not.toContain('ask');
   expect(advise(10, 11, { 3: LEFT }, [3, 4])).toMatch(/^ask .* former member.* replace OLD NEW$/);
+});
+
+it('names the upgrade on a chain whose seats cannot change', () => {
+  expect(advise(10, 11, {}, [3], 5).match(/wattmesh .*/g)).toEqual(['wattmesh upgrade create']);
 });

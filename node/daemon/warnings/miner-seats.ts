@@ -4,6 +4,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
+import { rulesOfState } from '../../chain/protocol/versions.ts';
 import { adviseWait } from '../../platform/time/waiting.ts';
 import { hasNode } from '../access/last-reading.ts';
 
@@ -22,6 +23,10 @@ function hasSpareMember(state: StateStore): boolean {
 }
 
 function adviseOnChange(state: StateStore, holders: readonly number[]): string {
+  if (!rulesOfState(state).changesAuthorities) {
+    return 'upgrade the chain to a protocol in which seats can change: wattmesh upgrade create';
+  }
+
   const old = holders.length === 1 ? accountName(holders[0]!) : 'OLD';
   const replace = `wattmesh regulator miner replace ${old} NEW`;
   const remove = `wattmesh regulator miner remove ${old}`;

@@ -85,6 +85,7 @@ it.each([
 
   const metrics = await renderMetrics(node.access, { warnings, notices: [] });
   expect(metrics.match(/^wattmesh_member_listed/gm) ?? []).toHaveLength(series);
+  expect(metrics.includes('wattmesh_most_members_listed{code="CREDIT_LOW"} 1')).toBe(series === 0);
 });
 
 it('tells a home that the chain gives it a key that it lacks', async () => {
