@@ -36,6 +36,11 @@ describe('a PVGIS file of identical days before the March equinox', () => {
   const roof = history.roofs[0]!;
   const equinox = range(24).map((hour) => 24 * EQUINOX_DAY + hour);
 
+  it('has no roof in a column that is marked', () => {
+    const rows = range(3).map((i) => [`${stamp(START_MS + i * HOUR_MS)}Z`, 0.1, 0.2]);
+    expect(readPvFile(csvFile('utc,south,#check', rows)).names).toEqual(['south']);
+  });
+
   it('has the daylight hours and the peak hour of the clear-sky model', () => {
     const clear = equinox.map((i) => clearSkyPvW({ ...TURIN, utcMs: START_MS + i * HOUR_MS, pvWp: 1000 }));
     expect(clear.map((watts) => watts > 0)).toEqual(equinox.map((i) => roof[i]! > 0));

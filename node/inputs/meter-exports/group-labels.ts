@@ -8,7 +8,7 @@ const VOLUME = /(?<![a-z])[SN]?m\^?[3³](?!\w)|[[(](?:M[3³]|[Ss]mc|[lL]|lit(?:e
 const WATER =
   /\b(?:(?:kalt|warm|trink|drink|koud)?(?:water|wasser)(?:verbr\w+|zae?hler\w*|meter\w*)?|eau|acqua|agua|woda|voda)\b/;
 
-export const namesVolume = (text: string): boolean => VOLUME.test(text);
+const namesVolume = (text: string): boolean => VOLUME.test(text);
 
 /** Beside a unit of energy, "water" is a heater or somebody's name. */
 export const namesWater = (text: string): boolean =>

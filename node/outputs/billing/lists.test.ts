@@ -36,6 +36,12 @@ describe('columns', () => {
     expect(listUnread(`${headings}\n9,Left,60,a,late,bar,2,,Anna,EUR`)).toEqual([]);
   });
 
+  it('books no marked amount beside one under another heading', () => {
+    expect(read('Member,#Amount,Reference,Amount due\nLeft,9,a,60')).toMatchObject({
+      list: [{ cents: 6000 }],
+    });
+  });
+
   it('takes cells that are merged across columns for one column', () => {
     const rows = [
       ['Member', '<', 'Amount', 'Reference'],
