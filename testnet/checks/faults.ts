@@ -44,6 +44,9 @@ function listObserved(evidence: MarketEvidence, finality: FinalityEvidence | nul
       cause === 'meter' && (untilMs ?? Infinity) - fromMs >= genesis.params.stepMs,
   );
 
+  // A node that was away also gets its readings late.
+  const silent = unmetered.filter((name) => !down.includes(name) && !stalled.includes(name));
+
   return [
     ...describeNodes(down, 'down'),
     ...describeNodes(stalled, 'paused, or the machine lagged'),
@@ -53,7 +56,7 @@ function listObserved(evidence: MarketEvidence, finality: FinalityEvidence | nul
     ...describeNodes(listIdle(evidence, finality, endMs), 'not mining'),
     ...(stopped.includes(METERS)
       ? ['the meters were stopped']
-      : describeNodes(unmetered, 'without meter readings')),
+      : describeNodes(silent, 'without meter readings')),
   ];
 }
 

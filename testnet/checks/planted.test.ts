@@ -526,7 +526,7 @@ it.each([
     ['Faults during this run: n03 was not mining; n02 was without meter readings.'],
   ],
   [
-    [silence, disturb([1, 0], 'down'), disturb(FULL, 'links'), disturb(2, 'clock')],
+    [silence, disturb([1, 0], 'down'), disturb(0, 'meter'), disturb(FULL, 'links'), disturb(2, 'clock')],
     [
       'Faults during this run: n01, n02 were down; links were cut; n03 was on a skewed clock.',
       '4 of 20 readings were estimated: 4 (n02 was down).',

@@ -21,11 +21,12 @@ async function start(options) {
 const readInfo = (net, name) => net.node(name).call('chain_getInfo');
 
 it('runs and verifies a testnet, and says how', async () => {
-  const size = ['--miners', '1', '--prosumers', '2', '--steps', '2', '--warm-up-days', '0'];
+  const size = ['--miners', '2', '--prosumers', '1', '--steps', '2', '--warm-up-days', '0'];
   const { code, out, err } = await wattmesh('testnet', 'run', '--single-process', ...size, '--dir', dir);
 
   expect(code, out + err).toBe(0);
   expect(out).toMatch(/^All nodes share one process[\s\S]*^Chain +All 3 nodes agree/m);
+  expect(out).not.toContain('not mining');
   expect(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')).singleProcess).toBe(true);
   expect(new Set(pidsOf(dir)).size).toBe(1);
   expect(pidsOf(dir).filter(birthOf)).toEqual([]);

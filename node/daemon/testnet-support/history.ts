@@ -87,9 +87,13 @@ function noteWrite(journal: Journal, { chain: { rules }, outbox }: Core, method:
   journal.note({ event: 'acknowledged', write: { id, method, step, acceptedMs, held: held ?? null } });
 }
 
-/** Notes a stop of mining when it ends. A run stops all miners for good before its verdict, which is no fault. */
+/**
+ * Notes a stop of mining when it ends. A launcher's own stops are no fault: those of its warm-up end before step 0, and
+ * the one before its verdict never does.
+ */
 function recordIdleness(
   journal: Journal,
+  { chain }: Core,
   handlers: RpcHandlers,
 ): Pick<RpcHandlers, 'mining_start' | 'mining_stop'> {
   let idleFromMs: number | undefined;
@@ -102,7 +106,9 @@ function recordIdleness(
     },
     async mining_start(...call) {
       const answer = await handlers.mining_start(...call);
-      if (idleFromMs !== undefined) journal.note({ event: 'alive', atMs: chainClock.wallMs(), idleFromMs });
+      const atMs = chainClock.wallMs();
+      if (idleFromMs !== undefined && stepAt(chain.rules.genesis, atMs) >= 0)
+        journal.note({ event: 'alive', atMs, idleFromMs });
       idleFromMs = undefined;
       return answer;
     },
@@ -150,7 +156,7 @@ export function watchHistory(
       return {
         ...handlers,
         ...Object.fromEntries(writes),
-        ...recordIdleness(journal, handlers),
+        ...recordIdleness(journal, core, handlers),
         chain_getInfo,
       };
     },
