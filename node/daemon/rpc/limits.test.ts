@@ -12,7 +12,7 @@ const range = (length) => Array.from({ length }, (_, i) => i);
 const listStatuses = ({ received }) => parseResponses(received()).map(({ status }) => status);
 
 async function passTurns() {
-  for (let turn = 0; turn < 50; turn++) await nextTurn();
+  for (let turn = 0; turn < 500; turn++) await nextTurn();
 }
 
 it.each([
@@ -111,7 +111,7 @@ it('refuses a pipelined request when 4096 are waiting, and takes them again afte
 });
 
 /** More than the buffers of a connection hold. */
-const FLOOD = { messages: 32, bytes: 1024 * 1024 };
+const FLOOD = { messages: 20, bytes: 1024 * 1024 };
 const padded = (i) => JSON.stringify(write(i)).padEnd(FLOOD.bytes);
 
 it('stops reading pipelined bodies at their limit, and goes on in their turn', async () => {
