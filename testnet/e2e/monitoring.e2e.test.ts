@@ -1,6 +1,6 @@
 /** Members go missing, as a real Prometheus sees it that scrapes the regulator's node as the maintenance guide says. */
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import {
   hasPrometheus,
   listDashboardQueries,
@@ -9,15 +9,23 @@ import {
 } from '../deploy/compose/testing/prometheus.ts';
 import { startTestnet } from '../kit/index.ts';
 import { succeed } from '../operations/testing/rehearsal.ts';
+import { build } from '../testing/daemon.ts';
 
 const JOB = 'wattmesh-linden';
 const RULES = join(import.meta.dirname, '../../docs/examples/prometheus-alerts.yml');
+
+beforeAll(build);
 
 async function startCommunity() {
   const members = ['Roof', 'Barn', 'Flat', 'Shop', 'Office', 'Loft', 'Hall'].map((name) => ({ name }));
   const tariff = { buyPerKwh: 0.3, feedInPerKwh: 0.1 };
   const community = { name: 'Linden', timeZone: 'UTC', tariff, members };
-  const net = await startTestnet({ miners: 4, agents: false, singleProcess: true, community });
+
+  // The shop mines fastest, so that its silence is noticed soon.
+  const nodeSettings = Object.fromEntries(
+    [0.2, 0.2, 0.2, 0.6].map((hashPower, i) => [`n0${i + 1}`, { mining: { hashPower } }]),
+  );
+  const net = await startTestnet({ miners: 4, agents: false, singleProcess: true, community, nodeSettings });
   onTestFinished(() => net.close());
 
   const regulator = net.node('Hall');
@@ -55,7 +63,7 @@ it.skipIf(!hasPrometheus)(
     };
     const readTasks = async ({ url }) => (await (await fetch(`${url}/home.json`)).json()).tasks;
 
-    await net.advance({ blocks: 100 });
+    await net.advance({ blocks: 60 });
     expect(await readTasks(regulator)).not.toContain('members');
 
     await net.stop('Office');
