@@ -296,7 +296,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     // Earlier tests killed nodes, whose warnings stand above the page.
     await page.locator('.day-bars').first().waitFor({ state: 'attached' });
     await page
-      .locator('main > .notice')
+      .locator('main > div > .notice')
       .evaluateAll((found) => found.map((notice) => notice.setAttribute('hidden', '')));
 
     const strip = (await page.locator('footer.strip').boundingBox())!;
