@@ -77,7 +77,7 @@ async function startTestnet() {
 beforeAll(startTestnet);
 
 afterEach(async () => {
-  rmSync(faultsPath(dir), { force: true });
+  for (const path of [faultsPath(dir), join(dir, 'last-dashboard')]) rmSync(path, { force: true });
 
   const { faults } = takeCharge();
   for (const name of listMarked())
