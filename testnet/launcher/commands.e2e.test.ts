@@ -117,7 +117,7 @@ describe('up', () => {
 
   it('restarts only what is down, and drops the faults only if every node was', async () => {
     const { nodes } = await type(`testnet up ${SMALL} --dir DIR --json`);
-    await type('testnet skew n01 1s');
+    await type('testnet skew n02 1s');
     await type('testnet kill n02');
 
     const crash = join(nodeFolder(dir, 'n02'), 'crash');
@@ -128,6 +128,8 @@ describe('up', () => {
 
     const again = await type('testnet up --json');
     expect(again.nodes).toEqual([nodes[0], { ...nodes[1], pid: fakes.readStarts().n02.pid }]);
+    expect(fakes.readCalls('dev_setClockSkew')).toEqual({ n02: { skewMs: 1000 } });
+    expect(again.faults).toMatchObject([{ command: 'wattmesh testnet skew n02 0' }]);
     expect(existsSync(faultsPath(dir))).toBe(true);
 
     writeClock(dir, 5);

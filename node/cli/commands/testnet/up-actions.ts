@@ -14,9 +14,11 @@ import {
 } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
 import { BACKDATE_MS } from '../../../../testnet/network/clock.ts';
+import { imposeEverywhere } from '../../../../testnet/network/faults.ts';
 import { restorePaced } from '../../../../testnet/network/paced-save.ts';
 import { bringUpPaced } from '../../../../testnet/network/paced-up.ts';
 import { formatRemainingFault, listRemainingFaults } from '../../../../testnet/network/remaining-faults.ts';
+import { readFaults } from '../../../daemon/testnet-support/faults-file.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import { listOptions, type RunOptions, spellFlag } from '../../../inputs/community/run-option-lists.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -101,6 +103,11 @@ export async function up(args: UpArguments): Promise<void> {
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes(), onNote: printNote };
     const paced = readPacedMark(dir);
     const nodes = await (paced ? bringUpPaced : bringUp)(opened, start);
+
+    // A node reads its link faults when it starts, but not its skew.
+    const skewed = down.filter((name) => name in readFaults(dir).skewsMs);
+    if (!paced && skewed.length > 0) await imposeEverywhere(testnet, skewed);
+
     await awaitCatchUp(testnet, down, limitFirstCatchUp(opened));
 
     if (paced) printNote(PACED_NOTE);
