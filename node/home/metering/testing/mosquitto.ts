@@ -37,7 +37,7 @@ async function isListening(port: number): Promise<boolean> {
 }
 
 /** The `acl_file` of the meters guide, with the additions for Home Assistant. */
-async function guideAcl(): Promise<string> {
+export async function readGuideAcl(): Promise<string> {
   const block = async (page: string, start: string) => {
     const guide = await readFile(new URL(`../../../../docs/guides/${page}`, import.meta.url), 'utf8');
     return new RegExp(`^${start}[^\`]*`, 'm').exec(guide)![0];
@@ -58,7 +58,7 @@ export async function createMosquitto(
   const file = join(dir, 'mosquitto.conf');
   await mkdir(join(dir, 'mosquitto'), { recursive: true });
   const acl = join(dir, 'mosquitto.acl');
-  if (guarded) await writeFile(acl, (await guideAcl()).replaceAll('p-0003', meterId));
+  if (guarded) await writeFile(acl, (await readGuideAcl()).replaceAll('p-0003', meterId));
   await writeFile(
     file,
     [

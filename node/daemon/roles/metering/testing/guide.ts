@@ -9,12 +9,8 @@ const blocks = (language: string): string[] =>
 export const [{ metering: GUIDE_METERING }, { household: GUIDE_HOUSEHOLD }] = blocks('json').map((text) =>
   JSON.parse(text),
 );
-export const [
-  REPORT_AUTOMATION,
-  {
-    use_blueprint: { input: BLUEPRINT_INPUTS },
-  },
-] = blocks('yaml').map((text) => parse(text));
+export const [REPORT_AUTOMATION, SET_POINT_AUTOMATION] = blocks('yaml').map((text) => parse(text));
+export const BLUEPRINT_INPUTS = SET_POINT_AUTOMATION.use_blueprint.input;
 
 /** The blueprint as an automation, with the guide's inputs and any `changes` to them; undefined takes the default. */
 export function loadBlueprint(changes: object = {}) {
