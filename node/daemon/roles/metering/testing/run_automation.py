@@ -7,12 +7,14 @@ scenario's entities are changes to what the previous one left. An entity's `age`
 
 import ast
 import json
+import re
 import sys
 from datetime import datetime, timedelta
 from functools import cache
 from typing import Any
 
 from jinja2 import StrictUndefined
+from jinja2.filters import do_round
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
 Scope = dict[str, Any]
@@ -29,8 +31,16 @@ def to_float(value: Any, *default: Any) -> Any:
         return default[0]
 
 
+def to_rounded(value: Any, precision: int = 0, method: Any = "common") -> float:
+    """Unlike Jinja2's filter, Home Assistant's gives an integer at precision 0, and otherwise always a float."""
+    rounded = do_round(float(value), precision, method)
+    return rounded if precision else int(rounded)
+
+
 environment = ImmutableSandboxedEnvironment(undefined=StrictUndefined)
 environment.filters["float"] = to_float
+environment.filters["int"] = lambda value, *default: int(to_float(value, *default))
+environment.filters["round"] = to_rounded
 compile_template = cache(environment.from_string)
 
 
@@ -52,7 +62,7 @@ class States:
 
 
 def render(value: Any, scope: Scope) -> Any:
-    """Like Home Assistant, strips the result and reads it as a literal where it is one."""
+    """Like Home Assistant, strips the result and reads it as a literal, unless that is quoted or has an exponent."""
     if isinstance(value, dict):
         return {key: render(item, scope) for key, item in value.items()}
     if not isinstance(value, str):
@@ -60,9 +70,12 @@ def render(value: Any, scope: Scope) -> Any:
 
     text = compile_template(value).render(scope).strip()
     try:
-        return ast.literal_eval(text)
+        literal = ast.literal_eval(text)
     except (ValueError, SyntaxError):
         return text
+
+    is_odd_number = type(literal) in (int, float) and not re.fullmatch(r"[+-]?[0-9.]+", text)
+    return text if isinstance(literal, str) or is_odd_number else literal
 
 
 def apply_call(call: Scope, entities: Scope) -> None:
@@ -71,7 +84,14 @@ def apply_call(call: Scope, entities: Scope) -> None:
         return
     if entity.get("fails"):
         raise WriteError
-    entity["state"] = call["data"]["value"]
+
+    # A number shows a float, and refuses one outside its range.
+    value = call["data"]["value"]
+    if call["action"] == "number.set_value":
+        value = float(value)
+        if not entity.get("min", value) <= value <= entity.get("max", value):
+            raise WriteError
+    entity["state"] = value
 
 
 def run_branch(actions: list[Scope], scope: Scope, calls: list[Scope]) -> bool:
