@@ -1,6 +1,7 @@
 /** The node's WebSocket events. They trigger refetches; the figures themselves come from RPC calls. */
 import { useSyncExternalStore } from 'react';
 import type { SubscriptionEvent, Topic, TopicData } from '../../../daemon/rpc/schema/rpc.ts';
+import { watchLine } from '../../../daemon/rpc/silence.ts';
 import { takeReading } from './meter.ts';
 import { refresh } from './queries.ts';
 import { type StripBlock, withNew, withRead } from './strip.ts';
@@ -18,6 +19,8 @@ const LAST_RETRY_MS = 4000;
 /** A burst of events within this delay triggers a single refetch. */
 const REFRESH_PAUSE_MS = 300;
 const TOPICS: readonly Topic[] = ['newBlock', 'newStep', 'reorg', 'meter'];
+/** A page cannot send a WebSocket ping, so it makes the cheapest call. */
+const PING = JSON.stringify({ jsonrpc: '2.0', id: 'ping', method: 'web3_clientVersion' });
 
 let live: Live = { state: 'connecting', heardAtMs: null, blocks: [] };
 const listeners = new Set<() => void>();
@@ -45,7 +48,9 @@ export function connectLive(): void {
   if (socket !== null) return;
   const opened = new WebSocket(location.origin.replace(/^http/, 'ws'));
   const topics = new Map<number | string, Topic>();
+  let received = 0;
   socket = opened;
+
   opened.onopen = () => {
     retryMs = FIRST_RETRY_MS;
     for (const [i, topic] of TOPICS.entries()) {
@@ -54,7 +59,9 @@ export function connectLive(): void {
     }
     update({ state: 'open', heardAtMs: Date.now() });
   };
+
   opened.onmessage = ({ data }) => {
+    received++;
     const message = JSON.parse(String(data)) as {
       id?: number;
       result?: string;
@@ -70,15 +77,33 @@ export function connectLive(): void {
       if (topic === 'newBlock') refreshSoon('all');
     }
   };
-  opened.onclose = () => {
-    socket = null;
 
-    // The calls show whether the node is gone, or only this connection.
-    if (live.state === 'open') refreshSoon('block');
-    update({ state: 'lost' });
-    setTimeout(connectLive, retryMs);
-    retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
+  const lose = (): void => {
+    stopWatching();
+    opened.onclose = null;
+    opened.close();
+    reconnect();
   };
+
+  // On a dead line, a browser takes minutes to report the close.
+  const stopWatching = watchLine({
+    countReceived: () => received,
+    ping() {
+      if (opened.readyState === WebSocket.OPEN) opened.send(PING);
+    },
+    onDead: lose,
+  });
+  opened.onclose = lose;
+}
+
+function reconnect(): void {
+  socket = null;
+
+  // The calls show whether the node is gone, or only this connection.
+  if (live.state === 'open') refreshSoon('block');
+  update({ state: 'lost' });
+  setTimeout(connectLive, retryMs);
+  retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
 }
 
 function onEvent(topic: Topic | undefined, event: SubscriptionEvent): void {
