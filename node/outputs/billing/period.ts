@@ -32,7 +32,8 @@ export function notFinal(period: Period): WattmeshError {
   return new WattmeshError({
     code: 'BILLING_NOT_FINAL',
     message: `${month} is not final: final blocks have settled ${settled}`,
-    remedy: 'try again later; if this does not change, check finality with: wattmesh status',
+    remedy:
+      'repeat this once the chain has settled the whole month; see its step and finality with: wattmesh status',
   });
 }
 
