@@ -69,7 +69,7 @@ try {
   }
 
   await photographPages(assistant, folder);
-  report(`passed: its pages show the device and the energy; see ${folder}`);
+  report(`passed: its pages show the device and the Energy dashboard; see ${folder}`);
 } finally {
   for (const part of running) await part.stop();
 }

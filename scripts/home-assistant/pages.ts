@@ -30,7 +30,7 @@ export async function photographPages(assistant: Assistant, folder: string): Pro
     await page.screenshot({ path: join(folder, 'device.png'), animations: 'disabled' });
 
     await page.goto(`${ORIGIN}/energy`);
-    await page.getByText('Energy distribution').first().waitFor();
+    await page.getByText('Energy distribution').filter({ visible: true }).first().waitFor();
     await page.screenshot({ path: join(folder, 'energy.png'), animations: 'disabled' });
   } finally {
     await browser.close();
