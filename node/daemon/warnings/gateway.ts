@@ -81,7 +81,7 @@ const QUOTED_CHARS = 64;
 function loginWarning({ meters }: Gateway, { user, cause }: RefusedLogin): MeterWarning {
   const ids = meters.map(({ meterId }) => meterId);
   const isKnown = user === READER || ids.some((id) => id === user);
-  const command = `wattmesh meters password ${isKnown ? user : 'ID'} --short`;
+  const command = `"wattmesh meters password ${isKnown ? user : 'ID'} --short"`;
   const remedy = isKnown
     ? `enter the output of ${command} in the device`
     : `enter a meter's id (${ids.join(', ')}) as the user name, and the output of ${command} as the password`;
