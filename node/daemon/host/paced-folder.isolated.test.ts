@@ -39,7 +39,7 @@ async function startDaemon() {
 }
 
 it("refuses to start a paced testnet's node in real time", async () => {
-  writeFileSync(join(dir, 'paced.json'), '{}');
+  writeFileSync(join(dir, 'paced.json'), '{"singleProcess":false}');
 
   const printed = await startDaemon();
   expect(printed).toMatch(/^error: n03 belongs to a paced testnet/);
@@ -49,7 +49,7 @@ it("refuses to start a paced testnet's node in real time", async () => {
 });
 
 it('starts it for its supervisor', async () => {
-  writeFileSync(join(dir, 'paced.json'), '{}');
+  writeFileSync(join(dir, 'paced.json'), '{"singleProcess":false}');
   vi.mocked(isPacedByLauncher).mockReturnValue(true);
 
   expect(await startDaemon()).toBe('');

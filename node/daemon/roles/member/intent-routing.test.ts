@@ -241,7 +241,7 @@ describe('the price that a negotiation expects', () => {
     ].map((body) => sign(body));
 
   async function readExpectation(home) {
-    await home.mine(24 - home.tip.node.height);
+    await home.mine(25 - home.tip.node.height);
     const { reason } = home.member.services.agent.negotiations().find(({ step }) => step === 3);
     return Number(/(?:expects|expected price) (\d+)/.exec(reason)[1]);
   }
