@@ -2,7 +2,7 @@
 import type { Client } from 'wattmesh';
 
 export async function listAbsentMembers(client: Client): Promise<string[]> {
-  const { warnings } = await client.call('node_health');
+  const { warnings = [] } = await client.call('node_health');
   return warnings.flatMap(({ members = [] }) => members.map(({ id, problem }) => `${id}: ${problem}`));
 }
 
