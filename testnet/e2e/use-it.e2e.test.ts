@@ -42,8 +42,8 @@ it('bills an order, stops finality, forks and heals, in sight of the printed das
 
   const [, id] = /in step 1: pending\ntransaction (\w{8})/.exec(await type('market order'));
   await type('testnet advance');
-  const [, kwh] = /bought in the auction, ([\d.]+) kWh/.exec(await type('chain tx', id));
-  expect(Number(kwh)).toBeGreaterThanOrEqual(0.3);
+  const purchases = [...(await type('chain tx', id)).matchAll(/bought in the auction, ([\d.]+) kWh/g)];
+  expect(purchases.reduce((sum, [, kwh]) => sum + Number(kwh), 0)).toBeGreaterThanOrEqual(0.3);
   expect(JSON.parse(await type('curl')).result.height).toBeGreaterThan(0);
 
   const [stall] = /^finality has stopped.*/m.exec(section);
