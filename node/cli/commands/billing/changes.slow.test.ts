@@ -193,13 +193,11 @@ describe('a revision', () => {
   });
 });
 
-it('tries a mail again if the server hung up before its greeting', async () => {
-  let connections = 0;
+it('tries a mail again if the server hung up before it began to leave', async () => {
   const server = createServer((socket) => {
-    if (connections++ > 0) return socket.end();
     socket.write('220 ready\r\n');
     socket.on('data', (line) =>
-      String(line).startsWith('QUIT') ? socket.end() : socket.write('250 ok\r\n'),
+      String(line).startsWith('MAIL') ? socket.end() : socket.write('250 ok\r\n'),
     );
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -207,7 +205,10 @@ it('tries a mail again if the server hung up before its greeting', async () => {
   const { billing, edit } = await afterNovember(member(0, { email: 'roof@example.org' }));
   edit(terms({ smtp: { host: '127.0.0.1', port: server.address().port } }));
 
-  expect((await billing('send', '--month', '2026-11', '--confirm')).mails[0].status).toBe('failed');
+  expect(await billing('send', '--month', '2026-11', '--confirm')).toMatchObject({
+    code: 1,
+    mails: [{ status: 'ready', error: expect.any(String) }, {}, {}, {}],
+  });
   expect((await billing('send', '--month', '2026-11')).mails[0].status).toBe('ready');
 });
 
