@@ -201,7 +201,7 @@ describe('negotiation between processes', () => {
     );
     const { code, out } = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT));
     expect(code).toBe(0);
-    for (const words of ['Steps', 'Negotiations', 'a deficit to trade']) expect(out).toContain(words);
+    for (const words of ['Steps', 'Negotiations', 'wants to buy']) expect(out).toContain(words);
     const none = await wattmesh('prosumer', 'decisions', '--data-dir', folderOf(PATIENT), '--step', '9999');
     expect(none.out).toContain('No decisions yet');
   });
