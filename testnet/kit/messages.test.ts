@@ -26,6 +26,7 @@ it("sends only the options of check, which a runner's hook calls with its own co
   expect(send('check', context)).toEqual([{}]);
   expect(send('check', { awaitWrites: true })).toEqual([{ awaitWrites: true }]);
   expect(send('check', { waitForWrites: true })).toEqual([{ waitForWrites: true }]);
+  expect(send('check', { wait: true })).toEqual([{}]);
 });
 
 it('does not turn an invalid number into null, which means no limit', () => {

@@ -45,7 +45,7 @@ function copyData(value: unknown): unknown {
  * to `then`, which calls it with a value of its own.
  */
 export function selectCheckOptions(given: unknown): object {
-  const keys = Object.keys(given ?? {}).filter((key) => /wait|write/i.test(key));
+  const keys = Object.keys(given ?? {}).filter((key) => /wait.*write/i.test(key));
   return Object.fromEntries(keys.map((key) => [key, Reflect.get(given as object, key)]));
 }
 
