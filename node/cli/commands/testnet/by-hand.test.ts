@@ -111,3 +111,12 @@ it('fails the verdict of a scenario at once if no node runs', async () => {
     detail: expect.stringContaining('no node is running'),
   });
 });
+
+it('does not say that a member stays, whose departure may be pending', async () => {
+  vi.spyOn(control, 'shutDownNode').mockImplementation(async (_, name) => net.exit(name));
+  net.setAll({ answers: { prosumer_get: () => ({ status: 'active', miner: false }) } });
+
+  expect((await type('rm n04')).err).toBe(
+    'warning: removing a node ends no membership; until p-0003 has left, its readings are estimated\n',
+  );
+});

@@ -110,9 +110,12 @@ async function listRemains(testnet: Testnet, { member, roles }: ManifestNode): P
   const replace = regulator
     ? `; to pass it on: wattmesh regulator miner replace ${id} MEMBER --node ${regulator.name}`
     : '';
+  // The member may have sent a departure that is not yet mined, or not yet due.
   const isMember = status !== 'left' && status !== 'expelled' && roles.includes('prosumer');
   return [
-    ...(isMember ? [`${id} stays a member, and its readings are now estimated`] : []),
+    ...(isMember
+      ? [`removing a node ends no membership; until ${id} has left, its readings are estimated`]
+      : []),
     ...(miner
       ? [`the miner's seat of ${id} stays, and counts towards the quorum of finality${replace}`]
       : []),
