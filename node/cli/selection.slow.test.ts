@@ -113,6 +113,10 @@ it('knows which of the options each command declares', async () => {
     const help = await (await createParser(path)).getHelp();
     const declared = help.match(/(?<=^ {2,6}--)(?:rpc|url|dir|data-dir)(?= )/gm) ?? [];
     const addressee = findAddressee(path);
-    expect(addressee === null ? '' : FLAGS[addressee], path.join(' ')).toBe(declared.sort().join(' '));
+    // It also takes a testnet's node, but has no default one, so its printed form names the folder.
+    const extra = path.join(' ') === 'meters password' ? ' dir' : '';
+    expect(addressee === null ? '' : FLAGS[addressee] + extra, path.join(' ')).toBe(
+      declared.sort().join(' '),
+    );
   }
 });

@@ -1,14 +1,36 @@
 /** Derives a meter's password from a node's keys. */
 
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
+import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { meteringSecret, meterSources } from '../../../daemon/roles/metering/metering.ts';
 import { brokerPassword, READER, SHORT_PASSWORD_CHARS } from '../../../home/metering/credentials.ts';
 import { METER_ID } from '../../../home/metering/reading.ts';
+import { nodeFolder } from '../../../inputs/community/folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { openKeys } from '../key/actions.ts';
+
+/** The folder of a testnet's node, running or not, or else the given one. Throws USAGE, NODE_UNKNOWN. */
+export function selectDataDir(
+  given: Record<'dataDir' | 'node' | 'dir', string | undefined>,
+): string | undefined {
+  const { dataDir, node, dir } = given;
+  if (node === undefined && dir === undefined) return dataDir;
+
+  // Another node's password would look just as valid.
+  if (node === undefined || dataDir !== undefined) {
+    throw usageError(
+      'the options do not select one node',
+      'use either --data-dir, or --node with an optional --dir',
+    );
+  }
+
+  const testnet = findTestnet(dir);
+  return nodeFolder(testnet.dir, requireNode(testnet, node).name);
+}
 
 /** Why the settings at `path` may not let the user log in; null if they do. */
 function loginProblem(user: string, path: string): string | null {
