@@ -32,6 +32,7 @@ import {
   requestStart,
   runningNodes,
   type Testnet,
+  throwStartFailure,
 } from './state.ts';
 import { stopNodes } from './stop-nodes.ts';
 import { stopUnverifiedNodes } from './unverified-stop.ts';
@@ -139,6 +140,7 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
     const isStarted = record !== null && isRunning(record) && running?.pid === record.pid;
     if (isStarted && (await isResponding(running.url))) return running.url;
 
+    throwStartFailure(testnet.dir, name);
     requireSupervisorIfPaced(testnet.dir);
     await delay(POLL_MS);
   }
@@ -193,6 +195,7 @@ async function requestMeters(testnet: Testnet, options: StartOptions): Promise<P
     const meters = runningMeters(dir);
     if (meters !== null) return meters;
 
+    throwStartFailure(dir, METERS);
     requireSupervisorIfPaced(dir);
   }
 

@@ -8,6 +8,8 @@ import { Manifest } from '../../node/inputs/community/manifest.ts';
 import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import type { ErrorCode } from '../../node/platform/util/error-codes/registry.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
@@ -107,8 +109,30 @@ export function findTestnet(dir: string | undefined): Testnet {
 /** The folder of start requests for the supervisor: an empty file for each name. */
 const requestsFolder = (dir: string): string => join(dir, 'start-requests');
 
+const failurePath = (dir: string, name: string): string => join(dir, 'start-failures', `${name}.json`);
+
+const StartFailure = z.object({
+  code: z.custom<ErrorCode>((code) => typeof code === 'string'),
+  message: z.string(),
+  remedy: z.string(),
+  details: z.record(z.string(), z.unknown()),
+});
+
+/** For the supervisor: tells the waiting command why its start has failed. */
+export function writeStartFailure(dir: string, name: string, error: WattmeshError): void {
+  const { code, message, remedy, details } = error;
+  writeRecord(dir, failurePath(dir, name), { code, message, remedy, details });
+}
+
+/** Throws the error with which the last requested start has failed, if it has. */
+export function throwStartFailure(dir: string, name: string): void {
+  const failure = readRecord(dir, failurePath(dir, name), StartFailure);
+  if (failure !== null) throw new WattmeshError(failure);
+}
+
 /** Asks the supervisor to start a node. */
 export function requestStart(dir: string, name: string): void {
+  rmSync(failurePath(dir, name), { force: true });
   mkdirSync(requestsFolder(dir), { recursive: true });
   writeFileSync(join(requestsFolder(dir), name), '');
 }

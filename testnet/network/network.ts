@@ -2,11 +2,12 @@
 
 import { isFounder } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { asPathError } from '../../node/platform/files/path-errors.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { type DownResult, startStoppedNode, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { createSingleProcess } from '../launcher/single-process.ts';
-import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
+import { type Testnet, takeStartRequests, writeClock, writeStartFailure } from '../launcher/state.ts';
 import { bringUp, type Opened, openTestnet, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { type Pacing, startClock } from './clock.ts';
 import { blameFailure } from './failures.ts';
@@ -51,12 +52,39 @@ export function adoptAddedNodes(testnet: Testnet): void {
   testnet.manifest = { ...manifest, nodes: [...manifest.nodes.filter(isFounder), ...added] };
 }
 
+/** Ends the wait of the command that requested a start. */
+function passOnFailure(dir: string, name: string, thrown: Error, { onNote }: StartOptions): void {
+  // Another command has requested the same start, and both wait for it.
+  if (hasCode(thrown, 'NODE_RUNNING')) return;
+
+  const error = asPathError(thrown);
+  const failure =
+    error instanceof WattmeshError
+      ? error
+      : new WattmeshError({
+          code: 'NODE_CRASHED',
+          message: `the testnet supervisor could not start ${name}: ${thrown.message}`,
+          remedy: `read its log: wattmesh testnet logs ${name}`,
+          details: { node: name },
+        });
+
+  try {
+    writeStartFailure(dir, name, failure);
+  } catch (cause) {
+    // The testnet outlasts a full disk. The command then runs into its time limit.
+    onNote?.(`cannot pass on the failure of ${name}: ${(cause as Error).message}`);
+  }
+}
+
 /** Starts what other commands request, so that it gets this owner's clock and ends with it. */
 function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeout {
   return setInterval(() => {
     for (const name of takeStartRequests(testnet.dir)) {
       perform(() => startStoppedNode(reloadTestnet(testnet), name, start)).catch((error: Error) => {
-        if (!start.signal.aborted) start.onNote?.(`${name} failed to restart: ${error.message}`);
+        if (start.signal.aborted) return;
+
+        start.onNote?.(`${name} failed to restart: ${error.message}`);
+        passOnFailure(testnet.dir, name, error, start);
       });
     }
   }, REQUEST_POLL_MS);
