@@ -100,6 +100,8 @@ describe('gas and water', () => {
 
 describe('a column that repeats a counted one', () => {
   const wholeKwh = (hour: number) => Math.floor(Number(register(use)(hour)));
+  const peak = (hour: number) => (hour % 24 === 16 ? use(hour) : 0);
+  const offPeak = (hour: number) => use(hour) - peak(hour);
   const daily = (hour: number) => (hour % 24 === 0 ? register(use)(hour) : '');
 
   it.each([
@@ -110,6 +112,8 @@ describe('a column that repeats a counted one', () => {
     ['Import (kWh);Import HT (kWh);Import NT (kWh)', use, high, low],
     ['Import (kWh);Import HT (kWh)', use, high],
     ['Import HT (kWh);Import NT (kWh);Import total (kWh)', high, low, use],
+    ['Import off-peak (kWh);Import peak (kWh);Import total (kWh)', offPeak, peak, use],
+    ['Import NT (kWh);Import (kWh)', offPeak, use],
     [
       'Import (kWh);Meter reading import HT (kWh);Meter reading import NT (kWh)',
       use,
