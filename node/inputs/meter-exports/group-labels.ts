@@ -7,6 +7,9 @@ import { unitNamedIn } from './units.ts';
 const VOLUME = /(?<![a-z])[SN]?m\^?[3³](?!\w)|[[(](?:M[3³]|[Ss]mc|[lL]|lit(?:er|re)s?)[\])]|㎥/;
 const WATER =
   /\b(?:(?:kalt|warm|trink|drink|koud)?(?:water|wasser)(?:verbr\w+|zae?hler\w*|meter\w*)?|eau|acqua|agua|woda|voda)\b/;
+/** The keys of a title whose value is a name, such as "Gas Natural" or "Gas Street". */
+const NAME_KEY =
+  /supplier|provider|utility|ad+res|street|lieferant|versorger|anbieter|anschrift|leverancier|fornitore|indirizzo|fournisseur|comercializadora|direccion/;
 
 const namesVolume = (text: string): boolean => VOLUME.test(text);
 
@@ -34,9 +37,10 @@ export function findOtherGroup(
 
   // A title such as "Supplier, British Gas" also has a cell above the times.
   const isGroupRow = textAt(row, dateColumn) === '';
+  const isName = NAME_KEY.test(wordsOf(textAt(row, dateColumn)));
   const isLabel = hasEnergyUnit
     ? isGroupRow && row.cells.filter(Boolean).length > 1
-    : isGroupRow || namesGas([label.split(' ')[0]!]);
+    : isGroupRow || (!isName && namesGas([label.split(' ')[0]!]));
   const isGas = (isLabel || isBare(label)) && namesGas([label]);
 
   // Water is also a part of many names and addresses.

@@ -77,9 +77,14 @@ describe('gas and water', () => {
     expect(read(text, { importColumn: TARIFFS }).kwh).toBe(36);
   });
 
-  it('are not suspected below an address', () => {
-    expect(read(buildTable(';Flat 2 Water Lane\nStart;Import', use)).kwh).toBe(36);
-  });
+  it.each([
+    ';Flat 2 Water Lane',
+    'Address;Gas Street 12',
+    'Stromlieferant;Gas- und E-Werk',
+    'Supplier:;Gas Natural Fenosa',
+  ])('are not suspected in a heading without a unit below %j', (title) =>
+    expect(read(buildTable(`${title}\nStart;Import`, use)).kwh).toBe(36),
+  );
 
   it('stop a file whose tariffs are registers', () => {
     const text = buildTable(
