@@ -47,7 +47,7 @@ jobs:
     # These stages create network namespaces.
     container:
       image: node:20-bookworm
-      options: --init ${{ contains(fromJSON('["routers", "lines", "chaos", "home-assistant"]'), matrix.stage) && '--privileged' || '' }}
+      options: --init ${{ contains(fromJSON('["real-time", "p2p", "chaos", "home-assistant"]'), matrix.stage) && '--privileged' || '' }}
     steps:
       - uses: actions/checkout@v7
         with:

@@ -1,20 +1,22 @@
-/** Two shortened chaos scenarios on the shared testnet. `npm run test:chaos` runs the rest. */
+/** Two shortened chaos scenarios on paced testnets of four miners. `npm run test:chaos` runs the rest. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import type { ChaosReport } from '../chaos/report.ts';
 import { wattmesh } from '../testing/daemon.ts';
-import { sharedTestnet } from '../testing/testnet.ts';
+import { makeTestnetHome } from '../testing/testnet.ts';
 
 const LIMIT_MS = 600_000;
+const NETWORK = ['--paced', '--miners', '4', '--prosumers', '2'];
 
-const { dir, up } = sharedTestnet();
-beforeAll(up, LIMIT_MS);
+const { dir, remove } = makeTestnetHome();
+afterAll(remove, LIMIT_MS);
 
 /** Every check must hold. Only a timing target may be missed, because this suite asserts no speed. */
-async function chaos(...argv: string[]): Promise<ChaosReport> {
-  const { code, out, err } = await wattmesh('testnet', 'chaos', ...argv, '--dir', dir, '--quick', '--json');
+async function chaos(scenario: string, ...argv: string[]): Promise<ChaosReport> {
+  const options = [...argv, ...NETWORK, '--dir', join(dir, scenario), '--quick', '--json'];
+  const { code, out, err } = await wattmesh('testnet', 'chaos', scenario, ...options);
   expect(out, err).not.toBe('');
 
   const report = JSON.parse(out) as ChaosReport;
@@ -53,9 +55,9 @@ describe('chaos with real processes', () => {
       // Both partitions kept mining, so the blocks of one are now stale.
       expect(figures.staleRate).toBeGreaterThan(0);
 
-      const page = readFileSync(join(dir, 'report.html'), 'utf8');
+      const page = readFileSync(join(dir, 'split-5-5', 'report.html'), 'utf8');
       for (const shown of [
-        '<title>n12: at the tip',
+        '<title>n06: at the tip',
         '>heal</text>',
         '<td>heal</td>',
         '<td>finality returns</td><td>passed',

@@ -1,7 +1,5 @@
 /** Every page of the dashboard in a real browser, against the shared testnet. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -21,9 +19,8 @@ import {
   watch,
   zoomIn,
 } from '../testing/browser.ts';
-import { startDaemon, wattmesh } from '../testing/daemon.ts';
+import { wattmesh } from '../testing/daemon.ts';
 import { ask, sharedTestnet } from '../testing/testnet.ts';
-import { untilChain } from '../testing/until-chain.ts';
 
 const executable = findBrowser();
 if (executable === null) {
@@ -125,8 +122,7 @@ async function missingInStrip(page: Page): Promise<number[]> {
 }
 
 describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 600_000 }, () => {
-  const { dir, up } = sharedTestnet();
-  let home: string;
+  const { dir, up, advanceUntil } = sharedTestnet();
   let browser: Browser;
   let origin: string;
   let page: Page;
@@ -136,7 +132,6 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   const giveToken = (to: Page, text: string) => to.getByLabel('RPC token').first().fill(text);
 
   beforeAll(async () => {
-    home = mkdtempSync(join(tmpdir(), 'wattmesh-dashboard-'));
     await up();
     origin = running('n01').url;
     browser = await launchBrowser(executable!);
@@ -144,10 +139,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     page.setDefaultTimeout(WAIT_MS);
   }, 300_000);
 
-  afterAll(async () => {
-    await browser?.close();
-    rmSync(home, { recursive: true, force: true });
-  }, 600_000);
+  afterAll(() => browser?.close(), 600_000);
 
   it('serves a page that forbids framing and runs only its own scripts', async () => {
     const headers = (await fetch(`${origin}/live`)).headers;
@@ -221,35 +213,26 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   });
 
   it('admits a household that applies on its page once the regulator approves', async () => {
-    const folder = join(home, 'joining');
-    const joined = await wattmesh('init', '--data-dir', folder, '--join', running('n02').p2p[0]!, '--json');
-    expect(joined.code, joined.err).toBe(0);
-    const daemon = await startDaemon(folder);
+    await ask('testnet', 'add', '--dir', dir);
+    const { url } = running('x01');
     const asking = await browser.newPage({ viewport: DESK });
     asking.setDefaultTimeout(WAIT_MS);
-    await openPage(asking, daemon.url, 'member');
-    await giveToken(asking, readToken(folder)!);
+    await openPage(asking, url, 'member');
+    await giveToken(asking, token('x01'));
     await asking.getByRole('button', { name: 'Request membership' }).click();
     await openPage(asking, running('n12').url, 'regulator');
     await giveToken(asking, token('n12'));
     await asking.getByRole('button', { name: 'Admit' }).click();
     await asking.getByText(/^Signed: /).waitFor();
     await asking.close();
-    await untilChain(
-      daemon,
-      'its membership',
-      async () => (await daemon.call('member_status')).status === 'admitted',
-    );
-    await daemon.stop();
+    const call = callOf({ url, token: token('x01') });
+    await advanceUntil('its membership', async () => (await call('member_status')).status === 'admitted');
+    await ask('testnet', 'rm', 'x01', '--dir', dir);
   });
 
   it('lets the regulator sign only a policy that was simulated', async () => {
     const call = callOf({ url: origin });
-    await untilChain(
-      { call },
-      'a settled step',
-      async () => (await call('community_getKpis')).settledSteps > 1,
-    );
+    await advanceUntil('a settled step', async () => (await call('community_getKpis')).settledSteps > 1);
     await openPage(page, running('n12').url, 'regulator');
     const propose = page.getByRole('button', { name: 'Sign and propose' });
     await giveToken(page, token('n12'));
@@ -347,7 +330,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       (await call('prosumer_getStatement', { id: 'p-0002' })).lines.find(({ kind }) =>
         kind.startsWith('netting'),
       );
-    await untilChain({ call }, 'netted energy', async () => (await netted()) !== undefined);
+    await advanceUntil('netted energy', async () => (await netted()) !== undefined);
     const { step, receiptId } = (await netted())!;
     await openPage(page, origin, `live?step=${step}`);
     await page.locator('.sankey a[aria-label*="p-0002"][aria-label$="Netting"]').dispatchEvent('click');
@@ -359,7 +342,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   it('verifies proofs in the browser, and rejects one with a changed digit', async () => {
     const call = callOf({ url: origin });
     const contracts = async () => (await call('market_listTrades', { kind: 'P2P', limit: 1 })).items;
-    await untilChain({ call }, 'a contract', async () => (await contracts()).length > 0);
+    await advanceUntil('a contract', async () => (await contracts()).length > 0);
     const { id, step, seller } = (await contracts())[0]!;
     await openPage(page, origin, `map?step=${step}`);
     await page.locator('th:text("Network fee")').waitFor();
@@ -399,6 +382,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       await page.getByRole('heading', { name: 'Network', exact: true }).waitFor();
       await page.getByText('Final on n01').waitFor();
       await count('.peers .group').toBe(2);
+      await ask('testnet', 'advance', '--blocks', '5', '--dir', dir);
       // The first side's branch also holds the common blocks, which are grey.
       for (const tone of [1, 2])
         await count(`.followed.tone-${tone} > .block:not(.tone-5)`).toBeGreaterThan(3);

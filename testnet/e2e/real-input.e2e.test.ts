@@ -1,4 +1,4 @@
-/** Ten miners bill a replayed Tasmota meter at the prices of an ENTSO-E quarter-hour file. */
+/** Four miners bill a replayed Tasmota meter at the prices of an ENTSO-E quarter-hour file. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,7 +13,7 @@ import { build, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
-const MEMBER = 'p-0011';
+const MEMBER = 'p-0005';
 /** Two days of quarter-hours from local midnight, in EUR/MWh. Step 0 of the demo is the hour from 09:00. */
 const QUARTERS = Array.from({ length: 192 }, (_, i) => 60 + 40 * (i % 4) + Math.floor(i / 4));
 const PRICES = `<Publication_MarketDocument xmlns="urn:iec62325.351:tc57wg16:451-3:publicationdocument:7:3">
@@ -47,11 +47,14 @@ it('bills the energy of a used meter at the hourly means of a price file', async
   onTestFinished(remove);
   const file = join(dir, '..', 'entsoe.xml');
   writeFileSync(file, PRICES);
-  const options = ['--dir', dir, '--prices', file, '--date', '2025-08-15', '--meter', 'n12=tasmota:plug'];
+  const options = [
+    ...['--dir', dir, '--miners', '4', '--prosumers', '2', '--seed', '90912'],
+    ...['--prices', file, '--date', '2025-08-15', '--meter', 'n06=tasmota:plug'],
+  ];
   const { nodes } = await ask<{ nodes: UpNode[] }>('testnet', 'up', ...options);
-  const { dataDir, rpc } = nodes[11]!;
+  const { dataDir, rpc } = nodes[5]!;
   const { genesis } = readGenesis(join(dataDir, 'genesis.json'), { development: false });
-  expect(genesis.miners).toHaveLength(10);
+  expect(genesis.miners).toHaveLength(4);
   const { call } = clientOf({ url: rpc, timeoutMs: 60_000 });
   const { password } = await ask<{ password: string }>('meters', 'password', MEMBER, '--data-dir', dataDir);
   const device = await connectAsync((await call('meters_list')).broker!, { username: MEMBER, password });
@@ -122,7 +125,7 @@ it('bills the energy of a used meter at the hourly means of a price file', async
   expect((await wattmesh(...command, 'p-0004')).out).toContain('Simulated home');
   for (const node of nodes) {
     const health = () => clientOf({ url: node.rpc, timeoutMs: 60_000 }).call('node_health');
-    const notices = node.name === 'n12' ? [] : [{ code: 'HOME_SIMULATED' }];
+    const notices = node.name === 'n06' ? [] : [{ code: 'HOME_SIMULATED' }];
     await expect.poll(health, { timeout: 60_000 }).toMatchObject({ warnings: [], notices });
   }
 

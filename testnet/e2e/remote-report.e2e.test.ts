@@ -13,8 +13,9 @@ import { ask } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const STEPS = 2;
-/** Ten miners and a light node. */
-const NODES = 11;
+const MINERS = 4;
+/** The miners and a light node. */
+const NODES = MINERS + 1;
 /** The demo's first orders close 20 s later. */
 const GENESIS_MARGIN_MS = 30_000;
 const EVERYWHERE = '0.0.0.0';
@@ -31,6 +32,7 @@ async function createMachines(root: string) {
   const net = join(root, 'net');
   await ask(
     ...['testnet', 'folder', '--all', '--out', net, '--genesis-time', genesis, '--prosumers', '1'],
+    ...['--miners', String(MINERS), '--seed', '90911'],
     ...['--hosts', '127.0.0.{n}', '--p2p-port', String(p2pPort), '--rpc-port', String(rpcPort)],
     ...['--broker', broker.url, '--meters-url', `http://${listen}`, '--steps', String(STEPS)],
   );

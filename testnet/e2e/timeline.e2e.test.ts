@@ -6,14 +6,13 @@ import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { findBrowser, launchBrowser, openPage, screenshot, seriousFindings } from '../testing/browser.ts';
 import { sharedTestnet } from '../testing/testnet.ts';
-import { untilChain } from '../testing/until-chain.ts';
 
 const executable = findBrowser();
 const SELLERS = ['n04', 'n05', 'n06', 'n07'];
 const ATTEMPTS = 3;
 
 describe.skipIf(executable === null)("an order's timeline in a browser", { timeout: 600_000 }, () => {
-  const { dir, up } = sharedTestnet();
+  const { dir, up, advanceUntil } = sharedTestnet();
   let browser: Browser;
   let page: Page;
 
@@ -47,7 +46,7 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
     // A home whose agent already buys in this step may not sell, so ask several.
     const offer = { side: 'sell' as const, energyWh: 200, limitMicroEurPerKwh: 0, step };
     await Promise.allSettled(SELLERS.map((name) => node(name).call('market_submitOrder', offer)));
-    await untilChain(node('n03'), 'the clearing', async () => {
+    await advanceUntil('the clearing', async () => {
       const { dropped, trade } = await follow();
       return dropped !== null || Boolean(trade?.clearing);
     });
@@ -105,6 +104,7 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
 
     await openPage(page, running('n01').url, 'live');
     await search(id);
+    await advanceUntil('a final bill', () => stage('final').isVisible());
     for (const name of ['received', 'mined', 'filled', 'delivered', 'billed', 'final'])
       await stage(name).waitFor();
     expect(await seriousFindings(page)).toEqual([]);

@@ -142,7 +142,8 @@ it.runIf(MOSQUITTO !== null)(
     const env: NodeJS.ProcessEnv = {
       PATH: `${pathWithWattmesh(dir)}${delimiter}${dirname(MOSQUITTO!)}`,
       CHECKOUT: fileURLToPath(new URL('../..', import.meta.url)),
-      START_IN: process.env.START_IN ?? '70',
+      START_IN: process.env.START_IN ?? '60',
+      STEP_SECONDS: process.env.STEP_SECONDS ?? '6',
     };
     // Outside the ephemeral range, from which the nodes take their other ports.
     const ports = await reservePorts(PORTS.length);

@@ -25,14 +25,26 @@ export interface SharedTestnet {
   readonly dir: string;
   /** Starts the testnet, or those of its nodes that are down, and waits until all are ready. */
   up(): Promise<UpNode[]>;
+  /** Moves the time forward, a few blocks at a time, until the condition holds. */
+  advanceUntil(what: string, holds: () => Promise<boolean>): Promise<void>;
 }
 
-/** The demo testnet that the files of one group in scripts/testing/groups.ts use, one after another. */
+const BLOCKS_PER_ADVANCE = 5;
+/** Over three minutes of the demo's chain time. */
+const MAX_ADVANCES = 20;
+
+/** The paced demo testnet that the files of the group `dashboard` use, one after another. */
 export function sharedTestnet(): SharedTestnet {
   const dir = enterHome(inject('sharedTestnetHome'));
   return {
     dir,
-    up: async () => (await ask<{ nodes: UpNode[] }>('testnet', 'up', '--preset', 'demo', '--dir', dir)).nodes,
+    up: async () => (await ask<{ nodes: UpNode[] }>('testnet', 'up', '--paced', '--dir', dir)).nodes,
+    async advanceUntil(what, holds) {
+      for (let advances = 0; !(await holds()); advances++) {
+        if (advances === MAX_ADVANCES) throw new Error(`never: ${what}, in ${advances} advances`);
+        await ask('testnet', 'advance', '--blocks', String(BLOCKS_PER_ADVANCE), '--dir', dir);
+      }
+    },
   };
 }
 
