@@ -2,6 +2,7 @@
 import { partitionPoint } from '../../platform/util/binary-search.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { isCumulative } from './cumulative.ts';
 import { followsSun, type Readings } from './daylight.ts';
@@ -216,6 +217,12 @@ export function isSumOf(file: ProfileFile, total: Column, parts: readonly Column
 export function coversTimes(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
   const rows = align([column, ...others].map((own) => flowOf(file, own))).filter((row) => row.some(Boolean));
   return rows.filter(([value]) => value).length >= 0.9 * rows.length;
+}
+
+/** Whether `a` holds more energy than `b` in the rows that they share, beyond rounding. */
+export function exceeds(file: ProfileFile, a: Column, b: Column): boolean {
+  const rows = align([flowOf(file, a), flowOf(file, b)]).filter(([x, y]) => x! + y! >= 0);
+  return sumBy(rows, ([x]) => x!) > 1.001 * sumBy(rows, ([, y]) => y!);
 }
 
 /** Whether columns have energy one at a time, as tariff registers do. An interval may span a change of tariff. */
