@@ -82,9 +82,17 @@ describe('gas and water', () => {
     'Address;Gas Street 12',
     'Stromlieferant;Gas- und E-Werk',
     'Supplier:;Gas Natural Fenosa',
+    'Netzbetreiber;Gas- und E-Werk',
+    'Straße;Gas Weg 1',
+    'Name;Gas Natural',
+    'Customer;Gas Monkey Garage',
   ])('are not suspected in a heading without a unit below %j', (title) =>
     expect(read(buildTable(`${title}\nStart;Import`, use)).kwh).toBe(36),
   );
+
+  it('stop a file whose title gives gas as the kind of supply', () => {
+    expect(() => read(buildTable('Utility type;Gas supply\nStart;Import', use))).toThrow(/gas/i);
+  });
 
   it('stop a file whose tariffs are registers', () => {
     const text = buildTable(
@@ -107,6 +115,7 @@ describe('a column that repeats a counted one', () => {
   const wholeKwh = (hour: number) => Math.floor(Number(register(use)(hour)));
   const peak = (hour: number) => (hour % 24 === 16 ? use(hour) : 0);
   const offPeak = (hour: number) => use(hour) - peak(hour);
+  const offPeakToHalfPast = (hour: number) => offPeak(hour) / ([15, 17].includes(hour % 24) ? 2 : 1);
   const daily = (hour: number) => (hour % 24 === 0 ? register(use)(hour) : '');
 
   it.each([
@@ -119,6 +128,11 @@ describe('a column that repeats a counted one', () => {
     ['Import HT (kWh);Import NT (kWh);Import total (kWh)', high, low, use],
     ['Import off-peak (kWh);Import peak (kWh);Import total (kWh)', offPeak, peak, use],
     ['Import NT (kWh);Import (kWh)', offPeak, use],
+    ['Import NT (kWh);Import (kWh)', offPeakToHalfPast, use],
+    ['Import NT (kWh);Import HT (kWh);Import HT+NT (kWh)', offPeak, peak, use],
+    ['Import standard (kWh);Import peak (kWh);Import total (kWh)', offPeak, peak, use],
+    ['Import standard (kWh);Import total (kWh)', offPeak, use],
+    ['Import HT+NT (kWh);Import standard (kWh);Import peak (kWh)', use, offPeak, peak],
     [
       'Import (kWh);Meter reading import HT (kWh);Meter reading import NT (kWh)',
       use,
