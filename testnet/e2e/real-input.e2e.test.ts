@@ -53,7 +53,7 @@ it('bills the energy of a used meter at the hourly means of a price file', async
   ];
   const { nodes } = await ask<{ nodes: UpNode[] }>('testnet', 'up', ...options);
   const { dataDir, rpc } = nodes[5]!;
-  const { genesis } = readGenesis(join(dataDir, 'genesis.json'), { development: false });
+  const { genesis } = readGenesis(join(dataDir, 'genesis.json'), { development: true });
   expect(genesis.miners).toHaveLength(4);
   const { call } = clientOf({ url: rpc, timeoutMs: 60_000 });
   const { password } = await ask<{ password: string }>('meters', 'password', MEMBER, '--data-dir', dataDir);
