@@ -53,6 +53,23 @@ it('does not call an outage elsewhere in that file a standstill', async () => {
   );
 });
 
+it("bills an outage's known total, also with --estimate zero", async () => {
+  const { at, write, run } = restoreJune({ isClosed: false });
+  const rows = readFileSync(at('d/flat.csv'), 'utf8')
+    .split('\n')
+    .map((line) => line.split(','));
+
+  // Rows 101 to 130 are empty beside a still register, and the next holds their sum.
+  const [before, after] = [rows[100], rows[131]];
+  for (const row of rows.slice(101, 131)) row.splice(1, 2, before[1], '');
+  after[2] = (Number(after[1]) - Number(before[1])).toFixed(3);
+  write('d/flat.csv', rows.join('\n'));
+
+  // The register rose from 5,000 to 5,312 kWh.
+  const { bills } = await run('close', '--estimate=zero');
+  expect(bills[1]).toMatchObject({ importKwh: 312, estimatedSteps: 240 + 31 });
+});
+
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
   const { run } = restoreJune({ isClosed: true });
 

@@ -19,6 +19,12 @@ import type { Flow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
 
+interface GapRule {
+  readonly method: Estimate;
+  /** See `Calculation`. */
+  readonly dropsKnownTotals: boolean;
+}
+
 export interface Gap {
   /** Such as "import of meter 123". */
   readonly what: string;
@@ -58,8 +64,8 @@ interface Stepped {
   readonly periods: Period[];
 }
 
-function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Stepped {
-  const { startMs, endMs, steps } = grid;
+function onSteps(series: Series | undefined, grid: Grid, rule: GapRule): Stepped {
+  const { startMs, endMs, stepMs, steps } = grid;
   if (series === undefined)
     return {
       wh: new Float64Array(steps),
@@ -72,11 +78,21 @@ function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Step
     .filter((period) => period.startMs < period.endMs);
   const { wh, filled, filledWh } = resample(series, grid);
   const periods = joinPeriods([...missingIn(series, grid), ...spread]);
-  if (method === 'similar-days') {
-    const spreadWh = sumBy(spread, (period) => measure(series, period.startMs, period.endMs).wh);
-    return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
+  const spreadWh = sumBy(spread, (period) => measure(series, period.startMs, period.endMs).wh);
+  if (rule.method === 'similar-days') return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
+
+  const countedWh = wh.map((value, step) => (filled[step] ? 0 : value));
+  if (rule.dropsKnownTotals) return { wh: countedWh, filled, estimatedWh: 0, periods };
+
+  // The meter measured the energy of a spread period. Only its times are unknown.
+  for (const period of spread) {
+    const first = Math.floor((period.startMs - startMs) / stepMs);
+    for (let step = first; startMs + step * stepMs < period.endMs; step++) {
+      const fromMs = startMs + step * stepMs;
+      countedWh[step] = measure(series, fromMs, fromMs + stepMs).wh;
+    }
   }
-  return { wh: wh.map((value, step) => (filled[step] ? 0 : value)), filled, estimatedWh: 0, periods };
+  return { wh: countedWh, filled, estimatedWh: spreadWh, periods };
 }
 
 const isBehindMeter = ({ channel }: Flow): boolean => channel === 'load' || channel === 'pv';
@@ -107,12 +123,12 @@ function splitGap(gap: Omit<Gap, 'hasStandstill'>, series: Series | undefined, s
     .filter(({ periods }) => periods.length > 0);
 }
 
-/** A step that lacks a value is estimated by `method`; the caller decides whether that is acceptable. */
+/** A step that lacks a value is estimated by `rule`; the caller decides whether that is acceptable. */
 export function memberReadings(
   flowsByPoint: readonly (readonly Flow[])[],
   membership: Period,
   stepMs: number,
-  method: Estimate,
+  rule: GapRule,
 ): MemberReadings {
   const stepAt = (ms: number) => (ms - membership.startMs) / stepMs;
   const column = () => new Float64Array(stepAt(membership.endMs));
@@ -124,7 +140,7 @@ export function memberReadings(
 
   const read = (what: string, series: Series | undefined, span: Period): Stepped => {
     const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
-    const stepped = onSteps(series, { ...span, stepMs, steps }, method);
+    const stepped = onSteps(series, { ...span, stepMs, steps }, rule);
     if (stepped.periods.length === 0) return stepped;
 
     const isAllocation = what.startsWith('allocation');
@@ -174,11 +190,11 @@ export function memberReadings(
   });
 
   const steps = totalWh({ wh: isFilled });
-  const isZero = method === 'zero' || gaps.every(({ isAbsent }) => isAbsent);
+  const isZero = rule.method === 'zero' || gaps.every(({ isAbsent }) => isAbsent);
   return {
     points,
     gaps,
-    estimate: steps === 0 ? null : { method: isZero ? 'zero' : method, steps, energyWh: estimatedWh },
+    estimate: steps === 0 ? null : { method: isZero ? 'zero' : rule.method, steps, energyWh: estimatedWh },
   };
 }
 

@@ -256,6 +256,7 @@ function describeGaps({
     hours: number((steps * stepMinutes) / 60),
     kwh: kwh(energyWh),
   });
+  if (estimate.method === 'zero' && estimate.energyWh > 0) return say('knownTotal', format(estimate));
   if (estimate.kinds === undefined) return say(estimate.method, format(estimate));
 
   const { late, open } = estimate.kinds;

@@ -135,6 +135,8 @@ export const DE: Words = {
   'similar-days':
     'Für {hours} h fehlen Zählerwerte. Sie wurden aus den nächsten gemessenen Tagen geschätzt: {kwh} kWh.',
   zero: 'Für {hours} h fehlen Zählerwerte. Für diese Zeit wurde kein Strom gezählt.',
+  knownTotal:
+    'Für {hours} h fehlen Zählerwerte. Gezählt wurde nur, was der Zählerstand für diese Zeit belegt: {kwh} kWh.',
   chain: 'Für {hours} h fehlen Zählerwerte; sie wurden geschätzt: {kwh} kWh.',
   lateGap:
     'Für {hours} h kamen Ihre Zählerwerte nicht rechtzeitig an. Die {kwh} kWh dieser Zeit wurden gemessen, aber nicht mit der Gemeinschaft geteilt.',

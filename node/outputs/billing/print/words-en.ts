@@ -132,6 +132,8 @@ export const EN = {
   'similar-days':
     'Meter values are missing for {hours} h. They were estimated from the nearest measured days: {kwh} kWh.',
   zero: 'Meter values are missing for {hours} h. No electricity was counted for that time.',
+  knownTotal:
+    'Meter values are missing for {hours} h. Only what your meter added up in that time was counted: {kwh} kWh.',
   chain: 'Meter values are missing for {hours} h and were estimated: {kwh} kWh.',
   lateGap:
     'For {hours} h, your meter readings did not arrive in time. The {kwh} kWh of that time were measured, but not shared with the community.',

@@ -134,6 +134,8 @@ export const IT: Words = {
   'similar-days':
     'Mancano le letture di {hours} h. Sono state stimate dai giorni misurati più vicini: {kwh} kWh.',
   zero: 'Mancano le letture di {hours} h. Per quel periodo non è stata conteggiata energia.',
+  knownTotal:
+    'Mancano le letture di {hours} h. Per quel periodo è stato conteggiato solo il totale registrato dal contatore: {kwh} kWh.',
   chain: 'Mancano le letture di {hours} h; sono state stimate: {kwh} kWh.',
   lateGap:
     'Per {hours} h le sue letture non sono arrivate in tempo. I {kwh} kWh di quel periodo sono stati misurati, ma non condivisi con la comunità.',
