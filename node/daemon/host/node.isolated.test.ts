@@ -1,5 +1,5 @@
 /** A whole node in a testnet's folder. Its network, RPC server, miner and version guard are replaced. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { buildNodeConfig, deriveNodeKeys } from '../../../testnet/setup/folders.ts';
@@ -8,6 +8,8 @@ import { createManifest } from '../../inputs/community/manifest.ts';
 import { scratchFile } from '../../platform/files/testing/scratch.ts';
 import { createMiner } from '../../platform/miner/miner.ts';
 import { createNetwork } from '../../platform/p2p/network.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import { adviseWait, noteManualClock } from '../../platform/time/waiting.ts';
 import { genesisFileText, writeNodeFolder } from '../setup/node-folder.ts';
 import { startNode } from './node.ts';
 import { serveRpc } from './serve.ts';
@@ -40,8 +42,8 @@ const ignore = () => {};
 const BUG = new RangeError('planted');
 
 /** Starts the node of the last home. `fatal` gives the arguments of `onFatal`. */
-async function startHome(settings = {}) {
-  const dataDir = join(scratchFile().dir, 'nodes', 'n04');
+async function startHome(settings = {}, dir = scratchFile().dir) {
+  const dataDir = join(dir, 'nodes', 'n04');
   const config = {
     ...buildNodeConfig(manifest, nodes[3], []),
     feeds: { seed: '1' },
@@ -97,6 +99,21 @@ it.each([
 
   expect(access.agent).not.toBeNull();
   expect(existsSync(join(dataDir, 'decisions.jsonl'))).toBe(false);
+});
+
+it("knows its testnet's manual clock, and advises moving that instead of waiting", async () => {
+  const { dir } = scratchFile();
+  writeFileSync(join(dir, 'manifest.json'), JSON.stringify(manifest));
+  writeFileSync(join(dir, 'paced.json'), '{"singleProcess":false,"manualClock":true}');
+  const pace = vi.spyOn(chainClock, 'pace').mockReturnValue({ rate: 0 });
+  onTestFinished(() => {
+    pace.mockRestore();
+    noteManualClock(false);
+  });
+
+  const { access } = await startHome({}, dir);
+  expect(access.pacedClock().testnet).toEqual({ dir, manualClock: true });
+  expect(adviseWait()).toContain('wattmesh testnet advance');
 });
 
 function breakCore({ access, handlers }) {

@@ -56,6 +56,14 @@ it('starts it for its supervisor', async () => {
   expect(startNode).toHaveBeenCalledOnce();
 });
 
+it("refuses a saved testnet's node, even for a supervisor", async () => {
+  writeFileSync(join(dir, 'paced.json'), '{"singleProcess":false,"saved":true}');
+  vi.mocked(isPacedByLauncher).mockReturnValue(true);
+
+  expect(await startDaemon()).toContain(`wattmesh testnet up --from ${dir}\n`);
+  expect(startNode).not.toHaveBeenCalled();
+});
+
 it('starts the node of a testnet in real time', async () => {
   expect(await startDaemon()).toBe('');
   expect(startNode).toHaveBeenCalledOnce();
