@@ -4,13 +4,16 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { askPolicyReport, wasDecidedByFile } from '../../../../testnet/run/policy.ts';
 import { buildNodeConfig, deriveNodeKeys } from '../../../../testnet/setup/folders.ts';
+import { buildGenesis } from '../../../inputs/community/genesis.ts';
 import { createManifest } from '../../../inputs/community/manifest.ts';
 import { writeTestnetFile } from '../../../inputs/community/testnet-file.ts';
+import { watchHistory } from '../../testnet-support/history.ts';
 import { openJournal } from '../../testnet-support/journal.ts';
 import { gatedDevHandlers } from '../dev-gate.ts';
 import type { Queries } from '../queries.ts';
 
 const manifest = createManifest({ preset: 'demo', seed: '42', timeMs: 0, portBase: 1 });
+const genesis = buildGenesis(manifest);
 const node = manifest.nodes[0]!;
 const log = { warn: () => expect.unreachable() };
 const context = { access: 'read' } as const;
@@ -24,7 +27,8 @@ function createNode({ hasFile = true, membersOnly = false, lab = null as string 
 
   const config = { ...buildNodeConfig(manifest, node, []), feeds: { seed: '1' }, dev: false, lab };
   const core = {
-    chain: { rules: { genesis: { membersOnly } } },
+    chain: { rules: { genesis: { ...genesis, membersOnly } }, finalOnDisk: () => ({ height: 0 }) },
+    clockMs: () => 60_000,
     stats: () => ({ blocksMined: 1, blocksStale: 0 }),
   };
   const handlers = gatedDevHandlers({ access: { dataDir, config, core } } as unknown as Queries);
@@ -35,7 +39,7 @@ function createNode({ hasFile = true, membersOnly = false, lab = null as string 
     handlers.lab_getPolicyResults({ steps: 2 }, context),
     handlers.lab_getHomes({ fromStep: 0, steps: 2 }, context),
   ];
-  return { dataDir, handlers, getRecord, askAll };
+  return { dataDir, core, handlers, getRecord, askAll };
 }
 
 it.each([
@@ -79,6 +83,30 @@ it('the record outlives restarts and a torn line', async () => {
     blocksMined: 5,
     blocksStale: 1,
     expired: [expired(1)],
+  });
+});
+
+it('serves the time at which mining was stopped, once it has resumed', async () => {
+  const { dataDir, core, handlers } = createNode();
+  const history = watchHistory(openJournal(dataDir, 100, log), core, { isLight: true });
+  const mining = history.recordAnswers({ mining_stop() {}, mining_start() {} });
+
+  const beforeMs = Date.now();
+  await mining.mining_stop();
+  await mining.mining_start();
+
+  const activity = await handlers.lab_getActivity({ fromStep: 0, steps: 2 }, context);
+  expect(activity.history.miningStopsMs).toEqual([expect.toSatisfy((ms) => ms >= beforeMs - 1000)]);
+});
+
+it('serves the refusal of a transaction of a later step, and says that it does', async () => {
+  const { dataDir, handlers } = createNode();
+  const refusal = { id: 'aa', kind: 'order', step: 9, code: 'ORDER_CREDIT' };
+  openJournal(dataDir, 100, log).note({ event: 'refused', refusal });
+
+  expect(await handlers.lab_getActivity({ fromStep: 0, steps: 2 }, context)).toMatchObject({
+    refused: [refusal],
+    hasLaterRefusals: true,
   });
 });
 
