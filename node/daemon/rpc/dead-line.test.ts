@@ -45,6 +45,17 @@ it('ends after 70 to 80 s of silence', async () => {
   expect(subscription.closeReason).toBe('no-answer');
 });
 
+it("closes on a dead line without the node's confirmation", async () => {
+  const { line, client, subscription } = await subscribe();
+  line.silence();
+  vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+
+  client.close();
+  await vi.advanceTimersByTimeAsync(1000);
+  await passSeconds(10);
+  expect(subscription.closeReason).toBe('client-closed');
+});
+
 it('stays open on a quiet chain, because the node answers its pings', async () => {
   const { server, heights, subscription } = await subscribe();
   await passSeconds(600);

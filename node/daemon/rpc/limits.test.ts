@@ -46,6 +46,19 @@ it.each([
   await expect.poll(async () => (await http(`${url}/healthz`)).status).toBe(200);
 });
 
+it('reads 64 headers and no more, so that a token behind them does not count', async () => {
+  const { url, auth } = await startLedger();
+  const fill = (count) => Object.fromEntries(range(count).map((i) => [`x-${i}`, '1']));
+  const post = (count) => {
+    const body = JSON.stringify(write(1));
+    const first = { host: '127.0.0.1', 'content-length': body.length };
+    return http(url, { body, headers: { ...first, ...fill(count), ...auth } });
+  };
+
+  expect((await post(61)).text).toContain('RPC_UNAUTHORISED');
+  expect((await post(60)).text).toContain('"result"');
+});
+
 it('closes an idle connection, and frees its place', async () => {
   const { port, url } = await startLedger({ maxConnections: 1, keepAliveTimeoutMs: 1 });
   const connection = await connectRaw(port);

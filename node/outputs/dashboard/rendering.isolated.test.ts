@@ -2,13 +2,14 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Router } from 'wouter';
 import { Frame } from './app/frame.tsx';
 import { useHome } from './home/client.ts';
 import { HomePage } from './home/home-page.tsx';
 import { Registration } from './pages/member/registration.tsx';
 import { Health } from './pages/network/health.tsx';
+import { noteAnswer, noteFailure } from './rpc/outage.ts';
 
 vi.mock('./home/client.ts', () => ({ useHome: vi.fn() }));
 vi.mock('./rpc/live.ts', () => ({ useLive: () => ({ state: 'open', heardAtMs: null, blocks: [] }) }));
@@ -111,4 +112,23 @@ it('says at which step a manual clock stands, and nothing of another paced clock
     /The clock stands in step 3\. .*testnet advance --dir \/net/,
   );
   expect(renderFrame('live', answer(false))).not.toContain('The clock');
+});
+
+it('names twelve other nodes while its own does not answer', () => {
+  const names = Array.from({ length: 14 }, (_, i) => `n${i}`);
+  const nodes = names.map((name) => ({
+    name,
+    state: 'up',
+    roles: [],
+    pid: 1,
+    url: `http://${name}.invalid`,
+  }));
+  const answers = { lab_getNodes: { self: 'n0', nodes, faults: [], groups: [names], branches: [] } };
+  noteAnswer();
+  noteFailure(Date.now());
+  onTestFinished(noteAnswer);
+
+  const text = renderFrame('live', answers);
+  expect(text).toContain('n0 has not answered since');
+  expect(text).toContain(`each has a dashboard: ${names.slice(1, 13).join(' ')}\n`);
 });
