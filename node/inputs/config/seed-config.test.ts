@@ -353,3 +353,7 @@ describe('rules', () => {
     expect(problemOf('date', 'x'.repeat(300)).length).toBeLessThan(160);
   });
 });
+
+it('refuses brackets that are nested too deep, before it parses them', () => {
+  expect(errorOf(`{"a":${'['.repeat(64)}`).message).toContain('nested more than 64 deep');
+});

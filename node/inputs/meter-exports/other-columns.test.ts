@@ -94,6 +94,15 @@ describe('gas and water', () => {
     expect(() => read(buildTable('Utility type;Gas supply\nStart;Import', use))).toThrow(/gas/i);
   });
 
+  it('are suspected from 5 % beyond the tariffs, and stop a file from 10 %', () => {
+    const readWith = (factor) =>
+      read(buildTable(`${HEADER} (kWh)`, low, high, (hour) => (factor * use(hour)).toFixed(3)));
+
+    expect(readWith(1.04).notices).toBe('');
+    expect(readWith(1.08).notices).toContain('although it differs');
+    expect(() => readWith(1.12)).toThrow('is not the sum of');
+  });
+
   it('stop a file whose tariffs are registers', () => {
     const text = buildTable(
       'Start;Bezug HT Stand (kWh);Bezug NT Stand (kWh);Bezug (kWh)',
@@ -145,12 +154,29 @@ describe('a column that repeats a counted one', () => {
     expect(read(buildTable(`Start;${headings}`, ...columns))).toMatchObject({ kwh: 36, notices: '' });
   });
 
+  it('may be a register of whole kWh in a home that uses little', () => {
+    const little = (hour: number) => Math.round(130 * use(hour)) / 1000;
+    const whole = (hour: number) => Math.floor(Number(register(little)(hour)));
+
+    expect(read(buildTable('Start;Import (kWh);Meter reading import (kWh)', little, whole)).notices).toBe('');
+  });
+
   it('is named if it was chosen too, and counts once without that', () => {
     const text = buildTable('Start;Import (kWh);Meter reading (kWh)', use, register(use));
     expect(read(text, { importColumn: ['Import (kWh)', 'Meter reading (kWh)'] }).notices).toMatch(
       /"Meter reading \(kWh\)" repeats .* twice; leave it out of "importColumn"/,
     );
     expect(read(text, { importColumn: 'Import (kWh)' })).toMatchObject({ kwh: 36, notices: '' });
+  });
+
+  it.each([
+    [12, true],
+    [13, false],
+  ])('is looked for among %i chosen columns: %s', (count, isFound) => {
+    const names = [...HOURS.slice(1, count).map((i) => `Import ${i} (kWh)`), 'Meter reading (kWh)'];
+    const text = buildTable(`Start;${names.join(';')}`, ...Array(count - 1).fill(use), register(use));
+
+    expect(read(text, { importColumn: names }).notices.includes('counts twice')).toBe(isFound);
   });
 
   it("is not another meter's register, which is counted if it is named with the counted one", () => {

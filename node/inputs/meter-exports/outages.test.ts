@@ -142,6 +142,16 @@ describe('a still register', () => {
     expect(totalWh(bill({ cumulative: true }))).toBe(0);
   });
 
+  it.each([
+    [24, 21, true],
+    [23, 21, false],
+    [24, 20, false],
+  ])('is suspected in %i equal values of %i kWh: %s', (count, kwh, isSuspected) => {
+    const { notices } = read(Array(count).fill([kwh]), 'Meter reading (kWh)');
+
+    expect(notices.join().includes('seems to be a register that stood still')).toBe(isSuspected);
+  });
+
   it("follows the local clock in a shop's closed hours", () => {
     const startMs = Date.UTC(2026, 2, 25);
     const isOpen = (hour: number) => Math.abs(((hour + (hour > 96 ? 2 : 1)) % 24) - 12.5) < 5;
@@ -177,8 +187,14 @@ describe('a roof', () => {
     expect(readRoof(buildColumns(withDusk(200))).gaps).toEqual([FIRST, [113, 114]]);
   });
 
+  it('has a gap where more than an hour of dusk is missing', () => {
+    const use = listHours(5, (hour) => ([17, 18].includes(hour % 24) && hour < 96 ? 40 : roof(hour)));
+
+    expect(readRoof(buildColumns(use)).gaps).toEqual([FIRST, [113, 115]]);
+  });
+
   it('is compared with its nearest days, not with the long ones of summer', () => {
-    const use = listHours(12, (hour) => (hour % 24 === 17 && hour < 72 ? 400 : roof(hour)));
+    const use = listHours(12, (hour) => ([17, 18].includes(hour % 24) && hour < 72 ? 400 : roof(hour)));
     expect(readRoof(buildColumns(use)).gaps).toEqual([FIRST]);
   });
 });

@@ -68,6 +68,9 @@ it("bills an outage's known total, also with --estimate zero", async () => {
   // The register rose from 5,000 to 5,312 kWh.
   const { bills } = await run('close', '--estimate=zero');
   expect(bills[1]).toMatchObject({ importKwh: 312, estimatedSteps: 240 + 31 });
+  expect(readFileSync(at('billing/2026-06/2027-00002.html'), 'utf8')).toContain(
+    `missing for 271 h. Only what your meter added up in that time was counted: ${after[2]} kWh.`,
+  );
 });
 
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
