@@ -10,11 +10,14 @@ const EUR = 1_000_000_000n;
 const FOUNDERS = 6;
 const SETTLED_STEPS = 40;
 const params = { calendarStartMs: Date.parse('2027-01-10T00:00+01:00'), stepNominalMs: 900_000 };
-const genesis = createTestGenesis({ members: FOUNDERS, miners: 1, params });
+const genesis = createTestGenesis({ members: FOUNDERS, miners: 1, params, version: 7 });
 const founded = createTestMarket(genesis).state();
 
 /** The warnings of member 0's node at 10:00. `changes` has what differs from a healthy member, by number. */
-function listWarnings(changes: Record<number, object>, { sync = {}, ...own }: Record<string, object> = {}) {
+function listWarnings(
+  changes: Record<number, object>,
+  { sync = {}, head = { height: 0, timestampMs: 0 }, ...own }: Record<string, object> = {},
+) {
   const healthy = { nextMeteredStep: SETTLED_STEPS, creditNanoEur: 0n, debitNanoEur: 0n };
   const state = Object.assign(Object.create(founded), {
     memberCount: () => Math.max(FOUNDERS, ...Object.keys(changes).map((member) => Number(member) + 1)),
@@ -23,7 +26,7 @@ function listWarnings(changes: Record<number, object>, { sync = {}, ...own }: Re
     account: (member: number) => ({ ...founded.account(0), ...healthy, ...changes[member] }),
   });
 
-  const tip = () => ({ height: 0, timestampMs: 0 });
+  const tip = () => head;
   const chain = {
     rules: { genesis },
     tip,
@@ -87,6 +90,29 @@ it('gives a member one row for all its problems, and keeps the debt of one witho
       { id: 'p-0002', problems: [expect.any(String), expect.stringMatching(/170\.00 EUR.*200\.00 EUR/)] },
     ],
   });
+});
+
+it.each([
+  ['left', 'has left'],
+  ['expelled', 'was expelled'],
+])('keeps a silent miner listed whose status is %s, because its seat still counts', (status, words) => {
+  // Member 0 has the only seat, and none of these blocks.
+  let head = null;
+  for (let height = 0; height <= 20; height++) head = { height, timestampMs: 0, author: 1, parent: head };
+
+  expect(listWarnings({ 0: { status: STATUS[status] } }, { head })).toMatchObject([
+    {
+      code: 'MINERS_SILENT',
+      members: [{ id: 'p-0000', problem: expect.stringContaining(`${words}, but still has a miner's seat`) }],
+      remedy: expect.stringContaining('wattmesh regulator miner replace p-0000 NEW'),
+    },
+  ]);
+});
+
+it('does not take two of three homes for most', () => {
+  const left = { status: STATUS.left };
+
+  expect(listRows({ 1: STOPPED, 2: STOPPED, 3: left, 4: left, 5: left })).toHaveLength(2);
 });
 
 it('says once that most homes are missing', () => {

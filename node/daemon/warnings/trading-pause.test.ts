@@ -48,8 +48,13 @@ it('resumes once the register shows that the power is frozen, also after a resta
   expect(await home.restart()).toMatchObject(blamed);
   expect(await home.run(210, frozen)).toMatchObject(blamed);
 
+  // Neither the battery nor Home Assistant gets the frozen value.
+  const { isPowerFrozen, gateway, meterId } = home.getMetering();
+  expect([isPowerFrozen(), gateway.readPowerW(meterId)]).toEqual([true, null]);
+
   await home.run(265, (minute) => send({ energy: kwhAt(minute) }));
   expect(home.taskChanges.map(([tasks]) => tasks)).toEqual(['meter-count', 'meter-power', '']);
+  expect(isPowerFrozen()).toBe(false);
 });
 
 it('tells a device that sends only its power from one that is gone', async () => {

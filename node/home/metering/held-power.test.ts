@@ -161,6 +161,11 @@ describe.each([1, 5, 15])('with a report every %i minutes', (every) => {
     ['a power in steps of 100 W', { power: round(100) }],
     ['a steady load', { load: () => 1200 }],
     ['a steady load and whole kWh', { load: () => 330, stepWh: 1000 }],
+    [
+      'a round 100 W for 55 and 145 W',
+      { load: (minute) => (minute % 240 < 120 ? 55 : 145), power: () => 100 },
+    ],
+    ['the mean of a load that cycles', { load: (minute) => (minute % 15 < 5 ? 110 : 440), power: () => 330 }],
   ])('nothing is found in a right register beside %s', (_, device) => {
     expect(follow(every, device)).toEqual([]);
   });

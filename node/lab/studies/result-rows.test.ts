@@ -16,6 +16,7 @@ import { loadCommunity } from '../../inputs/community/file/load.ts';
 import { meterCsv, writeCommunity } from '../../inputs/community/file/testing/files.ts';
 import { createEmptyData } from '../../outputs/reports/chain/collect.ts';
 import { pricedSteps } from '../../outputs/reports/chain/kpis.ts';
+import { summariseRegulator } from '../../outputs/reports/regulator.ts';
 import { formatChainFiles, measureChain } from './chain-results.ts';
 import { studyCommunity } from './market/community.ts';
 import * as market from './market/run.ts';
@@ -364,4 +365,18 @@ it('writes steps.csv and members.csv of a market-only study', async () => {
     off_chain_gain_nano_eur: twice(25 - 20),
     own_devices_gain_nano_eur: twice(2300 * 0.3 + 26 - 625),
   });
+});
+
+it('counts what a suspended home still traded with other homes', async () => {
+  const { chain, settled } = describeRun();
+  chain.data.sanctions = [
+    { member: 'p-0001', kind: 'suspension', causeStep: null, fromStep: 0, untilStep: 1 },
+  ];
+
+  const { summary } = await measureChain({ ...chain, optimum: false }, settled, {
+    references: {},
+    effect: null,
+  });
+  expect(summary.regulator.suspendedTrade).toEqual({ trades: 1, energyWh: 1500 });
+  expect(summariseRegulator(summary.regulator)).toContainEqual(expect.stringContaining('kept 1 trade (1.5'));
 });

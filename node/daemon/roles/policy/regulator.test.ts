@@ -13,10 +13,11 @@ const { genesis } = drawCommunity('demo', '1', null, { objective: 'none' });
 const ID = new Uint8Array(32).fill(7);
 
 /** A branch up to the block that settles step 0, in which every home imports the same energy. */
-function mineBranch(importWh) {
+function mineBranch(importWh, regulator) {
   const state = createGenesisState(genesis);
   const participants = {
     steps: 1,
+    regulator,
     observation: () => ({ temperatureCentiC: 2000, wholesaleMicroEurPerKwh: 100_000 }),
     orders: () => [],
     deliver: () => genesis.members.map(() => flowOf({ loadWh: importWh, pvWh: 0 }, importWh, 0)),
@@ -78,6 +79,14 @@ it.each([
     expect([body.step, payloadOf(body, 'suspend').untilStep]).toEqual([3, untilStep]);
   },
 );
+
+it('suspends for just the steps of the policy in a market-only study', () => {
+  const decide = () => ({ suspensions: [{ member: 'p-0003', steps: 2 }] });
+  const regulator = createRegulator(genesis, { decide }, () => {});
+
+  const [body] = mineBranch(2000, regulator).blocks.flatMap(({ decrees }) => decrees?.bodies ?? []);
+  expect([body.step, payloadOf(body, 'suspend').untilStep]).toEqual([3, 5]);
+});
 
 it('reports a sanction whose cause a reorganisation changed', () => {
   const { asked, rows } = regulate(2000, 100);

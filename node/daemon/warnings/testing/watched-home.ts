@@ -166,6 +166,7 @@ export async function openWatchedHome(meter: object, household: object = {}) {
     dataDir,
     taskChanges,
     look,
+    getMetering: () => node.metering,
     /** Runs through the given minute. */
     async run(untilMinute: number, device: Device) {
       for (; world.minute < untilMinute; world.minute += TICK_MINUTES) await tick(device);

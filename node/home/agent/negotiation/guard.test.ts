@@ -52,3 +52,10 @@ it('counts every failed call, and withholds the comparison until one move is val
   guardTerms(100, 100_000, { tally }).firstOffer(view, partner);
   expect(describeRun()).toMatch(/^Strategy mine: 2 of 5 calls failed, .*\nStrategy mine: the cost/);
 });
+
+it('keeps 200 characters of the first fault', () => {
+  const tally = createStrategyTally();
+  guardTerms('x'.repeat(1000), 0, { tally }).firstOffer(view, partner);
+
+  expect(tally.firstFault.message).toHaveLength('firstOffer: '.length + 200);
+});

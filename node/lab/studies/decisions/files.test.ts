@@ -154,3 +154,39 @@ it("marks the steps that a home's record lacks, and gives the auction's mean pri
   await writeDecisionFiles(dir, run, new Map());
   expect(readdirSync(dir)).not.toContain('decisions.csv');
 });
+
+it("names a suspension, and takes the home's remainder from the chain", async () => {
+  const { dir, path } = scratchFile();
+  const [example] = findMethod('prosumer_getDecisions').example().result.steps;
+  const plan = { ...example, step: 0, atMs: 1, side: 'ask', energyWh: 500, contractedWh: 400 };
+  const end = {
+    kind: 'end',
+    atMs: 2,
+    step: 0,
+    others: [],
+    partner: null,
+    energyWh: null,
+    priceMicroEurPerKwh: null,
+    reason: 'to the auction',
+  };
+  writeFileSync(
+    path,
+    `${JSON.stringify({ step: 0, isWhole: true, plan, negotiations: [end], hasOwnTariff: false })}\n`,
+  );
+
+  const terms = { kind: 'P2P', step: 0, buyer: 'p-0001', priceMicroEurPerKwh: 5 };
+  const trades = [
+    { ...terms, id: 'a', seller: 'p-0000', energyWh: 120 },
+    { ...terms, id: 'b', seller: 'p-0002', energyWh: 30 },
+  ];
+  const sanctions = [{ member: 'p-0000', kind: 'suspension', fromStep: 0, untilStep: 3 }];
+  const data = { trades, sanctions, settlements: [] };
+  const run = { data, calendar: { startMs: 0, stepMs: 3_600_000 }, steps: 1 };
+  await writeDecisionFiles(dir, run, new Map([['p-0000', path]]));
+
+  expect(parse(readFileSync(join(dir, 'decisions.csv')), { columns: true })).toMatchObject([
+    { event: 'suspended', reason: expect.stringContaining('in steps 0 to 2') },
+    { event: 'plan-sell' },
+    { event: 'end', reason: '380 of 500 Wh are not traded, as the member is suspended' },
+  ]);
+});
