@@ -220,6 +220,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await openPage(asking, url, 'member');
     await giveToken(asking, token('x01'));
     await asking.getByRole('button', { name: 'Request membership' }).click();
+    await asking.getByText(/^Registration (submitted|confirmed)/).waitFor();
     await openPage(asking, running('n12').url, 'regulator');
     await giveToken(asking, token('n12'));
     await asking.getByRole('button', { name: 'Admit' }).click();
