@@ -84,15 +84,15 @@ describe('gas and water', () => {
     'Supplier:;Gas Natural Fenosa',
     'Netzbetreiber;Gas- und E-Werk',
     'Straße;Gas Weg 1',
-    'Name;Gas Natural',
     'Customer;Gas Monkey Garage',
   ])('are not suspected in a heading without a unit below %j', (title) =>
     expect(read(buildTable(`${title}\nStart;Import`, use)).kwh).toBe(36),
   );
 
-  it('stop a file whose title gives gas as the kind of supply', () => {
-    expect(() => read(buildTable('Utility type;Gas supply\nStart;Import', use))).toThrow(/gas/i);
-  });
+  it.each(['Utility type;Gas supply', 'Customer type;Gas residential', 'Name;Gas Heizung'])(
+    'stop a file with the title %j',
+    (title) => expect(() => read(buildTable(`${title}\nStart;Import`, use))).toThrow(/gas/i),
+  );
 
   it('are suspected from 5 % beyond the tariffs, and stop a file from 10 %', () => {
     const readWith = (factor) =>
@@ -125,6 +125,7 @@ describe('a column that repeats a counted one', () => {
   const peak = (hour: number) => (hour % 24 === 16 ? use(hour) : 0);
   const offPeak = (hour: number) => use(hour) - peak(hour);
   const offPeakToHalfPast = (hour: number) => offPeak(hour) / ([15, 17].includes(hour % 24) ? 2 : 1);
+  const orEmpty = (flow) => (hour: number) => flow(hour) || '';
   const daily = (hour: number) => (hour % 24 === 0 ? register(use)(hour) : '');
 
   it.each([
@@ -141,6 +142,9 @@ describe('a column that repeats a counted one', () => {
     ['Import NT (kWh);Import HT (kWh);Import HT+NT (kWh)', offPeak, peak, use],
     ['Import standard (kWh);Import peak (kWh);Import total (kWh)', offPeak, peak, use],
     ['Import standard (kWh);Import total (kWh)', offPeak, use],
+    ['Import standard (kWh);Import (kWh)', offPeak, use],
+    ['Import NT (kWh);Import (kWh)', orEmpty(offPeak), use],
+    ['Import standard (kWh);Import peak (kWh);Import total (kWh)', orEmpty(offPeak), orEmpty(peak), use],
     ['Import HT+NT (kWh);Import standard (kWh);Import peak (kWh)', use, offPeak, peak],
     [
       'Import (kWh);Meter reading import HT (kWh);Meter reading import NT (kWh)',

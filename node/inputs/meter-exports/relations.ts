@@ -225,6 +225,12 @@ export function exceeds(file: ProfileFile, a: Column, b: Column): boolean {
   return sumBy(rows, ([x]) => x!) > 1.001 * sumBy(rows, ([, y]) => y!);
 }
 
+/** In how many rows only `b` has energy; 0 if there are also rows in which only `a` has. */
+export function countIdleRows(file: ProfileFile, a: Column, b: Column): number {
+  const rows = align([flowOf(file, a), flowOf(file, b)]);
+  return rows.some(([x, y]) => x && !y) ? 0 : rows.filter(([x, y]) => y && !x).length;
+}
+
 /** Whether columns have energy one at a time, as tariff registers do. An interval may span a change of tariff. */
 export function takeTurns(file: ProfileFile, columns: readonly Column[]): boolean {
   const active = new Map<number, number>();
