@@ -222,7 +222,7 @@ function previewVerdict(
 ): string {
   if (stops.length > 0) return `${month} cannot be closed: ${stops.join('\nAlso, ')}`;
   if (!isOver || missing.length + errors.length > 0)
-    return `These amounts will change: ${month} cannot be closed with these data. Missing values count as zero here.`;
+    return `These amounts will change: ${month} cannot be closed with these data. A gap counts as zero here, unless a register shows its total.`;
   if (revision === 1) return `${month} can be closed.`;
   return invoices.length === 0
     ? `${month} is closed, and these data change no invoice.`

@@ -73,6 +73,25 @@ it("bills an outage's known total, also with --estimate zero", async () => {
   );
 });
 
+it.each(['zero', 'similar-days'])('states once what two tariffs lack, with --estimate %s', async (method) => {
+  const { at, write, run } = restoreJune({ isClosed: false });
+
+  // The two registers count 1 kWh an hour in turns, and are not read for 24 hours.
+  const registers = [5000, 7000];
+  const rows = ['Time,Meter reading import HT (kWh),Meter reading import NT (kWh)'];
+  for (let hour = -24; hour <= 744; hour++) {
+    const time = new Date(Date.UTC(2026, 5, 1, hour));
+    if (hour <= 100 || hour >= 124) rows.push([time.toISOString(), ...registers].join(','));
+    registers[time.getUTCHours() < 12 ? 0 : 1]++;
+  }
+  write('d/flat.csv', rows.join('\n'));
+
+  expect((await run('close', `--estimate=${method}`)).bills[1].importKwh).toBe(720);
+  expect(readFileSync(at('billing/2026-06/2027-00002.html'), 'utf8')).toMatch(
+    /for 24 h\. [^:]*: 24\.000 kWh/,
+  );
+});
+
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
   const { run } = restoreJune({ isClosed: true });
 

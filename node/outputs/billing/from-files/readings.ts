@@ -21,8 +21,9 @@ export type Estimate = 'similar-days' | 'zero';
 
 interface GapRule {
   readonly method: Estimate;
-  /** See `Calculation`. */
+  /** For these two, see `Calculation`. */
   readonly dropsKnownTotals: boolean;
+  readonly repeatsSharedGaps: boolean;
 }
 
 export interface Gap {
@@ -78,7 +79,10 @@ function onSteps(series: Series | undefined, grid: Grid, rule: GapRule): Stepped
     .filter((period) => period.startMs < period.endMs);
   const { wh, filled, filledWh } = resample(series, grid);
   const periods = joinPeriods([...missingIn(series, grid), ...spread]);
-  const spreadWh = sumBy(spread, (period) => measure(series, period.startMs, period.endMs).wh);
+
+  // Several registers or downloads may share one gap.
+  const counted = rule.repeatsSharedGaps ? spread : joinPeriods(spread);
+  const spreadWh = sumBy(counted, (period) => measure(series, period.startMs, period.endMs).wh);
   if (rule.method === 'similar-days') return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
 
   const countedWh = wh.map((value, step) => (filled[step] ? 0 : value));
