@@ -9,6 +9,8 @@ import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { COLOURS } from '../../node/outputs/charts/palette.ts';
 import type { HealOutcome } from '../chaos/heal-outcome.ts';
+import { addNode } from '../launcher/members.ts';
+import { findTestnet } from '../launcher/state.ts';
 import {
   findBrowser,
   launchBrowser,
@@ -213,7 +215,9 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
   });
 
   it('admits a household that applies on its page once the regulator approves', async () => {
-    await ask('testnet', 'add', '--dir', dir);
+    // `testnet add --member` would also send the registration.
+    await addNode(findTestnet(dir), { hasHome: true });
+    await ask('testnet', 'start', 'x01', '--dir', dir);
     const { url } = running('x01');
     const asking = await browser.newPage({ viewport: DESK });
     asking.setDefaultTimeout(WAIT_MS);
