@@ -51,6 +51,7 @@ describe('MSCONS', () => {
 
   it.each([
     [MSCONS.slice(0, 300), 'cut off'],
+    [MSCONS.replace('UNA:', "UNA'"), 'one separator two meanings'],
     [MSCONS.replace('MSCONS', 'INVOIC'), 'not MSCONS'],
     [MSCONS.replace('M1+9', 'M1+1'), 'cancels'],
     [MSCONS.replaceAll('.29.', '.8.'), 'no load profile'],

@@ -25,6 +25,11 @@ function splitSegments(source: string): Segment[] {
   const text = source.replace(/[\r\n]/g, '');
   const hasAdvice = text.startsWith('UNA');
   const [component, element, , release, , terminator] = hasAdvice ? text.slice(3, 9) : ":+.? '";
+
+  // A segment's end would be taken for the end of a component, and leave a segment without a tag.
+  if (terminator !== undefined && terminator === component)
+    throw new TableError(0, 'the UNA segment gives one separator two meanings', AGAIN);
+
   const segments: Segment[] = [];
   let [elements, components, value]: [string[][], string[], string] = [[], [], ''];
   let count = 0;
