@@ -124,14 +124,22 @@ const BY_NAME = new Map(
   ),
 );
 
-/** Letter case, punctuation and a remark in brackets do not count. */
-export function findMemberColumn(heading: Cell): MemberColumn | undefined {
+function matchHeading(heading: Cell): MemberColumn | undefined {
   if (String(heading).startsWith('#')) return undefined;
 
   const bare = String(heading).replace(/\((?:DD\/MM|MM\/DD)\/YYYY\)/i, '');
   const name = compact(bare.replace(/\(.*\)|\[.*\]/, ''));
   const matches = ({ aliases }: MemberColumn) => aliases.test(name);
   return BY_NAME.get(name) ?? MEMBER_COLUMNS.find(matches) ?? ADDED_HEADINGS.find(matches);
+}
+
+let lastMatch: { heading: Cell; column: MemberColumn | undefined } | undefined;
+
+/** Letter case, punctuation and a remark in brackets do not count. */
+export function findMemberColumn(heading: Cell): MemberColumn | undefined {
+  // A small .ods file can repeat one cell across 16,384 columns, and each match tries every alias.
+  if (lastMatch?.heading !== heading) lastMatch = { heading, column: matchHeading(heading) };
+  return lastMatch.column;
 }
 
 /** The GS1 check of an 18-digit metering point. */

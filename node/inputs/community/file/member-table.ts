@@ -93,10 +93,12 @@ function listColumns({ cells }: Row): Column[] {
   const released = known.filter(({ isAdded }) => !isAdded);
   const wasRead = released.some(isName);
 
+  const releasedKeys = new Set(released.map(({ key }) => key));
+  const firstByKey = new Map(known.toReversed().map((column) => [column.key, column]));
   const yields = (column: MemberColumn) =>
-    released.some(({ key }) => key === column.key) ||
+    releasedKeys.has(column.key) ||
     (wasRead && /name$/i.test(column.key)) ||
-    (!isList(column) && known.find(({ key }) => key === column.key) !== column);
+    (!isList(column) && firstByKey.get(column.key) !== column);
 
   return known
     .filter((column) => !column.isAdded || !yields(column))
