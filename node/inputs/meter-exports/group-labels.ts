@@ -9,7 +9,7 @@ const WATER =
   /\b(?:(?:kalt|warm|trink|drink|koud)?(?:water|wasser)(?:verbr\w+|zae?hler\w*|meter\w*)?|eau|acqua|agua|woda|voda)\b/;
 /** The keys of a title whose value is a name, such as "Gas Natural" or "Gas Street". */
 const NAME_KEY =
-  /^(?:customer|kunden?) ?(?:name)?$|supplier|provider|operator|utility (?:name|company)|ad+res|street|stra(?:ss|ß)e|lieferant|versorger|anbieter|betreiber|anschrift|leverancier|fornitore|indirizzo|fournisseur|comercializadora|direccion/;
+  /^(?:customer|kunden?) ?(?:name)?$|^name (?:des kunden|of (?:the )?customer)$|supplier|provider|operator|utility (?:name|company)|ad+res|street|stra(?:ss|ß)e|lieferant|versorger|anbieter|betreiber|anschrift|leverancier|fornitore|indirizzo|fournisseur|comercializadora|direccion/;
 
 const namesVolume = (text: string): boolean => VOLUME.test(text);
 

@@ -85,6 +85,7 @@ describe('gas and water', () => {
     'Netzbetreiber;Gas- und E-Werk',
     'Straße;Gas Weg 1',
     'Customer;Gas Monkey Garage',
+    'Name des Kunden;Gas Müller GmbH',
   ])('are not suspected in a heading without a unit below %j', (title) =>
     expect(read(buildTable(`${title}\nStart;Import`, use)).kwh).toBe(36),
   );
@@ -156,6 +157,24 @@ describe('a column that repeats a counted one', () => {
     ['Import (kWh);Import L1 (kWh);Import L2 (kWh)', use, (hour) => use(hour) - 0.1, () => 0.1],
   ])('gets no notice in %s (%#)', (headings, ...columns) => {
     expect(read(buildTable(`Start;${headings}`, ...columns))).toMatchObject({ kwh: 36, notices: '' });
+  });
+
+  it('may be the raw copy of a column in which three spikes of ten days were removed', () => {
+    const rows = Array.from({ length: 240 }, (_, hour) =>
+      [stampAt(hour), ...([50, 51, 52].includes(hour) ? [0, 9] : [use(hour), use(hour)])].join(';'),
+    );
+
+    // Ten days have 120 kWh, and those three hours 1.7.
+    expect(read(['Start;Import (kWh);Import raw (kWh)', ...rows].join('\n')).kwh).toBe(118.3);
+  });
+
+  it('may be a part that has a value where the total lacks one', () => {
+    const total = (hour: number) => (hour === 50 ? '' : use(hour));
+    const community = (hour: number) => (high(hour) ? 0.1 : 0);
+    const grid = (hour: number) => (use(hour) - community(hour)).toFixed(1);
+    const headings = 'Start;Import total (kWh);Import grid (kWh);Import community (kWh)';
+
+    expect(read(buildTable(headings, total, grid, community)).kwh).toBe(35.5);
   });
 
   it('may be a register of whole kWh in a home that uses little', () => {
