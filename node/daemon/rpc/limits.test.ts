@@ -51,12 +51,13 @@ it('reads 64 headers and no more, so that a token behind them does not count', a
   const fill = (count) => Object.fromEntries(range(count).map((i) => [`x-${i}`, '1']));
   const post = (count) => {
     const body = JSON.stringify(write(1));
-    const first = { host: '127.0.0.1', 'content-length': body.length };
+    const first = { host: '127.0.0.1', connection: 'close', 'content-length': body.length };
     return http(url, { body, headers: { ...first, ...fill(count), ...auth } });
   };
 
-  expect((await post(61)).text).toContain('RPC_UNAUTHORISED');
-  expect((await post(60)).text).toContain('"result"');
+  // Node 24 drops the further headers, and Node 26 refuses the request.
+  expect((await post(60)).text).toMatch(/RPC_UNAUTHORISED|"statusCode":431/);
+  expect((await post(59)).text).toContain('"result"');
 });
 
 it('closes an idle connection, and frees its place', async () => {
