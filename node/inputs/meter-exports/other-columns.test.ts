@@ -143,7 +143,6 @@ describe('a column that repeats a counted one', () => {
     ['Import NT (kWh);Import HT (kWh);Import HT+NT (kWh)', offPeak, peak, use],
     ['Import standard (kWh);Import peak (kWh);Import total (kWh)', offPeak, peak, use],
     ['Import standard (kWh);Import total (kWh)', offPeak, use],
-    ['Import standard (kWh);Import (kWh)', offPeak, use],
     ['Import NT (kWh);Import (kWh)', orEmpty(offPeak), use],
     ['Import standard (kWh);Import peak (kWh);Import total (kWh)', orEmpty(offPeak), orEmpty(peak), use],
     ['Import HT+NT (kWh);Import standard (kWh);Import peak (kWh)', use, offPeak, peak],
@@ -165,7 +164,22 @@ describe('a column that repeats a counted one', () => {
     );
 
     // Ten days have 120 kWh, and those three hours 1.7.
-    expect(read(['Start;Import (kWh);Import raw (kWh)', ...rows].join('\n')).kwh).toBe(118.3);
+    expect(read(['Start;Import (kWh);Import raw (kWh)', ...rows].join('\n'))).toMatchObject({
+      kwh: 118.3,
+      notices: expect.stringContaining('"Import (kWh)" is read, but "Import raw (kWh)" differs'),
+    });
+  });
+
+  it('is named if it may be a tariff or a corrected copy, until the user chooses', () => {
+    const headings = 'Start;Import standard (kWh);Import (kWh)';
+    const text = buildTable(headings, offPeak, use);
+
+    expect(read(text)).toMatchObject({
+      kwh: 36,
+      notices: expect.stringContaining('"Import (kWh)" is read, but "Import standard (kWh)" differs'),
+    });
+    expect(read(text, { importColumn: 'Import (kWh)' })).toMatchObject({ kwh: 36, notices: '' });
+    expect(read(buildTable(headings, use, use))).toMatchObject({ kwh: 36, notices: '' });
   });
 
   it('may be a part that has a value where the total lacks one', () => {
