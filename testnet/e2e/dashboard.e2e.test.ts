@@ -66,7 +66,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'h2:text("Negotiated trades")',
     'h2:text("Negotiations")',
   ],
-  ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")'],
+  ledger: ['.tree circle', 'h2:text("Reorganisations")', 'h2:text("Main chain blocks")', 'h2:text("Tamper")'],
   map: ['.map .area.used', '.map .sun', 'h2:text("Energy between")'],
   network: [
     '.peers circle',
@@ -92,7 +92,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'h2:text("Actions")',
     'button:text("Replay")',
   ],
-  lab: ['[data-state="up"]', 'button:text("Partition")', 'h2:text("Tamper")'],
+  lab: ['[data-state="up"]', 'button:text("Partition")'],
 };
 const DESK = { width: 1280, height: 900 };
 const PHONE = { width: 360, height: 740 };

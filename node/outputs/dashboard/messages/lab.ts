@@ -22,9 +22,4 @@ export const lab = {
   advanced: (settledStep: number, height: number) =>
     `${settledStep < 0 ? 'No step is settled yet' : `Step ${settledStep} is settled`}, and the tip is block ${height}.`,
   working: (verb: string) => `${verb} …`,
-  tamper: 'Tamper with a receipt',
-  tamperIntro: (step: number, seller: string, buyer: string) =>
-    `The latest trade is from ${seller} to ${buyer}, in step ${step}. Tampering changes one digit of its proof, and shows which check rejects it.`,
-  tamperMore:
-    'To tamper with the storage of a stopped node or with an exported chain, run: wattmesh lesson tamper.',
 } as const;

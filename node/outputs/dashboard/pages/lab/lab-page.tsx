@@ -13,7 +13,6 @@ import { useEnding } from '../../rpc/ended.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { NetworkPictures } from '../network/pictures.tsx';
 import { NodeTable } from '../network/testnet-nodes.tsx';
-import { Tamper } from './tamper.tsx';
 
 const text = messages.lab;
 const NODE_VERBS = ['kill', 'start', 'pause', 'resume', 'slow', 'skew', 'corrupt'] as const;
@@ -31,11 +30,6 @@ interface Done {
 export default function LabPage() {
   const lab = useTestnet();
   const hasEnded = useEnding() !== undefined;
-  const tamper = (
-    <Panel title={text.tamper} wide>
-      <Tamper />
-    </Panel>
-  );
 
   if (hasEnded) {
     return (
@@ -44,7 +38,6 @@ export default function LabPage() {
         <p className="below">
           {text.ended} <code>wattmesh testnet up</code>
         </p>
-        {tamper}
       </>
     );
   }
@@ -63,7 +56,6 @@ export default function LabPage() {
             <Panel title={messages.network.nodes} wide>
               <NodeTable nodes={nodes} />
             </Panel>
-            {tamper}
           </div>
         )}
       </Await>

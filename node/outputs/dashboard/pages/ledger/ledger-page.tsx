@@ -12,6 +12,7 @@ import { BlockDetail } from './block-detail.tsx';
 import { ForkTree } from './fork-tree.tsx';
 import { AccountDetail, PolicyDetail, SettlementDetail, TradeDetail } from './proven-details.tsx';
 import { SearchResult } from './search-result.tsx';
+import { Tamper } from './tamper.tsx';
 import { Mempool } from './timeline.tsx';
 import { TransactionDetail } from './transaction-detail.tsx';
 
@@ -55,6 +56,11 @@ export default function LedgerPage() {
         <Panel title={text.reorgs} wide>
           <Reorganisations />
         </Panel>
+        {query.size === 0 && (
+          <Panel title={text.tamperTitle} wide>
+            <Tamper />
+          </Panel>
+        )}
       </div>
     </>
   );

@@ -3,9 +3,9 @@ import { useDisplayName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { ProofCheck } from '../ledger/proof-check.tsx';
+import { ProofCheck } from './proof-check.tsx';
 
-const text = messages.lab;
+const text = messages.ledger;
 
 export function Tamper() {
   const trades = useRpc('market_listTrades', { limit: 1 }, { fresh: 'never' });
