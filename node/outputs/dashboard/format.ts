@@ -157,6 +157,12 @@ export function duration(ms: number): string {
 
 export const capitalise = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 
+/** A message of the node as a sentence. A name at its start, such as `n01` or `lab_act`, keeps its case. */
+export function toSentence(text: string): string {
+  const begun = /^(?!wattmesh )[a-z]+(?:[ ,:]|$)/.test(text) ? capitalise(text) : text;
+  return text === '' || /[.!?]$/.test(text) ? begun : `${begun}.`;
+}
+
 /** A protocol identifier, such as `yearBuilt` or `TRADED_WITH_MEMBER`, as words. */
 export function inWords(name: string): string {
   return formatTerm(name)

@@ -3,16 +3,19 @@ import { QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { App } from './app.tsx';
-import { takeTokenFromUrl } from './rpc/client.ts';
-import { queryClient } from './rpc/queries.ts';
+import { queryClient, refreshAccess } from './rpc/queries.ts';
+import { loadToken, onToken } from './rpc/token.ts';
 import './styles/base.css';
 import './styles/parts.css';
+import './styles/header.css';
 import './styles/network.css';
 import './styles/phone-tables.css';
 
-takeTokenFromUrl();
+loadToken();
 // Pasting the link into an open dashboard changes only the fragment.
-addEventListener('hashchange', takeTokenFromUrl);
+addEventListener('hashchange', loadToken);
+// The timer lets the page first unmount what the token had unlocked.
+onToken(() => setTimeout(refreshAccess));
 
 const root = document.getElementById('root');
 if (root !== null) {

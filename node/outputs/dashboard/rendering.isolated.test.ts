@@ -64,7 +64,7 @@ it("says that finality has stopped, in the banner and in the node's health", () 
     node_health: { ready: true, checks: [] },
   };
 
-  expect(renderFrame('live', answers)).toContain('N01 is down. Finality has stopped; start n01.');
+  expect(renderFrame('live', answers)).toContain('n01 is down. Finality has stopped; start n01.');
   expect(render(createElement(Health), answers)).toMatch(
     /not all components are healthy.*\nFinality failing finality has stopped/s,
   );
@@ -102,16 +102,19 @@ it('does not tell a member whose key was replaced that it has yet to join', () =
   );
 });
 
-it('says at which step a manual clock stands, and nothing of another paced clock', () => {
-  const answer = (manualClock) => ({
-    node_info: { pacedClock: { testnet: { dir: '/net', manualClock } } },
-    chain_getInfo: { step: 3, height: 40, hash: 'ab', timestampMs: 0, safeMode: null },
+it('shows the node, the step and its hour, and the buttons only of a testnet that can be advanced', () => {
+  const calendar = { startMs: Date.UTC(2025, 7, 15, 8), stepMs: 3_600_000 };
+  const answer = (testnet, step = 3) => ({
+    node_info: { name: 'n07', pacedClock: { testnet } },
+    chain_getInfo: { step, calendar, height: 40, hash: 'ab', timestampMs: 0, safeMode: null },
   });
 
-  expect(renderFrame('live', answer(true))).toMatch(
-    /The clock stands in step 3\. .*testnet advance --dir \/net/,
-  );
-  expect(renderFrame('live', answer(false))).not.toContain('The clock');
+  // The default time zone is two hours ahead of UTC in August.
+  const paced = renderFrame('live', answer({ dir: '/net', manualClock: true }));
+  expect(paced).toMatch(/n07 Block 40.*Step 3Fri 15 Aug, 13:00\s+\+1 block\+10 blocks\+1 step/s);
+  expect(paced).not.toContain('/net');
+  expect(renderFrame('live', answer(undefined))).not.toContain('+1 block');
+  expect(renderFrame('live', answer(undefined, -1))).toContain('Before step 0at Fri 15 Aug, 10:00');
 });
 
 it('names twelve other nodes while its own does not answer', () => {

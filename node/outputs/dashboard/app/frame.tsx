@@ -8,11 +8,14 @@ import { clock, communityFormats, count } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
+import { ActionLine } from './action.tsx';
 import { BlockStrip } from './block-strip.tsx';
-import { ManualClock, usePacedTestnet } from './manual-clock.tsx';
+import { Clock, usePacedTestnet } from './clock.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
+import { describeFailure } from './parts.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
+import { TokenInput } from './token-field.tsx';
 import { ledgerHref } from './urls.ts';
 import { FaultBanner, NodeWarnings } from './warnings.tsx';
 
@@ -27,12 +30,14 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
         {messages.app.skip}
       </a>
       <header className="top">
-        <Link className="brand" href="/live">
+        <Link className="brand" href="/live" aria-label={messages.app.name}>
           <img src={icon} alt="" width="24" height="24" />
           <span>{messages.app.name}</span>
         </Link>
         <NodeState />
+        <Clock />
         <Search />
+        <TokenInput />
         <ThemeChoice />
       </header>
       <nav className="pages" aria-label={messages.app.nav}>
@@ -56,7 +61,6 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
       <main id="content" tabIndex={-1}>
         <UnlessOutage page={page}>
           <Warnings />
-          <ManualClock />
           <FaultBanner hasLink={page !== 'network'} />
           {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
           {page !== 'network' && page !== 'lab' && <NodeWarnings />}
@@ -66,14 +70,16 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
       </main>
       {/* The Ledger draws the chain itself. */}
       <BlockStrip isShown={page !== 'ledger' && isLive} />
+      <ActionLine />
     </>
   );
 }
 
-/** Community, height and the time since the node's last message. */
+/** The node's name, its community and height, and the time since its last message. */
 function NodeState() {
   const { state: connection, heardAtMs } = useLive();
   const info = useRpc('chain_getInfo', {});
+  const name = useRpc('node_info', {}, { fresh: 'step' }).data?.name;
   const isGone = useOutage() !== null;
   const isManual = usePacedTestnet()?.manualClock === true;
   const state = isGone ? 'lost' : connection === 'open' && info.data?.ended ? 'ended' : connection;
@@ -83,23 +89,27 @@ function NodeState() {
     return () => clearInterval(timer);
   }, []);
   const ageS = heardAtMs === null ? 0 : Math.max(0, Math.round((nowMs - heardAtMs) / 1000));
+  const chain = isGone ? undefined : info.data;
+  const age = heardAtMs === null || chain?.ended ? null : messages.app.heard(ageS);
+
   return (
     <p className="node-state">
-      <span className={`light ${state}`} aria-hidden="true" />
-      <span role="status">{messages.app.connection[state]}</span>
-      {info.data !== undefined && !isGone && (
-        <>
-          <strong>{info.data.chainName}</strong>
-          <Link href={ledgerHref('block', info.data.hash)}>
-            {messages.app.block} {count(info.data.height)}
+      <span title={[name, info.data?.chainName].join(' · ')}>
+        <strong>{name}</strong>{' '}
+        {chain && (
+          <Link href={ledgerHref('block', chain.hash)}>
+            {messages.app.block} {count(chain.height)}
           </Link>
-          <span className="quiet age" title={clock(info.data.timestampMs)}>
-            {isManual
-              ? messages.app.manualClock.label
-              : heardAtMs !== null && !info.data.ended && messages.app.heard(ageS)}
-          </span>
-        </>
-      )}
+        )}
+      </span>
+      <small title={chain && clock(chain.timestampMs)}>
+        <span className={`light ${state}`} aria-hidden="true" />{' '}
+        <span role="status">{messages.app.connection[state]}</span>
+        {chain &&
+          ['', isManual ? messages.app.manualClock : age, chain.chainName]
+            .filter((part) => part !== null)
+            .join(' · ')}
+      </small>
     </p>
   );
 }
@@ -111,7 +121,7 @@ function Warnings() {
     <>
       {error !== null && error.code !== 'NODE_UNREACHABLE' && (
         <p className="notice bad" role="alert">
-          {messages.app.notRenewed} {error.message} {error.remedy}
+          {messages.app.notRenewed} {describeFailure(error)}
         </p>
       )}
       {data.safeMode !== null && (

@@ -4,7 +4,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
 import { Link } from 'wouter';
 import { findHome } from '../../../chain/protocol/home-names.ts';
-import { cents, communityFormats, euros, kilowattHours } from '../format.ts';
+import { cents, communityFormats, euros, kilowattHours, toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
 import { useEnding } from '../rpc/ended.ts';
@@ -70,12 +70,15 @@ export function Figure(given: {
   );
 }
 
+export const describeFailure = ({ message, remedy }: RpcFailure): string =>
+  `${toSentence(message)} ${toSentence(remedy)}`;
+
 /** An RPC error and its remedy. */
 export function Failure({ failure }: { failure: RpcFailure | null }) {
   if (failure === null) return null;
   return (
     <p role="alert" className="notice bad">
-      {failure.message} {failure.remedy}
+      {describeFailure(failure)}
     </p>
   );
 }
@@ -90,7 +93,7 @@ function NotRenewed({ error }: { error: RpcFailure | null }) {
   if (error === null || error.code === 'NODE_UNREACHABLE') return null;
   return (
     <p role="alert" className="notice bad">
-      {messages.app.notRenewed} {error.message} {error.remedy}
+      {messages.app.notRenewed} {describeFailure(error)}
     </p>
   );
 }
@@ -111,9 +114,9 @@ export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children
   if (query.error !== null) {
     return (
       <div className="notice" role="alert">
-        <p>{query.error.message}</p>
+        <p>{toSentence(query.error.message)}</p>
         <p className="quiet">
-          {query.error.remedy} <code>{query.error.code}</code>
+          {toSentence(query.error.remedy)} <code>{query.error.code}</code>
         </p>
         <button type="button" onClick={() => void query.refetch()}>
           {messages.app.tryAgain}

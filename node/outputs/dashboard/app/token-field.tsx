@@ -1,32 +1,72 @@
-/** Input for the node's RPC token, which is held only in memory until the page closes. */
-import { useSyncExternalStore } from 'react';
+/** The header's field for the node's token, and the note by which a form points to it. */
+import { useRef, useSyncExternalStore } from 'react';
 import { messages } from '../messages.ts';
-import { onToken, setToken, tokenState } from '../rpc/client.ts';
+import { useEnding } from '../rpc/ended.ts';
+import { useRpc } from '../rpc/queries.ts';
+import { onToken, readTokenState, setToken, type TokenState } from '../rpc/token.ts';
 
-/** Whether a token has been entered in any token field. */
-export function useHasToken(): boolean {
-  return useSyncExternalStore(onToken, tokenState) === 'given';
-}
+const text = messages.app.token;
+const FIELD_ID = 'token';
 
-export function TokenField() {
-  const state = useSyncExternalStore(onToken, tokenState);
+const useTokenState = (): TokenState => useSyncExternalStore(onToken, readTokenState, readTokenState);
+
+export const useHasToken = (): boolean => useTokenState() === 'given';
+
+/** A finished run signs nothing, and has no field. */
+export function TokenInput() {
+  const state = useTokenState();
+  const field = useRef<HTMLInputElement>(null);
+  if (useEnding() !== undefined) return null;
+
+  const forget = () => {
+    setToken('');
+    field.current?.focus();
+  };
+
   return (
-    <div className="token">
-      <label>
-        {messages.app.token}
-        <input
-          type="password"
-          autoComplete="off"
-          placeholder={state === 'given' ? messages.app.tokenGiven : messages.app.tokenHint}
-          aria-invalid={state === 'refused'}
-          onChange={(event) => setToken(event.target.value)}
-        />
-      </label>
+    <div className={`token ${state}`}>
+      <input
+        id={FIELD_ID}
+        ref={field}
+        type="password"
+        autoComplete="off"
+        aria-label={text.label}
+        aria-invalid={state === 'refused'}
+        placeholder={text.states[state]}
+        title={state === 'refused' ? text.refused : text.source()}
+        onChange={(event) => setToken(event.target.value)}
+        // The document keeps no copy that would outlast a refusal or "Forget".
+        onBlur={(event) => {
+          event.target.value = '';
+        }}
+      />
+      {state === 'given' && (
+        <button type="button" title={text.forgetHint} onClick={forget}>
+          {text.forget}
+        </button>
+      )}
       {state === 'refused' && (
-        <p role="alert" className="notice bad">
-          {messages.app.tokenRefused}
-        </p>
+        <span role="alert" className="visually-hidden">
+          {text.refused}
+        </span>
       )}
     </div>
+  );
+}
+
+/** Says where the token is and where it goes, until one is set. */
+export function TokenField() {
+  const state = useTokenState();
+  const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
+  const hasEnded = useEnding() !== undefined;
+  if (state === 'given' || hasEnded) return null;
+
+  return (
+    <p className="quiet token-note">
+      {state === 'refused' ? text.refused : text.needed} {text.source(dataDir)}{' '}
+      <button type="button" className="link" onClick={() => document.getElementById(FIELD_ID)?.focus()}>
+        {text.enter}
+      </button>
+    </p>
   );
 }

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { isAboutMembers } from '../../../daemon/rpc/attention.ts';
 import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { capitalise } from '../format.ts';
+import { capitalise, toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useTestnet } from '../rpc/testnet.ts';
@@ -15,12 +15,10 @@ const POLL_MS = 5000;
 /** These notices only say what kind of data is shown, so they fold away. */
 const LABELS: Readonly<Record<string, string>> = messages.app.dataLabels;
 
-const sentence = (text: string): string => `${capitalise(text)}.`;
-
 /** On a testnet, a command without an address would go to the first node, and not to the one that serves this page. */
 function useRemedyFormat(): (remedy: string) => string {
   const option = useHomes().length === 0 ? '' : ` --rpc ${shellWord(location.origin)}`;
-  return (remedy) => sentence(addressCommands(remedy, (addressee) => (addressee === 'node' ? option : '')));
+  return (remedy) => toSentence(addressCommands(remedy, (addressee) => (addressee === 'node' ? option : '')));
 }
 
 export function FaultBanner({ hasLink }: { hasLink: boolean }) {
@@ -30,7 +28,7 @@ export function FaultBanner({ hasLink }: { hasLink: boolean }) {
 
   return (
     <p className="notice bad faults">
-      <strong>{faults.map(sentence).join(' ')}</strong>{' '}
+      <strong>{faults.map(toSentence).join(' ')}</strong>{' '}
       {hasLink && <Link href="/network">{messages.network.see}</Link>}
     </p>
   );
@@ -53,7 +51,7 @@ export function NodeWarnings() {
     <>
       {data?.sync?.state === 'catching-up' && (
         <p className="notice">
-          {sentence(data.sync.detail)} {data.sync.remedy !== null && formatRemedy(data.sync.remedy)}
+          {toSentence(data.sync.detail)} {data.sync.remedy !== null && formatRemedy(data.sync.remedy)}
         </p>
       )}
       {warnings?.map(({ code, message, remedy }) => (
@@ -64,14 +62,14 @@ export function NodeWarnings() {
       <Attention warnings={data?.warnings ?? []} formatRemedy={formatRemedy} />
       {others.map(({ code, message, remedy }) => (
         <p key={code} className="quiet">
-          {sentence(message)} {formatRemedy(remedy)}
+          {toSentence(message)} {formatRemedy(remedy)}
         </p>
       ))}
       {folded.length > 0 && (
         <Notes title={capitalise([...new Set(folded.map(({ code }) => LABELS[code]))].join(', '))}>
           {folded.map(({ code, message, remedy }) => (
             <p key={code}>
-              {sentence(message)} {formatRemedy(remedy)}
+              {toSentence(message)} {formatRemedy(remedy)}
             </p>
           ))}
         </Notes>

@@ -41,10 +41,18 @@ export const app = {
   balanced: 'Balanced',
   unbalanced: 'Not balanced',
   connection: { open: 'live', connecting: 'connecting', lost: 'disconnected', ended: 'ended' },
-  token: 'RPC token',
-  tokenGiven: 'set; type to replace',
-  tokenHint: 'from <data-dir>/token',
-  tokenRefused: 'Invalid token. The node generates a new token on every start; enter the current one.',
+  token: {
+    label: 'RPC token',
+    states: { none: 'RPC token', given: 'Token set', refused: 'Token refused' },
+    needed: "This needs the node's token.",
+    refused: 'The node refused the token. It writes a new one at every start.',
+    source: (dataDir?: string) =>
+      `You find it in the file ${dataDir ? `${dataDir}/token` : '"token" in the data folder'}.`,
+    paste: 'Paste it into the field "RPC token" at the top of this page.',
+    enter: 'Enter it in the header',
+    forget: 'Forget',
+    forgetHint: 'Delete the token from this tab',
+  },
   notRenewed: 'Updates failed; this data may be out of date.',
   outage: {
     title: (node: string | undefined, time: string) =>
@@ -54,11 +62,24 @@ export const app = {
     show: 'Show the last state',
     old: 'What follows is the state at that time.',
   },
-  manualClock: {
-    label: 'manual clock',
-    stands: (step: string) => `The clock stands ${step}.`,
-    move: 'Move it in the',
-    orRun: ', or run',
+  manualClock: 'manual clock',
+  clock: {
+    beforeStart: 'Before step 0',
+    startsAt: (time: string) => `at ${time}`,
+    oneBlock: '+1 block',
+    tenBlocks: '+10 blocks',
+    oneStep: '+1 step',
+    blocksHint: (blocks: number) => `Advance until the chain has grown by ${many(String(blocks), 'block')}`,
+    stepHint: 'Advance until one more step is settled',
+    advanced: (settledStep: number, height: number) =>
+      `${settledStep < 0 ? 'No step is settled yet' : `Step ${settledStep} is settled`}, and the tip is block ${height}.`,
+  },
+  action: {
+    working: (label: string) => `${label}: working …`,
+    took: (time: string) => `took ${time}`,
+    failed: 'failed',
+    unanswered: 'this node stopped answering before it gave the result',
+    dismiss: 'Close',
   },
   heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),
   jump: (digit: number) => `Shortcut: g ${digit}`,

@@ -2,7 +2,9 @@
 
 import type { MethodName, ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { SIGNING_METHODS } from '../../../daemon/rpc/signing-methods.ts';
+import { messages } from '../messages.ts';
 import { noteAnswer, noteFailure } from './outage.ts';
+import { readToken, refuseToken } from './token.ts';
 
 /** An error returned by the node, or a failure to get a valid response. */
 export class RpcFailure extends Error {
@@ -40,48 +42,6 @@ const LAB_TIMEOUT_MS = 200_000;
 
 let waiting: Waiting[] = [];
 let nextId = 1;
-/** Held only in memory, so it is discarded when the page closes. */
-let token: string | null = null;
-let isRefused = false;
-const tokenListeners = new Set<() => void>();
-
-/** Sets the node's token, which writes require; null clears it. */
-export function setToken(next: string | null): void {
-  token = next === null || next.trim() === '' ? null : next.trim();
-  isRefused = false;
-  for (const listener of tokenListeners) listener();
-}
-
-/** Takes a token from the URL's fragment, which no server sees, and removes it from the address bar and the history entry. */
-export function takeTokenFromUrl(): void {
-  const given = new URLSearchParams(location.hash.slice(1)).get('token');
-  if (given === null) return;
-
-  setToken(given);
-  history.replaceState(history.state, '', location.pathname + location.search);
-}
-
-/** Clears a token that the node rejected, unless it has been replaced meanwhile. */
-function refuseToken(sent: string): void {
-  if (token !== sent) return;
-  token = null;
-  isRefused = true;
-  for (const listener of tokenListeners) listener();
-}
-
-/** Calls `listener` whenever the token is set or cleared. Returns a function that unsubscribes. */
-export function onToken(listener: () => void): () => void {
-  tokenListeners.add(listener);
-  return () => tokenListeners.delete(listener);
-}
-
-/** `refused`: the node rejected the last token, for example after a restart. */
-export type TokenState = 'none' | 'given' | 'refused';
-
-export function tokenState(): TokenState {
-  if (token !== null) return 'given';
-  return isRefused ? 'refused' : 'none';
-}
 
 /** Rejects with an `RpcFailure` carrying the node's code, `NODE_UNREACHABLE` or `RPC_BAD_RESPONSE`. */
 export function call<M extends MethodName>(method: M, params: ParamsInput<M>): Promise<Result<M>> {
@@ -151,7 +111,7 @@ async function send(calls: Waiting[]): Promise<void> {
 }
 
 async function post(body: string, timeoutMs: number): Promise<Answer[]> {
-  const sent = token;
+  const sent = readToken();
   const response = await fetch('/', {
     method: 'POST',
     headers: {
@@ -176,6 +136,12 @@ async function post(body: string, timeoutMs: number): Promise<Answer[]> {
 }
 
 function failureOf({ message, data }: NonNullable<Answer['error']>): RpcFailure {
+  // The node's own remedy is for programs.
+  if (data?.reason === 'RPC_UNAUTHORISED') {
+    const { needed, source, paste } = messages.app.token;
+    return new RpcFailure(data.reason, needed, `${source()} ${paste}`);
+  }
+
   return new RpcFailure(data?.reason ?? 'RPC_ERROR', message, data?.hint ?? '');
 }
 

@@ -67,3 +67,15 @@ export function refresh(what: 'block' | 'step' | 'all'): void {
     if (isDue) refresh(what);
   });
 }
+
+/** Reads everything again with the present token, and drops what only an earlier token could read. */
+export async function refreshAccess(): Promise<void> {
+  queryClient.removeQueries({ predicate: (query) => query.getObserversCount() === 0 });
+  void queryClient.resetQueries({ type: 'inactive' });
+  await queryClient.invalidateQueries();
+
+  await queryClient.resetQueries({
+    predicate: ({ state }) =>
+      state.data !== undefined && (state.error as RpcFailure | null)?.code === 'RPC_UNAUTHORISED',
+  });
+}

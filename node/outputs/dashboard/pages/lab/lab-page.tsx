@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { usePacedTestnet } from '../../app/manual-clock.tsx';
+import { usePacedTestnet } from '../../app/clock.tsx';
 import { Await, Failure, Panel } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';

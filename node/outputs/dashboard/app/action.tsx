@@ -1,0 +1,80 @@
+/** The button that begins an action on a testnet, and the line at the window's foot that shows its outcome. */
+import type { ComponentProps } from 'react';
+import { duration, toSentence } from '../format.ts';
+import { messages } from '../messages.ts';
+import { type Action, dismissAction, useAction } from '../rpc/actions.ts';
+import { describeFailure } from './parts.tsx';
+import { TokenField } from './token-field.tsx';
+
+const text = messages.app.action;
+
+interface ActionButtonProps extends ComponentProps<'button'> {
+  /** The id that `onClick` gives to `runAction`. */
+  actionId: string;
+  isAvailable?: boolean;
+}
+
+/** It is marked as unavailable rather than disabled, because a disabled button loses the keyboard's focus. */
+export function ActionButton({ actionId, isAvailable = true, onClick, ...rest }: ActionButtonProps) {
+  const action = useAction();
+  const runningId = action?.state === 'running' ? action.id : null;
+  const isOff = !isAvailable || runningId !== null;
+
+  return (
+    <button
+      {...rest}
+      type="button"
+      aria-disabled={isOff}
+      aria-busy={runningId === actionId}
+      onClick={isOff ? undefined : onClick}
+    />
+  );
+}
+
+function Outcome({ action }: { action: Action }) {
+  if (action.state === 'running') return <p>{text.working(action.label)}</p>;
+
+  if (action.state === 'failed') {
+    const { failure, label } = action;
+    if (failure.code === 'RPC_UNAUTHORISED') return <TokenField />;
+
+    return (
+      <p>
+        <strong>{label}:</strong>{' '}
+        {failure.code === 'NODE_UNREACHABLE' ? toSentence(text.unanswered) : describeFailure(failure)}
+      </p>
+    );
+  }
+
+  const { ok, command, output, durationMs } = action.answer;
+  return (
+    <details open={!ok}>
+      <summary>
+        <code>{command}</code> {ok ? text.took(duration(durationMs)) : text.failed}
+      </summary>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard */}
+      <pre tabIndex={0}>{output.trim()}</pre>
+    </details>
+  );
+}
+
+/** It lies over the page, so that its arrival moves nothing. */
+export function ActionLine() {
+  const action = useAction();
+  const isBad = action?.state === 'failed' || (action?.state === 'answered' && !action.answer.ok);
+
+  return (
+    <div role="status" className="action-line">
+      {action !== null && (
+        <div className={isBad ? 'bad' : action.state}>
+          <Outcome action={action} />
+          {action.state !== 'running' && (
+            <button type="button" className="link" onClick={dismissAction}>
+              {text.dismiss}
+            </button>
+          )}
+        </div>
+      )}
+    </div>
+  );
+}

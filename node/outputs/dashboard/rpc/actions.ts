@@ -1,0 +1,73 @@
+/** Runs the actions on a testnet, one at a time, and keeps the outcome of the last one. */
+import { useSyncExternalStore } from 'react';
+import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { messages } from '../messages.ts';
+import { call, type RpcFailure } from './client.ts';
+import { onOutage, readOutage } from './outage.ts';
+import { queryClient } from './queries.ts';
+import { onToken, readToken } from './token.ts';
+
+export type Act = ParamsInput<'lab_act'>;
+export type Advance = { readonly blocks: number } | { readonly steps: number };
+type Answer = Result<'lab_act'>;
+
+/** `id` names the button that began the action. */
+export type Action =
+  | { readonly state: 'running'; readonly id: string; readonly label: string }
+  | { readonly state: 'answered'; readonly answer: Answer }
+  | { readonly state: 'failed'; readonly label: string; readonly failure: RpcFailure };
+
+let action: Action | null = null;
+const listeners = new Set<() => void>();
+
+function setAction(next: Action | null): void {
+  action = next;
+  for (const listener of listeners) listener();
+}
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+const readAction = (): Action | null => action;
+
+/** The running action, or the last one until it is dismissed. */
+export const useAction = (): Action | null => useSyncExternalStore(subscribe, readAction, readAction);
+
+export const dismissAction = (): void => setAction(null);
+
+function dismissFailure(code: string): void {
+  if (action?.state === 'failed' && action.failure.code === code) dismissAction();
+}
+
+// A failure leaves the screen with its cause.
+onOutage(() => readOutage() === null && dismissFailure('NODE_UNREACHABLE'));
+onToken(() => readToken() !== null && dismissFailure('RPC_UNAUTHORISED'));
+
+/** Does nothing while another action runs. The action ends once the page shows its effect. */
+export async function runAction(id: string, label: string, send: () => Promise<Answer>): Promise<void> {
+  if (action?.state === 'running') return;
+  setAction({ state: 'running', id, label });
+
+  try {
+    const answer = await send();
+    await queryClient.invalidateQueries();
+    setAction({ state: 'answered', answer });
+  } catch (error) {
+    setAction({ state: 'failed', label, failure: error as RpcFailure });
+    void queryClient.invalidateQueries();
+  }
+}
+
+/** Advances the testnet's clock, and words the result like a command's. */
+export async function advance(goal: Advance): Promise<Answer> {
+  const { settledStep, height, durationMs, finalityStall } = await call('lab_advance', goal);
+  const flag = 'blocks' in goal ? `--blocks ${goal.blocks}` : `--steps ${goal.steps}`;
+
+  const lines = [messages.app.clock.advanced(settledStep, height)];
+  if (finalityStall !== undefined) lines.push(`${finalityStall.message}; ${finalityStall.remedy}`);
+
+  const command = `wattmesh testnet advance ${flag}`;
+  return { ok: true, exitCode: 0, command, output: lines.join('\n'), durationMs };
+}

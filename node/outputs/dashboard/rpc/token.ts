@@ -1,0 +1,58 @@
+/** The node's token, which writes and private reads require. It lasts as long as its browser tab. */
+
+/** `refused`: the node rejected the last token, for example after a restart. */
+export type TokenState = 'none' | 'given' | 'refused';
+
+const STORAGE_KEY = 'wattmesh-token';
+/** Other characters cannot be sent in a header, and no token has them. */
+const SENDABLE = /^[\x21-\x7e]+$/;
+
+let token: string | null = null;
+let isRefused = false;
+const listeners = new Set<() => void>();
+
+function replaceToken(next: string | null, wasRefused: boolean): void {
+  token = next;
+  isRefused = wasRefused;
+  if (next === null) sessionStorage.removeItem(STORAGE_KEY);
+  else sessionStorage.setItem(STORAGE_KEY, next);
+
+  for (const listener of listeners) listener();
+}
+
+export const readToken = (): string | null => token;
+
+export function readTokenState(): TokenState {
+  if (token !== null) return 'given';
+  return isRefused ? 'refused' : 'none';
+}
+
+/** Sets the token; an empty text forgets it. */
+export function setToken(text: string): void {
+  const given = text.trim();
+  if (SENDABLE.test(given)) replaceToken(given, false);
+  else replaceToken(null, given !== '');
+}
+
+/** Deletes a token that the node rejected, unless it has been replaced meanwhile. */
+export function refuseToken(sent: string): void {
+  if (token === sent) replaceToken(null, true);
+}
+
+/**
+ * Takes the token from the URL's fragment, or else from before a reload. No server sees the fragment, and it is removed
+ * from the address bar and the history entry.
+ */
+export function loadToken(): void {
+  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (given !== null) history.replaceState(history.state, '', location.pathname + location.search);
+
+  const found = given ?? sessionStorage.getItem(STORAGE_KEY);
+  if (found !== null && found !== token) setToken(found);
+}
+
+/** Calls `listener` whenever the token is set or deleted. Returns a function that unsubscribes. */
+export function onToken(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
