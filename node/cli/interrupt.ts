@@ -2,6 +2,7 @@
 import { yieldToSignal } from '../platform/time/yield.ts';
 import { EXIT } from '../platform/util/error-codes/categories.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { printError } from './output.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** One Ctrl-C may arrive twice within this time: from the terminal, and forwarded by npm. */
@@ -13,6 +14,12 @@ const active = new Set<AbortController>();
 export function interrupt(cause: string): void {
   const error = new WattmeshError({ code: 'INTERRUPTED', message: `interrupted by ${cause}`, remedy: '' });
   for (const controller of active) controller.abort(error);
+}
+
+/** Ends the process without any cleanup, for a command whose folder is gone. */
+export function exitAtOnce(error: WattmeshError): never {
+  printError(error);
+  process.exit(EXIT.failure);
 }
 
 /** Runs `work` with a signal that aborts on an interrupt. `work` does its own cleanup, which a second Ctrl-C cuts short. */

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { checkFolder } from '../../node/platform/files/folder-watch.ts';
 import { startBase } from '../launcher/start-base.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { advance } from '../network/advance.ts';
@@ -108,6 +109,9 @@ export async function launchKit(
       isKept = true;
     }),
     async close() {
+      // Whatever stands at the path of a lost folder is not ours.
+      isKept ||= checkFolder(dir) !== null;
+
       // It ends the waits in progress, as after a test's timeout, and their failure keeps the folder.
       await network.close();
       removeFolder();

@@ -9,7 +9,7 @@ const MISTAKES: readonly string[] = ['USAGE', 'NODE_UNKNOWN', 'NODE_RUNNING', 'T
 
 /** Adds the folder of the logs to an error's message, which is all that a test runner prints. */
 export function nameLogs(error: unknown, dir: string): unknown {
-  if (!(error instanceof WattmeshError)) return error;
+  if (!(error instanceof WattmeshError) || error.code === 'FOLDER_GONE') return error;
 
   const { code, message, remedy, details } = error;
   return new WattmeshError({

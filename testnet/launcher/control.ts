@@ -8,6 +8,7 @@ import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { portsOf } from '../../node/inputs/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { isResponding, type StartOptions, startNode } from './launcher.ts';
@@ -73,6 +74,8 @@ export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
 
 /** An RPC caller with the node's own token. Throws NODE_NOT_RUNNING. */
 export function adminCall(testnet: Testnet, name: string): RpcCall {
+  requireFolder(testnet.dir);
+
   const root = nodeFolder(testnet.dir, name);
   const running = readRunningFile(root);
   if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunningError(name);
@@ -268,6 +271,7 @@ export async function stopTestnet(
     left: [...total.left, ...stage.left],
   }));
 
+  requireFolder(dir);
   rmSync(faultsPath(dir), { force: true });
   if (!keepsSupervisor) forgetSupervisor(dir);
 

@@ -1,10 +1,11 @@
 /** The process that simulates every home of a testnet: each meter publishes to the broker of its own node. */
 
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clearStopMark } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
+import { createFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
 import { readLogTail } from './log-lines.ts';
@@ -33,7 +34,7 @@ export async function startMeters(
   if (running !== null || !hasMeters(manifest)) return running;
 
   const folder = processFolder(dir, METERS);
-  mkdirSync(folder, { recursive: true });
+  createFolder(folder);
   rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
 
   clearStopMark(folder);

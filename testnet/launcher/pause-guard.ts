@@ -1,35 +1,46 @@
-/** A paused process cannot detect its supervisor's death; this guard resumes it so that it can. */
+/** A paused process cannot detect its supervisor's death or the loss of its folder; this guard resumes it so that it can. */
 import { spawn } from 'node:child_process';
 import { type ProcessRecord, resumeProcesses } from './processes.ts';
 
-/** Exits when the node resumes or exits, or after resuming the node because the supervisor is gone. */
+/** Exits when the node resumes or exits, or after resuming the node because the supervisor or the folder is gone. */
 const WATCH = `
-const { existsSync, readFileSync } = require('node:fs');
+const { existsSync, fstatSync, openSync, readFileSync, statSync } = require('node:fs');
 const { dirname } = require('node:path');
 const [supervisor, node] = process.argv.slice(1, 3).map(Number);
 const markPath = process.argv[3];
+let held;
+let misses = 0;
 const runs = (pid) => {
   try { process.kill(pid, 0); return true; } catch { return false; }
 };
+const isFolderGone = () => {
+  try {
+    held ??= openSync(dirname(markPath), 'r');
+    const [ours, found] = [fstatSync(held), statSync(dirname(markPath))];
+    return ours.dev !== found.dev || ours.ino !== found.ino;
+  } catch ({ code }) { return code === 'ENOENT' || code === 'ENOTDIR'; }
+};
 const isPaused = () => {
   // A mark that was deleted with its folder does not mean that the node has resumed.
-  if (process.platform !== 'linux') return runs(node) && (existsSync(markPath) || !existsSync(dirname(markPath)));
+  if (process.platform !== 'linux') return runs(node) && (existsSync(markPath) || isFolderGone());
   try {
     const stat = readFileSync('/proc/' + node + '/stat', 'latin1');
     return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T');
   } catch { return false; }
 };
+isFolderGone();
 setInterval(() => {
   if (!isPaused()) process.exit();
-  if (runs(supervisor)) return;
+  misses = isFolderGone() ? misses + 1 : 0;
+  if (misses < 2 && (supervisor === 0 || runs(supervisor))) return;
   process.kill(node, 'SIGCONT');
   process.exit();
 }, 500);
 `;
 
 /** Guards a newly paused node from a separate, detached process. Without /proc, the pause lasts as long as its mark. */
-export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord, markPath: string): void {
-  const args = ['-e', WATCH, String(supervisor.pid), String(node.pid), markPath];
+export function guardPaused(node: ProcessRecord, supervisor: ProcessRecord | null, markPath: string): void {
+  const args = ['-e', WATCH, String(supervisor?.pid ?? 0), String(node.pid), markPath];
   const child = spawn(process.execPath, args, { detached: true, stdio: 'ignore' });
   // Without its guard, a paused node could be left behind.
   child.on('error', () => resumeProcesses([node]));

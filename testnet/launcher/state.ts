@@ -1,6 +1,6 @@
 /** Stored state of a testnet's processes. */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { processFolder } from '../../node/inputs/community/folder.ts';
@@ -8,6 +8,12 @@ import { Manifest } from '../../node/inputs/community/manifest.ts';
 import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import {
+  createFolder,
+  requireFolder,
+  watchFolder,
+  watchSubfolder,
+} from '../../node/platform/files/folder-watch.ts';
 import type { ErrorCode } from '../../node/platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { locateTestnet } from './locate.ts';
@@ -32,8 +38,18 @@ export type TestnetState = z.infer<typeof TestnetState>;
 const NodeProcess = z.object({ ...Process.shape, slot: z.string().optional(), startedMs: z.int() });
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
+/** Watches a testnet's folder, which also counts as gone once it has been emptied. Returns the function that ends this. */
+export function watchTestnet(dir: string, onGone: (error: WattmeshError) => void): () => void {
+  const unwatch = watchFolder(dir, onGone);
+  watchSubfolder(join(dir, 'nodes'));
+  return unwatch;
+}
+
 /** Reads a state file; null if it is missing or invalid, or was copied from another testnet's folder. */
 function readRecord<T>(dir: string, path: string, schema: z.ZodType<T>): T | null {
+  // A new testnet at the same path must not have its processes taken for ours.
+  requireFolder(dir);
+
   try {
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isCopiedRecord(record, dir) ? null : schema.parse(record);
@@ -43,8 +59,11 @@ function readRecord<T>(dir: string, path: string, schema: z.ZodType<T>): T | nul
 }
 
 function writeRecord(dir: string, path: string, record: object): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileAtomic(path, `${JSON.stringify({ ...record, folder: identifyFolder(dir) }, null, 2)}\n`);
+  requireFolder(dir);
+  const folder = identifyFolder(dir);
+
+  createFolder(dirname(path));
+  writeFileAtomic(path, `${JSON.stringify({ ...record, folder }, null, 2)}\n`);
 }
 
 const statePath = (dir: string): string => join(dir, 'testnet.json');
@@ -69,6 +88,7 @@ export function writeNodeProcess(dir: string, name: string, record: NodeProcess)
 
 /** Deletes the process record of a node that stopped while its shared process keeps running. */
 export function forgetNodeProcess(dir: string, name: string): void {
+  requireFolder(dir);
   rmSync(processPath(dir, name), { force: true });
 }
 
@@ -133,7 +153,7 @@ export function throwStartFailure(dir: string, name: string): void {
 /** Asks the supervisor to start a node. */
 export function requestStart(dir: string, name: string): void {
   rmSync(failurePath(dir, name), { force: true });
-  mkdirSync(requestsFolder(dir), { recursive: true });
+  createFolder(requestsFolder(dir));
   writeFileSync(join(requestsFolder(dir), name), '');
 }
 

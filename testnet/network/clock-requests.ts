@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { raceSignal } from '../checks/patient-call.ts';
@@ -72,6 +73,7 @@ function readIfPresent<T>(path: string): T | null {
 }
 
 export function removeRequest(path: string): void {
+  requireFolder(path);
   for (const suffix of Object.values(SUFFIXES)) rmSync(path + suffix, { force: true });
 }
 

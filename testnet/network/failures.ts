@@ -1,6 +1,7 @@
 /** Reads from a local testnet's folders what a node that has exited can no longer tell over RPC. */
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { checkFolder } from '../../node/platform/files/folder-watch.ts';
 import { readBugs } from '../../node/platform/log/bug-record.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import type { NodeFailures } from '../checks/bugs.ts';
@@ -26,8 +27,11 @@ export function listCrashed({ dir, manifest }: Testnet): string[] {
   return suspects.map(({ name }) => name).filter((name) => findFailure(dir, name)?.cause === 'bug');
 }
 
-/** Replaces an error about a missing node with its cause, if a node that was started since `sinceMs` has failed. */
+/** Replaces an error about a missing node with its cause: a lost folder, or a failed node that started since `sinceMs`. */
 export function blameFailure({ dir, manifest }: Testnet, sinceMs: number, error: unknown): unknown {
+  const loss = checkFolder(dir);
+  if (loss !== null) return loss;
+
   if (!hasCode(error, 'NODE_UNREACHABLE', 'TESTNET_NOT_READY', 'RPC_TIMEOUT', 'RPC_INTERNAL')) return error;
 
   for (const { name } of manifest.nodes) {

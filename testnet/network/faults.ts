@@ -16,6 +16,7 @@ import { clearStopMark, listStopped, markPaused } from '../../node/daemon/testne
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { ANY_PEER, EXCEPT, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
@@ -32,6 +33,8 @@ export const MAX_SKEW_MS = 86_400_000;
 const PAUSE_LIMIT_MS = 10_000;
 
 function writeFaults(dir: string, faults: Faults): void {
+  requireFolder(dir);
+
   const isEmpty = Object.keys(faults.links).length === 0 && Object.keys(faults.skewsMs).length === 0;
   if (isEmpty) rmSync(faultsPath(dir), { force: true });
   else writeFileAtomic(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
@@ -382,8 +385,7 @@ export function pauseNode(testnet: Testnet, name: string): void {
   const node = signal(testnet, name, 'SIGSTOP');
   const markPath = markPaused(nodeFolder(testnet.dir, name), node.pid);
 
-  const supervisor = livingSupervisor(testnet.dir);
-  if (supervisor !== null) guardPaused(node, supervisor, markPath);
+  guardPaused(node, livingSupervisor(testnet.dir), markPath);
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { isFounder } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { checkFolder, requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { asPathError } from '../../node/platform/files/path-errors.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { type DownResult, startStoppedNode, stopTestnet } from '../launcher/control.ts';
@@ -11,6 +12,7 @@ import { type Testnet, takeStartRequests, writeClock, writeStartFailure } from '
 import { bringUp, type Opened, openTestnet, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { type Pacing, startClock } from './clock.ts';
 import { blameFailure } from './failures.ts';
+import { guardFolder } from './folder-loss.ts';
 import { createInjector, type FaultEvent, type Injector } from './injector.ts';
 import type { NetworkParts } from './parts.ts';
 import { startWatch, type Watch } from './verdict.ts';
@@ -23,7 +25,7 @@ export interface Network extends NetworkParts {
   launch(opened: Opened): Promise<UpNode[]>;
   /** The observer and the checks; the first call starts them. */
   watch(): Watch;
-  /** Runs work that `close` must wait for. Throws TESTNET_CLOSED. */
+  /** Runs work that `close` must wait for. Throws TESTNET_CLOSED, FOLDER_GONE. */
   perform<T>(work: () => Promise<T>): Promise<T>;
   /** Like `perform`, for work that moves the clock: one at a time. */
   takeTurn<T>(work: () => Promise<T>): Promise<T>;
@@ -79,6 +81,8 @@ function passOnFailure(dir: string, name: string, thrown: Error, { onNote }: Sta
 /** Starts what other commands request, so that it gets this owner's clock and ends with it. */
 function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeout {
   return setInterval(() => {
+    if (checkFolder(testnet.dir) !== null) return;
+
     for (const name of takeStartRequests(testnet.dir)) {
       perform(() => startStoppedNode(reloadTestnet(testnet), name, start)).catch((error: Error) => {
         if (start.signal.aborted) return;
@@ -118,6 +122,37 @@ async function release({ clock, start }: NetworkParts): Promise<void> {
   await clock.pacer?.stop();
 }
 
+async function undo({ faults }: Network): Promise<null> {
+  await faults.undo();
+  return null;
+}
+
+function closedError(): WattmeshError {
+  const remedy = 'await every call before close(), or start another testnet';
+  return new WattmeshError({ code: 'TESTNET_CLOSED', message: 'the testnet is closed', remedy });
+}
+
+/** Keeps the work in `pending` while it runs. */
+async function track<T>(
+  { testnet, start }: NetworkParts,
+  pending: Set<Promise<unknown>>,
+  work: () => Promise<T>,
+): Promise<T> {
+  requireFolder(testnet.dir);
+  start.signal.throwIfAborted();
+  adoptAddedNodes(testnet);
+
+  const result = work();
+  pending.add(result);
+  try {
+    return await result;
+  } finally {
+    pending.delete(result);
+    // The loss of the folder is the cause of whatever else has gone wrong.
+    requireFolder(testnet.dir);
+  }
+}
+
 /** Takes charge of a testnet. It starts nothing yet, so a command that injects a lasting fault need not close it. */
 export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   const closing = new AbortController();
@@ -140,16 +175,17 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     if (parts.start.bound && !signal.aborted) requests ??= serveStartRequests(network);
   };
 
-  const close = async (): Promise<DownResult | null> => {
-    const remedy = 'await every call before close(), or start another testnet';
-    closing.abort(new WattmeshError({ code: 'TESTNET_CLOSED', message: 'the testnet is closed', remedy }));
+  const cancel = (reason: WattmeshError): Promise<unknown> => {
+    closing.abort(reason);
     clearInterval(requests);
     watch?.observer.stop();
-    await Promise.allSettled(pending);
+    return Promise.allSettled(pending);
+  };
+  const folder = guardFolder(parts, cancel);
 
-    if (wasLaunched) return halt(parts).finally(() => release(parts));
-    await network.faults.undo();
-    return null;
+  const close = async (): Promise<DownResult | null> => {
+    await cancel(closedError());
+    return folder.end(() => (wasLaunched ? halt(parts).finally(() => release(parts)) : undo(network)));
   };
 
   const network: Network = {
@@ -161,6 +197,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     }),
     async launch(opened) {
       wasLaunched = true;
+      folder.begin();
       const sinceMs = Date.now();
       const nodes = await bringUp(opened, parts.start).catch((error: unknown) => {
         throw blameFailure(testnet, sinceMs, error);
@@ -169,16 +206,11 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
       return nodes;
     },
     watch() {
+      folder.begin();
       watch ??= startWatch(parts);
       return watch;
     },
-    async perform(work) {
-      signal.throwIfAborted();
-      adoptAddedNodes(testnet);
-      const result = work();
-      pending.add(result);
-      return result.finally(() => pending.delete(result));
-    },
+    perform: (work) => track(parts, pending, work),
     takeTurn(work) {
       const result = turn.then(() => network.perform(work));
       turn = Promise.allSettled([result]);

@@ -14,6 +14,7 @@ const { startStoppedNode } = control;
 const { signal } = new AbortController();
 const CRASH = { code: 'NODE_CRASHED', message: 'it exited', remedy: 'read', details: { logLines: ['why'] } };
 let testnet: Testnet;
+let network: ReturnType<typeof ownNetwork>;
 
 beforeEach(async () => {
   const net = scriptTestnet();
@@ -24,10 +25,13 @@ beforeEach(async () => {
 
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   vi.spyOn(up, 'bringUp').mockResolvedValue([]);
-  await ownNetwork(testnet, { start: { signal, bound: true } }).launch({ testnet });
+  network = ownNetwork(testnet, { start: { signal, bound: true } });
+  await network.launch({ testnet });
 });
 
-afterEach(() => {
+afterEach(async () => {
+  vi.spyOn(control, 'stopTestnet').mockResolvedValue(null);
+  await network.close();
   vi.useRealTimers();
   vi.restoreAllMocks();
 });

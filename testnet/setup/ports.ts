@@ -1,6 +1,7 @@
 /** A contiguous range of TCP ports, held by real listeners until the nodes take them over. */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 const HOST = '127.0.0.1';
@@ -8,6 +9,8 @@ const HOST = '127.0.0.1';
 const FIRST_PORT = 20_000;
 const LAST_PORT = 31_999;
 const ATTEMPTS = 64;
+/** The nodes of a testnet whose folder was just deleted hold their ports for a moment longer. */
+const RELEASE = { limitMs: 2500, pollMs: 100 };
 
 /**
  * A node's ports are unbound while it starts or is down. So that no other launcher takes them then, free ranges are whole
@@ -60,6 +63,15 @@ async function tryHoldPorts(ports: readonly number[]): Promise<Map<number, Serve
   }
 
   return held;
+}
+
+/** Like `tryHoldPorts`, but waits a moment for a busy port. */
+async function waitForPorts(ports: readonly number[]): ReturnType<typeof tryHoldPorts> {
+  const endMs = performance.now() + RELEASE.limitMs;
+  for (; ; await delay(RELEASE.pollMs)) {
+    const held = await tryHoldPorts(ports);
+    if (typeof held !== 'number' || performance.now() >= endMs) return held;
+  }
 }
 
 function createRange(base: number, held: Map<number, Server>): PortRange {
@@ -127,7 +139,7 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
       });
     }
 
-    const held = await tryHoldPorts(listPorts(base, count));
+    const held = await waitForPorts(listPorts(base, count));
     if (typeof held !== 'number') return createRange(base, held);
     throw portBusyError(held, 'choose another --port-base, or omit it to select a free range');
   }

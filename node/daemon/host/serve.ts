@@ -6,6 +6,7 @@ import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
 import type { RunningFile } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { checkFolder } from '../../platform/files/folder-watch.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -191,7 +192,8 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
       stopReadings?.();
       stopSolar?.();
 
-      rmSync(folder.running, { force: true });
+      // The path may lead to another node's file by now.
+      if (checkFolder(folder.root) === null) rmSync(folder.running, { force: true });
       await homeNetwork?.stop();
       await server.stop();
     },

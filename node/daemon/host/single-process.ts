@@ -2,13 +2,14 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
+import { requireFolder } from '../../platform/files/folder-watch.ts';
 import { importFile } from '../../platform/files/import-file.ts';
 import { openRotatingFile } from '../../platform/log/rotating-file.ts';
 import { chainClock, sleepOnChain } from '../../platform/time/clock.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
 import { type Ending, listSlots, readOccupant, removeSlot } from '../testnet-support/slots.ts';
 import type { NodeControl, StartOptions } from './assembly.ts';
-import { startNode } from './node.ts';
+import { startWatchedNode } from './watched-node.ts';
 
 const POLL_MS = 25;
 
@@ -20,6 +21,8 @@ export type StartMeters = (options: {
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   note(text: string): void;
   onFatal(error: unknown): void;
+  /** Their folder was deleted, moved or replaced. */
+  onGone(error: unknown): void;
 }) => Promise<{ stop(): Promise<void> }>;
 
 export interface SharedOptions extends Pick<StartOptions, 'workerUrl' | 'pagesDir'> {
@@ -52,22 +55,21 @@ async function startTenant(
     return null;
   };
 
+  // The node's log is gone with its folder, so this goes to the output of the process.
+  const onGone = (error: unknown): void => {
+    process.stderr.write(`${name}: ${describeError(error)}`);
+    end();
+  };
+
   try {
     if (name !== METERS) {
-      return await startNode({
-        ...paths,
-        dataDir,
-        settings,
-        killed,
-        onFatal,
-        onWaiting: note,
-        onShutdown: end,
-      });
+      const options = { ...paths, dataDir, settings, killed, onFatal, onWaiting: note, onShutdown: end };
+      return await startWatchedNode(options, onGone);
     }
 
     const { startMeters } = (await importFile(fileURLToPath(metersUrl))) as { startMeters: StartMeters };
     const clock = { steps: pacedSteps(), nowMs: chainClock.wallMs, sleep: sleepOnChain };
-    return await startMeters({ testnet: dir, ...clock, note, onFatal });
+    return await startMeters({ testnet: dir, ...clock, note, onFatal, onGone });
   } catch (error) {
     return onFatal(error);
   }
@@ -87,6 +89,7 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
     tenant.ended ??= tenant.started.then(async (control) => {
       await control?.stop();
       running.delete(control);
+      requireFolder(slot);
       removeSlot(slot);
       tenants.delete(slot);
     });
@@ -108,7 +111,12 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
   };
 
   const timer = setInterval(() => {
-    for (const { slot, ending } of listSlots(options.dir)) {
+    const requests = listSlots(options.dir).filter(({ slot, ending }) => !tenants.has(slot) || ending);
+
+    // They may be those of a new testnet at the same path.
+    if (requests.length > 0) requireFolder(options.dir);
+
+    for (const { slot, ending } of requests) {
       if (!tenants.has(slot)) start(slot);
       if (ending !== undefined) void end(slot, ending);
     }

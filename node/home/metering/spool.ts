@@ -1,7 +1,8 @@
 /** A meter's on-disk offline queue, which preserves undelivered readings if the process is killed. */
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { appendFileAtomic, writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { createFolder } from '../../platform/files/folder-watch.ts';
 import { isLackOfSpace } from '../../platform/files/no-space.ts';
 
 /** A reading ready to be sent. */
@@ -69,7 +70,7 @@ function writeContent(file: string, { left, last }: Content): void {
 
 /** Opens or creates the file; one process at a time. While the disk is full, changes stay in memory. */
 export function openSpool(file: string, onFull: (error: Error) => void): Spool {
-  mkdirSync(dirname(file), { recursive: true });
+  createFolder(dirname(file));
   const content = readContent(file);
   // Rewriting also removes a truncated last line.
   writeContent(file, content);

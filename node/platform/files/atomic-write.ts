@@ -25,6 +25,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { requireFolder } from './folder-watch.ts';
 
 export interface AtomicWriteOptions {
   /** Permissions before the umask. Default: those of the replaced file, or 0o666. */
@@ -110,6 +111,8 @@ function inheritAccess(fd: number, replaced: Stats, mode: number | undefined): v
 
 /** `writeFileAtomic` for content that is produced piece by piece. */
 export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): AtomicFile {
+  requireFolder(path);
+
   const { mode, exclusive = false } = options;
   const replaced = statSync(path, { throwIfNoEntry: false });
   // Pipes and devices cannot be replaced. For an exclusive write, opening the path itself raises EEXIST.
@@ -170,6 +173,8 @@ export function createFiles(
 
 /** Removes the temporary files that killed writers of `path` left. No other writer may be running. */
 export function removeTemporaryFiles(path: string): void {
+  requireFolder(path);
+
   const target = followLinks(path);
   const [dir, base] = [dirname(target), basename(target)];
   if (!existsSync(dir)) return;
@@ -184,6 +189,8 @@ export function appendFileAtomic(
   text: string,
   options: { sync?: boolean } = {},
 ): void {
+  if (typeof file === 'string') requireFolder(file);
+
   const fd = typeof file === 'number' ? file : openSync(file, 'a');
   try {
     const { size } = fstatSync(fd);

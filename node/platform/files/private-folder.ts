@@ -1,8 +1,9 @@
 /** Folders that only their owner can enter. */
-import { chmodSync, mkdirSync, statSync } from 'node:fs';
+import { chmodSync, statSync } from 'node:fs';
+import { createFolder } from './folder-watch.ts';
 
 /** Creates or restricts a folder. One of another user, such as the root of a mounted volume, keeps its mode. */
 export function makePrivateFolder(path: string): void {
-  mkdirSync(path, { recursive: true });
+  createFolder(path);
   if (statSync(path).uid === process.getuid?.()) chmodSync(path, 0o700);
 }

@@ -1,8 +1,9 @@
 /** A log file of bounded size, whose failures never stop its writer. */
-import { closeSync, fstatSync, lstatSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, lstatSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DestinationStream } from 'pino';
 import { appendFileAtomic } from '../files/atomic-write.ts';
+import { checkFolder, createFolder } from '../files/folder-watch.ts';
 
 const MAX_LOG_BYTES = 32 * 1024 * 1024;
 const CHECKS_PER_FILE = 64;
@@ -12,7 +13,7 @@ type FormatGap = (message: string, droppedLines: number) => string;
 
 /** Throws if the path cannot be opened. */
 function openAppender(path: string): (text: string) => void {
-  mkdirSync(dirname(path), { recursive: true });
+  createFolder(dirname(path));
   const fd = openSync(path, 'a');
 
   // A pipe stays open, because its reader ends when it is closed.
@@ -57,6 +58,8 @@ export function openRotatingFile(
 
   return {
     write(line) {
+      if (checkFolder(path) !== null) return;
+
       if (uncheckedBytes >= maxBytes / CHECKS_PER_FILE) {
         uncheckedBytes = 0;
         rotateIfFull(path, maxBytes);

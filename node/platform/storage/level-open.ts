@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { followLinks } from '../files/atomic-write.ts';
+import { requireFolder } from '../files/folder-watch.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
@@ -36,6 +37,7 @@ export async function openGuardedDb(
   foldersOf: (root: string) => StoreFolders,
   log: StoreLog,
 ): Promise<GuardedDb> {
+  requireFolder(dir);
   const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
   openFolders.add(root);

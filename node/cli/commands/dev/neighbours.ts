@@ -6,6 +6,7 @@ import { readNodeProcess } from '../../../../testnet/launcher/state.ts';
 import { openTestnet } from '../../../../testnet/launcher/up.ts';
 import { ownNetwork } from '../../../../testnet/network/network.ts';
 import { describeDevelopment } from '../../../../testnet/setup/description.ts';
+import { checkFolder, requireFolder } from '../../../platform/files/folder-watch.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -51,13 +52,17 @@ export async function runWithNeighbours(
     const miner = readNodeProcess(dir, name)!;
     await waitForExit([miner], seconds * 1000, (one) => !signal.aborted && isRunning(one));
     if (signal.aborted || isRunning(miner)) return;
+
+    requireFolder(dir);
     throw new WattmeshError({
       code: 'NODE_FAILED',
       message: 'the mining node exited',
       remedy: 'to keep its log, run the command again with --data-dir',
     });
   } finally {
+    // The path of a lost folder may be registered for a new testnet.
+    const isOurs = checkFolder(dir) === null;
     await network.close();
-    forgetTestnet(dir);
+    if (isOurs) forgetTestnet(dir);
   }
 }

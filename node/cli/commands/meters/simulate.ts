@@ -1,6 +1,7 @@
 /** Implements `meters simulate`; loaded on demand. */
 
 import type { Socket } from 'node:net';
+import { watchMeterFolders } from '../../../lab/simulation/meters/folders.ts';
 import type {
   SimulateMetersArguments,
   SimulateMetersPorts,
@@ -8,7 +9,7 @@ import type {
 import { type MetersSummary, runMeters } from '../../../lab/simulation/meters/run.ts';
 import { waitUntilRecorded } from '../../../platform/files/launch-gate.ts';
 import { followLauncher, pacedSteps } from '../../../platform/time/launcher-link.ts';
-import { withInterrupt } from '../../interrupt.ts';
+import { exitAtOnce, withInterrupt } from '../../interrupt.ts';
 import { checkAddress } from '../../options.ts';
 import { serveHomes } from './serve-homes.ts';
 import { realPorts } from './simulate-ports.ts';
@@ -34,8 +35,9 @@ export async function simulateMeters(
   await waitUntilRecorded();
   await followLauncher();
 
+  const unwatch = watchMeterFolders(args, exitAtOnce);
   return runMeters({ ...args, steps: pacedSteps() }, ports, (loop) => {
     if (args.dieWithParent) endWithParent();
     return withInterrupt(loop);
-  });
+  }).finally(unwatch);
 }

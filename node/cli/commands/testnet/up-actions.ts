@@ -3,7 +3,7 @@ import { MANUAL_START_SHARES } from '../../../../testnet/launcher/first-start.ts
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
 import { PACED_NOTE, readPacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
-import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, runningNodes, watchTestnet } from '../../../../testnet/launcher/state.ts';
 import {
   bringUp,
   chooseFrontNode,
@@ -23,7 +23,7 @@ import { presetOf } from '../../../inputs/community/configured.ts';
 import { listOptions, type RunOptions, spellFlag } from '../../../inputs/community/run-option-lists.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { withInterrupt } from '../../interrupt.ts';
+import { exitAtOnce, withInterrupt } from '../../interrupt.ts';
 import { printError, printJson, printLine, printNote } from '../../output.ts';
 import { nameProgram } from '../../program-name.ts';
 import { progressNotes, upOptions } from './actions.ts';
@@ -131,6 +131,8 @@ export async function supervise(args: { dir?: string | undefined }): Promise<voi
   const { dir } = findTestnet(args.dir);
   if (process.send === undefined || readPacedMark(dir) === null)
     throw usageError('--supervise is not for use by hand', 'use --paced instead');
+
+  watchTestnet(dir, exitAtOnce);
 
   const { superviseTestnet } = await import('../../../../testnet/network/supervisor.ts');
   await withInterrupt((signal) =>

@@ -4,6 +4,7 @@ import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import * as z from 'zod';
 import { appendFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { requireFolder } from '../../../platform/files/folder-watch.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
 import { uint32 } from '../../rpc/schema/common.ts';
 import { controllerTally, negotiationDecision, stepDecision } from '../../rpc/schema/decisions.ts';
@@ -110,6 +111,7 @@ export function openDecisionFile(path: string, { maxBytes, onLost }: FileOptions
   const write = (text: string): void => {
     if (maxBytes !== undefined && bytes >= maxBytes) throw new Error(`${path} has reached its size limit`);
 
+    requireFolder(path);
     const file = openSync(path, 'a', 0o600);
     try {
       appendFileAtomic(file, text);

@@ -2,6 +2,7 @@
 import { appendFileSync, existsSync } from 'node:fs';
 import type { HomeFigures } from '../../../home/metering/home-link.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { requireFolder } from '../../../platform/files/folder-watch.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { DAY_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 
@@ -64,6 +65,7 @@ export function createSolarLog(
 
     const isNewDay = startsNew(DAY_MS);
     last = report;
+    requireFolder(path);
     if (!isNewDay) return appendFileSync(path, lineOf(report), { mode: 0o600 });
 
     const oldestMs = Math.min(nowMs(), report.atMs) - KEEP_MS;

@@ -1,6 +1,7 @@
 /** An empty file that keeps a pause of trading across a restart, which would otherwise excuse the meter's silence. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type { MeteringLog } from '../../../home/metering/open-readings.ts';
+import { requireFolder } from '../../../platform/files/folder-watch.ts';
 
 export interface PauseMark {
   load(): boolean;
@@ -12,6 +13,7 @@ export function createPauseMark(path: string, log: Pick<MeteringLog, 'warn'>): P
     load: () => existsSync(path),
     save(isPaused) {
       try {
+        requireFolder(path);
         if (isPaused) writeFileSync(path, '');
         else rmSync(path, { force: true });
       } catch (err) {

@@ -5,6 +5,7 @@ import type { MeteredStep } from '../../../home/agent/interface.ts';
 import type { MeteringLog } from '../../../home/metering/open-readings.ts';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { requireFolder } from '../../../platform/files/folder-watch.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 
 export interface StepLog<Entry> {
@@ -121,6 +122,7 @@ function openStepLog<Entry extends { step: number }>(
           removeTemporaryFiles(path);
           writeFileAtomic(path, kept.map(formatLine).join(''), { mode: 0o600 });
         }
+        requireFolder(path);
         appendFileSync(path, formatLine(entry), { mode: 0o600 });
       } catch (err) {
         // A full disk can leave half a line, which the next one must not continue.

@@ -1,8 +1,9 @@
 /** Members' savings by a month's final settlement. A chain holds only the differences, so they are kept in a file. */
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { createFolder } from '../../../platform/files/folder-watch.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { type FinalSaving, finalSaving } from '../../rpc/schema/billing.ts';
@@ -35,6 +36,6 @@ export function writeFinalSavings(
 ): void {
   const path = pathOf(billingDir, month);
   const text = JSON.stringify({ ...readFinalSavings(billingDir, month), ...savings });
-  mkdirSync(dirname(path), { recursive: true });
+  createFolder(dirname(path));
   writeFileAtomic(path, `${text}\n`, { mode: 0o600 });
 }

@@ -1,4 +1,6 @@
 /** Opens the database of a full or a light node's chain. */
+
+import { watchSubfolder } from '../../../platform/files/folder-watch.ts';
 import type { StoreLog } from '../../../platform/storage/level-open.ts';
 import { type LevelStore, openLevelStore } from '../../../platform/storage/level-store.ts';
 import {
@@ -32,9 +34,13 @@ export async function openStore(
     if (!isWatched) store.giveUp();
   });
 
+  // Only while it is open: a closed store's folder may be replaced by one from a checkpoint.
+  const unwatch = watchSubfolder(dir);
+
   return {
     ...store,
     losses: first.losses,
+    close: () => store.close().finally(unwatch),
     onWaiting(listener) {
       const cause = store.waiting();
       if (cause !== null && !isWatched) throw cause;

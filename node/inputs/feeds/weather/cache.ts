@@ -1,9 +1,9 @@
 /** Response caches for the weather and price services, in memory or on disk. */
 import { createHash } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { createFolder } from '../../../platform/files/folder-watch.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 
 export interface CachedAnswer {
@@ -57,7 +57,7 @@ export function createFolderCache(
     put(key, answer) {
       memory.put(key, answer);
       try {
-        mkdirSync(folder, { recursive: true });
+        createFolder(folder);
         writeFileAtomic(pathOf(key), JSON.stringify({ key, ...answer }));
       } catch (err) {
         log.warn({ err }, 'cannot cache a reply: a restart will fetch it again');

@@ -1,8 +1,9 @@
 /** Sends the readings of simulated meters to their brokers. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PublisherOptions } from '../../../home/metering/publisher.ts';
 import { METERS_CONNECTED_FILE } from '../../../inputs/community/folder.ts';
+import { createFolder } from '../../../platform/files/folder-watch.ts';
 import type { ConnectedHome, MeterPort, SimulateMetersArguments } from './interface.ts';
 
 /** JSON would drop an error's message. One of several addresses has only a code. */
@@ -68,7 +69,7 @@ export function reportConnected(
   const timer = setInterval(() => {
     if (meters.some((meter) => meter.isUp?.() === false)) return;
     clearInterval(timer);
-    mkdirSync(state, { recursive: true });
+    createFolder(state);
     writeFileSync(join(state, METERS_CONNECTED_FILE), '');
   }, CONNECTED_POLL_MS).unref();
 }

@@ -1,9 +1,10 @@
 /** Persistent state of simulated meters: their clock and registers. */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HomeMeterSnapshot } from '../../../home/household/home/meter.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { createFolder } from '../../../platform/files/folder-watch.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { SimulatedMeter } from './homes.ts';
 
@@ -64,7 +65,7 @@ export function saveMetersState(
   state: Omit<MetersState, 'version' | 'snapshots'>,
   meters: readonly SimulatedMeter[],
 ): void {
-  mkdirSync(folder, { recursive: true });
+  createFolder(folder);
   const snapshots = Object.fromEntries(meters.map(({ meterId, meter }) => [meterId, meter.snapshot()]));
   writeFileAtomic(join(folder, FILE), `${JSON.stringify({ version: 1, ...state, snapshots })}\n`);
 }

@@ -1,7 +1,8 @@
 /** Records the homes' flows per step for a testnet's books; they are not on the chain. */
-import { existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
+import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { type HomesLine, homesPath } from '../../../inputs/community/home-flows.ts';
 import { appendFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { createFolder } from '../../../platform/files/folder-watch.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { NodeHomes } from './testnet.ts';
 
@@ -44,7 +45,7 @@ export function createStepNotes(
   { homes, anchor, stepMs }: Pick<NodeHomes, 'homes' | 'anchor' | 'stepMs'>,
 ): (untilMs: number) => void {
   const path = homesPath(folder);
-  mkdirSync(folder, { recursive: true });
+  createFolder(folder);
   dropUnfinishedLine(path);
 
   const endMs = (step: number) => anchor.simulatedMs + (step + 1) * stepMs;

@@ -1,5 +1,4 @@
 /** Reports the transactions of a branch that a deep fork replaced, and resubmits those that are still valid. */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Chain } from '../../../../chain/core/chain.ts';
 import type { AbandonedBranch } from '../../../../chain/core/events.ts';
@@ -17,6 +16,7 @@ import {
   writeFileAtomic,
 } from '../../../../platform/files/atomic-write.ts';
 import { type CsvCell, csvText } from '../../../../platform/files/csv-output.ts';
+import { createFolder } from '../../../../platform/files/folder-watch.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 import { equalBytes, toHex } from '../../../../platform/util/bytes.ts';
 import { type BlockRef, readSignedHeader, SEGMENT_LENGTH } from '../archive/records.ts';
@@ -46,7 +46,7 @@ export async function reportAbandoned(
 ): Promise<AbandonedSummary> {
   const { chain, store } = parts;
   const folder = join(parts.dir, `${iso(branch.atMs).slice(0, 10)}-${toHex(branch.tipId).slice(-8)}`);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  createFolder(folder, { mode: 0o700 });
   const transactions = openFresh(join(folder, 'transactions.csv'));
   const readings = openFresh(join(folder, 'readings.csv'));
 

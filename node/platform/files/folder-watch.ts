@@ -1,0 +1,161 @@
+/**
+ * Notices that the folder of a long-lived process was deleted, moved or replaced, and from then on refuses writes below
+ * its path, which may already belong to another node or testnet.
+ */
+import { type BigIntStats, closeSync, fstatSync, mkdirSync, openSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { resolve, sep } from 'node:path';
+import { WattmeshError } from '../util/errors.ts';
+
+/** Real ms between checks, and between the two failed checks that make a folder gone. */
+const POLL_MS = 250;
+const CONFIRM_MS = 1000;
+
+interface HeldFolder {
+  readonly path: string;
+  /** Keeps a new folder from getting the inode of this one. Null if it cannot be opened: then only its path counts. */
+  readonly fd: number | null;
+}
+
+interface Watch {
+  readonly root: string;
+  /** The root, and then its watched subfolders. */
+  readonly folders: Set<HeldFolder>;
+  readonly onGone: (error: WattmeshError) => void;
+  error: WattmeshError | null;
+}
+
+const watches = new Set<Watch>();
+let isPolling = false;
+
+function holdFolder(path: string): HeldFolder {
+  try {
+    return { path, fd: openSync(path, 'r') };
+  } catch {
+    return { path, fd: null };
+  }
+}
+
+function releaseFolder({ folders }: Watch, folder: HeldFolder): void {
+  if (folders.delete(folder) && folder.fd !== null) closeSync(folder.fd);
+}
+
+/** Any other error, such as a denied access or a failing disk, does not show that a folder is gone. */
+function isMissing(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOENT' || code === 'ENOTDIR';
+}
+
+function isAnother({ fd }: HeldFolder, found: BigIntStats): boolean {
+  if (fd === null) return false;
+
+  const held = fstatSync(fd, { bigint: true });
+  return held.dev !== found.dev || held.ino !== found.ino;
+}
+
+function isAbsent(folder: HeldFolder): boolean {
+  try {
+    return isAnother(folder, statSync(folder.path, { bigint: true }));
+  } catch (error) {
+    return isMissing(error);
+  }
+}
+
+const findAbsent = ({ folders }: Watch): HeldFolder | undefined => [...folders].find(isAbsent);
+const listIntact = (): Watch[] => [...watches].filter(({ error }) => error === null);
+
+function listCovering(path: string): Watch[] {
+  const inner = resolve(path) + sep;
+  return [...watches].filter(({ root }) => inner.startsWith(root + sep));
+}
+
+function goneError(path: string): WattmeshError {
+  return new WattmeshError({
+    code: 'FOLDER_GONE',
+    message: `stopped because the folder ${path} was deleted, moved or replaced`,
+    remedy: 'if it was moved, start again with its new path',
+    details: { path },
+  });
+}
+
+/**
+ * Checks all folders twice. It blocks the thread in between, so that nothing is written while a folder's fate is open.
+ * One wait serves all the nodes of a process.
+ */
+function confirmLosses(): void {
+  const suspects = listIntact().filter(findAbsent);
+  if (suspects.length === 0) return;
+
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CONFIRM_MS);
+
+  for (const watch of suspects) {
+    const absent = findAbsent(watch);
+    if (absent !== undefined) watch.error = goneError(absent.path);
+  }
+  for (const { error, onGone } of suspects) if (error !== null) onGone(error);
+}
+
+/** Asynchronous, so that a slow disk does not hold up the event loop. */
+async function pollFolders(): Promise<void> {
+  for (const { folders } of listIntact()) {
+    for (const folder of folders) {
+      const isSuspect = await stat(folder.path, { bigint: true })
+        .then((found) => folders.has(folder) && isAnother(folder, found))
+        .catch(isMissing);
+      if (isSuspect) return confirmLosses();
+    }
+  }
+}
+
+/** A real timer, because a testnet's clock may stand. It keeps no process alive. */
+function schedulePoll(): void {
+  isPolling = listIntact().length > 0;
+  if (isPolling) setTimeout(() => void pollFolders().finally(schedulePoll), POLL_MS).unref();
+}
+
+/**
+ * Watches a folder until the returned function is called. `onGone` is called once, and before any other code runs, so it
+ * may end the process. If it does not, `requireFolder` throws for as long as the watch lasts.
+ */
+export function watchFolder(dir: string, onGone: (error: WattmeshError) => void): () => void {
+  const root = resolve(dir);
+  const watch: Watch = { root, folders: new Set([holdFolder(root)]), onGone, error: null };
+  watches.add(watch);
+  if (!isPolling) schedulePoll();
+
+  return () => {
+    watches.delete(watch);
+    for (const folder of watch.folders) releaseFolder(watch, folder);
+  };
+}
+
+/** Until the returned function is called, the watched folder around `dir`, if there is one, is also gone when `dir` is. */
+export function watchSubfolder(dir: string): () => void {
+  const [innermost] = listCovering(dir).sort((a, b) => b.root.length - a.root.length);
+  if (innermost === undefined) return () => {};
+
+  const folder = holdFolder(resolve(dir));
+  innermost.folders.add(folder);
+  return () => releaseFolder(innermost, folder);
+}
+
+/** Checks the watched folders around `path` now. Returns the error of one that is gone, or null. */
+export function checkFolder(path: string): WattmeshError | null {
+  if (watches.size === 0) return null;
+
+  const covering = listCovering(path);
+  if (covering.some((watch) => watch.error === null && findAbsent(watch))) confirmLosses();
+  return covering.find(({ error }) => error !== null)?.error ?? null;
+}
+
+/** Call it before `path` is written or deleted, or before acting on its content. Throws FOLDER_GONE. */
+export function requireFolder(path: string): void {
+  const error = checkFolder(path);
+  if (error !== null) throw error;
+}
+
+/** Creates a folder with its parents, but never a watched one again. Throws FOLDER_GONE. */
+export function createFolder(path: string, options: { mode?: number } = {}): void {
+  requireFolder(path);
+  mkdirSync(path, { ...options, recursive: true });
+}
