@@ -145,6 +145,7 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
     }
     await search('final');
     await page.locator('.fields dd:text-is("final")').waitFor();
+    await page.locator('nav a[href="/ledger"]').click();
     await page.getByText("in this node's mempool").waitFor();
   });
 });

@@ -1,11 +1,23 @@
 /** Routes to the current page and renders it inside the shared frame. */
-import { type ComponentType, lazy, Suspense, useDeferredValue, useEffect, useMemo } from 'react';
+import {
+  type ComponentType,
+  lazy,
+  Suspense,
+  useDeferredValue,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useSyncExternalStore,
+} from 'react';
 import { usePathname, useSearch } from 'wouter/use-browser-location';
 import { currencyOf, DEFAULT_LOCALE } from '../../chain/protocol/locale.ts';
 import { PAGE_NAMES, type PageName } from '../../daemon/rpc/page-names.ts';
+import { arrive } from './app/arrival.ts';
 import { Boundary } from './app/boundary.tsx';
 import { Frame } from './app/frame.tsx';
+import { setTitle } from './app/title.ts';
 import { RenderedSearch } from './app/urls.ts';
+import { onVisit, readVisit } from './app/visits.ts';
 import { setCommunityLocale } from './format.ts';
 import { messages } from './messages.ts';
 import { LivePage } from './pages/live/live-page.tsx';
@@ -41,10 +53,13 @@ export function App() {
   const requested = PAGE_NAMES.find((name) => path === `/${name}`) ?? 'live';
   const page = useDeferredValue(requested);
   const search = useDeferredValue(useSearch());
+  const visit = useDeferredValue(useSyncExternalStore(onVisit, readVisit));
+
   useEffect(connectLive, []);
-  useEffect(() => {
-    document.title = `${messages.pages[page]} · ${messages.app.name}`;
-  }, [page]);
+  // This runs before the effects of the page, which may set a more exact title.
+  useLayoutEffect(() => setTitle(messages.pages[page]), [page]);
+  useLayoutEffect(() => arrive(visit), [visit]);
+
   const content = useMemo(() => {
     const Page = PAGE_OF[page];
     return (

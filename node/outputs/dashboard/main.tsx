@@ -2,6 +2,7 @@
 import { QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
+import { followHistory } from './app/visits.ts';
 import { App } from './app.tsx';
 import { queryClient, refreshAccess } from './rpc/queries.ts';
 import { loadToken, onToken } from './rpc/token.ts';
@@ -16,6 +17,8 @@ loadToken();
 addEventListener('hashchange', loadToken);
 // The timer lets the page first unmount what the token had unlocked.
 onToken(() => setTimeout(refreshAccess));
+
+followHistory();
 
 const root = document.getElementById('root');
 if (root !== null) {

@@ -11,7 +11,7 @@ const MAX_LINKS = 12;
 export const useOutage = () => useSyncExternalStore(onOutage, readOutage, readOutage);
 
 /** The nodes that ran at the last answer, the full ones first. The names of a cluster's hosts mean nothing to a browser outside it. */
-function listOthers({ nodes, self }: Testnet): Testnet['nodes'] {
+export function listOthers({ nodes, self }: Testnet): Testnet['nodes'] {
   const isAddressed = nodes.some(({ name, url }) => name === self && url === location.origin);
   const isLight = ({ roles }: Testnet['nodes'][number]) => Number(roles.includes('light'));
 

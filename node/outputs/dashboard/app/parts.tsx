@@ -1,7 +1,7 @@
 /** Shared UI components. */
 
 import type { UseQueryResult } from '@tanstack/react-query';
-import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
+import { createContext, type ReactNode, useContext } from 'react';
 import { Link } from 'wouter';
 import { findHome } from '../../../chain/protocol/home-names.ts';
 import { cents, communityFormats, euros, kilowattHours, toSentence } from '../format.ts';
@@ -11,7 +11,7 @@ import { useEnding } from '../rpc/ended.ts';
 import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
 import { nameOf, useHomes } from './names.ts';
-import { findPage, type PageChoice, type TablePage } from './paging.ts';
+import { findPage, type PageChoice, type TablePage, usePageChoice } from './paging.ts';
 import { ledgerHref } from './urls.ts';
 
 /** A titled part of a page. */
@@ -185,7 +185,7 @@ function Pager(given: TablePage & { rows: number; onPage: (page: PageChoice) => 
       >
         ▶
       </button>
-      <button type="button" onClick={() => startTransition(() => onPage('all'))}>
+      <button type="button" onClick={() => onPage('all')}>
         {text.showAll(rows)}
       </button>
     </p>
@@ -201,7 +201,7 @@ export function Table<T>(given: {
   empty?: string;
 }) {
   const { caption, rows, keyOf } = given;
-  const [chosen, setChosen] = useState<PageChoice>(0);
+  const [chosen, setChosen] = usePageChoice(caption);
   if (rows.length === 0) return <p className="quiet">{given.empty ?? messages.app.noData}</p>;
 
   const columns = dropEmptyColumns(given.columns, rows);

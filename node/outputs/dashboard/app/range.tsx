@@ -1,20 +1,14 @@
-/** The steps that every time chart and the statement show. The choice lasts until the page is reloaded. */
-import { useSyncExternalStore } from 'react';
+/** The steps that every time chart and the statement show. The choice is in the address, and follows to the next page. */
+import { useSearch } from 'wouter/use-browser-location';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { calendar } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
+import { endAt, MAX_STEPS, parseRange, RANGE_PARAMETER, type Steps } from './addresses.ts';
 import { useDraft } from './draft.ts';
+import { setQuery, usePageQuery } from './urls.ts';
 
 const text = messages.range;
-/** The most steps that the node lists in one answer. */
-const MAX_STEPS = 500;
-
-/** Both ends are included. */
-interface Steps {
-  readonly fromStep: number;
-  readonly toStep: number;
-}
 
 export interface Range extends Steps {
   readonly length: number;
@@ -23,40 +17,29 @@ export interface Range extends Steps {
   /** The highest `toStep`. A new chain shows its whole first day. */
   readonly limit: number;
   readonly isRun: boolean;
+  /** None was chosen: it is the whole of a finished run, or else the latest day. */
+  readonly isDefault: boolean;
   /** The calendar time at which a step begins. */
   startOf(step: number): number;
 }
 
-/** Null: the whole of a finished run, or else the latest day. */
-let chosen: Steps | null = null;
-const listeners = new Set<() => void>();
-
-function choose(steps: Steps | null): void {
-  chosen = steps;
-  for (const listener of listeners) listener();
+function setRange(steps: Steps | null, alsoClears?: string): void {
+  const changes = { [RANGE_PARAMETER]: steps && `${steps.fromStep}-${steps.toStep}` };
+  setQuery(alsoClears === undefined ? changes : { ...changes, [alsoClears]: null }, 'replace');
 }
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
-
-const useChosen = () => useSyncExternalStore(subscribe, () => chosen);
-
-const endAt = (toStep: number, length: number): Steps => ({
-  fromStep: Math.max(0, toStep - length + 1),
-  toStep,
-});
 
 /** Moves the range, unless it includes the step already. */
 export function showStep({ fromStep, toStep, length }: Range, step: number): void {
-  if (step < fromStep || step > toStep) choose(endAt(step, length));
+  if (step < fromStep || step > toStep) setRange(endAt(step, length));
 }
 
 /** Undefined until the node has answered. */
 export function useRange(): Range | undefined {
+  return useRangeIn(usePageQuery());
+}
+
+function useRangeIn(query: URLSearchParams): Range | undefined {
   const info = useRpc('chain_getInfo', {}).data;
-  const steps = useChosen();
   if (info?.calendar === undefined) return undefined;
 
   const { startMs, stepMs } = info.calendar;
@@ -64,10 +47,19 @@ export function useRange(): Range | undefined {
   const defaultLength = Math.min(MAX_STEPS, run?.steps ?? Math.ceil(DAY_MS / stepMs));
   const latest = Math.max(0, info.step);
   const limit = Math.max(latest, defaultLength - 1);
+  const steps = parseRange(query.get(RANGE_PARAMETER), limit);
   const { fromStep, toStep } = steps ?? endAt(limit, defaultLength);
 
-  const startOf = (step: number) => startMs + step * stepMs;
-  return { fromStep, toStep, length: toStep - fromStep + 1, latest, limit, isRun: Boolean(run), startOf };
+  return {
+    fromStep,
+    toStep,
+    length: toStep - fromStep + 1,
+    latest,
+    limit,
+    isRun: Boolean(run),
+    isDefault: steps === null,
+    startOf: (step) => startMs + step * stepMs,
+  };
 }
 
 /** A number that is out of bounds stays in the field, so that it can be completed. */
@@ -100,19 +92,20 @@ function StepField(given: {
   );
 }
 
-/** A page's heading, beside the control of the range. */
-export function RangeHeading({ title }: { title: string }) {
-  const range = useRange();
+/** A page's heading, beside the control of the range. Choosing a range removes the parameter named by `clears`. */
+export function RangeHeading({ title, clears }: { title: string; clears?: string }) {
+  // The fields follow the address at once, or the lagging page would overwrite what is being typed.
+  const range = useRangeIn(new URLSearchParams(useSearch()));
   return (
     <div className="heading">
       <h1>{title}</h1>
-      {range && <RangeChoice range={range} />}
+      {range && <RangeChoice range={range} choose={(steps) => setRange(steps, clears)} />}
     </div>
   );
 }
 
-function RangeChoice({ range: { fromStep, toStep, length, limit, isRun, startOf } }: { range: Range }) {
-  const isDefault = useChosen() === null;
+function RangeChoice({ range, choose }: { range: Range; choose(steps: Steps | null): void }) {
+  const { fromStep, toStep, length, limit, isRun, isDefault, startOf } = range;
 
   // The other end follows where the range would be empty or too long.
   const setFrom = (step: number) =>

@@ -9,14 +9,17 @@ export function usePageQuery(): URLSearchParams {
   return new URLSearchParams(useContext(RenderedSearch));
 }
 
-/** Updates query parameters of the current page; null removes one. */
+/** The history state of a change that leaves the scroll position and the focus where they are. */
+export const IN_PLACE = 'in place';
+
+/** Updates query parameters of the current page, in place; null removes one. */
 export function setQuery(changes: Record<string, string | null>, how: 'push' | 'replace' = 'push'): void {
   const url = new URL(location.pathname + location.search, location.origin);
   for (const [key, value] of Object.entries(changes)) {
     if (value === null) url.searchParams.delete(key);
     else url.searchParams.set(key, value);
   }
-  navigate(url, { replace: how === 'replace' });
+  navigate(url, { replace: how === 'replace', state: IN_PLACE });
 }
 
 /** The `step` parameter clamped to 0..latest, or null if absent. */

@@ -118,6 +118,7 @@ export const range = {
   to: 'to',
   earlier: 'Earlier steps',
   later: 'Later steps',
+  showAll: 'Show the other steps too',
   wholeRun: 'Whole run',
   latest: 'Latest',
 } as const;

@@ -6,14 +6,11 @@ import { Panel, Table } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
 import { Fields } from '../ledger/fields.tsx';
 
-const scrollIntoView = (element: HTMLElement | null): void =>
-  void element?.scrollIntoView({ block: 'nearest' });
-
 export function BillPanel({ bill, currency }: { bill: Bill; currency: string }) {
   const displayName = useDisplayName();
   return (
     <Panel title={`${billTitle(bill)} for ${displayName(bill.member)}`} wide>
-      <p ref={scrollIntoView}>
+      <p data-arrival>
         <strong>{dueText(bill, currency)}</strong>
       </p>
       {billNotices(bill).map((notice) => (

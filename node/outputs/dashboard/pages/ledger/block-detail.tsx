@@ -1,170 +1,124 @@
-/** One block: header, receipts and transactions. */
-
+/** The page of one block: its header, its place in the chain, and its contents. */
+import { type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import { parseBlockName } from '../../../../daemon/rpc/block-names.ts';
-import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { AccountLink, Await, Hash, HashLink, Panel, Table } from '../../app/parts.tsx';
+import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
-import { clock, count, energy, inWords, temperature, wholesalePrice } from '../../format.ts';
+import { clock, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useRpc } from '../../rpc/queries.ts';
+import { call, RpcFailure } from '../../rpc/client.ts';
+import { type Block, BlockContents } from './block-contents.tsx';
+import { Copyable } from './copyable.tsx';
+import { DetailPage } from './detail-page.tsx';
 import { Fields } from './fields.tsx';
+import { MainChainLink, MissingBlock } from './missing-block.tsx';
 
 const text = messages.ledger;
+const DATE = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', dateStyle: 'medium' });
+const MISSING_CODES = ['BLOCK_NOT_FOUND', 'HISTORY_NOT_KEPT', 'LIGHT_DISABLED'];
 
-type Block = Result<'chain_getBlock'>;
-type Receipts = NonNullable<Block['receipts']>;
+type Answer = { block: Block } | { id: string; failure: RpcFailure };
 
+/** A missing block is an answer and no error, so that it replaces a block that is deleted while its page is open. */
+function useBlock(id: string): UseQueryResult<Answer, RpcFailure> {
+  return useQuery<Answer, RpcFailure>({
+    queryKey: ['block', 'page of a block', id],
+    async queryFn() {
+      try {
+        return { block: await call('chain_getBlock', { ...parseBlockName(id), transactions: 'full' }) };
+      } catch (failure) {
+        if (failure instanceof RpcFailure && MISSING_CODES.includes(failure.code)) return { id, failure };
+        throw failure;
+      }
+    },
+  });
+}
+
+/** `id` is a height, a tag or a whole hash. */
 export function BlockDetail({ id }: { id: string }) {
-  const block = useRpc('chain_getBlock', { ...parseBlockName(id), transactions: 'full' });
+  const answer = useBlock(id);
+  if (answer.data !== undefined && 'failure' in answer.data) return <MissingBlock {...answer.data} />;
+
+  const block = answer.data?.block;
   return (
-    <Panel title={`${messages.app.block} ${block.data === undefined ? '' : count(block.data.height)}`} wide>
-      <Await query={block}>
-        {(data) => (
-          <>
-            <Header block={data} />
-            <Transactions block={data} />
-            {data.receipts === null ? (
-              <p className="notice">{text.notExecuted}</p>
-            ) : (
-              <Decided receipts={data.receipts} />
-            )}
-          </>
-        )}
+    <DetailPage
+      title={block ? text.blockTitle(count(block.height)) : messages.app.block}
+      neighbours={block && <Neighbours block={block} />}
+    >
+      <Await query={answer}>
+        {() =>
+          block && (
+            <>
+              {!block.mainChain && <OffChain block={block} />}
+              <Header block={block} />
+              <BlockContents block={block} />
+            </>
+          )
+        }
       </Await>
-    </Panel>
+    </DetailPage>
   );
+}
+
+function Neighbours({ block: { height, parent, mainChain, asOf } }: { block: Block }) {
+  // The main chain's next block does not follow a block of another branch.
+  const hasNext = mainChain && height < asOf.height;
+  return (
+    <nav className="neighbours" aria-label={text.neighbours}>
+      {height > 0 ? (
+        <Link href={ledgerHref('block', parent)}>{text.previous}</Link>
+      ) : (
+        <span>{text.previous}</span>
+      )}
+      {hasNext ? <Link href={ledgerHref('block', height + 1)}>{text.next}</Link> : <span>{text.next}</span>}
+    </nav>
+  );
+}
+
+function OffChain({ block: { height, asOf } }: { block: Block }) {
+  return (
+    <div className="notice" role="status">
+      <p>
+        <strong>{text.notOnChain}</strong> {text.notOnChainMeans}
+      </p>
+      <p>
+        <MainChainLink height={height} tipHeight={asOf.height} />
+      </p>
+    </div>
+  );
+}
+
+function describeState({ mainChain, final, confirmations, height, asOf }: Block): string {
+  if (!mainChain) return text.offChain;
+  if (final) return messages.app.final;
+  return height === asOf.height ? text.tip : text.confirmations(count(confirmations));
 }
 
 function Header({ block }: { block: Block }) {
-  const state = block.final ? messages.app.final : text.confirmations(count(block.confirmations));
+  const isGenesis = block.height === 0;
   return (
-    <Fields
-      fields={[
-        [text.hash, <Hash key="hash" hash={block.hash} />],
-        [text.parent, <HashLink key="parent" what="block" hash={block.parent} />],
-        [text.author, <AccountLink key="author" account={block.author} />],
-        [text.time, clock(block.timestampMs)],
-        [text.marketClock, clock(block.marketClockMs)],
-        [text.state, block.mainChain ? state : text.offChain],
-        [text.zeros, `${count(block.leadingZeros)} (${text.target} ${block.targetHex.slice(0, 12)}…)`],
-        [text.stateRoot, <Hash key="state" hash={block.stateRoot} />],
-        [text.receiptsRoot, <Hash key="receipts" hash={block.receiptsRoot} />],
-        [text.bytes, count(block.sizeBytes)],
-        [
-          text.next,
-          <Link key="next" href={ledgerHref('block', block.height + 1)}>
-            {count(block.height + 1)}
-          </Link>,
-        ],
-      ]}
-    />
-  );
-}
-
-function Transactions({ block }: { block: Block }) {
-  const rows = block.transactions.filter((row) => typeof row !== 'string');
-  return (
-    <>
-      <h3>
-        {text.transactions} ({count(block.transactions.length)})
-      </h3>
-      <Table
-        caption={text.transactions}
-        rows={rows}
-        keyOf={({ id }) => id}
-        empty={text.noTransactions}
-        columns={[
-          { title: text.id, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
-          { title: messages.live.kind, cell: ({ kind }) => inWords(kind) },
-          { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
-          { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
-          { title: text.bytes, numeric: true, cell: ({ sizeBytes }) => count(sizeBytes) },
+    <section className="panel">
+      <Copyable name={text.hash} value={block.hash} />
+      <Fields
+        fields={[
+          [text.author, isGenesis ? text.genesis : <AccountLink key="miner" account={block.author} />],
+          [text.date, `${DATE.format(block.timestampMs)}, ${clock(block.timestampMs)}`],
+          [text.state, describeState(block)],
+          [text.parent, isGenesis ? '–' : <HashLink key="parent" what="block" hash={block.parent} />],
+          [text.marketClock, clock(block.marketClockMs)],
+          [text.bytes, count(block.sizeBytes)],
+          [text.zeros, count(block.leadingZeros)],
         ]}
       />
-    </>
-  );
-}
-
-function Decided({ receipts }: { receipts: Receipts }) {
-  return (
-    <>
-      {receipts.clearings.map((clearing) => (
-        <p key={clearing.step}>
-          {text.cleared(
-            count(clearing.step),
-            clearing.rule,
-            energy(clearing.tradedWh),
-            wholesalePrice(clearing.wholesaleMicroEurPerKwh),
-            temperature(clearing.temperatureCentiC),
-          )}{' '}
-          <Link href={`/market?step=${clearing.step}`}>{messages.pages.market}</Link>
-        </p>
-      ))}
-      <h3>
-        {text.trades} ({count(receipts.trades.length)})
-      </h3>
-      <Table
-        caption={text.trades}
-        rows={receipts.trades}
-        keyOf={({ id }) => id}
-        empty={text.noTrades}
-        columns={[
-          { title: text.id, cell: ({ id }) => <HashLink what="trade" hash={id} /> },
-          { title: messages.live.kind, cell: ({ kind }) => messages.kinds[kind] },
-          { title: messages.live.from, cell: ({ seller }) => <AccountLink account={seller} /> },
-          { title: messages.live.to, cell: ({ buyer }) => <AccountLink account={buyer} /> },
-          { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
-          { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
+      <Fields
+        isWide
+        fields={[
+          [text.target, <code key="target">{block.targetHex}</code>],
+          [text.nonce, <code key="nonce">{block.nonce}</code>],
+          [text.stateRoot, <code key="state">{block.stateRoot}</code>],
+          [text.receiptsRoot, <code key="receipts">{block.receiptsRoot}</code>],
         ]}
       />
-      {receipts.settlements.length > 0 && <Settlements rows={receipts.settlements} />}
-      {receipts.actions.length > 0 && (
-        <>
-          <h3>{text.actions}</h3>
-          <Table
-            caption={text.actions}
-            rows={receipts.actions}
-            keyOf={(_row, place) => place}
-            columns={[
-              { title: messages.live.kind, cell: ({ kind }) => inWords(kind) },
-              { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
-              { title: text.fromStep, numeric: true, cell: ({ fromStep }) => count(fromStep) },
-              { title: text.untilStep, numeric: true, cell: ({ untilStep }) => count(untilStep) },
-            ]}
-          />
-        </>
-      )}
-    </>
-  );
-}
-
-function Settlements({ rows }: { rows: Receipts['settlements'] }) {
-  return (
-    <>
-      <h3>
-        {text.settlements} ({count(rows.length)})
-      </h3>
-      <Table
-        caption={text.settlements}
-        rows={rows}
-        keyOf={({ step, member }) => `${step}/${member}`}
-        columns={[
-          { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
-          { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
-          { title: text.imported, unit: 'kWh', value: ({ importWh }) => importWh },
-          { title: text.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
-          { title: text.bought, unit: 'kWh', value: ({ boughtWh }) => boughtWh },
-          { title: text.sold, unit: 'kWh', value: ({ soldWh }) => soldWh },
-          {
-            title: text.netted,
-            unit: 'kWh',
-            value: ({ sharing }) => (sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : null),
-          },
-          { title: text.substituted, cell: ({ substituted }) => (substituted ? text.yes : '') },
-          { title: text.reasons, wrap: true, cell: ({ reasons }) => reasons.map(inWords).join(', ') },
-        ]}
-      />
-    </>
+    </section>
   );
 }

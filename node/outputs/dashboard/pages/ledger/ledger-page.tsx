@@ -1,9 +1,12 @@
 /** The chain itself: blocks, transactions, receipts, proofs checked in the browser, reorganisations and the fork tree. */
 
-import { navigate } from 'wouter/use-browser-location';
-import { parseHeight } from '../../../../daemon/rpc/block-names.ts';
+import { type ReactNode, useEffect } from 'react';
+import { Link } from 'wouter';
+import { ID_DIGITS, parseHeight, parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
+import { LEDGER_SUBJECTS } from '../../app/addresses.ts';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
-import { usePageQuery } from '../../app/urls.ts';
+import { setTitle } from '../../app/title.ts';
+import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
 import { clockCell, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
@@ -18,35 +21,56 @@ import { TransactionDetail } from './transaction-detail.tsx';
 
 const text = messages.ledger;
 const PAGE = 25;
+/** Links show this many digits of a block's hash, which can all be decimal. */
+const SHOWN_DIGITS = 10;
+
+/** The page of what a parameter names. The search completes a shortened id. */
+function renderDetail(name: (typeof LEDGER_SUBJECTS)[number], query: URLSearchParams): ReactNode {
+  const value = query.get(name)?.trim();
+  if (name === 'policy' && value !== undefined) return <PolicyDetail key={name} />;
+  if (!value) return null;
+
+  const digits = parseIdPrefix(value);
+  const id = digits?.length === ID_DIGITS ? digits : null;
+  const key = `${name} ${value}`;
+
+  if (name === 'block') {
+    const isHeight = parseHeight(value) !== null && value.length < SHOWN_DIGITS;
+    // One key serves all blocks, so that the page stays on the screen while a neighbour loads.
+    if (id !== null || isHeight) return <BlockDetail key={name} id={id ?? value} />;
+    return <SearchResult key={key} query={value} kind="block" />;
+  }
+
+  if (name === 'settled') {
+    const member = query.get('member');
+    return member === null ? null : <SettlementDetail key={key} step={Number(value) || 0} member={member} />;
+  }
+
+  if (name === 'account') return <AccountDetail key={key} name={value} />;
+  if (name === 'tx' && id !== null) return <TransactionDetail key={key} id={id} />;
+  if (name === 'trade' && id !== null) return <TradeDetail key={key} id={id} />;
+  return <SearchResult key={key} query={value} />;
+}
 
 export default function LedgerPage() {
   const query = usePageQuery();
+  const details = LEDGER_SUBJECTS.map((name) => renderDetail(name, query)).filter((page) => page !== null);
+  return details.length > 0 ? details : <Overview from={query.get('from')} />;
+}
+
+function Overview({ from }: { from: string | null }) {
   const hasEnded = useEnding() !== undefined;
-  const wanted = query.get('find');
-  const block = query.get('block');
-  const tx = query.get('tx');
-  const trade = query.get('trade');
-  const account = query.get('account');
-  const settled = query.get('settled');
-  const member = query.get('member');
+  useEffect(() => setTitle(text.title), []);
+
   return (
     <>
       <h1>{text.title}</h1>
-      {wanted !== null && <SearchResult key={wanted} query={wanted} />}
       <div className="grid">
-        {block !== null && <BlockDetail id={block} />}
-        {tx !== null && <TransactionDetail id={tx} />}
-        {trade !== null && <TradeDetail id={trade} />}
-        {account !== null && <AccountDetail name={account} />}
-        {query.has('policy') && <PolicyDetail />}
-        {settled !== null && member !== null && (
-          <SettlementDetail step={Number(settled) || 0} member={member} />
-        )}
         <Panel title={text.tree} wide>
           <ForkTree />
         </Panel>
         <Panel title={text.blocks} wide>
-          <Blocks from={query.get('from')} />
+          <Blocks from={from} />
         </Panel>
         {!hasEnded && (
           <Panel title={text.mempool} wide>
@@ -56,11 +80,9 @@ export default function LedgerPage() {
         <Panel title={text.reorgs} wide>
           <Reorganisations />
         </Panel>
-        {query.size === 0 && (
-          <Panel title={text.tamperTitle} wide>
-            <Tamper />
-          </Panel>
-        )}
+        <Panel title={text.tamperTitle} wide>
+          <Tamper />
+        </Panel>
       </div>
     </>
   );
@@ -71,14 +93,23 @@ function Blocks({ from }: { from: string | null }) {
   const blocks = useRpc('chain_getBlocks', { limit: PAGE, ...(start === undefined ? {} : { from: start }) });
   return (
     <Await query={blocks}>
-      {({ items, nextFrom }) => (
+      {({ items, nextFrom, asOf }) => (
         <>
           <Table
             caption={text.blocks}
             rows={items}
             keyOf={({ hash }) => hash}
             columns={[
-              { title: text.height, numeric: true, cell: ({ height }) => count(height) },
+              {
+                title: text.height,
+                numeric: true,
+                cell: ({ height, hash }) => (
+                  // The hash beside it is the keyboard's link.
+                  <Link href={ledgerHref('block', hash)} tabIndex={-1}>
+                    {count(height)}
+                  </Link>
+                ),
+              },
               { title: text.hash, cell: ({ hash }) => <HashLink what="block" hash={hash} /> },
               { title: text.author, cell: ({ author }) => <AccountLink account={author} /> },
               { title: `${text.time} (UTC)`, cell: ({ timestampMs }) => clockCell(timestampMs) },
@@ -88,21 +119,36 @@ function Blocks({ from }: { from: string | null }) {
               { title: text.bytes, numeric: true, cell: ({ sizeBytes }) => count(sizeBytes) },
             ]}
           />
-          <p className="steps">
-            <button type="button" disabled={start === undefined} onClick={() => navigate('/ledger')}>
-              {text.newest}
-            </button>
-            <button
-              type="button"
-              disabled={nextFrom === null}
-              onClick={() => navigate(`/ledger?from=${nextFrom}`)}
-            >
-              {text.older}
-            </button>
-          </p>
+          <BlockPager
+            newerFrom={start === undefined ? null : (items[0]?.height ?? 0) + PAGE}
+            olderFrom={nextFrom}
+            tipHeight={asOf.height}
+          />
         </>
       )}
     </Await>
+  );
+}
+
+/** `newerFrom` and `olderFrom` are the first heights of the neighbouring pages; null where there is none. */
+function BlockPager(given: { newerFrom: number | null; olderFrom: number | null; tipHeight: number }) {
+  const { newerFrom, olderFrom, tipHeight } = given;
+  // A page that reaches the tip follows it.
+  const show = (from: number) => setQuery({ from: from < tipHeight ? String(from) : null });
+  const buttons = [
+    [text.newest, newerFrom === null ? null : tipHeight],
+    [text.newer, newerFrom],
+    [text.older, olderFrom],
+  ] as const;
+
+  return (
+    <p className="steps pager">
+      {buttons.map(([label, from]) => (
+        <button key={label} type="button" disabled={from === null} onClick={() => show(from!)}>
+          {label}
+        </button>
+      ))}
+    </p>
   );
 }
 

@@ -2,11 +2,14 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link, Redirect } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { Await, Panel, Table } from '../../app/parts.tsx';
+import { Await, Table } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { capitalise, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';
+import { useTestnet } from '../../rpc/testnet.ts';
+import { completeHash } from './block-holders.ts';
+import { DetailPage } from './detail-page.tsx';
 
 const text = messages.ledger;
 /** Digits beyond the typed ones, which tell the candidates apart. */
@@ -21,50 +24,59 @@ function locateMatch({ kind, id, blockHeight }: Found['items'][number]): string 
 }
 
 /** Needs `query` as its key, or it would open the previous match while it searches. */
-export function SearchResult({ query }: { query: string }) {
+export function SearchResult({ query, kind }: { query: string; kind?: 'block' }) {
   // Not cached, because `latest` soon names another block.
-  const search = useQuery({ ...readOf('chain_search', { query }), gcTime: 0 });
-  return <Await query={search}>{(found) => <Matches query={query} found={found} />}</Await>;
+  const search = useQuery({ ...readOf('chain_search', { query, ...(kind && { kind }) }), gcTime: 0 });
+  return (
+    <DetailPage title={text.searchTitle(query)}>
+      <Await query={search}>{(found) => <Matches query={query} found={found} />}</Await>
+    </DetailPage>
+  );
+}
+
+/** Opens a block that only other nodes of the testnet have, or had. */
+function NoMatch({ query, notes }: { query: string; notes: string }) {
+  const testnet = useTestnet().data;
+  const hash = testnet && completeHash(testnet, query);
+  if (hash !== undefined) return <Redirect to={ledgerHref('block', hash)} replace />;
+
+  return (
+    <p className="notice" role="alert">
+      {text.notFound(query)} {notes || text.searchHint}
+    </p>
+  );
 }
 
 function Matches({ query, found: { items, more, limits } }: { query: string; found: Found }) {
   if (items.length === 1 && !more) return <Redirect to={locateMatch(items[0]!)} replace />;
 
   const notes = [...(more ? [text.moreMatches] : []), ...limits].join(' ');
-  if (items.length === 0) {
-    return (
-      <p className="notice" role="alert">
-        {text.notFound(query)} {notes}
-      </p>
-    );
-  }
+  if (items.length === 0) return <NoMatch query={query} notes={notes} />;
 
   return (
-    <div className="below">
-      <Panel title={text.matches(query)}>
-        <Table
-          caption={text.matches(query)}
-          rows={items}
-          keyOf={({ kind, id }) => `${kind} ${id}`}
-          columns={[
-            { title: messages.live.kind, cell: ({ kind }) => capitalise(kind) },
-            {
-              title: text.id,
-              cell: (match) => (
-                <Link href={locateMatch(match)} title={match.id}>
-                  <code>{match.id.slice(0, query.length + FURTHER_DIGITS)}</code>
-                </Link>
-              ),
-            },
-            {
-              title: messages.app.block,
-              numeric: true,
-              cell: ({ blockHeight }) => (blockHeight === null ? '–' : count(blockHeight)),
-            },
-          ]}
-        />
-        <p className="quiet">{notes}</p>
-      </Panel>
-    </div>
+    <section className="panel">
+      <Table
+        caption={text.matches(query)}
+        rows={items}
+        keyOf={({ kind, id }) => `${kind} ${id}`}
+        columns={[
+          { title: messages.live.kind, cell: ({ kind }) => capitalise(kind) },
+          {
+            title: text.id,
+            cell: (match) => (
+              <Link href={locateMatch(match)} title={match.id}>
+                <code>{match.id.slice(0, query.length + FURTHER_DIGITS)}</code>
+              </Link>
+            ),
+          },
+          {
+            title: messages.app.block,
+            numeric: true,
+            cell: ({ blockHeight }) => (blockHeight === null ? '–' : count(blockHeight)),
+          },
+        ]}
+      />
+      <p className="quiet">{notes}</p>
+    </section>
   );
 }

@@ -8,6 +8,7 @@ import { ProofCheck } from './proof-check.tsx';
 const text = messages.ledger;
 
 export function Tamper() {
+  // It keeps one trade, so that a verdict stays on the screen.
   const trades = useRpc('market_listTrades', { limit: 1 }, { fresh: 'never' });
   const displayName = useDisplayName();
 

@@ -1,9 +1,11 @@
 /** One transaction, its timeline and its proof. */
 import { describeSource, describeTransaction } from '../../../../daemon/rpc/timeline-text.ts';
-import { AccountLink, Await, Hash, Panel } from '../../app/parts.tsx';
+import { AccountLink, Await } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { Copyable } from './copyable.tsx';
+import { DetailPage } from './detail-page.tsx';
 import { Fields } from './fields.tsx';
 import { ProofCheck } from './proof-check.tsx';
 import { Timeline, useTimelineFormats } from './timeline.tsx';
@@ -15,17 +17,17 @@ export function TransactionDetail({ id }: { id: string }) {
   const timeline = useRpc('tx_getTimeline', { id });
   const formats = useTimelineFormats();
   return (
-    <Panel title={text.transaction} wide>
+    <DetailPage title={text.transactionTitle(id)}>
       <Await query={timeline}>
         {(data) => {
           const { transaction } = data;
           const source = describeSource(data);
           return (
-            <>
+            <section className="panel">
               {source !== null && <p className="notice">{source}</p>}
+              <Copyable name={text.id} value={data.id} />
               <Fields
                 fields={[
-                  [text.id, <Hash key="id" hash={data.id} />],
                   [
                     text.account,
                     transaction ? <AccountLink key="account" account={transaction.account} /> : '–',
@@ -35,20 +37,20 @@ export function TransactionDetail({ id }: { id: string }) {
                 ]}
               />
               {transaction !== null && (
-                <h3 className="timeline-title">{describeTransaction(transaction, formats)}</h3>
+                <h2 className="timeline-title">{describeTransaction(transaction, formats)}</h2>
               )}
               <Timeline timeline={data} />
               {transaction !== null && (
                 <>
-                  <h3>{text.payload}</h3>
+                  <h2>{text.payload}</h2>
                   <Values of={transaction.payload} />
                 </>
               )}
               {data.block !== null && source === null && <ProofCheck asked={{ transactionId: data.id }} />}
-            </>
+            </section>
           );
         }}
       </Await>
-    </Panel>
+    </DetailPage>
   );
 }

@@ -48,7 +48,7 @@ export default function MemberPage() {
   const id = named ?? asked ?? own ?? members.data?.[0]?.id ?? null;
   return (
     <>
-      <RangeHeading title={text.title} />
+      <RangeHeading title={text.title} clears="step" />
       <p className="steps">
         <MemberChoice
           label={messages.market.member}

@@ -3,23 +3,42 @@
 import { Link } from 'wouter';
 import { isSharingKind, partyOf } from '../../../../chain/accounting/statement-kinds.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/parts.tsx';
-import { ledgerHref, settlementHref } from '../../app/urls.ts';
+import { useRange } from '../../app/range.tsx';
+import { ledgerHref, setQuery, settlementHref, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useStatement } from './use-statement.ts';
 
 const text = messages.member;
 
+/** Names the steps that are shown. A link with `step` arrives here, and shows that step alone. */
+function ShownSteps(given: { id: string; fromStep: number; toStep: number; isLinked: boolean }) {
+  const { id, fromStep, toStep, isLinked } = given;
+  return (
+    <p className="steps" data-arrival={isLinked || undefined}>
+      <span>
+        {fromStep === toStep
+          ? `${messages.app.step} ${count(fromStep)}`
+          : text.stepRange(count(fromStep), count(toStep))}
+      </span>
+      {isLinked && (
+        <button type="button" onClick={() => setQuery({ step: null })}>
+          {messages.range.showAll}
+        </button>
+      )}
+      <Link href={`/billing?id=${id}`}>{text.monthly}</Link>
+    </p>
+  );
+}
+
 export function Statement({ id }: { id: string }) {
-  const statement = useStatement(id);
+  const step = stepOf(usePageQuery(), useRange()?.latest ?? 0);
+  const statement = useStatement(id, step);
   return (
     <Await query={statement}>
       {(data) => (
         <>
-          <p className="steps">
-            <span>{text.stepRange(count(data.fromStep), count(data.toStep))}</span>
-            <Link href={`/billing?id=${id}`}>{text.monthly}</Link>
-          </p>
+          <ShownSteps id={id} fromStep={data.fromStep} toStep={data.toStep} isLinked={step !== null} />
           <Figures source={ledgerHref('account', id)}>
             <Figure label={text.opening} value={money(data.openingNanoEur)} />
             <Figure

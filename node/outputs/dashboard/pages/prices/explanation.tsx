@@ -43,7 +43,7 @@ export function Explanation({ member }: { member: Whose }) {
     <Await query={explained}>
       {(data) => (
         <>
-          <p>
+          <p data-arrival={step ?? undefined}>
             {text.explained(String(data.step), calendar(data.calendarMs))}{' '}
             <strong>{price(data.priceMicroEurPerKwh)}</strong> ({text.confidence} {share(data.confidenceBps)})
           </p>

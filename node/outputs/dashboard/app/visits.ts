@@ -1,0 +1,91 @@
+/** Follows the browser's history: when a new page opens, where each entry was left, and the range that pages share. */
+import { namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
+import { type Place, readPlace, type Visit } from './arrival.ts';
+import { IN_PLACE } from './urls.ts';
+
+const STORAGE_KEY = 'wattmesh-places';
+/** Browsers keep about this many entries of a tab's history. */
+const MAX_PLACES = 50;
+
+/** By history entry. */
+let places = new Map<string, Place>();
+let entry = '';
+let page = '';
+let range: string | null = null;
+let visit: Visit = { movesFocus: false };
+const listeners = new Set<() => void>();
+
+export const readVisit = (): Visit => visit;
+
+export function onVisit(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+function rememberPlace(): void {
+  places.delete(entry);
+  places.set(entry, readPlace());
+}
+
+/** Keeps the places over a reload, and over a visit to another site or to "My home". */
+function storePlaces(): void {
+  rememberPlace();
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify([...places].slice(-MAX_PLACES)));
+}
+
+function loadPlaces(): void {
+  try {
+    places = new Map(JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '[]'));
+    addEventListener('pagehide', storePlaces);
+  } catch (error) {
+    console.warn('The browser blocks session storage, so a reload opens a page at its top.', error);
+  }
+}
+
+const createEntry = (): string => Math.random().toString(36).slice(2);
+
+/** Writes the entry's name into the history, and the shared range into the address of a page that a link opened. */
+function completeEntry(carriesRange: boolean): void {
+  const url = new URL(location.href);
+  if (RANGE_PATHS.includes(url.pathname)) {
+    range = url.searchParams.get(RANGE_PARAMETER) ?? (carriesRange ? range : null);
+    if (range !== null) url.searchParams.set(RANGE_PARAMETER, range);
+  }
+
+  page = namePage(location);
+  history.replaceState({ entry }, '', url);
+}
+
+function onNavigation({ type }: Event): void {
+  const stored: string | undefined = history.state?.entry;
+  // `completeEntry` causes this event too.
+  if (type === 'replaceState' && stored === entry) return;
+
+  const isInPlace = history.state === IN_PLACE;
+  const isNewPage = !isInPlace && namePage(location) !== page;
+  if (type !== 'replaceState') {
+    rememberPlace();
+    entry = stored ?? createEntry();
+  }
+  completeEntry(!isInPlace && type !== 'popstate');
+
+  const place = type === 'popstate' ? places.get(entry) : undefined;
+  if (!isNewPage && place === undefined) return;
+
+  visit = { place, movesFocus: isNewPage };
+  for (const listener of listeners) listener();
+}
+
+/** Call once, before the first render. */
+export function followHistory(): void {
+  // The browser would restore a position before the page has its rows.
+  history.scrollRestoration = 'manual';
+  loadPlaces();
+
+  entry = history.state?.entry ?? createEntry();
+  visit = { place: places.get(entry), movesFocus: false };
+  completeEntry(false);
+
+  // The router announces its own changes with the first two events.
+  for (const type of ['pushState', 'replaceState', 'popstate']) addEventListener(type, onNavigation);
+}

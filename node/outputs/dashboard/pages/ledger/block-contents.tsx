@@ -1,0 +1,123 @@
+/** A block's transactions and receipts. */
+import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { AccountLink, HashLink, Panel, Table } from '../../app/parts.tsx';
+import { count, energy, inWords, temperature, wholesalePrice } from '../../format.ts';
+import { messages } from '../../messages.ts';
+
+const text = messages.ledger;
+
+export type Block = Result<'chain_getBlock'>;
+type Receipts = NonNullable<Block['receipts']>;
+
+export function BlockContents({ block }: { block: Block }) {
+  return (
+    <>
+      <Transactions block={block} />
+      {block.receipts === null ? (
+        <p className="quiet">{text.notExecuted}</p>
+      ) : (
+        <Decided receipts={block.receipts} />
+      )}
+    </>
+  );
+}
+
+function Transactions({ block }: { block: Block }) {
+  const rows = block.transactions.filter((row) => typeof row !== 'string');
+  return (
+    <Panel title={`${text.transactions} (${count(rows.length)})`}>
+      <Table
+        caption={text.transactions}
+        rows={rows}
+        keyOf={({ id }) => id}
+        empty={text.noTransactions}
+        columns={[
+          { title: text.id, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
+          { title: messages.live.kind, cell: ({ kind }) => inWords(kind) },
+          { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
+          { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
+          { title: text.bytes, numeric: true, cell: ({ sizeBytes }) => count(sizeBytes) },
+        ]}
+      />
+    </Panel>
+  );
+}
+
+function Decided({ receipts }: { receipts: Receipts }) {
+  return (
+    <>
+      <Panel title={`${text.trades} (${count(receipts.trades.length)})`}>
+        {receipts.clearings.map((clearing) => (
+          <p key={clearing.step}>
+            {text.cleared(
+              count(clearing.step),
+              clearing.rule,
+              energy(clearing.tradedWh),
+              wholesalePrice(clearing.wholesaleMicroEurPerKwh),
+              temperature(clearing.temperatureCentiC),
+            )}{' '}
+            <Link href={`/market?step=${clearing.step}`}>{messages.pages.market}</Link>
+          </p>
+        ))}
+        <Table
+          caption={text.trades}
+          rows={receipts.trades}
+          keyOf={({ id }) => id}
+          empty={text.noTrades}
+          columns={[
+            { title: text.id, cell: ({ id }) => <HashLink what="trade" hash={id} /> },
+            { title: messages.live.kind, cell: ({ kind }) => messages.kinds[kind] },
+            { title: messages.live.from, cell: ({ seller }) => <AccountLink account={seller} /> },
+            { title: messages.live.to, cell: ({ buyer }) => <AccountLink account={buyer} /> },
+            { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
+            { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
+          ]}
+        />
+      </Panel>
+      {receipts.settlements.length > 0 && <Settlements rows={receipts.settlements} />}
+      {receipts.actions.length > 0 && (
+        <Panel title={text.actions}>
+          <Table
+            caption={text.actions}
+            rows={receipts.actions}
+            keyOf={(_row, place) => place}
+            columns={[
+              { title: messages.live.kind, cell: ({ kind }) => inWords(kind) },
+              { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
+              { title: text.fromStep, numeric: true, cell: ({ fromStep }) => count(fromStep) },
+              { title: text.untilStep, numeric: true, cell: ({ untilStep }) => count(untilStep) },
+            ]}
+          />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+function Settlements({ rows }: { rows: Receipts['settlements'] }) {
+  return (
+    <Panel title={`${text.settlements} (${count(rows.length)})`}>
+      <Table
+        caption={text.settlements}
+        rows={rows}
+        keyOf={({ step, member }) => `${step}/${member}`}
+        columns={[
+          { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
+          { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
+          { title: text.imported, unit: 'kWh', value: ({ importWh }) => importWh },
+          { title: text.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
+          { title: text.bought, unit: 'kWh', value: ({ boughtWh }) => boughtWh },
+          { title: text.sold, unit: 'kWh', value: ({ soldWh }) => soldWh },
+          {
+            title: text.netted,
+            unit: 'kWh',
+            value: ({ sharing }) => (sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : null),
+          },
+          { title: text.substituted, cell: ({ substituted }) => (substituted ? text.yes : '') },
+          { title: text.reasons, wrap: true, cell: ({ reasons }) => reasons.map(inWords).join(', ') },
+        ]}
+      />
+    </Panel>
+  );
+}
