@@ -73,13 +73,15 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     () => requireDevControls(queries.access),
     async () => (await import('./dev/contracts.ts')).contractHandlers(queries.access),
   );
-  const lab = createGatedLoader(
-    () => requireLabFolder(queries.access),
-    async (folder) => (await import('./dev/lab.ts')).faultHandlers(folder),
-  );
   const survey = createGatedLoader(
     () => requireNodeList(queries.access),
     async (access) => (await import('./dev/lab.ts')).surveyHandlers(access),
+  );
+  const expireSurvey = async (): Promise<void> => (await survey()).expire();
+  const lab = createGatedLoader(
+    () => requireLabFolder(queries.access),
+    async (folder) =>
+      (await import('./dev/lab.ts')).faultHandlers(folder, queries.access.config.name, expireSurvey),
   );
   const records = createGatedLoader(
     () => requireTestnet(queries.access),

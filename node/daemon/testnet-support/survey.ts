@@ -10,7 +10,7 @@ import { findBranches } from './branches.ts';
 import { listLocalTestnet, listRemoteTestnet } from './listing.ts';
 import { findStall } from './quorum.ts';
 import { collectFacts, type MiningAnswer } from './quorum-facts.ts';
-import { describeFaults, findGroups, findGuests } from './topology.ts';
+import { describeFaults, findGroups, findGuests, listActiveFaults } from './topology.ts';
 
 /** A node that does not respond within this time is reported as silent. */
 const ANSWER_LIMIT_MS = 4000;
@@ -124,6 +124,7 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
     const tips = await log.update(followers);
     const branches = findBranches(log.blocks, groups, tips);
     const faults = describeFaults(nodes, listing.faults);
+    const activeFaults = listActiveFaults(nodes, listing.faults);
 
     // A node that returns may mine again, whatever it said before.
     for (const { name, state } of nodes) if (state === 'down') minings.delete(name);
@@ -131,6 +132,15 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
     const finalityStall = facts && findStall(facts);
 
     const guests = findGuests(nodes);
-    return { nodes, guests, groups, branches, finalHeight, faults, ...(finalityStall && { finalityStall }) };
+    return {
+      nodes,
+      guests,
+      groups,
+      branches,
+      finalHeight,
+      faults,
+      activeFaults,
+      ...(finalityStall && { finalityStall }),
+    };
   };
 }

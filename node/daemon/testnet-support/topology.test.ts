@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeFaults, findGroups } from './topology.ts';
+import { describeFaults, findGroups, listActiveFaults } from './topology.ts';
 
 const NONE = { links: {}, skewsMs: {} };
 
@@ -35,6 +35,24 @@ describe('the groups of a testnet', () => {
 describe('the faults of a testnet', () => {
   it('are none in a connected network', () => {
     expect(describeFaults([node('a', 'b'), node('b', 'a')], NONE)).toEqual([]);
+  });
+
+  it('are listed by kind with all their nodes, but without a split that no command has set', () => {
+    const down = [...'abcdefgh'].map((name) => node(name, '', { state: 'down' }));
+    const nodes = [...down, node('i', '', { state: 'silent', paused: true }), node('j', ''), node('k', '')];
+    const links = {
+      a: [{ name: 'slow' }, { name: 'guests' }],
+      j: [{ name: 'slow' }, { name: 'black-hole' }],
+    };
+
+    expect(listActiveFaults(nodes, { links, skewsMs: { k: -14_000 } })).toEqual([
+      { kind: 'down', nodes: [...'abcdefgh'] },
+      { kind: 'paused', nodes: ['i'] },
+      { kind: 'black-hole', nodes: ['j'] },
+      { kind: 'slow', nodes: ['a', 'j'] },
+      { kind: 'skew', nodes: ['k'] },
+    ]);
+    expect(listActiveFaults([node('j', ''), node('k', '')], NONE)).toEqual([]);
   });
 
   it('name each side with its highest tip, then the stopped nodes and the injected faults', () => {

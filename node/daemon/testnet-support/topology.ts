@@ -1,8 +1,8 @@
-/** Which nodes of a testnet reach each other, and its faults in words. */
+/** Which nodes of a testnet reach each other, and its faults. */
 
 import { listNames } from '../../platform/util/list-names.ts';
 import { groupBy } from '../../platform/util/maps.ts';
-import type { LabGuest, LabNode } from '../rpc/schema/lab.ts';
+import type { ActiveFault, LabGuest, LabNode } from '../rpc/schema/lab.ts';
 import type { Faults, RuleName } from './faults-file.ts';
 
 export type LinkedNode = Pick<LabNode, 'name' | 'state' | 'paused' | 'peerId' | 'height'> & {
@@ -100,4 +100,23 @@ export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }:
     ...(nodes.some(hasRule('topology')) ? ['only chosen links'] : []),
     ...(skews.length === 0 ? [] : [`clock skewed: ${listNames(skews)}`]),
   ];
+}
+
+const LINK_FAULTS = ['partition', 'topology', 'black-hole', 'slow', 'throttle'] as const;
+
+/** The faults that a command can end, each with all its nodes. A split that no command has set is not among them. */
+export function listActiveFaults(nodes: readonly LinkedNode[], { links, skewsMs }: Faults): ActiveFault[] {
+  const collect = (kind: ActiveFault['kind'], applies: (node: LinkedNode) => boolean): ActiveFault => ({
+    kind,
+    nodes: nodes.filter(applies).map(({ name }) => name),
+  });
+
+  return [
+    collect('down', ({ state }) => state === 'down'),
+    collect('paused', ({ paused }) => paused),
+    ...LINK_FAULTS.map((kind) =>
+      collect(kind, ({ name }) => links[name]?.some((rule) => rule.name === kind) === true),
+    ),
+    collect('skew', ({ name }) => Object.hasOwn(skewsMs, name)),
+  ].filter((fault) => fault.nodes.length > 0);
 }

@@ -1,14 +1,17 @@
-/** Handlers of `lab_*`: surveys the testnet, and runs the CLI to inject faults and to move time. */
+/** Handlers of `lab_*`: surveys the testnet, and runs the CLI to inject faults and to advance the clock. */
 
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { TestnetDescription } from '../../../inputs/community/testnet-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { locateProgram } from '../../../platform/util/program-url.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
+import { LAB_VERBS, type LabVerb } from '../../rpc/schema/lab.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { trimBranches } from '../../testnet-support/branches.ts';
 import { readDescription } from '../../testnet-support/description.ts';
+import { listSlots } from '../../testnet-support/slots.ts';
 import { createSurvey } from '../../testnet-support/survey.ts';
 
 /** Requests during a survey, and for this long after it, share its result. */
@@ -18,26 +21,40 @@ const ACT_LIMIT_MS = 180_000;
 const ADVANCE_GRACE_MS = 15_000;
 const MAX_OUTPUT = 8000;
 
-function buildArguments(given: Params<'lab_act'>): string[] {
-  const { verb, node, sets, oneWay, delayMs, jitterMs, offsetMs, seed } = given;
-  if (verb === 'heal') return given.wait ? [verb, '--wait'] : [verb];
+/** The commands that take several nodes. */
+const PLURAL_VERBS: readonly LabVerb[] = ['kill', 'start', 'pause', 'resume'];
+
+function buildOptions({
+  verb,
+  delayMs = 300,
+  jitterMs = 0,
+  offsetMs = 0,
+  seed,
+}: Params<'lab_act'>): string[] {
+  if (verb === 'slow') return ['--delay', String(delayMs), '--jitter', String(jitterMs)];
+  if (verb === 'skew') return offsetMs >= 0 ? [`${offsetMs}ms`] : ['--behind', `${-offsetMs}ms`];
+  return verb === 'corrupt' && seed !== undefined ? ['--seed', String(seed)] : [];
+}
+
+/** The arguments of each command to run. */
+function buildCommands(given: Params<'lab_act'>, self: string): string[][] {
+  const { verb, node, nodes, sets = nodes && [nodes], oneWay } = given;
+  if (verb === 'heal') return [given.wait ? [verb, '--wait'] : [verb]];
   if (verb === 'partition') {
-    if (sets === undefined) return [verb, '--halves'];
-    return [verb, ...sets.map((side) => side.join(',')), ...(oneWay ? ['--one-way'] : [])];
+    if (sets === undefined) return [[verb, '--halves']];
+    return [[verb, ...sets.map((side) => [...new Set(side)].join(',')), ...(oneWay ? ['--one-way'] : [])]];
   }
 
-  const words = [verb, node!];
-  if (verb === 'slow') words.push('--delay', String(delayMs ?? 300), '--jitter', String(jitterMs ?? 0));
-  if (verb === 'skew' && (offsetMs ?? 0) >= 0) words.push(`${offsetMs ?? 0}ms`);
-  if (verb === 'skew' && (offsetMs ?? 0) < 0) words.push('--behind', `${-offsetMs!}ms`);
-  if (verb === 'corrupt' && seed !== undefined) words.push('--seed', String(seed));
-  return words;
+  // This node comes last, because nothing reads a command's output or starts the next one once it is gone.
+  const names = [...new Set(nodes ?? [node!])].sort((a, b) => Number(a === self) - Number(b === self));
+  if (PLURAL_VERBS.includes(verb)) return [[verb, ...names]];
+  return names.map((name) => [verb, name, ...buildOptions(given)]);
 }
 
 /** Runs `wattmesh testnet ...` to completion, detached so that it survives killing this node. */
 function runCommand(
   words: readonly string[],
-  limitMs = ACT_LIMIT_MS,
+  limitMs: number,
 ): Promise<{ exitCode: number; output: string; stdout: string }> {
   const program = fileURLToPath(locateProgram('cli'));
   return new Promise((done, reject) => {
@@ -84,47 +101,83 @@ async function advance(folder: string, given: Params<'lab_advance'>): Promise<Re
   return answer;
 }
 
-export function surveyHandlers(access: NodeAccess): Pick<RpcHandlers, 'lab_getNodes'> {
+/** Runs the commands in order, up to the first that fails. */
+async function act(folder: string, commands: readonly string[][]): Promise<Result<'lab_act'>> {
+  const startedMs = performance.now();
+  const ran: string[] = [];
+  let output = '';
+  let exitCode = 0;
+
+  for (const words of commands) {
+    const leftMs = Math.max(1, Math.round(startedMs + ACT_LIMIT_MS - performance.now()));
+    const result = await runCommand([...words, '--dir', folder], leftMs);
+    ran.push(`wattmesh testnet ${words.join(' ')}`);
+    output = (output + result.output).slice(-MAX_OUTPUT);
+    exitCode = result.exitCode;
+    if (exitCode !== 0) break;
+  }
+
+  const durationMs = Math.round(performance.now() - startedMs);
+  return { ok: exitCode === 0, exitCode, command: ran.join(' && '), output, durationMs };
+}
+
+/** A testnet across machines takes no action. Pausing needs a process for each node, and signals that Windows lacks. */
+function listVerbs(testnet: string | TestnetDescription): LabVerb[] {
+  if (typeof testnet !== 'string') return [];
+
+  const canPause = process.platform !== 'win32' && listSlots(testnet).length === 0;
+  return LAB_VERBS.filter((verb) => canPause || (verb !== 'pause' && verb !== 'resume'));
+}
+
+interface Surveyor extends Pick<RpcHandlers, 'lab_getNodes'> {
+  /** Makes the next request ask the nodes again, because an action has changed them. */
+  expire(): void;
+}
+
+export function surveyHandlers(access: NodeAccess): Surveyor {
   const { dataDir, config } = access;
-  const survey = createSurvey(
-    config.lab === null ? readDescription(dataDir, null) : resolve(dataDir, config.lab),
-  );
+  const testnet = config.lab === null ? readDescription(dataDir, null) : resolve(dataDir, config.lab);
+  const survey = createSurvey(testnet);
   let answer: Promise<Result<'lab_getNodes'>> | null = null;
   let freshUntilMs = 0;
+  let isExpired = false;
 
   const askAll = async (): Promise<Result<'lab_getNodes'>> => {
     freshUntilMs = Number.POSITIVE_INFINITY;
     try {
       const network = await survey();
       const branches = trimBranches(network.branches, network.finalHeight);
-      return { self: access.config.name, atMs: access.nowMs(), ...network, branches };
+      const verbs = listVerbs(testnet);
+      return { self: access.config.name, atMs: access.nowMs(), ...network, branches, verbs };
     } finally {
       freshUntilMs = performance.now() + FRESH_MS;
     }
   };
 
   return {
+    expire() {
+      isExpired = true;
+    },
     lab_getNodes() {
-      if (answer === null || performance.now() > freshUntilMs) answer = askAll();
+      if (answer !== null && !isExpired && performance.now() <= freshUntilMs) return answer;
+
+      // Surveys must not overlap, so a new one follows any that is still running.
+      isExpired = false;
+      freshUntilMs = Number.POSITIVE_INFINITY;
+      answer = answer === null ? askAll() : answer.then(askAll, askAll);
       return answer;
     },
   };
 }
 
-export function faultHandlers(folder: string): Pick<RpcHandlers, 'lab_act' | 'lab_advance'> {
+/** `onChange` runs before each answer. */
+export function faultHandlers(
+  folder: string,
+  self: string,
+  onChange: () => Promise<void>,
+): Pick<RpcHandlers, 'lab_act' | 'lab_advance'> {
   return {
-    lab_advance: (given) => advance(folder, given),
-    async lab_act(given) {
-      const words = buildArguments(given);
-      const startedMs = performance.now();
-      const { exitCode, output } = await runCommand([...words, '--dir', folder]);
-      return {
-        ok: exitCode === 0,
-        exitCode,
-        command: `wattmesh testnet ${words.join(' ')}`,
-        output,
-        durationMs: Math.round(performance.now() - startedMs),
-      };
-    },
+    lab_advance: (given) => advance(folder, given).finally(onChange),
+    lab_act: (given) => act(folder, buildCommands(given, self)).finally(onChange),
   };
 }

@@ -87,6 +87,63 @@ describe('lab_act', () => {
   });
 
   it.each([
+    [{ verb: 'kill', nodes: ['n01', 'n03', 'n02', 'n03'] }, ['kill n03 n02 n01']],
+    [{ verb: 'partition', nodes: ['n01', 'n03'] }, ['partition n01,n03']],
+    [{ verb: 'skew', nodes: ['n01', 'n03'] }, ['skew n03 0ms', 'skew n01 0ms']],
+  ])('acts on several nodes, and on itself last: %j', async (params, commands) => {
+    const { call } = await createLab({ config: { name: 'n01' } });
+    const spawn = replaceSpawn(0);
+
+    const { command } = await call('lab_act', params);
+    expect(command).toBe(commands.map((each) => `wattmesh testnet ${each}`).join(' && '));
+    expect(spawn.mock.calls.map(([, words]) => words.slice(2, -2).join(' '))).toEqual(commands);
+  });
+
+  it('stops at the first of several commands that fails', async () => {
+    const { call } = await createLab();
+    replaceSpawn(1);
+
+    expect(await call('lab_act', { verb: 'corrupt', nodes: ['n02', 'n03'] })).toMatchObject({
+      ok: false,
+      command: 'wattmesh testnet corrupt n02',
+    });
+  });
+
+  it('shows its effect in the next survey, although the last one is still fresh', async () => {
+    const { call, folder } = await createLab({ config: { name: 'n01' } });
+    replaceSpawn(0);
+    vi.spyOn(performance, 'now').mockReturnValue(1);
+    onTestFinished(() => vi.mocked(performance.now).mockRestore());
+    const listSkews = async () =>
+      (await call('lab_getNodes')).activeFaults.filter(({ kind }) => kind === 'skew');
+
+    await listSkews();
+    writeLines(join(folder, 'faults.json'), [{ links: {}, skewsMs: { n02: 5 } }]);
+    expect(await listSkews()).toEqual([]);
+
+    await call('lab_act', { verb: 'skew', node: 'n02', offsetMs: 5 });
+    expect(await listSkews()).toEqual([{ kind: 'skew', nodes: ['n02'] }]);
+  });
+
+  it('is announced with its verbs, which lack pausing in a single process', async () => {
+    const listVerbs = async ({ call }) => (await call('lab_getNodes')).verbs;
+    const config = { name: 'n01' };
+    const shared = await createLab({ config });
+    writeLines(join(shared.folder, 'slots/n02_0123456789ab'), [{}]);
+
+    expect(await listVerbs(await createLab({ config }))).toEqual(expect.arrayContaining(['kill', 'pause']));
+    expect(await listVerbs(shared)).toEqual([
+      'kill',
+      'start',
+      'partition',
+      'heal',
+      'slow',
+      'skew',
+      'corrupt',
+    ]);
+  });
+
+  it.each([
     [2, 2],
     [null, 255],
   ])('reports the exit code %s as %i, with the end of the output', async (code, exitCode) => {

@@ -18,11 +18,27 @@ export const LAB_VERBS = [
   'corrupt',
 ] as const;
 
+/** The faults that a command can end: `start` and `resume` the first two, `skew` the last, and `heal` the others. */
+const FAULT_KINDS = [
+  'down',
+  'paused',
+  'partition',
+  'topology',
+  'black-hole',
+  'slow',
+  'throttle',
+  'skew',
+] as const;
+
 /** up: responds; silent: its process runs but does not respond; down: no process. */
 const LAB_STATES = ['up', 'silent', 'down'] as const;
 
 /** A request must not hold its connection for longer. */
 export const MAX_ADVANCE_SECONDS = 180;
+
+/** Room for one command for each named node. */
+const MAX_COMMAND_LENGTH = 128_000;
+const MAX_NAMED_NODES = 1000;
 
 const nodeName = () => z.string().regex(/^[a-z][a-z0-9-]{0,31}$/);
 const anyName = () => z.string().regex(/^[a-zA-Z0-9][a-zA-Z0-9-]{0,63}$/);
@@ -88,6 +104,10 @@ function labNetwork() {
     branches: z.array(labBranch()).describe('those that nodes follow, then the dropped ones'),
     finalHeight: uint32().describe('the highest of any node'),
     faults: z.array(z.string()).describe('active faults in words'),
+    activeFaults: z
+      .array(z.strictObject({ kind: z.enum(FAULT_KINDS), nodes: z.array(nodeName()) }))
+      .optional()
+      .describe('each kind of fault in force, with all the nodes that have it; absent up to release 0.9.0'),
     finalityStall: finalityStall()
       .optional()
       .describe('present while too few miners run to make blocks final'),
@@ -105,6 +125,8 @@ function position() {
 export type FinalityStall = z.infer<ReturnType<typeof finalityStall>>;
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
 export type LabGuest = NonNullable<LabNetwork['guests']>[number];
+export type ActiveFault = NonNullable<LabNetwork['activeFaults']>[number];
+export type LabVerb = (typeof LAB_VERBS)[number];
 export type LabBranch = z.infer<ReturnType<typeof labBranch>>;
 export type LabNetwork = z.infer<ReturnType<typeof labNetwork>>;
 
@@ -114,7 +136,18 @@ export const labMethods = {
     access: 'read',
     light: true,
     params: () => z.strictObject({}),
-    result: () => z.strictObject({ self: nodeName(), atMs: ms(), ...labNetwork().shape }),
+    result: () =>
+      z.strictObject({
+        self: nodeName(),
+        atMs: ms(),
+        ...labNetwork().shape,
+        verbs: z
+          .array(z.enum(LAB_VERBS))
+          .optional()
+          .describe(
+            'those that lab_act can carry out here; none where it is refused; absent up to release 0.9.0',
+          ),
+      }),
     example: () => ({
       params: {},
       result: {
@@ -152,11 +185,13 @@ export const labMethods = {
         ],
         finalHeight: 30,
         faults: [],
+        activeFaults: [],
+        verbs: [...LAB_VERBS],
       },
     }),
   }),
   lab_advance: method({
-    summary: 'Development only: move the time of a paced testnet forward, like "testnet advance"',
+    summary: 'Development only: advance the clock of a paced testnet, like "testnet advance"',
     access: 'admin',
     light: true,
     params: () =>
@@ -213,7 +248,13 @@ export const labMethods = {
           verb: z.enum(LAB_VERBS),
           node: anyName()
             .optional()
-            .describe('name, member id or peer id; required except for partition and heal'),
+            .describe('name, member id or peer id; this or nodes is required, except for partition and heal'),
+          nodes: z
+            .array(anyName())
+            .min(1)
+            .max(MAX_NAMED_NODES)
+            .optional()
+            .describe('several nodes, in place of node; partition splits them from the rest'),
           sets: z
             .array(z.array(anyName()).min(1).max(200))
             .max(8)
@@ -226,15 +267,26 @@ export const labMethods = {
           seed: uint32().optional().describe('corrupt: random seed selecting the bits to flip'),
           wait: z.boolean().default(false).describe('heal: wait for one chain, and report the outcome'),
         })
-        .refine(({ verb, node }) => verb === 'partition' || verb === 'heal' || node !== undefined, {
-          message: 'a node is required',
-          path: ['node'],
+        .refine(
+          ({ verb, node, nodes }) => verb === 'partition' || verb === 'heal' || (node ?? nodes) !== undefined,
+          {
+            message: 'a node is required',
+            path: ['node'],
+          },
+        )
+        .refine(({ node, nodes, sets }) => nodes === undefined || (node ?? sets) === undefined, {
+          message: 'give only one of node, nodes and sets',
+          path: ['nodes'],
+        })
+        .refine(({ verb, nodes }) => verb !== 'heal' || nodes === undefined, {
+          message: 'heal acts on the whole network, and takes no nodes',
+          path: ['nodes'],
         }),
     result: () =>
       z.strictObject({
         ok: z.boolean(),
         exitCode: uint(255),
-        command: text().describe('equivalent CLI command'),
+        command: text(MAX_COMMAND_LENGTH).describe('equivalent CLI command; several are joined by &&'),
         output: text(8000),
         durationMs: ms(),
       }),

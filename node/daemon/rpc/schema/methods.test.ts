@@ -178,6 +178,9 @@ describe('parameters', () => {
     ['chain_getProof', { tradeId: id }, { tradeId: undefined }],
     ['chain_getProof', { action: { kind: 'lift' } }, { action: { member: '1' } }],
     ['lab_act', { verb: 'partition' }, { verb: 'kill' }],
+    ['lab_act', { verb: 'kill', nodes: ['n01'] }, { verb: 'kill', nodes: ['n01', '--dir'] }],
+    ['lab_act', { verb: 'kill', nodes: ['n01'] }, { verb: 'kill', nodes: ['n01'], node: 'n02' }],
+    ['lab_act', { verb: 'heal' }, { verb: 'heal', nodes: ['n01'] }],
   ])('%s takes %j, but not with %j', (name, params, change) => {
     expect([parse(name, params).success, parse(name, { ...params, ...change }).success]).toEqual([
       true,
