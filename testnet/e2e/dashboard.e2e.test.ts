@@ -70,6 +70,8 @@ const SHOWS: Record<PageName, readonly string[]> = {
   map: ['.map .area.used', '.map .sun', 'h2:text("Energy between")'],
   network: [
     '.peers circle',
+    '[data-state="up"]',
+    'button:text("Split in halves")',
     '.branch .block.final',
     '.plot path[fill="var(--tone-3)"]',
     'td:text("Broker")',
@@ -92,7 +94,6 @@ const SHOWS: Record<PageName, readonly string[]> = {
     'h2:text("Actions")',
     'button:text("Replay")',
   ],
-  lab: ['[data-state="up"]', 'button:text("Partition")'],
 };
 const DESK = { width: 1280, height: 900 };
 const PHONE = { width: 360, height: 740 };
@@ -131,7 +132,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
 
   const running = (name: string) => readRunningFile(nodeFolder(dir, name))!;
   const token = (name: string) => readToken(nodeFolder(dir, name))!;
-  const giveToken = (to: Page, text: string) => to.getByLabel('RPC token').first().fill(text);
+  const giveToken = (to: Page, text: string) => to.getByLabel('RPC token').fill(text);
 
   beforeAll(async () => {
     await up();
@@ -174,25 +175,26 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await page.getByRole('alert').waitFor();
     await page.getByRole('searchbox').blur();
     await page.keyboard.press('g');
-    await page.keyboard.press('9');
-    await page.waitForURL('**/lab');
+    await page.keyboard.press('6');
+    await page.waitForURL('**/network');
   });
 
-  it('requires the token for the laboratory, and shows a killed node going down and recovering', async () => {
-    await page.getByRole('button', { name: 'Heal' }).click();
-    await page.getByRole('alert').waitFor();
-    const row = page.locator('tr', { has: page.getByRole('cell', { name: 'n05', exact: true }) });
-    await row.locator('[data-state="up"]').waitFor();
+  it('pauses and resumes a process, and shows a killed one going down and recovering', async () => {
+    const press = async (name: string, condition: string) => {
+      await page.locator('.node-actions').getByRole('button', { name }).click();
+      await page.getByRole('button', { name: `n05: ${condition}` }).waitFor();
+    };
     await giveToken(page, token('n01'));
-    await page.getByRole('combobox', { name: /^Node/ }).selectOption('n05');
-    await page.getByRole('button', { name: 'Kill' }).click();
-    await row.locator('[data-state="down"]').waitFor();
-    await page.getByRole('button', { name: 'Start' }).click();
-    await row.locator('[data-state="up"]').waitFor();
+    await page.getByRole('button', { name: 'n05: up' }).click();
+
+    await press('Pause', 'paused');
+    await press('Resume', 'up');
+    await press('Kill', 'down');
+    await press('Start', 'up');
+    await page.locator('.action-line .answered').waitFor();
   });
 
   it('reports a lost connection, and reconnects when the node restarts with a new token', async () => {
-    // Navigate without a reload, so that the page keeps the token entered in the laboratory.
     await page.locator('nav a[href="/live"]').click();
     await page.locator('.light.open').waitFor();
     expect((await wattmesh('testnet', 'kill', 'n01', '--dir', dir)).code).toBe(0);
@@ -208,9 +210,8 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await expect.poll(() => height.textContent(), { timeout: WAIT_MS }).not.toBe(before);
     // Blocks mined while the page was disconnected appear too.
     await expect.poll(() => missingInStrip(page), { timeout: WAIT_MS }).toEqual([]);
-    await page.locator('nav a[href="/lab"]').click();
-    await page.getByText('Invalid token').waitFor();
-    // Leave the laboratory, which would keep polling every node during later tests.
+    await page.getByPlaceholder('Token refused').waitFor();
+    // Leave the page, which would keep polling every node during later tests.
     await page.goto('about:blank');
   });
 
@@ -379,10 +380,12 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await page.setViewportSize({ width: 1280, height: 720 });
     await page.goto('about:blank');
     await openPage(page, origin, `lab#token=${token('n01')}`);
-    expect(page.url()).toBe(`${origin}/lab`);
+    expect(page.url()).toBe(`${origin}/network`);
 
     try {
-      await page.getByRole('button', { name: 'Partition' }).click();
+      await page.getByRole('button', { name: 'Split in halves' }).click();
+      await page.locator('.action-line .answered').waitFor();
+      await page.locator('nav a[href="/live"]').click();
       await page.locator('.faults').getByRole('link', { name: 'See the network' }).click();
       await page.getByRole('heading', { name: 'Network', exact: true }).waitFor();
       await page.getByText('Final on n01').waitFor();

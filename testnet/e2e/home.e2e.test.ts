@@ -72,7 +72,9 @@ describe.skipIf(executable === null)('"My home" on the home network', () => {
         const answers = [rpc, ...(await Promise.all(paths.map((path) => fetch(path))))];
         return answers.filter(({ ok }) => ok).map(({ url }) => new URL(url).pathname);
       },
-      ['home.json', 'index.html', 'metrics', 'readyz', 'evcc/grid', ...PAGE_NAMES].map((name) => `/${name}`),
+      ['home.json', 'index.html', 'metrics', 'readyz', 'evcc/grid', 'lab', ...PAGE_NAMES].map(
+        (name) => `/${name}`,
+      ),
     );
 
   beforeAll(async () => {

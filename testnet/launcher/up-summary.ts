@@ -17,7 +17,7 @@ export function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean)
   const token = isTerminal ? readToken(dataDir) : null;
 
   return token === null
-    ? [dashboardLine(nodes), `Token for the Lab's buttons: ${dataFolder(dataDir).token}`]
+    ? [dashboardLine(nodes), `Token for its buttons: ${dataFolder(dataDir).token}`]
     : [`${dashboardLine(nodes)}#token=${token}`];
 }
 

@@ -8,7 +8,6 @@ export const PAGE_NAMES = [
   'network',
   'member',
   'regulator',
-  'lab',
   'billing',
 ] as const;
 export type PageName = (typeof PAGE_NAMES)[number];

@@ -35,7 +35,6 @@ const PAGE_OF: Record<PageName, ComponentType> = {
   member: lazy(() => import('./pages/member/member-page.tsx')),
   regulator: lazy(() => import('./pages/regulator/regulator-page.tsx')),
   billing: lazy(() => import('./pages/billing/billing-page.tsx')),
-  lab: lazy(() => import('./pages/lab/lab-page.tsx')),
 };
 
 /** Applies the community's time zone and currency, and returns a key that changes with them. */

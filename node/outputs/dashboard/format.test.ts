@@ -16,6 +16,7 @@ import {
   price,
   share,
   temperature,
+  toSentence,
 } from './format.ts';
 
 describe('formatted numbers', () => {
@@ -87,4 +88,14 @@ it.each([
   [1_000_050_000, '1.0001'],
 ])('rounds %i nanoEUR to %s, as the command line does', (nanoEur, shown) => {
   expect([euros(nanoEur), moneyText(String(nanoEur))]).toEqual([shown, shown]);
+});
+
+it.each([
+  ['the step is closed', 'The step is closed.'],
+  ['n01 is down', 'n01 is down.'],
+  ['lab_act was refused', 'lab_act was refused.'],
+  ['It may be restarting.', 'It may be restarting.'],
+  ['', ''],
+])('makes a sentence of "%s"', (text, sentence) => {
+  expect(toSentence(text)).toBe(sentence);
 });

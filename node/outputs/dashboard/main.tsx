@@ -12,6 +12,10 @@ import './styles/header.css';
 import './styles/network.css';
 import './styles/phone-tables.css';
 
+// Earlier releases had their fault controls at this address.
+if (location.pathname === '/lab')
+  history.replaceState(null, '', `/network${location.search}${location.hash}`);
+
 loadToken();
 // Pasting the link into an open dashboard changes only the fragment.
 addEventListener('hashchange', loadToken);

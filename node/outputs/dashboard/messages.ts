@@ -1,7 +1,6 @@
 /** User-facing text of the dashboard, by page. */
 import { billing } from './messages/billing.ts';
 import { accounts, app, kinds, notYet, outcome, pages, phases, range } from './messages/common.ts';
-import { lab } from './messages/lab.ts';
 import { ledger } from './messages/ledger.ts';
 import { live } from './messages/live.ts';
 import { map } from './messages/map.ts';
@@ -25,7 +24,6 @@ export const messages = {
   market,
   ledger,
   network,
-  lab,
   map,
   member,
   regulator,

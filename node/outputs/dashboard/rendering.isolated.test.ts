@@ -8,6 +8,7 @@ import { Frame } from './app/frame.tsx';
 import { useHome } from './home/client.ts';
 import { HomePage } from './home/home-page.tsx';
 import { Registration } from './pages/member/registration.tsx';
+import { BlockTree } from './pages/network/block-tree.tsx';
 import { Health } from './pages/network/health.tsx';
 import { noteAnswer, noteFailure } from './rpc/outage.ts';
 
@@ -70,9 +71,9 @@ it("says that finality has stopped, in the banner and in the node's health", () 
   );
 });
 
-it('draws the strip of blocks on every page but the Ledger', () => {
+it('draws the strip of blocks on the pages that do not draw the chain', () => {
   expect(renderFrame('live')).toContain('Latest blocks');
-  expect(renderFrame('ledger')).not.toContain('Latest blocks');
+  for (const page of ['ledger', 'network']) expect(renderFrame(page)).not.toContain('Latest blocks');
 });
 
 function renderHome(tasks) {
@@ -114,7 +115,32 @@ it('shows the node, the step and its hour, and the buttons only of a testnet tha
   expect(paced).toMatch(/n07 Block 40.*Step 3Fri 15 Aug, 13:00\s+\+1 block\+10 blocks\+1 step/s);
   expect(paced).not.toContain('/net');
   expect(renderFrame('live', answer(undefined))).not.toContain('+1 block');
-  expect(renderFrame('live', answer(undefined, -1))).toContain('Before step 0at Fri 15 Aug, 10:00');
+  expect(renderFrame('live', answer(undefined, -1))).toContain('Before step 0Fri 15 Aug, 09:00');
+});
+
+it('gives each kind of fault a button that ends it, unless the node refuses actions', () => {
+  const down = Array.from({ length: 8 }, (_, i) => `n${i}`);
+  const activeFaults = [
+    { kind: 'down', nodes: down },
+    { kind: 'paused', nodes: ['n9'] },
+    { kind: 'slow', nodes: ['n9'] },
+    { kind: 'skew', nodes: ['n0', 'n9'] },
+  ];
+  const draw = (verbs) =>
+    renderFrame('live', { lab_getNodes: { nodes: [], faults: ['down'], activeFaults, verbs } });
+
+  expect(draw(['start', 'resume', 'heal', 'skew'])).toContain('Reset the clockResume n9Start 8 nodesHeal');
+  expect(draw([])).not.toMatch(/Heal|Start|Resume|Reset/);
+});
+
+it('counts the nodes of one branch by their own heights', () => {
+  const nodes = [174, 172, 174].map((height, i) => ({ name: `n${i}`, height }));
+  const blocks = [{ height: 174, hash: 'ab', author: null }];
+  const branches = [{ fork: null, dropped: false, nodes: ['n0', 'n1', 'n2'], blocks }];
+
+  expect(render(createElement(BlockTree, { network: { nodes, branches, finalHeight: 0 } }))).toContain(
+    '2 nodes at height 174, 1 at 172',
+  );
 });
 
 it('names twelve other nodes while its own does not answer', () => {

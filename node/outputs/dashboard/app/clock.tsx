@@ -24,13 +24,12 @@ export function Clock() {
   if (info?.calendar === undefined) return null;
 
   const { step, calendar: steps } = info;
-  const hour = calendar(steps.startMs + Math.max(0, step) * steps.stepMs);
 
   return (
     <div className="clock">
       <p className={isGone ? 'outdated' : undefined}>
         <strong>{step < 0 ? text.beforeStart : `${messages.app.step} ${step}`}</strong>
-        <small>{step < 0 ? text.startsAt(hour) : hour}</small>
+        <small>{calendar(steps.startMs + step * steps.stepMs)}</small>
       </p>
       {testnet !== undefined &&
         ADVANCES.map(({ label, hint, goal }) => (

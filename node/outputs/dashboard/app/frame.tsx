@@ -11,13 +11,14 @@ import { useRpc } from '../rpc/queries.ts';
 import { ActionLine } from './action.tsx';
 import { BlockStrip } from './block-strip.tsx';
 import { Clock, usePacedTestnet } from './clock.tsx';
+import { FaultBanner } from './fault-banner.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
 import { describeFailure } from './parts.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
 import { TokenInput } from './token-field.tsx';
 import { ledgerHref } from './urls.ts';
-import { FaultBanner, NodeWarnings } from './warnings.tsx';
+import { NodeWarnings } from './warnings.tsx';
 
 const TICK_MS = 1000;
 
@@ -52,7 +53,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
             key={name}
             href={`/${name}`}
             aria-current={name === page ? 'page' : undefined}
-            title={messages.app.jump((i + 1) % 10)}
+            title={messages.app.jump(i + 1)}
           >
             {messages.pages[name]}
           </Link>
@@ -61,15 +62,15 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
       <main id="content" tabIndex={-1}>
         <UnlessOutage page={page}>
           <Warnings />
-          <FaultBanner hasLink={page !== 'network'} />
-          {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
-          {page !== 'network' && page !== 'lab' && <NodeWarnings />}
+          {/* Network places both itself, so that they do not move its pictures. */}
+          {page !== 'network' && <FaultBanner />}
+          {page !== 'network' && <NodeWarnings />}
           {children}
           <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
         </UnlessOutage>
       </main>
-      {/* The Ledger draws the chain itself. */}
-      <BlockStrip isShown={page !== 'ledger' && isLive} />
+      {/* These two pages draw the chain themselves. */}
+      <BlockStrip isShown={page !== 'ledger' && page !== 'network' && isLive} />
       <ActionLine />
     </>
   );

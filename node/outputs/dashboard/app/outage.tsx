@@ -18,8 +18,7 @@ export function listOthers({ nodes, self }: Testnet): Testnet['nodes'] {
   return nodes
     .filter(({ name, state, url }) => name !== self && state === 'up' && /^https?:/.test(url ?? ''))
     .filter(({ pid }) => pid !== null || isAddressed)
-    .sort((a, b) => isLight(a) - isLight(b))
-    .slice(0, MAX_LINKS);
+    .sort((a, b) => isLight(a) - isLight(b));
 }
 
 /** The page stays mounted meanwhile, so that it keeps what was typed. */
@@ -28,7 +27,7 @@ export function UnlessOutage({ page, children }: { page: string; children: React
   const testnet = useTestnet().data;
   const [shownMs, setShownMs] = useState<number | null>(null);
   const isHidden = outage !== null && shownMs !== outage.answeredMs;
-  const others = outage !== null && testnet !== undefined ? listOthers(testnet) : [];
+  const others = outage !== null && testnet !== undefined ? listOthers(testnet).slice(0, MAX_LINKS) : [];
 
   return (
     <>

@@ -13,7 +13,7 @@ export function useShortcuts(search: RefObject<HTMLInputElement | null>): void {
     let going = false;
     const onKey = (event: KeyboardEvent) => {
       if (!isPlain(event)) return;
-      const page = going ? PAGE_NAMES['1234567890'.indexOf(event.key)] : undefined;
+      const page = going ? PAGE_NAMES['123456789'.indexOf(event.key)] : undefined;
       going = event.key === 'g';
       if (page !== undefined) navigate(`/${page}`);
       if (event.key === '/') {

@@ -1,5 +1,4 @@
-/** The testnet's faults, the node's warnings, and the labels of simulated data. */
-import { Link } from 'wouter';
+/** The node's warnings, and the labels of simulated data. */
 import { isAboutMembers } from '../../../daemon/rpc/attention.ts';
 import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -19,19 +18,6 @@ const LABELS: Readonly<Record<string, string>> = messages.app.dataLabels;
 function useRemedyFormat(): (remedy: string) => string {
   const option = useHomes().length === 0 ? '' : ` --rpc ${shellWord(location.origin)}`;
   return (remedy) => toSentence(addressCommands(remedy, (addressee) => (addressee === 'node' ? option : '')));
-}
-
-export function FaultBanner({ hasLink }: { hasLink: boolean }) {
-  const { faults: causes = [], finalityStall: stall } = useTestnet().data ?? {};
-  const faults = stall === undefined ? causes : [...causes, `${stall.message}; ${stall.remedy}`];
-  if (faults.length === 0) return null;
-
-  return (
-    <p className="notice bad faults">
-      <strong>{faults.map(toSentence).join(' ')}</strong>{' '}
-      {hasLink && <Link href="/network">{messages.network.see}</Link>}
-    </p>
-  );
 }
 
 export function NodeWarnings() {

@@ -1,6 +1,9 @@
 /** Text that several pages share. */
 import { many } from './many.ts';
 
+const nameNodes = (names: readonly string[]): string =>
+  names.length === 1 ? names[0]! : `${names.length} nodes`;
+
 export const app = {
   name: 'Wattmesh',
   skip: 'Skip to content',
@@ -65,7 +68,6 @@ export const app = {
   manualClock: 'manual clock',
   clock: {
     beforeStart: 'Before step 0',
-    startsAt: (time: string) => `at ${time}`,
     oneBlock: '+1 block',
     tenBlocks: '+10 blocks',
     oneStep: '+1 step',
@@ -74,10 +76,21 @@ export const app = {
     advanced: (settledStep: number, height: number) =>
       `${settledStep < 0 ? 'No step is settled yet' : `Step ${settledStep} is settled`}, and the tip is block ${height}.`,
   },
+  faults: {
+    title: 'Faults',
+    none: (nodes: number) =>
+      `No faults. ${nodes === 1 ? 'The only node runs' : `All ${nodes} nodes run and reach each other`}.`,
+    remedies: {
+      heal: () => 'Heal',
+      start: (names: readonly string[]) => `Start ${nameNodes(names)}`,
+      resume: (names: readonly string[]) => `Resume ${nameNodes(names)}`,
+      skew: (names: readonly string[]) => (names.length === 1 ? 'Reset the clock' : 'Reset the clocks'),
+    },
+  },
   action: {
     working: (label: string) => `${label}: working …`,
-    took: (time: string) => `took ${time}`,
-    failed: 'failed',
+    took: (time: string) => `(${time})`,
+    failed: '(failed)',
     unanswered: 'this node stopped answering before it gave the result',
     dismiss: 'Close',
   },
@@ -107,7 +120,6 @@ export const pages = {
   network: 'Network',
   member: 'Member',
   regulator: 'Regulator',
-  lab: 'Lab',
   billing: 'Billing',
 } as const;
 

@@ -18,6 +18,8 @@ export const network = {
   genesis: 'genesis',
   moreBlocks: (blocks: string) => many(blocks, 'block'),
   followed: (nodes: string, height: string) => `${many(nodes, 'node')} at height ${height}`,
+  alsoAt: (nodes: string, height: string) => `${nodes} at ${height}`,
+  lower: (nodes: string) => `${nodes} lower`,
   droppedBy: (blocks: string, nodes: string) => `${many(blocks, 'block')} dropped by ${nodes}`,
   branch: 'Branch',
   branchOf: (isDropped: boolean, nodes: string) => `${isDropped ? 'dropped by' : 'leads to'} ${nodes}`,

@@ -1,13 +1,17 @@
 /** Every branch that a testnet's nodes follow or have dropped, with the newest blocks at the top. */
-import type { LabBranch, LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
+
+import { Link } from 'wouter';
+import type { LabBranch, LabNetwork, LabNode } from '../../../../daemon/rpc/schema/lab.ts';
 import { listNames } from '../../../../platform/util/list-names.ts';
-import { AccountLink, Hash } from '../../app/parts.tsx';
+import { groupBy } from '../../../../platform/util/maps.ts';
+import { AccountLink, HashLink } from '../../app/parts.tsx';
+import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { useSize } from '../../charts/size.ts';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { chooseTone, Legend } from './marks.tsx';
-import { isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
+import { isParent, isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
 
 const text = messages.network;
 /** Sizes in em. */
@@ -15,13 +19,16 @@ const HEIGHT = 22.5;
 const MAX_ROW_HEIGHT = 1.7;
 const FINAL_MARK_WIDTH = 3;
 const DIGIT_WIDTH = 0.6;
+const LABEL_SIZE = 0.85;
 /** Room for this many lanes is kept, so that a race between miners does not move the others. */
-const MIN_LANES = 3;
+const MIN_LANES = 2;
+const MAX_NAMED_HEIGHTS = 3;
 
 /** What the parts of the picture share. */
 interface Grid {
   readonly rows: readonly Row[];
   readonly lanes: readonly Lane[];
+  readonly em: number;
   readonly left: number;
   readonly laneWidth: number;
   readonly rowHeight: number;
@@ -36,10 +43,21 @@ const findX = ({ left, laneWidth }: Grid, lane: number): number => left + (lane 
 const findY = ({ rows, rowHeight }: Grid, height: number): number =>
   (rows.findIndex(({ low }) => low <= height) + 0.5) * rowHeight;
 
-function describeLanes(lanes: readonly Lane[]): [string, string][] {
-  return lanes.flatMap(({ branch, tipHeight }, i): [string, string][] => {
-    if (!branch.dropped)
-      return [[chooseTone(i), text.followed(count(branch.nodes.length), count(tipHeight))]];
+/** Such as "6 nodes at height 174, 6 at 172". The nodes of one branch need not have its tip. */
+function describeFollowers(branch: LabBranch, nodes: readonly LabNode[]): string {
+  const followers = nodes.filter(({ name }) => branch.nodes.includes(name));
+  const byHeight = [...groupBy(followers, ({ height }) => height ?? 0)].sort(([a], [b]) => b - a);
+  const lower = byHeight.slice(MAX_NAMED_HEIGHTS).flatMap(([, group]) => group);
+
+  const parts = byHeight
+    .slice(0, MAX_NAMED_HEIGHTS)
+    .map(([height, { length }], i) => (i === 0 ? text.followed : text.alsoAt)(count(length), count(height)));
+  return [...parts, ...(lower.length > 0 ? [text.lower(count(lower.length))] : [])].join(', ');
+}
+
+function describeLanes(lanes: readonly Lane[], nodes: readonly LabNode[]): [string, string][] {
+  return lanes.flatMap(({ branch }, i): [string, string][] => {
+    if (!branch.dropped) return [[chooseTone(i), describeFollowers(branch, nodes)]];
     return branch.race
       ? []
       : [['dropped', text.droppedBy(count(countBlocks(branch)), listNames(branch.nodes, 2))]];
@@ -54,6 +72,7 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
   const grid: Grid = {
     rows,
     lanes,
+    em: size.em,
     left,
     laneWidth: (size.width - left) / Math.max(MIN_LANES, ...lanes.map(({ lane }) => lane + 1)),
     rowHeight: size.em * Math.min(MAX_ROW_HEIGHT, HEIGHT / rows.length),
@@ -72,7 +91,7 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
         rows={blocks.sort((a, b) => b.height - a.height)}
         columns={[
           { title: text.height, numeric: true, cell: ({ height }) => count(height) },
-          { title: messages.ledger.hash, cell: ({ hash }) => <Hash hash={hash.slice(0, 10)} /> },
+          { title: messages.ledger.hash, cell: ({ hash }) => <HashLink what="block" hash={hash} /> },
           {
             title: text.miner,
             cell: ({ author }) => (author === null ? '–' : <AccountLink account={author} />),
@@ -84,11 +103,12 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
           },
         ]}
       >
+        {/* biome-ignore lint/a11y/useSemanticElements: no HTML element can stand for a drawing that holds links */}
         <svg
           className="branches"
           width={size.width}
           height={HEIGHT * size.em}
-          role="img"
+          role="group"
           aria-label={text.tree}
         >
           {rows.map(({ high, low }) => (
@@ -108,7 +128,7 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
             ))
             .reverse()}
         </svg>
-        <Legend entries={describeLanes(lanes)} />
+        <Legend entries={describeLanes(lanes, nodes)} />
       </Chart>
     </div>
   );
@@ -128,7 +148,7 @@ function Branch({
   const x = findX(grid, lane);
   const lowest = fork === null ? 0 : fork.height + 1;
 
-  const parent = lanes.find((other) => other.branch.blocks.some(({ hash }) => hash === fork?.hash));
+  const parent = lanes.find((other) => isParent(other.branch, branch));
   const bottom = findY(grid, fork?.height ?? rows.at(-1)!.low);
   const line = `M${x},${findY(grid, tipHeight)}V${bottom}H${findX(grid, parent?.lane ?? lane)}`;
 
@@ -142,7 +162,18 @@ function Branch({
     const label = isBox ? miner : text.moreBlocks(count(high - low + 1));
     const isFinal = !dropped && high <= finalHeight;
     const isCommon = !dropped && Number.isFinite(commonHeight) && high <= commonHeight;
-    const width = (isBox ? 0.7 : 0.94) * laneWidth;
+    const width = (isBox ? 0.86 : 0.98) * laneWidth;
+
+    const shape = (
+      <>
+        <rect x={-width / 2} y={-0.4 * rowHeight} width={width} height={0.8 * rowHeight} rx={4} />
+        <text
+          style={{ fontSize: Math.min(LABEL_SIZE * grid.em, width / (DIGIT_WIDTH * (label.length + 0.5))) }}
+        >
+          {label}
+        </text>
+      </>
+    );
 
     return (
       <g
@@ -152,9 +183,14 @@ function Branch({
           .join(' ')}
         transform={`translate(${x},${findY(grid, high)})`}
       >
-        <rect x={-width / 2} y={-0.4 * rowHeight} width={width} height={0.8 * rowHeight} rx={4} />
-        <text>{label}</text>
-        {block && <title>{`${block.height} ${label} ${block.hash}`}</title>}
+        {block === undefined ? (
+          shape
+        ) : (
+          <Link href={ledgerHref('block', block.hash)} aria-label={`${messages.app.block} ${high}, ${label}`}>
+            <title>{`${messages.app.block} ${high}, ${label}: ${block.hash}`}</title>
+            {shape}
+          </Link>
+        )}
       </g>
     );
   };

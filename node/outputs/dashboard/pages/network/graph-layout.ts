@@ -16,6 +16,8 @@ export interface GraphLayout {
 const MAX_RADIUS = 1.2;
 const GAP = 0.6;
 const TITLE_HEIGHT = 1.4;
+/** A stopped node has its state below it. */
+const LABEL_HEIGHT = 1.3;
 const ROW_HEIGHT = 3.8;
 /** A group with more nodes has its miners on an inner ring. */
 const MAX_ON_ONE_RING = 20;
@@ -56,7 +58,7 @@ export function layOutGraph(
     const frame = frames[i]!;
     const title = groups.length > 1 ? TITLE_HEIGHT * em : 0;
     const centre = { x: frame.x + frame.width / 2, y: frame.y + (frame.height + title) / 2 };
-    const outer = Math.min(frame.width, frame.height - title) / 2 - gap;
+    const outer = Math.min(frame.width / 2 - gap, (frame.height - title) / 2 - LABEL_HEIGHT * em);
 
     const inner = names.length > MAX_ON_ONE_RING ? names.filter((name) => miners.has(name)) : [];
     const rest = names.filter((name) => !inner.includes(name));

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceSpread } from './edges.ts';
 import { layOutGraph } from './graph-layout.ts';
@@ -65,6 +66,43 @@ describe('the block tree', () => {
       [130, 1],
       [499, 1],
     ]);
+  });
+
+  it('draws no line to a parent through another branch, and uses at most five lanes', () => {
+    const branch = (name, high, parent, forkHeight, race) => ({
+      dropped: race,
+      race,
+      fork: { height: forkHeight, hash: `${parent}${forkHeight}` },
+      blocks: blocks(name, high, forkHeight + 1),
+    });
+    const sides = [
+      { dropped: false, fork: null, blocks: blocks('a', 14, 0) },
+      branch('b', 13, 'a', 2, false),
+    ];
+    const race = fc.tuple(
+      fc.constantFrom('a', 'b'),
+      fc.integer({ min: 3, max: 11 }),
+      fc.integer({ min: 1, max: 2 }),
+    );
+
+    const check = (drawn) => {
+      const races = drawn.map(([side, fork, length], i) => branch(`r${i}-`, fork + length, side, fork, true));
+      const { lanes } = layOutTree([...sides, ...races], 0);
+      const cells = lanes.flatMap(({ branch, lane }) => branch.blocks.map((block) => ({ ...block, lane })));
+
+      expect(lanes.length).toBeGreaterThanOrEqual(2 + Math.min(3, races.length));
+      expect(Math.max(...cells.map(({ lane }) => lane))).toBeLessThan(5);
+      expect(new Set(cells.map(({ lane, height }) => `${lane} ${height}`)).size).toBe(cells.length);
+
+      for (const { branch, lane } of lanes.slice(1)) {
+        const parent = cells.find(({ hash }) => hash === branch.fork.hash);
+        const crossed = cells.filter(
+          (cell) => cell.height === parent.height && cell.lane > parent.lane && cell.lane <= lane,
+        );
+        expect([lane > parent.lane, crossed]).toEqual([true, []]);
+      }
+    };
+    fc.assert(fc.property(fc.array(race, { maxLength: 6 }), check), { numRuns: 200 });
   });
 
   it.each([

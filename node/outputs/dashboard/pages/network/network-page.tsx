@@ -1,34 +1,52 @@
-/** The network: who reaches whom and which branches they follow, then block shares and this node's health. */
+/** The network: who reaches whom and which branches they follow, with a testnet's controls; then block shares and this node's health. */
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
 import { clockCell, count, duration, share } from '../../format.ts';
+import { nodes as controls } from '../../messages/nodes.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { SeedsPanel } from '../seeds/seeds.tsx';
 import { DETAILS_PACE } from './details-pace.ts';
-import { GuestPanel } from './guests.tsx';
+import { GuestPanel, nameGuests } from './guests.tsx';
 import { Health } from './health.tsx';
 import { Miners } from './miners.tsx';
 import { NetworkPictures } from './pictures.tsx';
 import { Propagation } from './propagation.tsx';
+import { useSelection } from './selection.ts';
 import { NodeTable } from './testnet-nodes.tsx';
+import { Toolbar } from './toolbar.tsx';
 
 const text = messages.network;
 
 export default function NetworkPage() {
   const testnet = useTestnet().data;
   const hasEnded = useEnding() !== undefined;
+  const known = testnet === undefined ? [] : [...testnet.nodes, ...nameGuests(testnet)];
+  const selection = useSelection(known.map(({ name }) => name));
+
+  const showNode = (name: string) => {
+    selection.replace([name]);
+    const panel = document.querySelector<HTMLElement>('.node-facts');
+    panel?.focus({ preventScroll: true });
+    panel?.scrollIntoView({ block: 'center' });
+  };
+
   return (
     <>
-      <h1>{text.title}</h1>
-      {!hasEnded && (
-        <div className="grid pictures">
-          <NetworkPictures />
-        </div>
+      <div className="heading network-heading">
+        <h1>{text.title}</h1>
+        {testnet && <Toolbar testnet={testnet} selection={selection} />}
+      </div>
+      {hasEnded ? (
+        <p className="below">
+          {controls.ended} <code>wattmesh testnet up</code>
+        </p>
+      ) : (
+        <NetworkPictures selection={selection} />
       )}
       <NodeWarnings />
       <ChainFigures />
@@ -49,7 +67,7 @@ export default function NetworkPage() {
         </Panel>
         {testnet && (
           <Panel title={text.nodes} wide>
-            <NodeTable nodes={testnet.nodes} />
+            <NodeTable testnet={testnet} onChoose={showNode} />
           </Panel>
         )}
         {testnet && <GuestPanel network={testnet} />}

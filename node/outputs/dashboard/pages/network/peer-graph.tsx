@@ -1,6 +1,5 @@
 /** The peer graph: a testnet's nodes, grouped by who reaches whom and coloured by branch, or else this node's peers. */
 import { findHome } from '../../../../chain/protocol/home-names.ts';
-import type { LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
 import { useHomes } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { Chart } from '../../charts/chart.tsx';
@@ -9,73 +8,19 @@ import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { type Edge, traceSpread, unique } from './edges.ts';
+import type { Graph } from './graph.ts';
 import { layOutGraph, type Place } from './graph-layout.ts';
-import { nameGuests } from './guests.tsx';
-import { type Condition, chooseTone, readCondition } from './marks.tsx';
+import { NodeMark } from './node-mark.tsx';
+import type { Selection } from './selection.ts';
 
 const text = messages.network;
 const POLL_MS = 2000;
-/** Sizes in em. */
+/** In em. */
 const HEIGHT = 24;
-const MIN_LABELLED_RADIUS = 0.75;
 /** A block crosses a link in milliseconds, so its way is replayed slowly. */
 const HOP_MS = 350;
-/** A longer name overflows its circle, rather than become too small to read. */
-const FITTED_CHARACTERS = 5;
 const MAX_BOLD_EDGES = 100;
-
-interface GraphNode {
-  readonly name: string;
-  readonly condition: Condition;
-  readonly height: number | null;
-  /** Index of the branch that it follows; -1: unknown. */
-  readonly branch: number;
-  readonly isMiner: boolean;
-}
-
-interface Graph {
-  readonly nodes: readonly GraphNode[];
-  readonly edges: readonly Edge[];
-  readonly groups: readonly (readonly string[])[];
-  /** The newest block of each branch: its miner, and the nodes that have it. */
-  readonly blocks: readonly { hash: string; miner: string; holders: ReadonlySet<string> }[];
-}
-
-export function TestnetGraph({ network }: { network: LabNetwork }) {
-  const { nodes, branches } = network;
-  const guests = nameGuests(network);
-  const groups = network.groups.map((group) => [
-    ...group,
-    ...guests.flatMap((guest) => (group.includes(guest.nodes[0]!) ? guest.name : [])),
-  ]);
-
-  const names = new Map([...nodes, ...guests].map(({ peerId, name }) => [peerId, name]));
-  const edges = nodes.flatMap(({ name, peers }) =>
-    peers.map(({ peerId, mesh }) => ({ a: name, b: names.get(peerId) ?? '', mesh })),
-  );
-  const inGroup = edges.filter(({ a, b }) => groups.some((group) => group.includes(a) && group.includes(b)));
-
-  const followed = branches.filter(({ dropped }) => !dropped);
-  const blocks = followed.flatMap(({ blocks: [tip] }) => {
-    const miner = nodes.find(({ member }) => member === tip!.author);
-    const holders = new Set(nodes.filter(({ hash }) => hash === tip!.hash).map(({ name }) => name));
-    return miner === undefined ? [] : [{ hash: tip!.hash, miner: miner.name, holders }];
-  });
-
-  const drawn = nodes.map(
-    (node): GraphNode => ({
-      name: node.name,
-      condition: readCondition(node),
-      height: node.height,
-      branch: followed.findIndex((branch) => branch.nodes.includes(node.name)),
-      isMiner: node.roles.includes('miner'),
-    }),
-  );
-  for (const { name } of guests)
-    drawn.push({ name, condition: 'up', height: null, branch: -1, isMiner: false });
-
-  return <Picture graph={{ nodes: drawn, edges: unique(inGroup), groups, blocks }} note={text.spread} />;
-}
+const MAX_TAB_STOPS = 30;
 
 export function OwnPeers() {
   const homes = useHomes();
@@ -99,22 +44,25 @@ export function OwnPeers() {
           branch: name === self ? 0 : -1,
           isMiner: false,
         }));
-        return <Picture graph={{ nodes, edges, groups: [names], blocks: [] }} note={text.noTestnet} />;
+        return <PeerGraph graph={{ nodes, edges, groups: [names], blocks: [] }} note={text.noTestnet} />;
       }}
     </Await>
   );
 }
 
-function Picture({ graph, note }: { graph: Graph; note: string }) {
-  const { nodes, edges, groups, blocks } = graph;
+/** With a `selection`, its nodes are buttons, and the links of the one that was selected last stand out. */
+export function PeerGraph({ graph, note, selection }: { graph: Graph; note: string; selection?: Selection }) {
+  const { nodes, edges, groups } = graph;
   const { ref, size } = useSize<HTMLDivElement>();
   const { width, em } = size;
-  // Two groups stand side by side, and need less height.
-  const height = Math.min(HEIGHT * em, groups.length === 2 ? 0.8 * width : width);
+  const height = Math.min(HEIGHT * em, width);
 
-  const apart = nodes.map(({ name }) => name).filter((name) => !groups.some((group) => group.includes(name)));
+  // Unless the network is split, a stopped node keeps its place, so that nothing moves under the pointer.
+  const names = nodes.map(({ name }) => name);
+  const rings = groups.length > 1 ? groups : [names];
+  const apart = names.filter((name) => !rings.some((ring) => ring.includes(name)));
   const miners = new Set(nodes.filter(({ isMiner }) => isMiner).map(({ name }) => name));
-  const { places, frames } = layOutGraph({ groups, apart, miners }, { width, height, em });
+  const { places, frames } = layOutGraph({ groups: rings, apart, miners }, { width, height, em });
   const countLinks = (name: string) => edges.filter(({ a, b }) => a === name || b === name).length;
 
   return (
@@ -138,9 +86,15 @@ function Picture({ graph, note }: { graph: Graph; note: string }) {
           { title: text.links, numeric: true, cell: ({ name }) => count(countLinks(name)) },
         ]}
       >
-        <svg className="peers" width={width} height={height} role="img" aria-label={text.graph}>
+        <svg
+          className="peers"
+          width={width}
+          height={height}
+          role={selection ? 'group' : 'img'}
+          aria-label={text.graph}
+        >
           {frames.map((frame, i) => (
-            <g key={groups[i]![0]} className="group">
+            <g key={rings[i]![0]} className="group">
               <rect {...frame} rx={0.6 * em} />
               {groups.length > 1 && (
                 <text x={frame.x + 0.6 * em} y={frame.y + 1.3 * em}>
@@ -149,24 +103,44 @@ function Picture({ graph, note }: { graph: Graph; note: string }) {
               )}
             </g>
           ))}
-          <g className={edges.length > MAX_BOLD_EDGES ? 'links many' : 'links'}>
-            {edges.map(({ a, b, mesh }) => (
-              <path
-                key={`${a}|${b}`}
-                className={mesh ? 'mesh' : ''}
-                d={drawLink(places.get(a)!, places.get(b)!)}
-              />
-            ))}
-            {blocks.map((block) => (
-              <Spread key={block.hash} block={block} edges={edges} places={places} />
-            ))}
-          </g>
+          <Links graph={graph} places={places} chosen={selection?.names.at(-1)} />
           {nodes.map((node) => (
-            <NodeMark key={node.name} node={node} place={places.get(node.name)!} em={em} />
+            <NodeMark
+              key={node.name}
+              node={node}
+              place={places.get(node.name)!}
+              em={em}
+              selection={selection}
+              isTabStop={nodes.length <= MAX_TAB_STOPS}
+            />
           ))}
         </svg>
       </Chart>
     </div>
+  );
+}
+
+/** While a node is `chosen`, its links take the place of the newest block's spread. */
+function Links(given: { graph: Graph; places: Map<string, Place>; chosen: string | undefined }) {
+  const {
+    graph: { edges, blocks },
+    places,
+    chosen,
+  } = given;
+  const classes = ['links', edges.length > MAX_BOLD_EDGES && 'many', chosen !== undefined && 'dimmed'];
+
+  return (
+    <g className={classes.filter(Boolean).join(' ')}>
+      {edges.map(({ a, b, mesh }) => (
+        <path
+          key={`${a}|${b}`}
+          className={a === chosen || b === chosen ? 'chosen' : mesh ? 'mesh' : ''}
+          d={drawLink(places.get(a)!, places.get(b)!)}
+        />
+      ))}
+      {chosen === undefined &&
+        blocks.map((block) => <Spread key={block.hash} block={block} edges={edges} places={places} />)}
+    </g>
   );
 }
 
@@ -192,32 +166,6 @@ function Spread(given: {
         />
       ))}
       <circle cx={miner.x} cy={miner.y} r={1.3 * miner.radius} />
-    </g>
-  );
-}
-
-function NodeMark({ node, place: { x, y, radius }, em }: { node: GraphNode; place: Place; em: number }) {
-  const { name, condition, branch, isMiner } = node;
-  const isLabelled = radius >= MIN_LABELLED_RADIUS * em;
-  return (
-    <g
-      className={`node ${condition} ${chooseTone(branch)}${isMiner ? ' miner' : ''}`}
-      transform={`translate(${x},${y})`}
-    >
-      <circle r={radius} />
-      {isLabelled && (
-        <text
-          style={{ fontSize: Math.min(0.85 * em, (2.7 * radius) / Math.min(FITTED_CHARACTERS, name.length)) }}
-        >
-          {name}
-        </text>
-      )}
-      {isLabelled && condition !== 'up' && (
-        <text className="condition" y={radius + 0.6 * em}>
-          {text.states[condition]}
-        </text>
-      )}
-      <title>{`${name}: ${text.states[condition]}`}</title>
     </g>
   );
 }

@@ -14,6 +14,7 @@ export interface Lane {
 }
 
 const MAX_ROWS = 15;
+const MAX_LANES = 5;
 /** Of the branches that were dropped after a fault, the newest ones stay in view. */
 const MAX_DROPPED = 2;
 /** A dropped branch with unknown blocks leaves the picture once the final block is this far above its tip. */
@@ -51,6 +52,40 @@ function chooseRows(lasting: readonly LabBranch[], finalHeight: number): Row[] {
   return toRows(shown);
 }
 
+const findForkHeight = ({ fork }: LabBranch): number => fork?.height ?? 0;
+
+/** A followed branch keeps the lane above its tip free to grow into. */
+const findTop = ({ dropped, blocks }: LabBranch): number => (dropped ? blocks[0]!.height : Infinity);
+
+export function isParent({ blocks }: LabBranch, { fork }: LabBranch): boolean {
+  return blocks.some(({ hash }) => hash === fork?.hash);
+}
+
+/**
+ * Gives each branch a lane to the right of its parent. The higher it forks, the nearer it stands, so that the line to its
+ * parent crosses no other branch.
+ */
+function assignLanes(branches: readonly LabBranch[]): Lane[] {
+  const lanes = new Map<LabBranch, number>();
+
+  const place = (branch: LabBranch): void => {
+    const beside = [...lanes].filter(
+      ([other]) => findForkHeight(other) <= findTop(branch) && findTop(other) >= findForkHeight(branch),
+    );
+    lanes.set(branch, Math.max(-1, ...beside.map(([, lane]) => lane)) + 1);
+
+    const children = branches.filter((other) => isParent(branch, other));
+    children.sort((a, b) => findForkHeight(b) - findForkHeight(a)).forEach(place);
+  };
+  branches.filter((branch) => !branches.some((other) => isParent(other, branch))).forEach(place);
+
+  return branches.map((branch) => ({
+    branch,
+    lane: lanes.get(branch)!,
+    tipHeight: branch.blocks[0]!.height,
+  }));
+}
+
 export function layOutTree(
   branches: readonly LabBranch[],
   finalHeight: number,
@@ -69,19 +104,10 @@ export function layOutTree(
       race && hasRow(blocks[0]!.height) && hasRow(fork!.height) && isDrawn(fork!.hash),
   );
 
-  const lanes: Lane[] = [];
-  for (const branch of [...lasting, ...races]) {
-    const tipHeight = branch.blocks[0]!.height;
-    const from = branch.fork?.height ?? 0;
+  // Lost races come highest first, so the oldest give way when the lanes would be too narrow to read.
+  let lanes = assignLanes([...lasting, ...races]);
+  while (lanes.length > lasting.length && lanes.some(({ lane }) => lane >= MAX_LANES))
+    lanes = assignLanes(lanes.slice(0, -1).map(({ branch }) => branch));
 
-    // A followed branch keeps the lane above its tip free to grow into.
-    const beside = lanes.filter(
-      (other) =>
-        (other.branch.fork?.height ?? -1) < tipHeight && (!other.branch.dropped || other.tipHeight > from),
-    );
-    let lane = 0;
-    while (beside.some((other) => other.lane === lane)) lane++;
-    lanes.push({ branch, lane, tipHeight });
-  }
   return { rows, lanes };
 }

@@ -1,0 +1,65 @@
+/** A node of the peer graph. On a testnet it is a button that selects the node. */
+import type { KeyboardEvent } from 'react';
+import { messages } from '../../messages.ts';
+import type { GraphNode } from './graph.ts';
+import type { Place } from './graph-layout.ts';
+import { chooseTone } from './marks.tsx';
+import type { Selection } from './selection.ts';
+
+const text = messages.network;
+/** In em. */
+const MIN_LABELLED_RADIUS = 0.75;
+/** A longer name overflows its circle, rather than become too small to read. */
+const FITTED_CHARACTERS = 5;
+/** In px, between a node and the ring that marks it as selected. */
+const RING_GAP = 4;
+
+interface NodeMarkProps {
+  node: GraphNode;
+  place: Place;
+  em: number;
+  selection: Selection | undefined;
+  /** In a large graph, Tab passes the nodes by, and the search field selects them. */
+  isTabStop: boolean;
+}
+
+function makeButton({ name, condition }: GraphNode, selection: Selection, isTabStop: boolean) {
+  return {
+    role: 'button',
+    tabIndex: isTabStop ? 0 : -1,
+    'aria-label': `${name}: ${text.states[condition]}`,
+    'aria-pressed': selection.names.includes(name),
+    onClick: () => selection.toggle(name),
+    onKeyDown(event: KeyboardEvent) {
+      if (event.key === 'Escape') selection.replace([]);
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+
+      event.preventDefault();
+      selection.toggle(name);
+    },
+  };
+}
+
+export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabStop }: NodeMarkProps) {
+  const { name, condition, branch, isMiner } = node;
+  const isLabelled = radius >= MIN_LABELLED_RADIUS * em;
+  const fontSize = Math.min(0.85 * em, (2.7 * radius) / Math.min(FITTED_CHARACTERS, name.length));
+
+  return (
+    <g
+      className={`node ${condition} ${chooseTone(branch)}${isMiner ? ' miner' : ''}`}
+      transform={`translate(${x},${y})`}
+      {...(selection && makeButton(node, selection, isTabStop))}
+    >
+      <title>{`${name}: ${text.states[condition]}`}</title>
+      <circle className="halo" r={radius + (isLabelled ? RING_GAP : RING_GAP / 2)} />
+      <circle r={radius} />
+      {isLabelled && <text style={{ fontSize }}>{name}</text>}
+      {isLabelled && condition !== 'up' && (
+        <text className="condition" y={radius + 0.75 * em}>
+          {text.states[condition]}
+        </text>
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,109 @@
+/** Beside the peer graph: the node that was selected last, and the actions on all that are selected. */
+import { listNames } from '../../../../platform/util/list-names.ts';
+import { listOthers } from '../../app/outage.tsx';
+import { AccountLink } from '../../app/parts.tsx';
+import { count } from '../../format.ts';
+import { nodes as text } from '../../messages/nodes.ts';
+import { messages } from '../../messages.ts';
+import type { Testnet } from '../../rpc/testnet.ts';
+import { type Graph, listPeers } from './graph.ts';
+import { readCondition } from './marks.tsx';
+import { NodeActions } from './node-actions.tsx';
+import type { Selection } from './selection.ts';
+import { TipLink } from './testnet-nodes.tsx';
+
+const words = messages.network;
+const MAX_SELECTED_NAMES = 4;
+
+interface NodePanelProps {
+  testnet: Testnet;
+  graph: Graph;
+  selection: Selection;
+}
+
+export function NodePanel({ testnet, graph, selection }: NodePanelProps) {
+  const { names } = selection;
+  const last = names.at(-1);
+  const canAct = (testnet.verbs ?? []).length > 0;
+
+  return (
+    <section className="node-panel" aria-label={text.selection}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard */}
+      <section className="node-facts" aria-label={last ?? text.noSelection} tabIndex={0}>
+        {last === undefined ? (
+          <>
+            <h3>{text.noSelection}</h3>
+            <p className="quiet">
+              {text.clickOne} {canAct && text.clickMore}
+            </p>
+          </>
+        ) : (
+          <NodeFacts testnet={testnet} graph={graph} name={last} />
+        )}
+      </section>
+      <p className="selected">
+        <span aria-live="polite" title={names.join(', ')}>
+          {last !== undefined && text.selected(names.length, listNames(names, MAX_SELECTED_NAMES))}
+        </span>
+        <button
+          type="button"
+          className="link"
+          aria-disabled={last === undefined}
+          onClick={() => selection.replace([])}
+        >
+          {text.clear}
+        </button>
+      </p>
+      {canAct && <NodeActions testnet={testnet} selection={selection} />}
+    </section>
+  );
+}
+
+function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; name: string }) {
+  const node = testnet.nodes.find((each) => each.name === name);
+  const peers = listPeers(graph, name);
+  const peerRow = (
+    <>
+      <dt>{words.peersShort}</dt>
+      <dd>{peers.length === 0 ? text.none : `${peers.length}: ${peers.join(', ')}`}</dd>
+    </>
+  );
+
+  if (node === undefined) {
+    return (
+      <>
+        <h3>{name}</h3>
+        <p className="quiet">{text.guest}</p>
+        <dl>{peerRow}</dl>
+      </>
+    );
+  }
+
+  const faults = testnet.activeFaults?.filter(({ nodes }) => nodes.includes(name)) ?? [];
+  const isLinked = listOthers(testnet).includes(node);
+
+  return (
+    <>
+      <h3>
+        {node.member === null ? name : <AccountLink account={node.member} />}{' '}
+        <span className={`state ${node.state}`}>{words.states[readCondition(node)]}</span>
+      </h3>
+      <p>
+        {isLinked && <a href={`${node.url}/network`}>{text.openDashboard(name)}</a>}
+        {name === testnet.self && text.servesPage}
+      </p>
+      <dl>
+        <dt>{words.roles}</dt>
+        <dd>{node.roles.join(', ') || text.none}</dd>
+        <dt>{words.tip}</dt>
+        <dd>
+          {node.height !== null && `${count(node.height)} `}
+          <TipLink testnet={testnet} node={node} />
+        </dd>
+        <dt>{text.faults}</dt>
+        <dd>{faults.map(({ kind }) => text.faultKinds[kind]).join(', ') || text.none}</dd>
+        {peerRow}
+      </dl>
+    </>
+  );
+}
