@@ -25,7 +25,7 @@ async function huntOnce(
   seed: number,
 ): Promise<{ finding: Finding | undefined; again: Finding | null }> {
   const target = PLANTED.find(({ name }) => name === `planted-${fault}`)!;
-  const fuzzer = await createFuzzer(target, { seed: BigInt(seed), corpus: [], maxInputMs: 10 });
+  const fuzzer = await createFuzzer({ ...target, maxInputMs: 10 }, { seed: BigInt(seed), corpus: [] });
   expect(await fuzzer.replay()).toEqual([]);
   const [found] = await fuzzer.run(target.briefRuns);
   if (found === undefined) return { finding: undefined, again: null };

@@ -74,10 +74,11 @@ async function isSlow(open: OpenTarget, input: Uint8Array, maxMs: number): Promi
 
 export async function createFuzzer(
   target: Target,
-  options: { seed: bigint; corpus: readonly StoredInput[]; watch?: Watch; maxInputMs?: number },
+  options: { seed: bigint; corpus: readonly StoredInput[]; watch?: Watch },
 ): Promise<Fuzzer> {
   const open = await target.open();
-  const { seed, watch, maxInputMs = MAX_INPUT_MS } = options;
+  const { seed, watch } = options;
+  const { maxInputMs = MAX_INPUT_MS } = target;
   const first = [...options.corpus.map(({ bytes }) => bytes), ...open.seeds];
   const kept: Uint8Array[] = [];
   const outcomes = new Map<string, Uint8Array>();

@@ -29,6 +29,8 @@ export interface Target {
   readonly about: string;
   /** Longer inputs are truncated. */
   readonly maxBytes: number;
+  /** Maximum CPU time per input, in ms. Default: `MAX_INPUT_MS`. */
+  readonly maxInputMs?: number;
   /** Mutated inputs in `npm test`. */
   readonly briefRuns: number;
   /**
@@ -52,7 +54,7 @@ export interface Finding {
   seed: number | null;
 }
 
-/** Maximum CPU time per input, in ms. */
+/** Maximum CPU time per input, in ms, unless a target has its own. */
 export const MAX_INPUT_MS = 1000;
 
 /** A violated invariant. */

@@ -98,6 +98,8 @@ export const openDocumentTarget: Target = {
   ...memberSheetTarget,
   name: 'table-ods',
   about: 'OpenDocument spreadsheets: valid members, or CONFIG_INVALID with a remedy',
+  // A few bytes can repeat a cell up to the limit of `MAX_CELLS`, and each of them is read.
+  maxInputMs: 10_000,
   open: () =>
     openSheet(
       [OPEN_CONTENT],
