@@ -1,7 +1,7 @@
 /** The shared energy that a grid operator has allocated to a meter, where its file states it. */
 import { listOf, wordsOf } from '../tables/table.ts';
 import { findPart } from './allocation-columns.ts';
-import { convert } from './convert.ts';
+import { convert, valuesOf } from './convert.ts';
 import type { AllocationPart, Column, ProfileFile } from './file.ts';
 import type { AllocationRules } from './layouts/layouts.ts';
 import { combineValues } from './relations.ts';
@@ -25,11 +25,6 @@ export interface Allocation {
 const find = (columns: readonly Column[], pattern: RegExp | undefined): Column | undefined =>
   columns.find(({ heading }) => pattern?.test(wordsOf(heading)));
 
-function numbersOf({ values }: Column): Float64Array {
-  if (values instanceof Float64Array) return values;
-  throw values;
-}
-
 /** Whether a heading is that of a column from which the allocation is read. */
 export const namesAllocation = ({ shared, residual, surplus }: AllocationRules, heading: string): boolean =>
   [shared, residual, ...surplus.map(([, left]) => left)].some((pattern) => pattern?.test(wordsOf(heading)));
@@ -41,7 +36,7 @@ function subtract(total: Column, rest: Column) {
     ...rest,
     timeline: total.timeline,
     merged: rest.timeline === total.timeline ? rest.merged : [],
-    values: numbersOf({ ...rest, values }),
+    values: valuesOf({ ...rest, values }),
   };
 }
 
@@ -100,8 +95,8 @@ export function findWrongSplit(file: ProfileFile, total: Column, isImport: boole
   let left = total;
   for (const part of parts) left = { ...total, values: combineValues(left, part, (a, b) => a - b) };
 
-  const [whole, rounding] = [numbersOf(total), 2 / scaleOf(total.unit ?? 'kWh')];
-  const i = numbersOf(left).findIndex(
+  const [whole, rounding] = [valuesOf(total), 2 / scaleOf(total.unit ?? 'kWh')];
+  const i = valuesOf(left).findIndex(
     (value, k) => (parts.length === 2 ? Math.abs(value) : -value) > rounding + 0.01 * whole[k]!,
   );
   if (i < 0) return undefined;
@@ -127,24 +122,14 @@ export function readAllocation(
     ? findByParts(file, columns, imported, exported)
     : findByRules(columns, rules!, imported, exported);
   const conversion = { channel: 'import', cumulative: false, kwp: undefined, notify: () => {} } as const;
+  const readSeries = (column: Column) => {
+    const own = file.isAllocated ? (unit ?? column.unit ?? (imported ?? exported)?.unit) : undefined;
+    return convert(file, column, { ...conversion, unit: own }, []).series;
+  };
+
   const allocation: Allocation = Object.fromEntries(
     Object.entries(sources).flatMap(([key, column]) =>
-      column === undefined || numbersOf(column).every(Number.isNaN)
-        ? []
-        : [
-            [
-              key,
-              convert(
-                file,
-                column,
-                {
-                  ...conversion,
-                  unit: file.isAllocated ? (unit ?? column.unit ?? (imported ?? exported)?.unit) : undefined,
-                },
-                [],
-              ).series,
-            ],
-          ],
+      column === undefined || valuesOf(column).every(Number.isNaN) ? [] : [[key, readSeries(column)]],
     ),
   );
   return checkTotals === false ? { ...allocation, isUnchecked: true } : allocation;

@@ -5,6 +5,7 @@ import { HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { TableError } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import { isCumulative, trendOf } from './cumulative.ts';
+import { listPeriods } from './empty-zeros.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { spreadReadings } from './merged-readings.ts';
 import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
@@ -20,6 +21,8 @@ export interface Conversion extends SignRequest, Pick<ProfileSource, 'unit' | 'c
   readonly assumesStart?: boolean | undefined;
   /** Whether other columns are added to this one, so that its empty cells may be theirs. */
   readonly isSummand?: boolean;
+  /** Leaves out the notices of registers and of gaps at a file's ends, which sound files have too. */
+  readonly isQuiet?: boolean | undefined;
 }
 
 /** Values without a unit that are usually above this are more likely W or Wh than kWh. */
@@ -27,7 +30,8 @@ const MAX_ASSUMED_KWH = 20;
 const MAX_INTERVAL_WH = 1e9;
 const SET_UNIT = `name the unit in the heading, or set one of ${PROFILE_UNITS.join(', ')}`;
 
-function valuesOf({ values }: Column): Float64Array {
+/** Throws the fault of a faulty column. */
+export function valuesOf({ values }: Column): Float64Array {
   if (values instanceof TableError) throw values;
   return values;
 }
@@ -120,7 +124,7 @@ function intervalEnergy(
   column: Column,
   power: boolean,
   scale: number,
-  { notify, isSummand }: Conversion,
+  { notify, isSummand, isQuiet }: Conversion,
 ): Interval[] {
   const { timeline } = column;
   const values = spreadReadings(valuesOf(column), column.merged ?? [], power);
@@ -149,12 +153,9 @@ function intervalEnergy(
     });
     previous = i;
   }
-  const outside =
-    values.findIndex((value) => !Number.isNaN(value)) +
-    values.length -
-    1 -
-    values.findLastIndex((value) => !Number.isNaN(value));
-  if (outside > 0 && !isSummand)
+  const isKnown = (value: number) => !Number.isNaN(value);
+  const outside = values.findIndex(isKnown) + values.length - 1 - values.findLastIndex(isKnown);
+  if (outside > 0 && !isSummand && !isQuiet)
     notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
   if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
   return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
@@ -203,7 +204,7 @@ export function convert(
   conversion: Conversion,
   sequels: readonly Column[],
 ): { series: Series; unit: ProfileUnit; cumulative: boolean } {
-  const { kwp, notify } = conversion;
+  const { kwp, notify, isQuiet } = conversion;
   const values = valuesOf(column);
   const cumulative =
     conversion.cumulative ??
@@ -238,13 +239,15 @@ export function convert(
     if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
     checkStamp(file, column, isPower(unit), conversion);
 
-    const { standstills = [], interpolated } = column.emptyAs ?? {};
-    if (standstills.length > 0 && !conversion.isSummand)
+    const { still = [], interpolated } = column.emptyAs ?? {};
+    const standstills = listPeriods(column, still);
+    if (standstills.length > 0 && !conversion.isSummand && !isQuiet)
       notify(describeStandstills(column.name, standstills));
     const series = { ...seriesOf(intervals, interpolated), estimated: column.estimated };
     return { series: standstills.length > 0 ? { ...series, standstills } : series, unit, cumulative };
   }
-  if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
+  if (conversion.cumulative === undefined && !isQuiet)
+    notify(`"${column.name}" is read as a cumulative register`);
   if (!file.layout.states) checkOneRegister(column);
   const readings = continuedReadings(file, column, scale, sequels);
   const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify);

@@ -2,14 +2,15 @@
 import { listOf } from '../tables/table.ts';
 import { readAllocation } from './allocation.ts';
 import { ChoiceError } from './choices.ts';
+import { trendOf } from './cumulative.ts';
 import { namesOf } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesOwnUse, namesRegister, namesRest, namesSharing } from './headings.ts';
-import { formOf, isSumOf, isZero, numbersOf } from './relations.ts';
+import { formOf, isSumOf, isZero } from './relations.ts';
 import { judgeWhole, listTariffs, repeats } from './repetitions.ts';
 import type { Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
-import { scaleOf } from './units.ts';
+import { isPower, scaleOf } from './units.ts';
 
 interface Doubt {
   readonly error: ChoiceError;
@@ -52,23 +53,23 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt |
 }
 
 /** A register that never moves does not look like one, and would be billed as the energy of every interval. */
-function doubtStillRegister(file: ProfileFile, column: Column): Doubt | undefined {
-  const values = numbersOf(column).filter((value) => !Number.isNaN(value));
-  const isStill =
+export function isIdleRegister(
+  file: ProfileFile,
+  options: ProfileSource,
+  columns: readonly Column[],
+): boolean {
+  const [column, second] = columns as [Column, Column?];
+  const isChosen = (options.column ?? options.cumulative) !== undefined || column.statedBy === 'user';
+  if (second || isChosen || isPower(options.unit) || file.finerSheet || file.skipsColumnChecks) return false;
+
+  const { known, rises, falls } = trendOf(column);
+  return (
     namesRegister(column.name) &&
     formOf(file, column) === 'energy' &&
-    values.length >= MIN_STILL_READINGS &&
-    values[0]! * scaleOf(column.unit ?? 'kWh') > MIN_REGISTER_WH &&
-    values.every((value) => value === values[0]);
-  if (!isStill || file.skipsColumnChecks) return undefined;
-
-  const error = new ChoiceError(
-    file.headerLine,
-    `"${column.name}" seems to be a register that stood still in the whole file`,
-    (nameOf) =>
-      `use a download that reaches its next movement. If the meter really was idle, set true with ${nameOf('cumulative')}`,
+    known.length >= MIN_STILL_READINGS &&
+    known[0]! * scaleOf(column.unit ?? 'kWh') > MIN_REGISTER_WH &&
+    rises.length + falls === 0
   );
-  return { error, isProven: true };
 }
 
 function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {
@@ -125,9 +126,6 @@ export function findDoubt(
   }
   if (second) return doubtChosen(file, columns, channel);
   if (options.column !== undefined || column!.statedBy === 'user') return undefined;
-
-  const still = options.cumulative === undefined ? doubtStillRegister(file, column!) : undefined;
-  if (still !== undefined) return still;
 
   if (column!.energyRole === undefined)
     return doubtRest(file, column!, channel) ?? doubtWhole(file, column!, channel);

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { getOrInsert } from '../../platform/util/maps.ts';
+import { groupBy } from '../../platform/util/maps.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { monthOf } from '../tables/calendar-names.ts';
 import { listOf, wordsOf } from '../tables/table.ts';
@@ -11,7 +11,7 @@ import type { ColumnUse } from './column-uses.ts';
 import type { Stamp } from './file.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
 import type { Meter, ProfileReader } from './reader.ts';
-import { CHANNELS, type Channel, mergeSeries, periodOf, type Series } from './series.ts';
+import { CHANNELS, type Channel, type FileSeries, mergeSeries, periodOf, type Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
 import { isPerKwp } from './units.ts';
 
@@ -30,6 +30,7 @@ export interface FoundMeter {
     readonly channel: Channel;
     readonly source: ProfileSource;
     readonly series: Series;
+    readonly byFile: readonly FileSeries[];
     readonly allocation: Allocation | undefined;
     readonly needsKwp: boolean;
   }[];
@@ -143,12 +144,6 @@ function areConsecutive(downloads: readonly Download[]): boolean {
   );
 }
 
-function groupBy(downloads: readonly Download[], key: (download: Download) => string): Download[][] {
-  const groups = new Map<string, Download[]>();
-  for (const download of downloads) getOrInsert(groups, key(download), () => []).push(download);
-  return [...groups.values()];
-}
-
 function groupDownloads(
   downloads: readonly Download[],
   notices: Set<string>,
@@ -157,7 +152,9 @@ function groupDownloads(
   const alike = groupBy(downloads, (download) =>
     download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
   );
-  const candidates = alike.flatMap((group) => (areConsecutive(group) ? [group] : groupBy(group, keyOf)));
+  const candidates = [...alike.values()].flatMap((group) =>
+    areConsecutive(group) ? [group] : [...groupBy(group, keyOf).values()],
+  );
   return candidates.flatMap((siblings) => {
     const groups: Download[][] = [];
     for (const download of siblings.map((sibling) => directed(sibling, siblings, notices))) {
@@ -221,6 +218,7 @@ function flowsOf(
         channel,
         source,
         series: read.series,
+        byFile: read.byFile,
         allocation: read.allocation,
         needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit),
       };

@@ -136,20 +136,49 @@ describe('a still register', () => {
     const bill = (options) =>
       new ProfileReader({ isStrict: true }).series({ file, ...options }, 'import').series;
 
-    expect(() => bill({})).toThrow(
-      expect.objectContaining({ remedy: expect.stringContaining('"cumulative"') }),
-    );
-    expect(totalWh(bill({ cumulative: true }))).toBe(0);
+    expect([totalWh(bill({})), totalWh(bill({ cumulative: true }))]).toEqual([0, 0]);
+    expect(totalWh(bill({ cumulative: false, stamp: 'end' }))).toBe(48 * 5_000_000);
   });
 
   it.each([
     [24, 21, true],
     [23, 21, false],
     [24, 20, false],
-  ])('is suspected in %i equal values of %i kWh: %s', (count, kwh, isSuspected) => {
-    const { notices } = read(Array(count).fill([kwh]), 'Meter reading (kWh)');
+  ])('is seen in %i equal values of %i kWh: %s', (count, kwh, isIdle) => {
+    const { series, notices } = read(Array(count).fill([kwh]), 'Meter reading (kWh)');
 
-    expect(notices.join().includes('seems to be a register that stood still')).toBe(isSuspected);
+    expect(totalWh(series)).toBe(isIdle ? 0 : count * kwh * 1000);
+    expect(notices).toEqual(isIdle ? [expect.stringContaining('stood still in the whole file')] : []);
+  });
+
+  it('states the size of a jump that is taken for a reset', () => {
+    const readJump = (kwh: number) =>
+      read(
+        listHours(2, (hour) => [5000 + hour / 2 + (hour < 30 ? 0 : kwh)]),
+        'Meter reading (kWh)',
+      );
+
+    const { series, notices } = readJump(115);
+    expect(totalWh(series)).toBe(46 * 500);
+    expect(notices.at(-1)).toContain('the register jumps up by 115.500 kWh, which is not counted');
+    expect(readJump(-4000).notices.at(-1)).toMatch(/resets or meter changes: 1, the first at \S+$/);
+  });
+
+  it('and its gaps have no notices if billing names them itself', () => {
+    const rows = buildColumns(listHours(4, home), [60, 96], 'stands');
+    const listNotices = (rules) => [
+      ...read(rows, undefined, rules).notices,
+      ...read(
+        rows.map(([reading]) => [reading]),
+        'Meter reading (kWh)',
+        rules,
+      ).notices,
+    ];
+
+    expect(listNotices({}).join()).toMatch(
+      /is empty in 36 rows.*has gaps from.*is read as a cumulative register/,
+    );
+    expect(listNotices({ isQuiet: true })).toEqual([]);
   });
 
   it("follows the local clock in a shop's closed hours", () => {

@@ -41,7 +41,7 @@ interface Flow {
 /** A fuse carries somewhat more than its rating. */
 const CONNECTION_MARGIN = 1.25;
 /** Without a stated connection: more than a low-voltage connection usually carries. */
-const LARGE_CONNECTION_W = 250_000;
+export const LARGE_CONNECTION_W = 250_000;
 /** Generation that is constant has a sixth of its energy in the four night hours. */
 const MAX_NIGHT_SHARE = 0.03;
 const MIN_EQUAL_HOURS = 12;

@@ -1,5 +1,6 @@
 /** Energy from cumulative registers and from readings at irregular times. */
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { type Interval, isoTime, type Period } from './series.ts';
 import { usualDistance } from './timeline.ts';
@@ -84,6 +85,15 @@ function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[
   return kept;
 }
 
+/** `jumps` are the upward ones whose energy is dropped. */
+function describeResets(resets: readonly Interval[], jumps: readonly Interval[]): string {
+  const text = `register resets or meter changes: ${resets.length}, the first at ${isoTime(resets[0]!.endMs)}`;
+  if (jumps.length === 0) return text;
+
+  const kwh = (sumBy(jumps, ({ wh }) => wh) / 1000).toFixed(3);
+  return `${text}; the register jumps up by ${kwh} kWh${jumps.length > 1 ? ' in all' : ''}, which is not counted`;
+}
+
 /** Halfway between a punctual reading and one after a missed reading. */
 const MISSED_READING_FACTOR = 1.5;
 
@@ -108,15 +118,15 @@ export function registerIntervals(
   // The limit grows with the gap, because a long gap holds more energy.
   const isReset = ({ startMs, endMs, wh }: Interval) =>
     wh < 0 || wh > limitWh * Math.max(1, (endMs - startMs) / Math.max(HOUR_MS, usualMs));
-  const resets = steps.filter(isReset);
-  if (resets.length > 0)
-    notify(`register resets or meter changes: ${resets.length}, the first at ${isoTime(resets[0]!.endMs)}`);
-
   const largestWh = steps.reduce((most, step) => (isReset(step) ? most : Math.max(most, step.wh)), 0);
   // After a restart from zero the reading is the energy since then. After any other jump the energy is unknown.
   const intervals = steps
     .map((step, i) => (isReset(step) ? { ...step, wh: readings[i + 1]!.wh } : step))
     .filter(({ wh }) => wh >= 0 && wh <= largestWh);
+
+  const resets = steps.filter(isReset);
+  const jumps = steps.filter((step, i) => isReset(step) && step.wh > 0 && readings[i + 1]!.wh > largestWh);
+  if (resets.length > 0) notify(describeResets(resets, jumps));
 
   const isRegular = !isIrregular(times) && usualMs >= FINEST_GRID_MS;
   const binMs = usualMs < 2 * QUARTER_MS ? QUARTER_MS : HOUR_MS;

@@ -1,5 +1,5 @@
 /** Compares the energy of columns day by day, which works across units, registers and rounding. */
-import { getOrInsert } from '../../platform/util/maps.ts';
+import { getOrInsert, groupBy } from '../../platform/util/maps.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { TableError } from '../tables/table.ts';
@@ -142,11 +142,9 @@ export function findRepetitions(
       ),
   );
 
-  const groups = new Map<string, Column[]>();
-  for (const column of energy.filter(isPart))
-    getOrInsert(groups, [column.role, formOf(file, column), isTariffPeriod(column)].join(), () => []).push(
-      column,
-    );
+  const groups = groupBy(energy.filter(isPart), (own) =>
+    [own.role, formOf(file, own), isTariffPeriod(own)].join(),
+  );
   const parts = [...groups.values()].filter((group) =>
     channels.some((counted) => agree(file, counted, group)),
   );

@@ -28,6 +28,13 @@ export interface Series {
   readonly versions?: readonly Series[];
 }
 
+/** One file's part of a merged series. */
+export interface FileSeries {
+  readonly series: Series;
+  /** An `idle` register never moves. Values per interval are `stated` by an option or a unit of power, or `assumed`. */
+  readonly form: 'register' | 'idle' | 'stated' | 'assumed';
+}
+
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
 export const periodText = ({ startMs, endMs }: Period): string => `${isoTime(startMs)} to ${isoTime(endMs)}`;
 export const periodOf = (series: Series): Period => ({

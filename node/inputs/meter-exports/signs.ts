@@ -1,4 +1,5 @@
 /** Decides which sign of a column's values is which direction. */
+import { sumBy } from '../../platform/util/sums.ts';
 import { TableError } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import type { Column, ProfileFile } from './file.ts';
@@ -18,10 +19,8 @@ const STRAY_SHARE = 0.01;
 
 function isNegativeThroughout(columns: readonly Column[]): boolean {
   const sum = (sign: number) =>
-    columns.reduce(
-      (all, column) =>
-        numbersOf(column).reduce((total, value) => total + Math.max(0, sign * value || 0), all),
-      0,
+    sumBy(columns, (column) =>
+      numbersOf(column).reduce((all, value) => all + Math.max(0, sign * value || 0), 0),
     );
   return sum(1) <= STRAY_SHARE * sum(-1);
 }

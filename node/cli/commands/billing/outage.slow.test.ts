@@ -97,9 +97,10 @@ it('keeps a closed month, says where it would differ, and corrects it on request
 
   const kept = await run('close', '--revise');
   expect(kept).toMatchObject({ code: 0, alreadyClosed: true });
-  expect((await run('preview')).err).toMatch(
-    /--recalculate would correct .*"Flat", "Barn", and finds gaps: .*2026-06-21/,
-  );
+  const { err } = await run('preview');
+  expect(err).toMatch(/--recalculate would stop at gaps: "Flat": .*2026-06-21 00:00 to 2026-07-01/);
+  expect(err).not.toContain('would correct');
+  expect((await run('preview', '--estimate=similar-days')).err).toMatch(/would correct .*"Flat", "Barn"/);
 
   expect((await run('close', '--revise', '--recalculate')).code).toBe(5);
   expect((await run('close', '--revise', '--recalculate', '--estimate=similar-days')).bills).toMatchObject([

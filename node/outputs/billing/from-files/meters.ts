@@ -13,7 +13,13 @@ import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
 import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
-import { type Channel, type Period, periodOf, type Series } from '../../../inputs/meter-exports/series.ts';
+import {
+  type Channel,
+  type FileSeries,
+  type Period,
+  periodOf,
+  type Series,
+} from '../../../inputs/meter-exports/series.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
@@ -21,6 +27,8 @@ export interface Flow {
   readonly channel: Channel;
   /** Undefined if the data that the member should have were not found. */
   readonly series: Series | undefined;
+  /** What each file gave for `series`. */
+  readonly byFile?: readonly FileSeries[];
   readonly allocation: Allocation | undefined;
   /** The meter's id, or ''. */
   readonly meter: string;
@@ -37,6 +45,12 @@ interface MemberFlows {
   readonly unbilled: Omit<Flow, 'span'>[];
 }
 
+/** Such as "import of meter 123". */
+export const nameFlow = ({ channel, meter }: Flow): string =>
+  meter === '' ? channel : `${channel} of meter ${meter}`;
+
+export const isDraw = ({ channel }: Flow): boolean => channel === 'import' || channel === 'load';
+
 const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   channel,
   series: undefined,
@@ -48,6 +62,7 @@ const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
 const readRules = (given: BillingRules, billed: readonly MonthMember[]) => ({
   ...given,
   isStrict: true,
+  isQuiet: true,
   knownIds: billed.flatMap(({ kept, entry }) => kept?.meters ?? entry.meter ?? []),
 });
 
@@ -207,13 +222,11 @@ export function folderFlows(
     const meter = findMeter(reader, meters, member, id);
     if (meter === undefined) return [absent('import', span, id)];
     unused.delete(meter);
-    return meter.flows.map(({ channel, series, allocation, needsKwp, source: file }) => ({
-      channel,
-      series: needsKwp ? reader.series(file, channel, findKwp(source, member, id)).series : series,
-      allocation,
-      meter: id ?? meter.id,
-      span,
-    }));
+    return meter.flows.map((flow) => {
+      const { channel, allocation, needsKwp, source: file } = flow;
+      const { series, byFile } = needsKwp ? reader.series(file, channel, findKwp(source, member, id)) : flow;
+      return { channel, series, byFile, allocation, meter: id ?? meter.id, span };
+    });
   };
 
   const byMember = billed.map(({ index, entry, span, meters: held, expects }) => {

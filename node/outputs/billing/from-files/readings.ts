@@ -15,7 +15,7 @@ import {
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { MemberTotals, MeterTotal } from '../model/totals.ts';
-import type { Flow } from './meters.ts';
+import { type Flow, isDraw, nameFlow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
 
@@ -165,9 +165,9 @@ export function memberReadings(
     return stepped;
   };
 
-  const addFlow = (point: PointReadings, { channel, series, allocation, meter, span }: Flow): void => {
-    const isImport = channel === 'import' || channel === 'load';
-    const what = meter === '' ? channel : `${channel} of meter ${meter}`;
+  const addFlow = (point: PointReadings, flow: Flow): void => {
+    const { series, allocation, span } = flow;
+    const [isImport, what] = [isDraw(flow), nameFlow(flow)];
     const metered = read(what, series, span);
     const meteredWh = point[isImport ? 'importWh' : 'exportWh'].subarray(stepAt(span.startMs));
     for (let step = 0; step < metered.wh.length; step++) meteredWh[step]! += metered.wh[step]!;
@@ -221,7 +221,8 @@ export function substitutedMs(flows: readonly Flow[], span: Period): number {
   );
 }
 
-export function sumFlow({ meter, channel, series, span }: Flow): MeterTotal {
+export function sumFlow(flow: Flow): MeterTotal {
+  const { meter, series, span } = flow;
   const measured = series ? measure(series, span.startMs, span.endMs) : { wh: 0, coveredMs: 0 };
-  return { meter, isImport: channel === 'import' || channel === 'load', ...measured };
+  return { meter, isImport: isDraw(flow), ...measured };
 }

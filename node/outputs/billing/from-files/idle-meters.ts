@@ -1,0 +1,101 @@
+/** A vacant home's registers repeat one reading. Unless a heading names them, the reader takes that for energy. */
+import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { Warn } from '../../../inputs/community/file/measurements.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { LARGE_CONNECTION_W } from '../../../inputs/meter-exports/plausibility.ts';
+import {
+  type FileSeries,
+  measure,
+  mergeSeries,
+  periodOf,
+  type Series,
+  sliceSeries,
+  totalWh,
+} from '../../../inputs/meter-exports/series.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
+import { withKwh } from '../../reports/format.ts';
+import { type Flow, isDraw, nameFlow } from './meters.ts';
+
+/** Rounding carries its remainders forward, in each of two tariffs that may be added. */
+const ROUNDING_WH = 2;
+
+const holdsOneValue = ({ wh }: Series): boolean =>
+  wh.length > 1 && wh.every((value) => Math.abs(value - wh[0]!) <= ROUNDING_WH);
+
+function exceedsConnections({ series }: FileSeries): boolean {
+  const { startMs, endMs } = periodOf(series);
+  const { wh, coveredMs } = measure(series, startMs, endMs);
+  return BigInt(wh) * BigInt(HOUR_MS) > BigInt(LARGE_CONNECTION_W) * BigInt(Math.round(coveredMs));
+}
+
+/** The files that may repeat a register's reading. One file whose values vary shows that all of them hold energy. */
+function listFlatFiles({ byFile = [] }: Flow): FileSeries[] {
+  const assumed = byFile.filter(({ form }) => form === 'assumed');
+  return assumed.every(({ series }) => holdsOneValue(series)) ? assumed : [];
+}
+
+/** The files that show by themselves that the meter is idle. */
+function listIdleFiles(flow: Flow, { connectionKw }: MemberSection): FileSeries[] {
+  const named = flow.byFile?.filter(({ form }) => form === 'idle') ?? [];
+  return connectionKw === undefined ? [...named, ...listFlatFiles(flow).filter(exceedsConnections)] : named;
+}
+
+/** A flow without an id belongs to any meter of its member. */
+const isOtherDirection = (a: Flow, b: Flow): boolean =>
+  isDraw(a) !== isDraw(b) && (a.meter === '' || b.meter === '' || meterKey(a.meter) === meterKey(b.meter));
+
+const overlap = (a: FileSeries, b: FileSeries): boolean =>
+  sliceSeries(a.series, periodOf(b.series)) !== undefined;
+
+function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
+  const parts = flow.byFile!.map((file) =>
+    idle.includes(file) ? { ...file.series, wh: file.series.wh.map(() => 0) } : file.series,
+  );
+  return { ...flow, series: mergeSeries(parts).series };
+}
+
+/** Whether a register of consumption has moved at some time, but not in the month. */
+function standsAllMonth(flow: Flow): boolean {
+  const { series, span, byFile = [] } = flow;
+  const billed = byFile.filter((file) => sliceSeries(file.series, span));
+  if (!isDraw(flow) || billed.length === 0 || billed.some(({ form }) => form !== 'register')) return false;
+
+  return totalWh(series!) > 0 && measure(series!, span.startMs, span.endMs).wh === 0;
+}
+
+/** Returns a member's flows with zero in place of its idle meters' readings. Warns once for all that the month bills. */
+export function zeroIdleMeters(flows: readonly Flow[], member: MemberSection, warn: Warn): Flow[] {
+  const idleFiles = new Map(flows.map((flow) => [flow, listIdleFiles(flow, member)]));
+  const repeated: string[] = [];
+  let isTooLarge = false;
+
+  const counted = flows.map((flow) => {
+    const own = idleFiles.get(flow)!;
+    const beside = flows
+      .filter((other) => isOtherDirection(flow, other))
+      .flatMap((other) => idleFiles.get(other)!);
+    const idle = listFlatFiles(flow).filter(
+      (file) =>
+        totalWh(file.series) > 0 && (own.includes(file) || beside.some((other) => overlap(file, other))),
+    );
+    if (idle.length === 0) return flow;
+
+    const billed = idle.find(({ series }) => sliceSeries(series, flow.span));
+    if (billed !== undefined) {
+      repeated.push(`the ${nameFlow(flow)} is ${withKwh(billed.series.wh[0]!)}`);
+      isTooLarge ||= own.includes(billed);
+    }
+    return zeroFiles(flow, idle);
+  });
+
+  if (repeated.length > 0) {
+    const remedy = isTooLarge ? 'set "connectionKw"' : 'set "cumulative" to false for their file';
+    warn(
+      `${repeated.join(' and ')} in every row, so the meter is taken to be idle and counts as zero use; if these values are real energy, ${remedy}`,
+    );
+  }
+
+  for (const flow of flows.filter(standsAllMonth))
+    warn(`the register for the ${nameFlow(flow)} stood still for the whole month, and counts as zero use`);
+  return counted;
+}
