@@ -8,8 +8,8 @@ import './arrival.css';
 /** Where the user left a page. */
 export interface Place {
   readonly scrollY: number;
-  /** The link that had the focus: its address, and its index among the links to that address. */
-  readonly link: readonly [href: string, index: number] | null;
+  /** The link that had the focus: its address, its index among the links to that address, and its place in the window. */
+  readonly link: { readonly href: string; readonly index: number; readonly top: number } | null;
   /** The indexes of the unfolded sections. */
   readonly unfolded: readonly number[];
 }
@@ -31,11 +31,12 @@ const listSections = () => select<HTMLDetailsElement>('main details');
 const listLinks = (href: string) => select(`main a[href="${CSS.escape(href)}"]`);
 
 export function readPlace(): Place {
-  const focused = document.activeElement as HTMLElement | null;
-  const href = focused?.getAttribute('href');
+  const focused = document.activeElement as HTMLElement;
+  const href = focused.getAttribute('href') ?? '';
+  const index = listLinks(href).indexOf(focused);
   return {
     scrollY,
-    link: href ? [href, listLinks(href).indexOf(focused!)] : null,
+    link: index < 0 ? null : { href, index, top: focused.getBoundingClientRect().top },
     unfolded: listSections().flatMap(({ open }, index) => (open ? index : [])),
   };
 }
@@ -59,8 +60,12 @@ function moveTo(place: Place | undefined): HTMLElement | undefined {
 
   const sections = listSections();
   for (const index of place.unfolded) sections[index]?.setAttribute('open', '');
-  scrollTo(0, place.scrollY);
-  return (place.link && listLinks(place.link[0])[place.link[1]]) ?? heading;
+
+  // New blocks may have pushed the clicked row down meanwhile, so the position follows its link.
+  const link = place.link && listLinks(place.link.href)[place.link.index];
+  if (link && place.scrollY > 0) scrollBy(0, link.getBoundingClientRect().top - place.link.top);
+  else scrollTo(0, place.scrollY);
+  return link ?? heading;
 }
 
 function moveFocus(element: HTMLElement): void {
