@@ -2,7 +2,7 @@
 
 import { RPC_CODES } from '../../node/daemon/rpc/errors.ts';
 import { DEFAULT_LIMITS } from '../../node/daemon/rpc/limits.ts';
-import { type OpenRpcMethod, openRpcDocument } from '../../node/daemon/rpc/open-rpc.ts';
+import { describeAllMethods, type OpenRpcMethod, openRpcDocument } from '../../node/daemon/rpc/open-rpc.ts';
 import { DECREES } from './decrees.ts';
 import { cell, code, fenced, page, table } from './markdown.ts';
 import { rangeText, type Schema, typeName } from './schema.ts';
@@ -79,6 +79,7 @@ const TURNS =
   'Clients take turns with each other, and with blocks and peers. The tip can therefore change between two calls of one batch. Pipelined requests of one connection run one after another.\n\n' +
   'What has arrived is executed, also if the client then closes its connection. Over HTTP, a client that closes only its sending side still gets its answers; a WebSocket delivers none after its close. Once no answer can be delivered, calls that only read are skipped. After a reset, the node finishes only the request or message that it has begun, and closing a socket with unread answers causes a reset. A client keeps its place in the limits until its work has ended.\n\n' +
   'Requests beyond `maxInFlight` wait, and so does a batch with more than `largeBatchBytes` of responses while `maxLargeBatches` others run. A pipelined request beyond `maxPipelinedRequests`, counted over all connections, gets `RPC_BUSY`. The node reads ahead up to `maxPipelinedBytes` of such requests, and up to `maxQueuedMessages` or `maxQueuedBytes` of a WebSocket, whichever is more. A client that sends more must keep its connection open until the node has read it.\n\n' +
+  'A batch of more than `maxBatch` calls is refused whole, with `RPC_BATCH_LIMIT`. Over HTTP, the answer is one error with the id `null`. Over a WebSocket, it is an array of one error, with the id of the first call that has one.\n\n' +
   'An offer to upgrade is ignored, except that of a WebSocket at `/`. `HEAD` works wherever `GET` does.';
 
 const readNamespace = ({ tags }: OpenRpcMethod): string => tags[0]!.name;
@@ -89,6 +90,7 @@ function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
   return [
     '## Subscriptions',
     'Call [sub_subscribe](rpc-sub.md#sub_subscribe) over a WebSocket with one of these topics. Events arrive as notifications of the method `sub_event`, with the parameters below. `rpc.discover` has their schemas in `x-events` of `sub_subscribe`.',
+    "These are not Ethereum's subscriptions. A helper for those, such as go-ethereum's `Subscribe`, succeeds and then delivers nothing, so read the notifications with a plain JSON-RPC or WebSocket client.",
     ...events.flatMap(({ name, description, schema }) => [
       `### ${name}`,
       `${description}.`,
@@ -99,7 +101,7 @@ function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
 
 /** The overview and the namespaces' pages, by path. */
 export function rpcPages(): [string, string][] {
-  const { methods } = openRpcDocument();
+  const methods = describeAllMethods();
   const namespaces = [...new Set(methods.map(readNamespace))].map((name): [string, string] => [
     `docs/reference/rpc-${name}.md`,
     page(`JSON-RPC: ${name}`, [
@@ -112,11 +114,12 @@ export function rpcPages(): [string, string][] {
 }
 
 function overviewPage(): string {
-  const { methods, info } = openRpcDocument();
+  const methods = describeAllMethods();
+  const { info } = openRpcDocument();
   const limits = Object.entries(DEFAULT_LIMITS).map(([name, value]) => [code(name), String(value)]);
   return page('JSON-RPC', [
-    `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this reference.`,
-    'An optional parameter may be `null`, which means absent unless its type lists `null`. For a first call, and for polling across reorganisations, see [Inspect the chain over JSON-RPC](../tutorials/inspect-the-chain.md).',
+    `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this reference, from which you can [generate a client](../guides/library.md#other-languages).`,
+    'A POST needs the content type `application/json` or `application/json-rpc`. `params` may be `null`, which means absent. So may an optional parameter, unless its type lists `null`. For a first call, and for polling across reorganisations, see [Inspect the chain over JSON-RPC](../tutorials/inspect-the-chain.md).',
     'Access level `read` needs no authentication. Every other level needs the header `Authorization: Bearer TOKEN`; the token is in the file `token` in the data folder (mode 0600) and is regenerated at startup. The server listens on loopback by default and rejects foreign `Host` and `Origin` headers.',
     'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced and connected to mesh peers, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
     ...NOTATION,

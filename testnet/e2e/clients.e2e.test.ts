@@ -100,7 +100,7 @@ describe.skipIf(!INSTALLED)('third-party clients (skipped: install them with npm
         ['--max-old-space-size=256', '--input-type=commonjs', '-e', script, path],
         { cwd: fileURLToPath(new URL('../../scripts/clients', import.meta.url)) },
       );
-      expect(Number(stdout)).toBe(METHOD_NAMES.length);
+      expect(Number(stdout)).toBe(METHOD_NAMES.filter((name) => name !== 'rpc.discover').length);
     },
     LIMIT_MS,
   );

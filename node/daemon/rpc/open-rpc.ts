@@ -2,11 +2,16 @@
 import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
 import { RPC_CODES } from './errors.ts';
+import {
+  addTitles,
+  allowFurtherFields,
+  expandTypeLists,
+  type JsonSchema,
+  toPascalCase,
+} from './open-rpc-schemas.ts';
 import type { AnyMethod } from './schema/methods.ts';
 import { findMethod, METHOD_NAMES, RPC_VERSION } from './schema/methods.ts';
 import { describeEvent, TOPIC_SUMMARIES, TOPICS } from './schema/rpc.ts';
-
-type JsonSchema = Record<string, unknown>;
 
 export interface ContentDescriptor {
   name: string;
@@ -65,28 +70,36 @@ export async function buildOpenRpcInTurns(): Promise<OpenRpcDocument> {
   return openRpcDocument();
 }
 
-/** Each method is described once. */
-export function openRpcDocument(): OpenRpcDocument {
+/** Includes `rpc.discover`, which the document leaves out. Each method is described once. */
+export function describeAllMethods(): OpenRpcMethod[] {
   while (describeNext());
+  return methods;
+}
 
+export function openRpcDocument(): OpenRpcDocument {
   return {
     openrpc: '1.2.6',
     info: {
       title: 'Wattmesh node',
       version: RPC_VERSION,
       description:
-        'Field names include their units. Ids are lower-case hex; money in nanoEUR is a decimal string.',
+        'Field names include their units. Ids are lower-case hex; money in nanoEUR is a decimal string. ' +
+        'Later releases add fields to results and events, and values to enumerations, so a client must accept both.',
     },
-    methods,
+    // OpenRPC's generator cannot handle a dot in a name.
+    methods: describeAllMethods().filter(({ name }) => name !== 'rpc.discover'),
     components: { schemas },
   };
 }
 
 function describe(name: string, method: AnyMethod, schemas: Record<string, JsonSchema>): OpenRpcMethod {
   const object = jsonSchema(method.params(), { io: 'input', prefix: name, schemas });
-  const properties = (object.properties ?? {}) as Record<string, JsonSchema>;
+  const properties = object.properties ?? {};
   const required = (object.required ?? []) as string[];
   const example = method.example();
+
+  for (const [key, schema] of Object.entries(properties))
+    addTitles(schema, toPascalCase(`${name} param ${key}`));
 
   return {
     name,
@@ -100,7 +113,7 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     })),
     result: {
       name: 'result',
-      schema: jsonSchema(method.result(), { io: 'output', prefix: name, schemas }),
+      schema: describeOutput(method.result(), 'Result', { prefix: name, schemas }),
     },
     errors: errorsOf(method),
     examples: [
@@ -122,7 +135,7 @@ function describeEvents(schemas: Record<string, JsonSchema>): ContentDescriptor[
   return TOPICS.map((topic) => ({
     name: topic,
     description: TOPIC_SUMMARIES[topic],
-    schema: jsonSchema(describeEvent(topic), { io: 'output', prefix: topic, schemas }),
+    schema: describeOutput(describeEvent(topic), 'Event', { prefix: topic, schemas }),
   }));
 }
 
@@ -142,32 +155,51 @@ function errorsOf(method: AnyMethod): OpenRpcError[] {
   return method.access === 'read' ? [...COMMON_ERRORS] : [...COMMON_ERRORS, needsToken];
 }
 
+interface Target {
+  io: 'input' | 'output';
+  /** The method or topic. */
+  prefix: string;
+  schemas: Record<string, JsonSchema>;
+}
+
 /**
  * Converts a schema to JSON Schema, moving its recursive parts to the document's components. Their nested levels allow
  * any value, because OpenRPC's own parser expands references until it runs out of memory.
  */
-function jsonSchema(
-  schema: z.ZodType,
-  target: { io: 'input' | 'output'; prefix: string; schemas: Record<string, JsonSchema> },
-): JsonSchema {
+function jsonSchema(schema: z.ZodType, target: Target): JsonSchema {
   const {
     $schema: _,
-    definitions,
+    definitions = {},
     ...made
   } = z.toJSONSchema(schema, {
     target: 'draft-7',
     io: target.io,
   }) as JsonSchema;
-  if (definitions === undefined) return made;
 
   const prefix = target.prefix.replaceAll('.', '_');
   for (const [key, value] of Object.entries(definitions as Record<string, JsonSchema>)) {
-    target.schemas[`${prefix}${key}`] = replaceReferences(value, () => ({})) as JsonSchema;
+    const component = replaceReferences(value, () => ({})) as JsonSchema;
+    if (target.io === 'output') allowFurtherFields(component);
+    // The only recursive type is a JSON value.
+    addTitles(component, `${toPascalCase(prefix)}Json`);
+    target.schemas[`${prefix}${key}`] = component;
   }
 
-  return replaceReferences(made, (path) => ({
+  // This also copies the parts that zod shares between fields, so that each can have its own title.
+  const converted = replaceReferences(made, (path) => ({
     $ref: path.replace('#/definitions/', `#/components/schemas/${prefix}`),
   })) as JsonSchema;
+  expandTypeLists(converted);
+  return converted;
+}
+
+/** A result or an event. Only the document allows further fields: our own schemas stay strict, to catch undeclared ones. */
+function describeOutput(schema: z.ZodType, kind: 'Result' | 'Event', target: Omit<Target, 'io'>): JsonSchema {
+  const output = jsonSchema(schema, { ...target, io: 'output' });
+
+  allowFurtherFields(output);
+  addTitles(output, toPascalCase(target.prefix) + kind);
+  return output;
 }
 
 function replaceReferences(value: unknown, replace: (path: string) => JsonSchema): unknown {

@@ -256,7 +256,7 @@ export const chainMethods = {
     callsPerMinute: 60,
     params: () => z.strictObject({ height: heightParam().optional() }),
     result: () =>
-      z.object({
+      z.strictObject({
         checkpoint: z.string(),
         height: uint32(),
         blockHash: hash(),
