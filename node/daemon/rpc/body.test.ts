@@ -44,7 +44,8 @@ describe('parseBody', () => {
     ['{"jsonrpc":"1.0","method":"m"}'],
     ['{"jsonrpc":"2.0","method":1}'],
     ['{"jsonrpc":"2.0","method":"m","params":"bar"}'],
-    ['{"jsonrpc":"2.0","method":"m","params":null}'],
+    ['{"jsonrpc":"2.0","method":"m","params":0}'],
+    ['{"jsonrpc":"2.0","method":"m","params":false}'],
     ['{"jsonrpc":"2.0","method":"m","id":{}}'],
     ['{"jsonrpc":"2.0","method":"m","id":true}'],
   ])('refuses %s as a request', (text) => {

@@ -10,7 +10,8 @@ type RpcId = string | number | null;
 export interface RpcRequest {
   jsonrpc: '2.0';
   method: string;
-  params?: unknown[] | Record<string, unknown>;
+  /** Null means absent: Go's clients send it for a nil map. */
+  params?: unknown[] | Record<string, unknown> | null;
   /** Absent: a notification. */
   id?: RpcId;
 }
@@ -27,7 +28,7 @@ export interface ParsedBody {
 }
 
 /** Never throws: invalid input becomes an entry with an error. */
-export function parseBody(text: string, limits: RpcLimits): ParsedBody {
+export function parseBody(text: string, limits: RpcLimits, { isWebSocket = false } = {}): ParsedBody {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -57,9 +58,21 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
       `the batch has ${value.length} requests, the limit is ${limits.maxBatch}`,
       'send several smaller batches',
     );
-    return { batch: false, entries: [{ id: null, error }] };
+    // Released clients recognise this refusal over HTTP by its being no array.
+    if (!isWebSocket) return { batch: false, entries: [{ id: null, error }] };
+    return { batch: true, entries: [refuseFirstCall(value, text, error)] };
   }
   return { batch: true, entries: withIdSources(value.map(parseEnvelope), text) };
+}
+
+/** A WebSocket's client matches answers by id, and would wait forever for a refusal without one. */
+function refuseFirstCall(calls: unknown[], text: string, error: WattmeshError): ParsedEntry {
+  const ids = calls.map((call) => (call as { id?: unknown } | null)?.id);
+  const index = ids.findIndex((id) => id !== null && isId(id));
+  if (index === -1) return { id: null, error };
+
+  const id = ids[index] as RpcId;
+  return isInexact(id) ? { id, error, idSource: readIdSources(text)[index]!.id } : { id, error };
 }
 
 const idOf = (entry: ParsedEntry): RpcId | undefined => ('error' in entry ? entry.id : entry.request.id);
@@ -71,15 +84,19 @@ export function responseId(entry: ParsedEntry): string | undefined {
 
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
-/** `JSON.parse` of Node.js 20 does not expose source text, so the valid body is parsed again with its numbers quoted. */
-function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
-  const isInexact = (entry: ParsedEntry) =>
-    typeof idOf(entry) === 'number' && !Number.isSafeInteger(idOf(entry));
-  if (!entries.some(isInexact)) return entries;
+const isInexact = (id: RpcId | undefined): boolean => typeof id === 'number' && !Number.isSafeInteger(id);
 
+/** `JSON.parse` of Node.js 20 does not expose source text, so the valid body is parsed again with its numbers quoted. */
+function readIdSources(text: string): { id: string }[] {
   const quoted = text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
-  const sources = [JSON.parse(quoted)].flat() as { id: string }[];
-  return entries.map((entry, i) => (isInexact(entry) ? { ...entry, idSource: sources[i]!.id } : entry));
+  return [JSON.parse(quoted)].flat();
+}
+
+function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
+  if (!entries.some((entry) => isInexact(idOf(entry)))) return entries;
+
+  const sources = readIdSources(text);
+  return entries.map((entry, i) => (isInexact(idOf(entry)) ? { ...entry, idSource: sources[i]!.id } : entry));
 }
 
 function refusal(code: ErrorCode, message: string, remedy: string): ParsedBody {
@@ -120,7 +137,7 @@ function checkEnvelope(value: unknown, given: Record<string, unknown>): string |
   if (given.jsonrpc !== '2.0') return 'jsonrpc must be "2.0"';
   if (typeof given.method !== 'string') return 'method must be a string';
   if (given.id !== undefined && !isId(given.id)) return 'id must be a string, a number or null';
-  if (given.params !== undefined && (typeof given.params !== 'object' || given.params === null)) {
+  if (given.params !== undefined && typeof given.params !== 'object') {
     return 'params must be an array or an object';
   }
   return null;

@@ -19,6 +19,9 @@ export interface GuardOptions {
   corsOrigins?: readonly string[] | undefined;
 }
 
+/** Some clients of Java and Python send the second. A web form can send neither. */
+export const JSON_TYPES = ['application/json', 'application/json-rpc'];
+
 type Refusal = { status: number; error: WattmeshError };
 export type AccessDecision = { access: Access } | Refusal;
 type HostOptions = Omit<GuardOptions, 'token'>;
@@ -57,7 +60,8 @@ export function checkSource(
     });
   }
 
-  if (method === 'POST' && !/^application\/json\s*(?:;|$)/i.test(headers['content-type'] ?? '')) {
+  const mediaType = (headers['content-type'] ?? '').split(';')[0]!.trim().toLowerCase();
+  if (method === 'POST' && !JSON_TYPES.includes(mediaType)) {
     return refuse(415, {
       code: 'RPC_INVALID_REQUEST',
       message: 'the content type must be application/json',

@@ -274,11 +274,19 @@ it.each(['grid', 'feedin'])('serves private evcc %s rates only with the token', 
   expect((await http(`${url}/evcc/${tariff}`, { headers })).text).toBe('[{"value":0.31}]');
 });
 
-it('tells evcc that a light node has no rates', async () => {
+it.each([
+  [501, false],
+  [503, true],
+])('answers evcc with %d while a light node has no rates (household: %s)', async (status, hasHousehold) => {
   const evccRates = () => {
     throw rejected({ code: 'LIGHT_DISABLED', message: 'not stored' });
   };
-  const { url } = await startTestServer({ evccRates });
+  const { url } = await startTestServer({ evccRates, hasHousehold });
 
-  expect((await http(`${url}/evcc/grid`)).status).toBe(501);
+  for (const tariff of ['grid', 'feedin']) {
+    expect(await http(`${url}/evcc/${tariff}`)).toMatchObject({
+      status,
+      text: expect.stringContaining('LIGHT_DISABLED'),
+    });
+  }
 });

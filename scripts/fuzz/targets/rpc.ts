@@ -88,7 +88,7 @@ async function checkHandle(
   text: string,
   context: Parameters<Dispatcher['handle']>[1],
 ) {
-  const { batch, entries } = parseBody(text, LIMITS);
+  const { batch, entries } = parseBody(text, LIMITS, { isWebSocket: context.subscriptions !== null });
   const due = entries.filter((entry) => 'error' in entry || entry.request.id !== undefined).length;
   const answer = await dispatcher.handle(text, context);
   if (answer === null) {
