@@ -32,7 +32,7 @@ function listObserved(evidence: MarketEvidence, finality: FinalityEvidence | nul
   const listStruck = (isFault: (each: NodeDisturbance) => boolean): string[] =>
     evidence.disturbances.filter((each) => each.fromMs < endMs && isFault(each)).map(({ node }) => node.name);
 
-  const down = listStruck(({ cause }) => cause === 'down');
+  const down = listStruck(({ cause, isSave }) => cause === 'down' && !isSave);
   const cut = listStruck(({ cause, sizeMs }) => cause === 'links' && !sizeMs);
   const slowed = listStruck(({ cause, sizeMs = 0 }) => cause === 'links' && sizeMs > 0);
   const skewed = listStruck(({ cause }) => cause === 'clock');

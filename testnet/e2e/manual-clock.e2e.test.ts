@@ -52,7 +52,7 @@ it('goes back to a saved order after five miners were killed, and bills it', LIM
   const savedMs = await readClockMs();
   expect(savedMs - findTestnet(dir).manifest.timeMs).toBeLessThan(24_000);
 
-  expect((await run(`testnet save ${saved}`)).out).toMatch(/restarted.*\nDashboard: /);
+  const { out } = await run(`testnet save ${saved}`);
   expect(readdirSync(dirname(dir)).filter((name) => name.startsWith('saved'))).toEqual(['saved']);
   const hash = hashFolder(saved);
 
@@ -69,7 +69,7 @@ it('goes back to a saved order after five miners were killed, and bills it', LIM
     expect((await run(line)).err).toContain(`wattmesh testnet up --from ${saved}`);
 
   const { rpcPort } = findTestnet(dir).manifest.nodes[0];
-  const { nodes } = await type(`testnet up --from ${saved} --port-base ${rpcPort}`);
+  const { nodes } = await type(/wattmesh (testnet up .* --port-base .*)/.exec(out)[1]);
   expect(nodes[0].rpc).toBe(`http://127.0.0.1:${rpcPort}`);
   expect((await type('testnet status')).paced).toEqual({ singleProcess: true, manualClock: true });
   expect(await readClockMs()).toBe(savedMs);

@@ -12,7 +12,7 @@ import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 const MAX_ROWS = 20;
 
 /** Only a terminal gets the token, since other output may end up in a log. */
-export function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean): string[] {
+function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean): string[] {
   const { dataDir } = chooseFrontNode(nodes);
   const token = isTerminal ? readToken(dataDir) : null;
 

@@ -1,9 +1,14 @@
 /** Saves a running testnet with its chain time, and copies a saved one for a new start. The kit and the commands share it. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { listStopped, markSaved, takeSaveMark } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readToken } from '../../node/inputs/config/running-file.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { copyTestnet } from '../launcher/copy.ts';
-import { findTestnet, readClock, writeClock } from '../launcher/state.ts';
+import { findTestnet, readClock, type Testnet, writeClock } from '../launcher/state.ts';
 import type { UpNode } from '../launcher/up.ts';
 import type { Network } from './network.ts';
 
@@ -24,6 +29,25 @@ export function requireUnused(target: string): void {
   });
 }
 
+/** Reads the running nodes' tokens, by data folder. A node deletes its token when it stops. */
+function readTokens({ dir, manifest }: Testnet): Map<string, string | null> {
+  const folders = manifest.nodes.map(({ name }) => nodeFolder(dir, name));
+  return new Map(folders.map((folder) => [folder, readToken(folder)]));
+}
+
+/** A node with the mark goes on with the token that it finds. Copies leave out that file. */
+function handBackTokens(tokens: ReadonlyMap<string, string | null>): void {
+  for (const [folder, token] of tokens) {
+    markSaved(folder);
+    if (token !== null) writeFileAtomic(dataFolder(folder).token, `${token}\n`, { mode: 0o600 });
+  }
+}
+
+/** A node that did not return gets a new token at its next start, and has been down. */
+function withdrawUnusedTokens(folders: Iterable<string>): void {
+  for (const folder of folders) if (takeSaveMark(folder)) rmSync(dataFolder(folder).token, { force: true });
+}
+
 /** Stops the nodes, copies them, and starts them again. `around` wraps the copying. Throws TESTNET_EXISTS, USAGE. */
 export async function saveNetwork(
   network: Network,
@@ -41,7 +65,16 @@ export async function saveNetwork(
     await copyTestnet(testnet.dir, target);
     writeClock(target, clock.pacer?.latestMs() ?? clock.nowMs());
   };
-  return network.whileHalted(() => around(copy));
+
+  const tokens = readTokens(testnet);
+  try {
+    return await network.whileHalted(async () => {
+      handBackTokens(tokens);
+      await around(copy);
+    });
+  } finally {
+    withdrawUnusedTokens(tokens.keys());
+  }
 }
 
 /** Copies a saved testnet into `dir`, and returns its chain time. Throws USAGE, and the errors of `copyTestnet`. */
@@ -54,6 +87,11 @@ export async function copySaved(from: string, dir: string, portBase?: number): P
     );
   }
 
-  await copyTestnet(from, dir, { portBase });
+  const { manifest } = await copyTestnet(from, dir, { portBase });
+
+  // Releases up to 0.9.0 saved no marks. A node that a command had stopped was really down.
+  const stopped = listStopped(dir, manifest.nodes);
+  for (const { name } of manifest.nodes) if (!stopped.includes(name)) markSaved(nodeFolder(dir, name));
+
   return startMs;
 }

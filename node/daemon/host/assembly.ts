@@ -58,6 +58,8 @@ export interface Assembly {
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
   onOpening: () => void;
+  /** A stop is clean if it was requested, and the node has not failed. */
+  readonly ending: { isRequested: boolean; hasFailed: boolean };
   /** Stops all parts and assembles them again from the data folder, in the same process. */
   restart: (reason?: 'checkpoint') => void;
 }

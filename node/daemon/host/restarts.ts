@@ -46,6 +46,7 @@ export function createRestarts(
     },
     async stop(): Promise<void> {
       isStopped = true;
+      assembly().ending.isRequested = true;
       await latest;
       await assembly().unwind();
     },
@@ -53,7 +54,8 @@ export function createRestarts(
 }
 
 /** Stops a running node whose core, miner or version guard has failed. */
-export function stopOnFatal({ log, bugs, unwind, options }: Assembly, error: unknown): void {
+export function stopOnFatal({ log, bugs, unwind, options, ending }: Assembly, error: unknown): void {
+  ending.hasFailed = true;
   log.fatal(markBug(error), 'fatal node error');
   void unwind().then(() => options.onFatal(error, bugs.tipHeight()));
 }

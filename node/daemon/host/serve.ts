@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { readingWindow } from '../../chain/market/windows.ts';
 import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
-import type { RunningFile } from '../../inputs/config/running-file.ts';
+import { type RunningFile, readToken } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
 import type { Logger } from '../../platform/log/logger.ts';
@@ -44,6 +44,8 @@ interface ServeOptions {
   pagesDir: string | null;
   /** Only a testnet's node has one. */
   history?: HistoryWatch | undefined;
+  /** The node goes on with the token in its folder, if there is one. */
+  keepsToken?: boolean | undefined;
   narrate?: ((message: string) => void) | undefined;
 }
 
@@ -106,6 +108,10 @@ async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAcces
   return readHomeModel(dataDir, feeds)?.supplier !== undefined;
 }
 
+function findToken({ folder, keepsToken }: ServeOptions): { tokenPath: string; keptToken: string | null } {
+  return { tokenPath: folder.token, keptToken: keepsToken ? readToken(folder.root) : null };
+}
+
 /** Errors: those of `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log, narrate } = given;
@@ -131,7 +137,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     allowedHosts: config.rpc.allowedHosts,
     corsOrigins: config.rpc.corsOrigins,
     callsPerMinute: config.rpc.callsPerMinute,
-    tokenPath: folder.token,
+    ...findToken(given),
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => reportHealth(access),

@@ -1,4 +1,4 @@
-/** The secret required for writes: regenerated at every start and stored in an owner-only file. */
+/** The secret required for writes, stored in an owner-only file. It is new at every start, except after a testnet's save. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
@@ -13,8 +13,11 @@ export interface Token {
   withdraw(): Promise<void>;
 }
 
-export function createToken(path: string): Token {
-  const text = randomBytes(32).toString('hex');
+const TOKEN_TEXT = /^[0-9a-f]{64}$/;
+
+/** `kept` is the token to go on with; without a well-formed one, a new token is drawn. */
+export function createToken(path: string, kept: string | null = null): Token {
+  const text = kept !== null && TOKEN_TEXT.test(kept) ? kept : randomBytes(32).toString('hex');
   const digest = sha256(text);
 
   return {

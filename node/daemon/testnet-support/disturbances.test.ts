@@ -16,6 +16,16 @@ it('counts a node as down from its last sign of life until it has recovered', ()
   ]);
 });
 
+it("keeps a save's stop apart from the real ones that it overlaps", () => {
+  const saved = { ...at('started', 30), isAfterSave: true };
+  const entries = [at('started', 0), saved, at('started', 40), { ...saved, atMs: 50 }, at('recovered', 60)];
+
+  expect(listDisturbances(entries)).toEqual([
+    { cause: 'down', isSave: true, fromMs: 0, endedMs: 50, untilMs: 60 },
+    { cause: 'down', fromMs: 30, endedMs: 40, untilMs: 60 },
+  ]);
+});
+
 it('merges only the delays of a meter that overlap', () => {
   const entries = [disturbed('meter', 0, 10), disturbed('meter', 2, 11), disturbed('meter', 20, 30)];
   expect(listDisturbances(entries).map(({ fromMs, untilMs }) => [fromMs, untilMs])).toEqual([

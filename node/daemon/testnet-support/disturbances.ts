@@ -37,8 +37,8 @@ export interface DisturbanceWatch {
 type Fault = Omit<Disturbance, 'fromMs' | 'untilMs'>;
 
 /** Faults of different sizes are different disturbances, so that a large one does not take on the time of a small one. */
-const nameFault = ({ cause, sizeMs, isBypassed, isClosed }: Fault): string =>
-  `${cause} ${isBypassed ? 'bypassed' : (sizeMs ?? (isClosed ? 'closed' : 'any'))}`;
+const nameFault = ({ cause, sizeMs, isBypassed, isClosed, isSave }: Fault): string =>
+  `${isSave ? 'save' : cause} ${isBypassed ? 'bypassed' : (sizeMs ?? (isClosed ? 'closed' : 'any'))}`;
 
 const isBypassed = ({ name }: LinkRule): boolean => name.endsWith(BYPASSED);
 
@@ -164,7 +164,7 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
   };
 }
 
-/** Lists a journal's disturbances, and merges those of one cause and size that overlap. */
+/** Lists a journal's disturbances, and merges those of one cause and size that overlap. A save's stop stays apart from others. */
 export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[] {
   const all: Disturbance[] = [];
   const latest = new Map<string, Disturbance>();
@@ -189,8 +189,10 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
       const { event: _, ...disturbance } = entry;
       add(disturbance);
     }
-    if (entry.event === 'started' && aliveMs !== null)
-      add({ cause: 'down', fromMs: aliveMs, endedMs: entry.atMs, untilMs: null });
+    if (entry.event === 'started' && aliveMs !== null) {
+      const kind = entry.isAfterSave && { isSave: true };
+      add({ cause: 'down', ...kind, fromMs: aliveMs, endedMs: entry.atMs, untilMs: null });
+    }
     if (entry.event === 'alive') {
       for (const [name, open] of latest) if (entry.ended?.includes(name)) open.endedMs = entry.atMs;
     }

@@ -21,11 +21,12 @@ import type {
 } from '../rpc/schema/lab-activity.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { reorganisation } from '../rpc/schema/shared.ts';
+import { takeSaveMark } from './stop-marks.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
-  | { event: 'started'; atMs: number; version?: string; recordsIntents?: boolean }
+  | { event: 'started'; atMs: number; version?: string; recordsIntents?: boolean; isAfterSave?: boolean }
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
   /** `ended`: the disturbances whose fault was removed at this time. `idleFromMs`: it mines again, after a stop then. */
   | { event: 'alive'; atMs: number; ended?: string[]; idleFromMs?: number }
@@ -72,6 +73,8 @@ export type JournalEntry =
 
 export interface Journal {
   readonly startedMs: number;
+  /** This start follows a save, in the original or in a copy. */
+  readonly isAfterSave: boolean;
   note(entry: JournalEntry): void;
 }
 
@@ -108,8 +111,15 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
     }
   };
 
-  note({ event: 'started', atMs: startedMs, version: VERSION, recordsIntents: true });
-  return { startedMs, note };
+  const isAfterSave = takeSaveMark(dataDir);
+  note({
+    event: 'started',
+    atMs: startedMs,
+    version: VERSION,
+    recordsIntents: true,
+    ...(isAfterSave && { isAfterSave }),
+  });
+  return { startedMs, isAfterSave, note };
 }
 
 /** The fields that readers rely on, by event. */

@@ -1,4 +1,4 @@
-/** Files in a process's folder say that a command stopped, paused, corrupted or attacked it, which tells that from a defect. */
+/** Files in a process's folder say that a command stopped, paused, saved, corrupted or attacked it, which tells that from a defect. */
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
@@ -6,6 +6,7 @@ import { METERS, processFolder } from '../../inputs/community/folder.ts';
 const MARK = 'stopped';
 const CORRUPTED = 'corrupted';
 const ATTACKED = 'attacked';
+const SAVED = 'saved';
 
 /** The mark stays as long as the database, because a node may meet the damage at any later start. */
 export function markCorrupted(folder: string): void {
@@ -60,6 +61,20 @@ export function isMarkedPaused(folder: string, pid: number): boolean {
 
 export function clearStopMark(folder: string): void {
   rmSync(join(folder, MARK), { force: true });
+}
+
+/** Says that a node's next start follows a save, of which its folder is the original or a copy. */
+export function markSaved(folder: string): void {
+  writeFileSync(join(folder, SAVED), '');
+}
+
+/** Removes that mark, so that it applies to one start only. Returns whether it was there. */
+export function takeSaveMark(folder: string): boolean {
+  const path = join(folder, SAVED);
+  if (!existsSync(path)) return false;
+
+  rmSync(path, { force: true });
+  return true;
 }
 
 /** The marked or removed nodes of the testnet in `dir`, and `meters` if they are marked. */

@@ -97,6 +97,15 @@ function curiousStrategy(): { seen: Partner[]; strategy: NegotiationStrategy } {
 }
 
 describe('a contract', () => {
+  it('keeps its energy and sequence when a negotiation is reopened', () => {
+    const seller = bargainingOf(1);
+    const signed = [{ terms: { ...TERMS, sellerSequence: 0 }, sequence: 0, included: false }];
+    seller.open(mandateOf(ASK, { signed }), viewAt(START_MS));
+    hear(seller, intentOf(2, { side: BID }));
+
+    expect(untilSent(seller)?.message).toMatchObject({ type: 'propose', energyWh: 500, sequence: 1 });
+  });
+
   it('is the transaction that both parties sign, and can be read back', () => {
     const body = contractBody(TERMS);
     expect(body).toMatchObject({ step: STEP, account: 1, sequence: 2 });
@@ -112,7 +121,7 @@ describe('a contract', () => {
     hear(seller, (intent as { intent: Intent }).intent);
     const proposal = untilSent(seller)!;
     expect(proposal).toMatchObject({ to: 2, message: { type: 'propose', energyWh: 400 } });
-    expect([seller.remainingWh(STEP), seller.hasOpenOffer(STEP)]).toEqual([1000, true]);
+    expect([seller.listSigned(STEP), seller.hasOpenOffer(STEP)]).toEqual([[], true]);
 
     const nowMs = START_MS + 2000;
     const [answer] = buyer.step(
@@ -134,11 +143,9 @@ describe('a contract', () => {
     expect(fakeSigner(0).verify(terms, 1, signatures[0])).toBe(true);
     expect(fakeSigner(0).verify(terms, 2, signatures[1])).toBe(true);
 
-    for (const [party, left] of [
-      [seller, 600],
-      [buyer, 0],
-    ] as const) {
-      expect([party.contractedWh(STEP), party.remainingWh(STEP)]).toEqual([400, left]);
+    for (const party of [seller, buyer]) {
+      expect(party.contractedWh(STEP)).toBe(400);
+      expect(party.listSigned(STEP)).toMatchObject([{ terms, included: false }]);
       expect(party.hasOpenOffer(STEP)).toBe(false);
       tip(party, nowMs, { included: [terms] });
       expect(reasons(party, 'included')).toEqual(['on the chain']);
@@ -314,7 +321,7 @@ describe('a step', () => {
   it('requests ticks only for its deadlines', () => {
     const buyer = bargainingOf(2);
     expect(buyer.nextTickMs()).toBeNull();
-    expect(buyer.remainingWh(STEP)).toBeNull();
+    expect(buyer.listSigned(STEP)).toBeNull();
     buyer.open(mandateOf(BID), viewAt(START_MS));
     buyer.step(tickAt(START_MS), viewAt(START_MS));
     // The first tenth of a negotiation only gathers intents.
@@ -325,14 +332,14 @@ describe('a step', () => {
     expect(buyer.nextTickMs()).toBeNull();
     expect(reasons(buyer, 'end')).toEqual(['1000 of 1000 Wh go on to the auction']);
     buyer.closeBefore(STEP + 1);
-    expect(buyer.remainingWh(STEP)).toBeNull();
+    expect(buyer.listSigned(STEP)).toBeNull();
   });
 
   it('is opened once', () => {
     const buyer = bargainingOf(2);
     buyer.open(mandateOf(BID), viewAt(START_MS));
     buyer.open(mandateOf(BID, { energyWh: 5 }), viewAt(START_MS));
-    expect(buyer.remainingWh(STEP)).toBe(1000);
+    expect(buyer.listSigned(STEP)).toEqual([]);
   });
 
   it('is negotiated in a neighbourhood that the genesis does not know, at the fee of both legs', () => {

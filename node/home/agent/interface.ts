@@ -8,6 +8,7 @@ import type { BatteryGuide } from '../household/battery.ts';
 import type { FlexibleLoad } from '../household/flexible.ts';
 import type { WarmStart } from '../household/model.ts';
 import type { ControllerTally } from './controller/interface.ts';
+import type { SignedContract } from './negotiation/commitments.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
 
@@ -153,6 +154,8 @@ export type AgentEvent =
   /** What the member's orders would buy, less what they would sell, if a step's auction cleared now. */
   | { type: 'expected'; step: number; filledWh: number }
   | { type: 'tip'; nowMs: number; view: MarketView; news: ChainNews }
+  /** Reopens the steps of a handover, without waiting for a new tip. It has no effects. */
+  | { type: 'resume'; nowMs: number; view: MarketView }
   | { type: 'delivered'; delivered: MeteredStep }
   | { type: 'tick'; nowMs: number }
   | { type: 'intent'; nowMs: number; intent: Intent }
@@ -183,6 +186,21 @@ export interface Decision {
   limitMicroEurPerKwh: number;
   battery: 'greedy' | 'keeps' | 'leaves-room';
   reason: string;
+}
+
+/** What a home has decided and signed for a step that still takes orders. */
+export interface HandedStep {
+  readonly decision: Decision;
+  /** When the order for the remainder is due; null: nothing more may be signed for this step. */
+  readonly orderAtMs: number | null;
+  readonly contracts: readonly Readonly<SignedContract>[];
+}
+
+/** What an agent that stops tells the next one, so that it can go on trading without signing anything twice. */
+export interface Handover {
+  /** Earlier steps are decided, and are never traded on a new decision. */
+  readonly decidedUntil: number;
+  readonly steps: readonly HandedStep[];
 }
 
 /** Imbalances below this are not worth a transaction. */
@@ -267,4 +285,6 @@ export interface Agent {
   contractedWh(step: number): number;
   /** The signed contracts that no block includes yet. */
   listUnminedContracts?(): ContractTerms[];
+  /** Valid only if the agent gets no further event. */
+  handOver(): Handover;
 }

@@ -21,6 +21,8 @@ import {
   type AgentEvent,
   type ChainNews,
   type Decision,
+  type HandedStep,
+  type Handover,
   type Home,
   type MarketView,
   MIN_ORDER_WH,
@@ -54,6 +56,8 @@ export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
   past?: readonly PastStep[];
   /** What the home's previous agent saw of the market, in order; absent: there was none. */
   recalled?: { readonly market: ObservedMarket | null; readonly settled: ChainNews['settled'] };
+  /** From the home's previous agent, if it stopped cleanly. */
+  handover?: Handover | undefined;
   /** The agent trades only this many steps, but plans as if more followed; absent: no end. */
   steps?: number | undefined;
   /** Null: no negotiation, everything goes to the auction. */
@@ -78,6 +82,9 @@ interface Prosumer {
   readonly bargaining: ReturnType<typeof createBargaining> | null;
   readonly decisions: Decision[];
   readonly open: Map<number, OpenDecision>;
+  /** The steps of the previous agent's handover. */
+  readonly inherited: ReadonlyMap<number, HandedStep>;
+  isResumed: boolean;
   decidedUntil: number;
   /** The latest step that was decided with a reported price. */
   reportedStep: number | null;
@@ -119,14 +126,17 @@ export function createProsumer(options: ProsumerOptions): Agent {
     forecast,
   });
 
+  const handed = structuredClone(options.handover?.steps ?? []);
   const prosumer: Prosumer = {
     options,
     outlook,
     community,
     trader,
     bargaining: negotiation === null ? null : createBargaining({ ...negotiation, ...own, rng }),
-    decisions: [],
+    decisions: handed.map(({ decision }) => decision),
     open: new Map(),
+    inherited: new Map(handed.map((each) => [each.decision.step, each])),
+    isResumed: options.handover === undefined,
     decidedUntil: 0,
     reportedStep: null,
     view: null,
@@ -156,6 +166,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     hasRoomFor: (step, what) => prosumer.bargaining?.hasRoomFor(step, what) ?? false,
     contractedWh: (step) => prosumer.bargaining?.contractedWh(step) ?? 0,
     listUnminedContracts: () => prosumer.bargaining?.listUnmined() ?? [],
+    handOver: () => handOver(prosumer),
   };
 }
 
@@ -179,7 +190,15 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     return [];
   }
 
+  if (event.type === 'resume') {
+    prosumer.view = event.view;
+    prosumer.outlook.observe(event.view);
+    resume(prosumer, event.view, event.nowMs);
+    return [];
+  }
+
   if (event.type === 'tip') {
+    resume(prosumer, event.view, event.nowMs);
     prosumer.view = event.view;
     prosumer.outlook.observe(event.view);
     prosumer.community.observe(event.news.settled);
@@ -196,6 +215,46 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     prosumer.bargaining?.closeBefore(openSteps(prosumer.options.genesis, event.view.clockMs).first - 1);
   if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));
   return effects;
+}
+
+/** The contracts signed for a step. An agent that does not negotiate may still have inherited some. */
+function listSigned({ bargaining, inherited }: Prosumer, step: number): HandedStep['contracts'] {
+  return bargaining?.listSigned(step) ?? inherited.get(step)?.contracts ?? [];
+}
+
+function handOver(prosumer: Prosumer): Handover {
+  const { options, view, decisions, open } = prosumer;
+  if (!prosumer.isResumed) return options.handover!;
+
+  const first = view === null ? 0 : openSteps(options.genesis, view.clockMs).first;
+  return structuredClone({
+    decidedUntil: Math.max(prosumer.decidedUntil, options.handover?.decidedUntil ?? 0),
+    steps: decisions
+      .filter(({ step }) => step >= first)
+      .map((decision) => ({
+        decision,
+        orderAtMs: open.get(decision.step)?.orderAtMs ?? null,
+        contracts: listSigned(prosumer, decision.step),
+      })),
+  });
+}
+
+/** Reopens the inherited steps with their signed energy reserved. Intents and offers are sent afresh. */
+function resume(prosumer: Prosumer, view: MarketView, nowMs: number): void {
+  const { options, bargaining, inherited } = prosumer;
+  if (prosumer.isResumed) return;
+  prosumer.isResumed = true;
+
+  for (const [step, { decision, orderAtMs, contracts }] of inherited) {
+    // The settings may have changed, so that the home no longer trades.
+    const isOver = orderAtMs === null || step >= (options.steps ?? Number.POSITIVE_INFINITY);
+    if (isOver && contracts.length === 0) continue;
+
+    const endMs = isOver ? nowMs : orderAtMs;
+    const mandate = mandateOf(decision, { startMs: Math.min(nowMs, endMs - 1), endMs });
+    bargaining?.open({ ...mandate, signed: contracts, isOver }, view);
+    if (!isOver) prosumer.open.set(step, { decision, orderAtMs });
+  }
 }
 
 /** The part of a decision that the agent must not trade after all, and why; null: none. */
@@ -240,6 +299,9 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     prosumer.decidedUntil = step + 1;
     const decision = prosumer.trader.decide(step, view);
     decision.atMs = nowMs;
+
+    // The battery needs a new plan, but that can have another side or size than what the previous agent has traded on.
+    if (step < (options.handover?.decidedUntil ?? 0)) continue;
 
     decisions.push(decision);
     if (decisions.length > MAX_DECISIONS) decisions.shift();
@@ -310,7 +372,8 @@ function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
 function buildOrder(prosumer: Prosumer, decision: Decision): TransactionBody | null {
   const { bargaining, options } = prosumer;
   const { step, limitMicroEurPerKwh } = decision;
-  let energyWh = bargaining?.remainingWh(step) ?? decision.energyWh;
+  const signedWh = listSigned(prosumer, step).reduce((sum, { terms }) => sum + terms.energyWh, 0);
+  let energyWh = Math.max(0, decision.energyWh - signedWh);
   decision.contractedWh = decision.energyWh - energyWh;
 
   const withhold = (withheldWh: number, reason: string): void => {

@@ -19,7 +19,7 @@ export interface DataFolder {
   readonly headers: string;
   /** LevelDB of the node's own transactions and their fates. */
   readonly outbox: string;
-  /** Token for writes by RPC, mode 0600, new at every start. */
+  /** Token for writes by RPC, mode 0600, new at every start except that after a testnet's save. */
   readonly token: string;
   /** Hash of the password of the page "My home", mode 0600. */
   readonly homePassword: string;
@@ -51,6 +51,8 @@ export interface DataFolder {
   readonly mainMeterSteps: string;
   /** JSON lines, on a testnet's own nodes only: the agent's decisions and their reasons, mode 0600. */
   readonly decisions: string;
+  /** What the agent has signed for the open steps, from a clean stop on a standing clock to the next start, mode 0600. */
+  readonly handover: string;
   /** The node's client id at an external MQTT broker. */
   readonly mqttClientId: string;
   /** Exists while the meter is silent or too slow for trading. */
@@ -106,6 +108,7 @@ export function dataFolder(root: string): DataFolder {
     communitySteps: join(root, 'community-steps.jsonl'),
     mainMeterSteps: join(root, 'main-meter-steps.jsonl'),
     decisions: join(root, 'decisions.jsonl'),
+    handover: join(root, 'handover.json'),
     mqttClientId: join(root, 'mqtt-client-id'),
     meterGap: join(root, 'meter-gap'),
     meterNotes: join(root, 'meter-notes.json'),

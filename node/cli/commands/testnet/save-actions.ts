@@ -1,7 +1,6 @@
 /** Implements `testnet save`; loaded on demand. */
 import { resolve } from 'node:path';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
-import { describeDashboard } from '../../../../testnet/launcher/up-summary.ts';
 import { requestSave, requirePaced } from '../../../../testnet/network/clock-requests.ts';
 import {
   formatRemainingFault,
@@ -14,6 +13,7 @@ import { nodeFolder } from '../../../inputs/community/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
 import { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { listNames } from '../../../platform/util/list-names.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -29,6 +29,21 @@ async function listIdleMiners({ dir }: Testnet): Promise<RemainingFault[]> {
   return nodes
     .filter(({ name, state }) => state === 'idle' && minesAtStart(name))
     .map(({ name }) => ({ fault: `${name} does not mine`, command: `wattmesh mine start --node ${name}` }));
+}
+
+/** A copy numbers its RPC ports in the order of the nodes, so one that was added later may get another. */
+function describeWayBack({ dir, manifest: { nodes } }: Testnet, saved: string): string[] {
+  const up = `wattmesh testnet up --from ${shellWord(saved)}`;
+  const portBase = nodes[0]!.rpcPort;
+  const moved = nodes.filter(({ rpcPort }, i) => rpcPort !== portBase + i).map(({ name }) => name);
+  const exception = moved.length === 0 ? '' : `, except for ${listNames(moved)}`;
+
+  return [
+    `To go back: ${up}`,
+    `To go back at the same addresses${exception}:`,
+    `  wattmesh testnet down --dir ${shellWord(dir)}`,
+    `  ${up} --port-base ${portBase}`,
+  ];
 }
 
 export async function save(args: { dir: string | undefined; folder: string; json: boolean }): Promise<void> {
@@ -50,8 +65,7 @@ export async function save(args: { dir: string | undefined; folder: string; json
   );
 
   printResult(args.json, { saved, nodes }, () => [
-    `Saved in ${saved}. All ${nodes.length} nodes were restarted, and have new tokens.`,
-    ...describeDashboard(nodes, process.stdout.isTTY === true),
-    `To go back: wattmesh testnet up --from ${shellWord(saved)}`,
+    `Saved in ${saved}. All ${nodes.length} nodes were restarted, and keep their addresses and tokens.`,
+    ...describeWayBack(testnet, saved),
   ]);
 }

@@ -63,12 +63,15 @@ function* readLines(path: string, fromOffset: number): Generator<string> {
   }
 }
 
-/** Joins the parts of a step from before and after a restart. The home traded on the earlier plan. */
+/** Joins the parts of a step from before and after a restart. */
 function joinRecords(earlier: StepRecord, later: StepRecord): StepRecord {
+  // The home traded on the earlier plan. After a handover, the later one is the same plan with its outcome.
+  const isContinued = later.plan?.atMs !== undefined && later.plan.atMs === earlier.plan?.atMs;
+
   return {
     ...later,
     isWhole: earlier.isWhole || later.isWhole,
-    plan: earlier.plan ?? later.plan,
+    plan: isContinued ? later.plan : (earlier.plan ?? later.plan),
     negotiations: [...earlier.negotiations, ...later.negotiations],
     hasOwnTariff: earlier.hasOwnTariff || later.hasOwnTariff,
   };
@@ -78,16 +81,20 @@ function joinRecords(earlier: StepRecord, later: StepRecord): StepRecord {
 export function* readDecisionFile(path: string, fromOffset = 0): Generator<StepRecord, undefined> {
   if (!existsSync(path)) return;
 
-  let current: StepRecord | undefined;
+  // After a handover, a later line may continue any of the steps that are not whole yet.
+  const held: StepRecord[] = [];
   for (const line of readLines(path, fromOffset)) {
     const record = parseRecord(line);
-    if (record === null || record.step < (current?.step ?? 0)) continue;
+    if (record === null) continue;
 
-    if (current !== undefined && current.step < record.step) yield current;
-    current = current?.step === record.step ? joinRecords(current, record) : record;
+    const index = held.findIndex(({ step }) => step === record.step);
+    if (index >= 0) held[index] = joinRecords(held[index]!, record);
+    else if (record.step > (held.at(-1)?.step ?? -1)) held.push(record);
+
+    while (record.isWhole && held[0]!.step < record.step) yield held.shift()!;
   }
 
-  if (current !== undefined) yield current;
+  yield* held;
 }
 
 const findNextStep = ({ step, isWhole }: StepRecord): number => (isWhole ? step + 1 : step);

@@ -61,6 +61,42 @@ it('loses nothing in an orderly restart, and joins the parts of the interrupted 
   expect(describeSteps(path)).toEqual(['0 é0', '1 é0', '2? é0,é260', '3 é260']);
 });
 
+it('completes all open steps after a handover, with the outcome of their plans', () => {
+  const { path } = scratchFile();
+  const wide = { timeMs: 0, params: { firstStepDelayMs: 200, stepMs: 100, orderWindowMs: 200 } };
+  const energies = { loadWh: 9, pvWh: 0, storedBeforeWh: 0, storedAfterWh: 0, imbalanceWh: 9, energyWh: 9 };
+  const plan = { ...energies, side: 'bid', limitMicroEurPerKwh: 1, battery: 'greedy', reason: '' };
+  const start = (contractedWh, nowMs, resumed) => {
+    const plans = [0, 1].map((step) => ({ ...plan, step, atMs: 50 + 100 * step, contractedWh }));
+    const agent = { decisions: () => plans, negotiations: () => [] };
+    const sink = openDecisionFile(path, { onLost: expect.unreachable });
+    return collectDecisions({
+      genesis: wide,
+      agent,
+      sink,
+      clockMs: nowMs,
+      nowMs,
+      hasOwnTariff: false,
+      resumed,
+    });
+  };
+
+  const first = start(0, 0);
+  first.collect(160);
+  first.close();
+  start(4, 160, { restartedMs: null, steps: [0, 1] }).collect(400);
+
+  const records = [...readDecisionFile(path)].map(({ step, isWhole, plan }) => [
+    step,
+    isWhole,
+    plan.contractedWh,
+  ]);
+  expect(records).toEqual([
+    [0, true, 4],
+    [1, true, 4],
+  ]);
+});
+
 it('counts a step as whole if the home was back before it was due', () => {
   const { path } = scratchFile();
   startHome(path, 0);

@@ -25,7 +25,7 @@ export interface StepRecord {
   controller?: Decisions['controller'];
 }
 
-/** Where a home's records go. Steps never descend, and only one that is not whole is continued. */
+/** Where a home's records go. Only a step that is not whole is continued, and steps descend only after a handover. */
 export interface DecisionSink {
   /** The first step that may still be written; null: nothing has been written. */
   nextStep(): number | null;
@@ -49,6 +49,8 @@ interface CollectorOptions {
   nowMs: number;
   /** Whether an earlier agent of this home is known to have run. */
   isRestart: boolean;
+  /** The agent continues these steps of its predecessor, and has missed nothing since `restartedMs`. */
+  resumed?: { restartedMs: number | null; steps: readonly number[] } | undefined;
 }
 
 export function describePlan(decision: Decision): RecordedPlan {
@@ -101,12 +103,13 @@ function readStep({ agent, hasOwnTariff }: CollectorOptions, step: number, isWho
 }
 
 export function collectDecisions(options: CollectorOptions): DecisionCollector {
-  const { genesis, sink, nowMs } = options;
+  const { genesis, sink, resumed } = options;
   const recordedUntil = sink.nextStep();
   const isRestart = options.isRestart || recordedUntil !== null;
+  const restartedMs = resumed ? resumed.restartedMs : isRestart ? options.nowMs : null;
 
   let open = openSteps(genesis, options.clockMs);
-  let nextStep = recordedUntil ?? (isRestart ? 0 : open.first);
+  let nextStep = Math.min(recordedUntil ?? (isRestart ? 0 : open.first), ...(resumed?.steps ?? []));
 
   // An empty first line shows where the record begins, even if the node is killed before it finishes a step.
   if (recordedUntil === null) sink.append(readStep(options, nextStep, false));
@@ -115,10 +118,10 @@ export function collectDecisions(options: CollectorOptions): DecisionCollector {
     for (; nextStep < endStep; nextStep++) {
       // While it catches up, an agent plans steps that closed when it was down. It never acts on those plans.
       const window = sendWindow(genesis, nextStep);
-      if (isRestart && nowMs >= window.untilMs) continue;
+      if (restartedMs !== null && restartedMs >= window.untilMs) continue;
 
       // An earlier agent may have decided on a step that was due before the restart.
-      const wasSeenFromStart = !isRestart || nowMs < findDecisionMs(window);
+      const wasSeenFromStart = restartedMs === null || restartedMs < findDecisionMs(window);
       const record = readStep(options, nextStep, wasSeenFromStart && nextStep < open.first);
       if (record.isWhole || record.plan !== null || record.negotiations.length > 0) sink.append(record);
     }

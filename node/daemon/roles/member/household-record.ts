@@ -2,12 +2,13 @@
 import type { Agent } from '../../../home/agent/interface.ts';
 import { collectDecisions, type DecisionCollector } from './decision-record.ts';
 import type { MemberServicesOptions } from './options.ts';
+import type { Inheritance } from './succession.ts';
 
-/** Null unless the home is simulated or a testnet's own. `restartedMs` is null for a home's first agent. */
+/** Null unless the home is simulated or a testnet's own. */
 export function openRecord(
   { decisions: sink, genesis, model, core, ports }: MemberServicesOptions,
   agent: Agent,
-  restartedMs: number | null,
+  { restartedMs, handover }: Inheritance,
 ): DecisionCollector | null {
   if (sink === undefined) return null;
 
@@ -20,5 +21,6 @@ export function openRecord(
     clockMs,
     nowMs: Math.max(ports.nowMs(), clockMs),
     isRestart: restartedMs !== null,
+    resumed: handover && { restartedMs, steps: handover.steps.map(({ decision }) => decision.step) },
   });
 }

@@ -22,6 +22,7 @@ import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
 import type { DecisionSink } from './decision-record.ts';
+import type { MemberHandover } from './handover-file.ts';
 import type { NegotiationPorts, TransportRecorder } from './negotiation-transport.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 
@@ -71,8 +72,9 @@ export interface MemberServicesOptions {
   controller?: ControllerLink | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
   forecastPrices?: OutlookOptions['forecastPrices'];
-  /** Whether the node has run before; it does not remember what it signed then. */
+  /** Whether the node has run before. Without a handover, it does not remember what it signed then. */
   isRestart?: boolean;
+  handover?: MemberHandover | undefined;
   /** Receives transactions not triggered by a tip change: responses to peers and incoming readings. */
   submit: (transactions: Transaction[]) => void;
   /** The oracle's data source, and the home's published prices; default: the seeded feeds. */

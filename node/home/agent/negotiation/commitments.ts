@@ -43,10 +43,12 @@ export function createCommitments(given: {
   sequenceCount: number;
   /** Blocks beyond the expiry height before an absent contract counts as void. */
   releaseDepth: number;
+  /** What the member signed before a restart. */
+  signed?: readonly Readonly<SignedContract>[] | undefined;
 }): Commitments {
   const held = new Map<string, number>();
-  const signed = new Map<string, SignedContract>();
-  const sequences = new Set<number>();
+  const signed = new Map(given.signed?.map((each) => [contractKey(each.terms), { ...each }]));
+  const sequences = new Set(given.signed?.map(({ sequence }) => sequence));
   let withheldWh = 0;
 
   const sum = (values: Iterable<number>) => {

@@ -129,6 +129,10 @@ export interface NegotiatorOptions {
   messageBudget: number;
   /** Signs nothing: the member may have signed contracts for this step before a restart. */
   isQuiet: boolean;
+  /** The contracts that it is known to have signed before a restart. Their energy and sequences stay reserved. */
+  signed?: readonly Readonly<SignedContract>[] | undefined;
+  /** The negotiation ended before a restart, so it only follows those contracts. */
+  isOver?: boolean | undefined;
   strategy: NegotiationStrategy;
   signer: ContractSigner;
   /** Why the member must not sign these terms; absent or null: it may. */

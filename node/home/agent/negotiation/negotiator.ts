@@ -70,7 +70,7 @@ interface Pace {
 }
 
 export function createNegotiator(options: NegotiatorOptions): Negotiator {
-  const { quantityWh, minWh } = options;
+  const { quantityWh, minWh, isOver = false } = options;
   assert(
     Number.isInteger(quantityWh) && quantityWh >= 0 && quantityWh <= MAX_ENERGY_WH,
     'quantity in 0..2^32-1',
@@ -83,8 +83,8 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
   const gatheringMs = Math.floor(((options.endMs - options.startMs) * GATHERING_BPS) / 10_000);
   const pace: Pace = {
     published: false,
-    ended: false,
-    isEndLogged: false,
+    ended: isOver,
+    isEndLogged: isOver,
     nextAttemptMs: options.startMs + gatheringMs,
     strangers: new Set(),
     waiting: '',

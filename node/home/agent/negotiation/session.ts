@@ -120,5 +120,5 @@ export function send(session: Session, to: number, message: NegotiationMessage):
 /** Whether contracts may still be agreed on. */
 export function isNegotiating(session: Session): boolean {
   const { options, nowMs } = session;
-  return nowMs >= options.startMs && nowMs < options.endMs && !options.isQuiet;
+  return nowMs >= options.startMs && nowMs < options.endMs && !options.isQuiet && !options.isOver;
 }
