@@ -1,10 +1,15 @@
 /** Formats energy, prices, money and times for the CLI and reports. */
 import { TZDate } from '@date-fns/tz';
 import { decimalText, roundHalfAway } from '../../chain/protocol/rounding.ts';
+import { formatReason } from '../../platform/util/reason-prices.ts';
 
 export const kwhText = (wh: number, { decimals = 3 } = {}): string => (wh / 1000).toFixed(decimals);
 export const priceText = (microEurPerKwh: number | null, { decimals = 4 } = {}): string =>
   microEurPerKwh === null ? '-' : (microEurPerKwh / 1_000_000).toFixed(decimals);
+
+/** An agent's reason, with its prices in the currency per kWh. */
+export const reasonText = (reason: string, currency: string): string =>
+  formatReason(reason, { format: priceText, unit: `${currency}/kWh` });
 
 const CENT_NANO_EUR = 10_000_000n;
 

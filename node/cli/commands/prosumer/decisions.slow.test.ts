@@ -20,6 +20,14 @@ it("names a testnet's chosen and rejected partners by their nodes", async () => 
   expect(out).toMatch(/not +n03 \(p-0002\) +too far/);
 });
 
+it('prints the prices in reasons with their unit, and leaves them as they are in JSON', async () => {
+  const { out } = await ask('prosumer decisions');
+  expect(out).toContain('deficit of 620 Wh; limit drawn at random between 0.1100 and 0.1150 CHF/kWh');
+  expect(out).toContain('400 Wh available, fee 0.0000, expected gain 0.0041 CHF/kWh');
+
+  expect((await ask('prosumer decisions --json')).out).toContain('between 110000 and 115000"');
+});
+
 it('asks the node of "testnet open" for any home, and names the steps that its record lacks', async () => {
   const manifest = { seed: '1', nodes: [0, 1].map((member) => ({ name: `n0${member + 1}`, member })) };
   const opened = openedFolder('ended');

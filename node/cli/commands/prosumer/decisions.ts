@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { formatTerm } from '../../../chain/protocol/display-terms.ts';
 import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { kwhText, priceText, reasonText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { hasCode } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
@@ -13,7 +13,7 @@ import { printResult } from '../../output.ts';
 
 type Decisions = Result<'prosumer_getDecisions'>;
 
-function stepLines(steps: Decisions['steps']): string[] {
+function stepLines(steps: Decisions['steps'], currency: string): string[] {
   const titles = [
     '>step',
     '>load',
@@ -36,7 +36,8 @@ function stepLines(steps: Decisions['steps']): string[] {
     kwhText(decision.energyWh),
     kwhText(decision.contractedWh),
     decision.side === 'none' ? '-' : priceText(decision.limitMicroEurPerKwh),
-    decision.battery === 'greedy' ? decision.reason : `${decision.reason}; battery ${decision.battery}`,
+    reasonText(decision.reason, currency) +
+      (decision.battery === 'greedy' ? '' : `; battery ${decision.battery}`),
   ]);
   return tableLines(titles, rows);
 }
@@ -54,7 +55,7 @@ function negotiationLines(
       displayName(homes, decision.partner ?? '-'),
       decision.energyWh === null ? '-' : kwhText(decision.energyWh),
       priceText(decision.priceMicroEurPerKwh),
-      decision.reason,
+      reasonText(decision.reason, currency),
     ],
     ...decision.others.map(({ member, reason }) => [
       '',
@@ -63,7 +64,7 @@ function negotiationLines(
       displayName(homes, member),
       '',
       '',
-      reason,
+      reasonText(reason, currency),
     ]),
   ]);
   return tableLines(
@@ -101,9 +102,9 @@ function linesOf(decisions: Decisions, currency: string, homes: HomeNames[]): st
   ];
   return [
     `Steps: forecast, battery and planned trades (kWh, ${currency}/kWh)`,
-    ...stepLines(steps),
+    ...stepLines(steps, currency),
     '',
-    `Negotiations (prices in reasons: micro${currency}/kWh)`,
+    'Negotiations',
     ...(negotiations.length === 0 ? ['  none'] : negotiationLines(negotiations, currency, homes)),
     ...(notes.length === 0 ? [] : ['', ...notes]),
   ];

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import { formatReason } from '../../../platform/util/reason-prices.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { bestPrice, bestResponse, expectedSurplus } from './best-response.ts';
 import { aspiration, concededBps, concession } from './concession.ts';
@@ -165,3 +166,28 @@ describe('best-response', () => {
     expect(bestResponse.respond(hopeless, view(), rng()).action).toBe('reject');
   });
 });
+
+it.each([concession, bestResponse, zeroIntelligence])(
+  'the reasons of $name have no price that is shown without its unit',
+  (strategy) => {
+    const rng = createRng(1n);
+    const reasons = [0, 5000, 9999].flatMap((elapsedBps) => {
+      const now = view({ elapsedBps });
+      const hopeless = partner({ expectedMicroEurPerKwh: 20_000 });
+      const offers = [50_000, 120_000, 150_000, 400_000].flatMap((price) => [
+        offer(price),
+        offer(price, { partner: hopeless }),
+        offer(price, { round: 5 }),
+      ]);
+
+      return [
+        ...strategy.choosePartners(now, [partner()], rng),
+        strategy.firstOffer(now, partner(), rng),
+        ...offers.map((received) => strategy.respond(received, now, rng)),
+      ].map(({ reason }) => formatReason(reason, { format: () => 'PRICE', unit: 'ct/kWh' }));
+    });
+
+    expect(reasons.join()).toContain('PRICE ct/kWh');
+    expect(reasons.filter((reason) => /\d(?![\d.]* (?:Wh|%))|micro/.test(reason))).toEqual([]);
+  },
+);

@@ -82,6 +82,7 @@ it('writes every decision of a simulation, and reports the largest negotiated tr
 
   const html = negotiationHtml(input.negotiation, input.figures, createNamer(input));
   expect(html).toContain('Roof sold 0.100 kWh to =Flat at 0.1900 EUR/kWh, for step 0 (2024-06-10 12:00).');
+  expect(html).toContain('limit drawn at random between 0.2267 and 0.3000 EUR/kWh');
   expect(html).toContain('The grid paid 0.0800 and charged 0.3000 EUR/kWh.');
   expect(html).toContain('&lt;high&gt;');
   expect(html).not.toContain('own tariff');

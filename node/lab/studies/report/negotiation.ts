@@ -1,7 +1,7 @@
 /** The report's section on one negotiation: how much two homes traded, at which price, and why with each other. */
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
-import { kwhText, priceText, timeText, withKwh } from '../../../outputs/reports/format.ts';
+import { kwhText, priceText, reasonText, timeText, withKwh } from '../../../outputs/reports/format.ts';
 import { type ChartData, currencyOf } from '../../../outputs/reports/html/data.ts';
 import type { Move, Party, ShownNegotiation } from '../decisions/negotiation.ts';
 import { tableHtml } from './elements.ts';
@@ -35,10 +35,19 @@ function describeOutcome(shown: ShownNegotiation, data: ChartData, nameOf: NameO
 }
 
 function tabulateMoves({ seller, buyer, moves }: ShownNegotiation, data: ChartData, nameOf: NameOf): string {
+  const explain = (reason: string): string => reasonText(reason, currencyOf(data));
   const listPlan = ({ home, plan }: Party, action: string): string[][] =>
     plan === null
       ? []
-      : [[nameOf(home), action, kwhText(plan.energyWh), priceText(plan.limitMicroEurPerKwh), plan.reason]];
+      : [
+          [
+            nameOf(home),
+            action,
+            kwhText(plan.energyWh),
+            priceText(plan.limitMicroEurPerKwh),
+            explain(plan.reason),
+          ],
+        ];
 
   const rows = [
     ...listPlan(seller, 'plans to sell, for at least'),
@@ -48,7 +57,7 @@ function tabulateMoves({ seller, buyer, moves }: ShownNegotiation, data: ChartDa
       MOVE_TEXTS[kind],
       kwhText(energyWh),
       priceText(priceMicroEurPerKwh),
-      reason ?? 'not shown',
+      explain(reason ?? 'not shown'),
     ]),
   ];
   if (rows.length === 0) return '';
@@ -73,7 +82,7 @@ export function negotiationHtml(
   const notes = [shown.seller, shown.buyer].flatMap((party) => explainOmissions(party, nameOf));
   if (shown.moves.length > 0) {
     notes.push(
-      `Reasons give prices in millionths: 100000 is 0.10 ${currencyOf(data)}/kWh. decisions.csv has every decision of the run; the id of this trade begins with ${shown.tradeId.slice(0, 12)}.`,
+      `decisions.csv has every decision of the run; the id of this trade begins with ${shown.tradeId.slice(0, 12)}.`,
     );
   }
 

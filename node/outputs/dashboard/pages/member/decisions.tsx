@@ -10,7 +10,7 @@ import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { Negotiations, useDecisions } from './negotiations.tsx';
+import { describeReason, Negotiations, useDecisions } from './negotiations.tsx';
 
 const text = messages.member;
 
@@ -48,7 +48,7 @@ function Curves({ decided, range }: { decided: readonly StepDecision[]; range: R
         { title: text.side, cell: ({ side }) => text.sides[side] },
         { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
         { title: messages.market.limit, unit: 'ct/kWh', value: (row) => row.limitMicroEurPerKwh },
-        { title: text.reason, wrap: true, cell: ({ reason }) => reason },
+        { title: text.reason, wrap: true, cell: describeReason },
       ]}
     >
       <Lines

@@ -2,15 +2,20 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { formatTerm } from '../../../../chain/protocol/display-terms.ts';
+import { formatReason } from '../../../../platform/util/reason-prices.ts';
 import { AccountLink, Await, Table } from '../../app/parts.tsx';
 import { useHasToken } from '../../app/token-field.tsx';
-import { clockCell, count } from '../../format.ts';
+import { cents, clockCell, communityFormats, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';
 
 const text = messages.member;
 const LIMIT = 96;
 const POLL_MS = 3000;
+
+/** An agent's reason, with its prices in the unit of the columns beside it. */
+export const describeReason = ({ reason }: { reason: string }): string =>
+  formatReason(reason, { format: cents, unit: communityFormats().priceUnit });
 
 /** Polls the agent's decisions. Requires the node's token. */
 export function useDecisions() {
@@ -29,7 +34,7 @@ export function Negotiations({ step }: { step?: number }) {
           caption={text.negotiations}
           rows={negotiations.filter((row) => step === undefined || row.step === step).reverse()}
           keyOf={(_row, place) => place}
-          empty={text.noNegotiations}
+          empty={step === undefined ? text.noNegotiations : messages.market.noTalks}
           columns={[
             { title: `${messages.ledger.time} (UTC)`, cell: ({ atMs }) => clockCell(atMs) },
             { title: messages.app.step, numeric: true, cell: (row) => count(row.step) },
@@ -40,7 +45,7 @@ export function Negotiations({ step }: { step?: number }) {
             },
             { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
             { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
-            { title: text.reason, wrap: true, cell: ({ reason }) => reason },
+            { title: text.reason, wrap: true, cell: describeReason },
           ]}
         />
       )}
