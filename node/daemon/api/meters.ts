@@ -1,10 +1,13 @@
 /** Handlers of `meters_*`, and the event of the `meter` topic. */
 
+import type { Genesis } from '../../chain/protocol/types.ts';
 import { mappingOf } from '../../home/metering/mappings.ts';
 import type { StoredReading } from '../../home/metering/reading.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
+import { genesisOf, type NodeAccess } from '../access/node-access.ts';
+import { MAX_GAP_STEPS } from '../roles/metering/meter-cadence.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
@@ -24,7 +27,12 @@ export function percentile99(values: readonly number[]): number | null {
   return Math.ceil(nearestRankQuantile(values, 0.99));
 }
 
-function listMeters(metering: Metering) {
+/** A meter owes no reading before step 0, and then has as long for its first one as between any two. */
+function isFirstReadingDue({ nowMs, startedMs }: Metering, { params }: Genesis): boolean {
+  return nowMs() - Math.max(startedMs, params.calendarStartMs) > MAX_GAP_STEPS * params.stepNominalMs;
+}
+
+function listMeters(metering: Metering, access: NodeAccess) {
   return metering.gateway.meters.map((meter) => {
     const { meterId, map } = meter;
     const latest = metering.store.latest(meterId);
@@ -37,6 +45,7 @@ function listMeters(metering: Metering) {
       filters: mappingOf(meter).filters,
       ...(unusedTopic && { unusedTopic }),
       latest: latest === null ? null : describeMeterReading(latest),
+      ...(latest === null && { isFirstReadingDue: isFirstReadingDue(metering, genesisOf(access)) }),
       lastStep:
         close === null
           ? null
@@ -78,7 +87,7 @@ export function meterHandlers({ access }: Queries): MeterHandlers {
       return {
         broker: metering.url,
         isConnected: metering.isConnected(),
-        meters: listMeters(metering),
+        meters: listMeters(metering, access),
         outcomes: metering.store.counters(),
         syncP99Ms: percentile99(metering.store.syncMs()),
       };

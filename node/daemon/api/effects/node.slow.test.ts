@@ -3,7 +3,7 @@ import { toHex } from '../../../platform/util/bytes.ts';
 import { SAMPLE_READING } from '../../rpc/schema/meters.ts';
 import { lightHandlers } from '../light.ts';
 import { listUnreadyReasons } from '../readiness.ts';
-import { createNode, getBlock, state } from '../testing/small-market.ts';
+import { createNode, getBlock, state, toCalendarMs } from '../testing/small-market.ts';
 
 const syncWith = (status) => ({
   sync: { status: () => ({ state: 'stuck', cause: null, gap: null, targetHeight: 50, ...status }) },
@@ -107,6 +107,23 @@ it('a miner on standby counts only once it has a seat', async () => {
   });
   expect(await standby.refuse('mining_start')).toBe('MINING_DISABLED');
   expect((await standby.fail('mining_start', {})).data.hint).toContain('wattmesh regulator miner add');
+});
+
+it.each([
+  ['before step 0', -5, 0],
+  ['later', 7, 7],
+])('a first reading is due a step and a half after a start %s', async (_, startStep, fromStep) => {
+  const store = { latest: () => null, lastClose: () => null, counters: () => ({}), syncMs: () => [] };
+  const gateway = { meters: [{ meterId: 'own', map: 'wattmesh' }] };
+  const startedMs = toCalendarMs(startStep);
+
+  for (const lateMs of [0, 1]) {
+    const nowMs = () => toCalendarMs(fromStep + 1.5) + lateMs;
+    const { call } = createNode({
+      metering: { url: 'broker', isConnected: () => true, gateway, store, startedMs, nowMs },
+    });
+    expect((await call('meters_list')).meters).toMatchObject([{ isFirstReadingDue: lateMs > 0 }]);
+  }
 });
 
 it("meters_* read the named meter, by default the member's", async () => {

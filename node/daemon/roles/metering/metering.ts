@@ -54,6 +54,8 @@ export interface Metering {
   readonly isPowerFrozen?: () => boolean;
   /** The community's calendar, UTC ms. */
   nowMs(): number;
+  /** When this node began to listen, on the same calendar. */
+  readonly startedMs: number;
   /** Why the home's newest report was rejected; null if it was accepted. */
   homeProblem(): string | null;
   /** The node's topics that another home has used lately. */
@@ -346,6 +348,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     pauseMark: createPauseMark(dataFolder(options.dataDir).meterGap, log),
     notes,
     nowMs,
+    startedMs: nowMs(),
     stepProblems: new Map(),
     admit(account, connectionW) {
       gateway.setConnection(ids[0]!, connectionW);

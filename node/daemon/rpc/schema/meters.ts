@@ -33,6 +33,12 @@ function meter() {
     filters: z.array(text(300)).describe('subscribed topics'),
     unusedTopic: text(300).optional().describe('where it has published instead, at the embedded broker'),
     latest: meterReading().nullable().describe('null: none yet'),
+    isFirstReadingDue: z
+      .boolean()
+      .optional()
+      .describe(
+        "only without a reading: 1.5 steps have passed since the node's start and since step 0 began",
+      ),
     lastStep: z
       .strictObject({
         step: uint(0xffff_ffff),

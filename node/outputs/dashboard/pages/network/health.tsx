@@ -1,4 +1,5 @@
 /** Health of this node: its own checks, its meter broker and the oracles. */
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { calendar, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -11,6 +12,8 @@ const text = messages.network;
 interface Check {
   readonly name: string;
   readonly ok: boolean;
+  /** Nothing is wrong, but nothing was due yet either. */
+  readonly isWaiting?: boolean;
   readonly detail: string;
 }
 
@@ -22,28 +25,22 @@ export function Health() {
     <Await query={health}>
       {({ checks, ready, warnings = [] }) => {
         const split = warnings.filter(({ code }) => code === 'NETWORK_SPLIT');
-        const rows = [
+        const rows: Check[] = [
           ...split.map(({ message }) => ({ name: 'network', ok: false, detail: message })),
           ...(stall ? [{ name: 'finality', ok: false, detail: stall.message }] : []),
           ...checks,
           ...others,
         ];
-        const summary = rows.every(({ ok }) => ok) ? text.ready : text.readyButFailing;
         return (
           <>
-            <p>{ready ? summary : text.notReady}</p>
+            <p>{ready ? summarise(rows) : text.notReady}</p>
             <Table
               caption={text.health}
               rows={rows}
               keyOf={({ name }) => name}
               columns={[
                 { title: text.part, cell: ({ name }) => text.parts[name] ?? name },
-                {
-                  title: text.state,
-                  cell: ({ ok }) => (
-                    <span className={ok ? 'state up' : 'state down'}>{ok ? text.works : text.fails}</span>
-                  ),
-                },
+                { title: text.state, cell: (check) => <State {...check} /> },
                 { title: text.detail, wrap: true, cell: ({ detail }) => detail },
               ]}
             />
@@ -54,19 +51,36 @@ export function Health() {
   );
 }
 
+function summarise(checks: readonly Check[]): string {
+  if (checks.some(({ ok }) => !ok)) return text.readyButFailing;
+  return checks.some(({ isWaiting }) => isWaiting) ? text.readyAndWaiting : text.ready;
+}
+
+function State({ ok, isWaiting }: Check) {
+  if (isWaiting) return <span className="state quiet">{text.waits}</span>;
+  return <span className={ok ? 'state up' : 'state down'}>{ok ? text.works : text.fails}</span>;
+}
+
+function checkMeters(meters: Result<'meters_list'>['meters']): Check {
+  const heardMs = meters.flatMap(({ latest }) => latest?.atMs ?? []);
+  const unheard = meters.filter(({ latest }) => latest === null);
+  const isWaiting = unheard.length > 0 && unheard.every((meter) => meter.isFirstReadingDue === false);
+
+  const details: string[] = [];
+  if (heardMs.length > 0)
+    details.push(text.metersHeard(count(heardMs.length), calendar(Math.max(...heardMs))));
+  if (unheard.length > 0) {
+    const names = unheard.map(({ meterId }) => meterId).join(', ');
+    details.push(isWaiting ? text.metersAwaited(names) : text.metersOverdue(names));
+  }
+
+  return { name: 'meters', ok: unheard.length === 0 || isWaiting, isWaiting, detail: details.join('; ') };
+}
+
 function useMeterChecks(): Check[] {
   const { data } = useRpc('meters_list', {}, DETAILS_PACE);
   if (data === undefined || data.broker === null) return [];
-  const latest = data.meters.map(({ latest: reading }) => reading?.atMs ?? 0);
-  const heard = latest.filter((atMs) => atMs > 0).length;
-  return [
-    { name: 'broker', ok: data.isConnected, detail: data.broker },
-    {
-      name: 'meters',
-      ok: heard === data.meters.length,
-      detail: heard === 0 ? text.metersSilent : text.metersHeard(count(heard), calendar(Math.max(...latest))),
-    },
-  ];
+  return [{ name: 'broker', ok: data.isConnected, detail: data.broker }, checkMeters(data.meters)];
 }
 
 /** Checks the observations of the newest cleared step, since the delivering step may not be cleared yet. */
