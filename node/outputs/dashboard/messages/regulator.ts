@@ -12,7 +12,9 @@ export const regulator = {
     'maximum-chaos': 'Chaos',
     'rush-hours': 'Quieter rush hours',
   },
-  tiersUnused: 'No bonus or penalty tiers apply, because the chain has no objective of its own.',
+  tiersUnused: 'No bonus or penalty tiers apply.',
+  announcedOnly: (objective: string) =>
+    `The objective "${objective}" works through the levies and rewards that the regulator's node announces.`,
   fund: 'Community fund',
   aggregatorFee: 'Grid margin',
   networkFee: 'Network fee',

@@ -130,7 +130,9 @@ function Rules() {
       {(data) => (
         <>
           {data.objective === 'none' ? (
-            <p>{text.tiersUnused}</p>
+            <p>
+              {data.nodePolicy && text.announcedOnly(text.objectives[data.nodePolicy])} {text.tiersUnused}
+            </p>
           ) : (
             <>
               <p>
