@@ -184,8 +184,11 @@ it.runIf(findBrowser() !== null)(
     for (const key of ['membersWorseOffWithStores', ...NODE_FIGURE_KEYS] as const)
       await expectShown(`[data-figure="${key}"] b`, summary.figures![key]);
 
-    // Each step has one rectangle, and the range holds on the next page.
-    const countSteps = () => page.locator('svg.day rect').count();
+    // The chart has every step, and the range holds on the next page.
+    const countSteps = () =>
+      page
+        .getByRole('slider', { name: 'Energy by step' })
+        .evaluate(({ ariaValueMin, ariaValueMax }) => ariaValueMax - ariaValueMin + 1);
     await expect.poll(countSteps).toBe(STEPS);
     await page.getByLabel('Steps', { exact: true }).fill('2');
     await page.locator('nav a[href="/member"]').click();

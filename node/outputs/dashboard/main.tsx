@@ -11,6 +11,7 @@ import './styles/parts.css';
 import './styles/header.css';
 import './styles/network.css';
 import './styles/phone-tables.css';
+import './styles/values.css';
 
 // Earlier releases had their fault controls at this address.
 if (location.pathname === '/lab')

@@ -1,10 +1,11 @@
 /** Energy by step. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
 import { DAY_MS } from '../../../platform/util/time.ts';
-import { calendar, energy, timeOfDay } from '../format.ts';
+import { calendar, timeOfDay } from '../format.ts';
 import { messages } from '../messages.ts';
 import { Chart } from './chart.tsx';
 import { DAY_VIEWS, type Day, type DaySeries, stackStep } from './day-series.ts';
 import { useSize } from './size.ts';
+import { StepCursor } from './step-cursor.tsx';
 
 const text = messages.outcome;
 
@@ -48,14 +49,6 @@ function ticksOf(valuesWh: readonly number[]): number[] {
   return Array.from({ length: Math.ceil(high / gap) - first + 1 }, (_, i) => (first + i) * gap);
 }
 
-function describeStep(series: readonly DaySeries[], row: Day[number]): string {
-  const lines = series.flatMap(({ name, value }) => {
-    const wh = value(row);
-    return wh === null ? [] : `${name}: ${energy(wh)}`;
-  });
-  return [calendar(row.calendarMs), ...lines].join('\n');
-}
-
 function Picture({ day, series }: { day: Day; series: readonly DaySeries[] }) {
   const { ref, size } = useSize<HTMLDivElement>();
   const { width, em } = size;
@@ -82,39 +75,43 @@ function Picture({ day, series }: { day: Day; series: readonly DaySeries[] }) {
 
   return (
     <div ref={ref}>
-      <svg className="day" width={width} height={bottom + 1.6 * em} role="img" aria-label={text.day}>
-        <text className="quiet" x={left - em / 2} y={0.8 * em} textAnchor="end">
-          kWh
-        </text>
-        {ticks.map((wh) => (
-          <g key={wh} transform={`translate(0 ${y(wh)})`}>
-            <line x1={left} x2={width} />
-            <text className="quiet" x={left - em / 2} y={0.3 * em} textAnchor="end">
-              {wh / 1000}
-            </text>
-          </g>
-        ))}
-        {series.map((one, index) => (
-          <path
-            key={one.name}
-            className={one.shape === 'line' ? 'day-line' : 'day-bars'}
-            color={one.colour}
-            d={tracePath(one, index)}
-          />
-        ))}
-        {day.map((row, i) => (
-          <g key={row.step} transform={`translate(${x(i)} 0)`}>
-            {i % labelEvery === 0 && (
-              <text className="quiet" y={bottom + 1.3 * em} textAnchor={isDated ? 'start' : 'middle'}>
-                {(isDated ? calendar : timeOfDay)(row.calendarMs)}
+      <StepCursor day={day} series={series} area={{ left, top, height: bottom - top, slot }}>
+        <svg className="day" width={width} height={bottom + 1.6 * em} role="img" aria-label={text.day}>
+          <text className="quiet" x={left - em / 2} y={0.8 * em} textAnchor="end">
+            kWh
+          </text>
+          {ticks.map((wh) => (
+            <g key={wh} transform={`translate(0 ${y(wh)})`}>
+              <line x1={left} x2={width} />
+              <text className="quiet" x={left - em / 2} y={0.3 * em} textAnchor="end">
+                {wh / 1000}
               </text>
-            )}
-            <rect y={top} width={slot} height={bottom - top}>
-              <title>{describeStep(series, row)}</title>
-            </rect>
-          </g>
-        ))}
-      </svg>
+            </g>
+          ))}
+          {series.map((one, index) => (
+            <path
+              key={one.name}
+              className={one.shape === 'line' ? 'day-line' : 'day-bars'}
+              color={one.colour}
+              d={tracePath(one, index)}
+            />
+          ))}
+          {day.map(
+            (row, i) =>
+              i % labelEvery === 0 && (
+                <text
+                  key={row.step}
+                  className="quiet"
+                  x={x(i)}
+                  y={bottom + 1.3 * em}
+                  textAnchor={isDated ? 'start' : 'middle'}
+                >
+                  {(isDated ? calendar : timeOfDay)(row.calendarMs)}
+                </text>
+              ),
+          )}
+        </svg>
+      </StepCursor>
     </div>
   );
 }

@@ -5,6 +5,7 @@ export const live = {
   title: 'Community overview',
   allFigures: 'All figures and their definitions',
   localShareHint: 'of metered imports came from members',
+  chart: { pickStep: 'Energy by step', notSettled: 'not settled yet' },
   nodes: 'Nodes at work',
   nodesCaption: (members: string, peers: string) =>
     `${many(members, 'member')}; this node has ${many(peers, 'peer')}.`,
