@@ -2,12 +2,14 @@
 
 import type { Argv } from 'yargs';
 import { formatTerm } from '../../../chain/protocol/display-terms.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode, nodeLocale } from '../../connect.ts';
+import { connectToNode, ifSupported, nodeLocale } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -73,6 +75,25 @@ function nowCommand(y: Argv): Argv {
   );
 }
 
+/** One line on the import levies of the listed steps, which the prediction leaves out; none if they have no levy. */
+async function describeLevies(
+  client: RpcClient,
+  listed: readonly { step: number }[],
+  currency: string,
+): Promise<string[]> {
+  const announced = (await ifSupported(client.call('regulator_listIncentives')))?.items ?? [];
+  const levied = announced.filter(
+    ({ step, expected }) => expected.importLevyMicroEurPerKwh > 0 && listed.some((row) => row.step === step),
+  );
+  if (levied.length === 0) return [];
+
+  const rates = [...groupBy(levied, ({ expected }) => priceText(expected.importLevyMicroEurPerKwh))].map(
+    ([rate, rows]) =>
+      `${rate} ${currency}/kWh in ${rows.length === 1 ? 'step' : 'steps'} ${rows.map(({ step }) => step).join(', ')}`,
+  );
+  return [`these prices and their order leave out the levy on energy from the grid: ${rates.join('; ')}`];
+}
+
 function cheapestCommand(y: Argv): Argv {
   return y.command(
     'cheapest',
@@ -93,6 +114,7 @@ function cheapestCommand(y: Argv): Argv {
       const untilMs = lastMs! + nextMs! - fromMs!;
       const hours = (untilMs - fromMs!) / 3_600_000;
       const { currency, timeZone } = await nodeLocale(client);
+      const levies = args.json ? [] : await describeLevies(client, forecast.cheapest, currency);
       printResult(args.json, forecast, () => [
         `cheapest steps for ${whoseText(forecast.member)} in the ${hours} h from ${timeText(fromMs!, timeZone)} to ${timeText(untilMs, timeZone)}; the highest price is ${priceText(dearest)} ${currency}/kWh`,
         ...tableLines(
@@ -104,6 +126,7 @@ function cheapestCommand(y: Argv): Argv {
             bpsText(point.confidenceBps),
           ]),
         ),
+        ...levies,
       ]);
     },
   );

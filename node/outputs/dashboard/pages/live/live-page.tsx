@@ -2,12 +2,14 @@
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { nameFigure } from '../../app/figures.ts';
+import { LeviedPrice } from '../../app/levied-price.tsx';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { RangeHeading } from '../../app/range.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
+import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { AllFigures } from './all-figures.tsx';
@@ -108,28 +110,35 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
   );
 }
 
-/** The chain's predicted prices, or the reference price until there is a prediction. */
+/** The chain's predicted prices with their levies, or the reference price until there is a prediction. */
 function Prices() {
   const step = useRpc('market_getStep', {});
   const forecast = useRpc('price_getForecast', {}, { fresh: 'step' });
+  const levies = useAnnouncedLevies();
   const wholesale = step.data?.wholesaleMicroEurPerKwh ?? null;
   const points = forecast.data?.points ?? [];
   const now = points.find((point) => point.step === step.data?.step);
   const next = points.find((point) => point.step === (now?.step ?? -1) + 1);
   if (now === undefined || next === undefined) {
-    return <Figure label={text.wholesale} value={wholesalePrice(wholesale)} hint={text.wholesaleHint} />;
+    const levy = step.data && levies?.get(step.data.step);
+    const value = <LeviedPrice price={wholesalePrice(wholesale)} levyMicroEurPerKwh={levy} />;
+    return <Figure label={text.wholesale} value={value} hint={text.wholesaleHint} />;
   }
   return (
     <>
       <Figure
         label={text.priceNow}
-        value={price(now.priceMicroEurPerKwh)}
+        value={
+          <LeviedPrice price={price(now.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies?.get(now.step)} />
+        }
         hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(wholesalePrice(wholesale))}
         href={`/prices?explain=${now.step}`}
       />
       <Figure
         label={text.priceNext}
-        value={price(next.priceMicroEurPerKwh)}
+        value={
+          <LeviedPrice price={price(next.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies?.get(next.step)} />
+        }
         hint={calendar(next.calendarMs)}
         href={`/prices?explain=${next.step}`}
       />

@@ -1,50 +1,74 @@
-/** The cheapest predicted steps compared with the current price, for scheduling appliances. */
+/** The cheapest coming steps compared with the current one, for scheduling appliances. A step's levy counts too. */
 
 import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import type { Column } from '../../app/columns.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { calendar, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { type Levies, mapLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import type { Whose } from './subject.ts';
+import { explanationHref, type Whose } from './subject.ts';
 
 const text = messages.prices;
 const ROWS = 5;
 
+type Point = Result<'price_getForecast'>['points'][number];
+
 export function Cheapest({ member }: { member: Whose }) {
   const asked = member === undefined ? {} : { member };
-  const current = useRpc('price_getCurrent', asked, { fresh: 'step' });
+  const now = useRpc('price_getCurrent', asked, { fresh: 'step' }).data?.now;
   const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
-  const nowStep = current.data?.now.step ?? 0;
-  const nowCosts = current.data?.now.priceMicroEurPerKwh ?? null;
+  const announced = useRpc('regulator_listIncentives', {});
+
   return (
     <Await query={forecast}>
       {({ points }) => (
-        <Table
-          caption={text.cheapest}
-          rows={points
-            .filter(({ step }) => step >= nowStep)
-            .sort((a, b) => a.priceMicroEurPerKwh - b.priceMicroEurPerKwh)
-            .slice(0, ROWS)}
-          keyOf={({ step }) => step}
-          columns={[
-            {
-              title: messages.member.begin,
-              cell: ({ step, calendarMs }) => (
-                <Link href={`/prices?explain=${step}`}>{calendar(calendarMs)}</Link>
-              ),
-            },
-            { title: text.predicted, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
-            {
-              title: text.againstNow,
-              numeric: true,
-              cell: ({ priceMicroEurPerKwh }) =>
-                nowCosts === null || nowCosts <= 0
-                  ? '–'
-                  : share((10_000 * (priceMicroEurPerKwh - nowCosts)) / nowCosts),
-            },
-          ]}
-        />
+        <Await query={announced}>
+          {(listed) => <Ranking points={points} now={now} levies={mapLevies(listed)} member={member} />}
+        </Await>
       )}
     </Await>
+  );
+}
+
+function Ranking(given: { points: readonly Point[]; now: Point | undefined; levies: Levies; member: Whose }) {
+  const { points, now, levies, member } = given;
+  const addLevy = (point: Point): number => point.priceMicroEurPerKwh + (levies.get(point.step) ?? 0);
+
+  const ahead = points.filter(({ step }) => step >= (now?.step ?? 0));
+  const rows = [...ahead].sort((a, b) => addLevy(a) - addLevy(b)).slice(0, ROWS);
+  const hasLevy = ahead.some(({ step }) => levies.has(step));
+  const nowCosts = now === undefined ? 0 : addLevy(now);
+
+  const levyColumns: Column<Point>[] = [
+    { title: text.levy, unit: 'ct/kWh', value: ({ step }) => levies.get(step) ?? 0 },
+    { title: text.sum, unit: 'ct/kWh', value: addLevy },
+  ];
+
+  return (
+    <>
+      <Table
+        caption={text.cheapest}
+        rows={rows}
+        keyOf={({ step }) => step}
+        columns={[
+          {
+            title: messages.member.begin,
+            cell: ({ step, calendarMs }) => (
+              <Link href={explanationHref(step, member)}>{calendar(calendarMs)}</Link>
+            ),
+          },
+          { title: text.predicted, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
+          ...(hasLevy ? levyColumns : []),
+          {
+            title: text.againstNow,
+            numeric: true,
+            cell: (row) => (nowCosts <= 0 ? '–' : share((10_000 * (addLevy(row) - nowCosts)) / nowCosts)),
+          },
+        ]}
+      />
+      {hasLevy && <p className="quiet">{text.rankedBySum}</p>}
+    </>
   );
 }

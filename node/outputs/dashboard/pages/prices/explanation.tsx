@@ -4,6 +4,7 @@ import { Await, HashLink, Table } from '../../app/parts.tsx';
 import { usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import type { Whose } from './subject.ts';
 
@@ -39,6 +40,7 @@ export function Explanation({ member }: { member: Whose }) {
     },
     { fresh: 'step' },
   );
+  const levies = useLevies(explained.data && { toStep: explained.data.step, steps: 1 });
   return (
     <Await query={explained}>
       {(data) => (
@@ -46,6 +48,7 @@ export function Explanation({ member }: { member: Whose }) {
           <p data-arrival={step ?? undefined}>
             {text.explained(String(data.step), calendar(data.calendarMs))}{' '}
             <strong>{price(data.priceMicroEurPerKwh)}</strong> ({text.confidence} {share(data.confidenceBps)})
+            {levies.has(data.step) && <> {text.levyOnTop(price(levies.get(data.step)!))}</>}
           </p>
           <Table
             caption={text.explain}

@@ -9,6 +9,7 @@ import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { type Levies, useLevies } from '../../rpc/levies.ts';
 import { readOf, useRpc } from '../../rpc/queries.ts';
 import type { Whose } from './subject.ts';
 
@@ -30,6 +31,7 @@ export function ForecastChart({ member, range }: { member: Whose; range: Range }
   const asked = member === undefined ? {} : { member };
   const history = useRpc('price_getHistory', { ...asked, toStep, limit: length }, { fresh: 'step' });
   const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
+  const levies = useLevies({ toStep, steps: length });
   const settled = history.data?.items[0]?.step;
   const first = forecast.data?.points[0]?.step;
   // Steps between the last settled one and the forecast are covered by earlier predictions.
@@ -67,6 +69,7 @@ export function ForecastChart({ member, range }: { member: Whose; range: Range }
             past={past}
             next={hasForecast ? next : []}
             range={range}
+            levies={levies}
             issuedStep={forecast.data?.issuedStep ?? null}
           />
         );
@@ -79,9 +82,10 @@ function Picture(given: {
   past: readonly Row[];
   next: readonly Row[];
   range: Range;
+  levies: Levies;
   issuedStep: number | null;
 }) {
-  const { past, next, range, issuedStep } = given;
+  const { past, next, range, levies, issuedStep } = given;
   const rows = [...past, ...next.filter(({ step }) => past.every((row) => row.step !== step))];
   if (rows.length === 0) return <p className="quiet">{messages.notYet.PREDICTION_NOT_FOUND}</p>;
   const curve = (of: readonly Row[], value: (row: Row) => number | null): Series['points'] =>
@@ -100,17 +104,23 @@ function Picture(given: {
       points: curve(next.length > 0 ? [...past.slice(-1), ...next] : [], ({ predicted }) => predicted),
     },
   ];
+
+  const hasLevy = rows.some(({ step }) => levies.has(step));
+  if (hasLevy)
+    series.unshift({ name: text.withLevy, colour: COLOURS.netting, points: traceLevies(rows, levies) });
+
   const bands: Band[] = [{ name: text.errorBand, colour: COLOURS.forecast, points: next.map(bandOf) }];
   const issued = past.find(({ step }) => step === issuedStep);
   return (
     <Chart
-      caption={text.historyCaption}
+      caption={hasLevy ? `${text.historyCaption} ${text.levyCaption}` : text.historyCaption}
       rows={rows}
       columns={[
         { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
         { title: messages.member.begin, cell: ({ calendarMs }) => calendar(calendarMs) },
         { title: text.paid, unit: 'ct/kWh', value: ({ paid }) => paid },
         { title: text.predicted, unit: 'ct/kWh', value: ({ predicted }) => predicted },
+        { title: text.levy, unit: 'ct/kWh', value: ({ step }) => levies.get(step) },
         { title: text.confidence, numeric: true, cell: ({ confidenceBps }) => share(confidenceBps) },
       ]}
     >
@@ -124,6 +134,14 @@ function Picture(given: {
       />
     </Chart>
   );
+}
+
+/** The paid or predicted price plus the levy, in the steps that have one. */
+function traceLevies(rows: readonly Row[], levies: Levies): Series['points'] {
+  return rows.map(({ step, calendarMs, paid, predicted }) => {
+    const [base, levy] = [paid ?? predicted, levies.get(step)];
+    return { x: calendarMs, y: base === null || levy === undefined ? null : base + levy };
+  });
 }
 
 /** Error band: plus and minus the mean past error for this horizon. */

@@ -1,17 +1,19 @@
 /** Electricity prices, the chain's predictions, their accuracy and their explanation. */
+import { LeviedPrice } from '../../app/levied-price.tsx';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { RangeHeading, useRange } from '../../app/range.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Accuracy } from './accuracy.tsx';
 import { Audit } from './audit.tsx';
 import { Cheapest } from './cheapest.tsx';
 import { Explanation } from './explanation.tsx';
 import { ForecastChart } from './forecast-chart.tsx';
-import type { Whose } from './subject.ts';
+import { explanationHref, type Whose } from './subject.ts';
 
 const text = messages.prices;
 
@@ -55,19 +57,27 @@ export default function PricesPage() {
 function Now({ member }: { member: Whose }) {
   const asked = member === undefined ? {} : { member };
   const current = useRpc('price_getCurrent', asked, { fresh: 'step' });
+  const levies = useLevies(current.data && { toStep: current.data.settled.step, steps: 1 });
   return (
     <Await query={current}>
       {({ now, settled }) => (
-        <Figures source={`/prices?explain=${now.step}`}>
+        <Figures source={explanationHref(now.step, member)}>
           <Figure
             label={text.now}
-            value={price(now.priceMicroEurPerKwh)}
+            value={
+              <LeviedPrice price={price(now.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies.get(now.step)} />
+            }
             hint={`${messages.app.step} ${now.step}, ${calendar(now.calendarMs)}`}
           />
           <Figure label={text.confidence} value={share(now.confidenceBps)} hint={text.confidenceHint} />
           <Figure
             label={text.settled}
-            value={price(settled.priceMicroEurPerKwh)}
+            value={
+              <LeviedPrice
+                price={price(settled.priceMicroEurPerKwh)}
+                levyMicroEurPerKwh={levies.get(settled.step)}
+              />
+            }
             hint={`${messages.app.step} ${settled.step}`}
             href={`/market?step=${settled.step}`}
           />
