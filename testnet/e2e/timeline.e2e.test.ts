@@ -77,7 +77,7 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
     if (!(await link.isVisible())) return false;
 
     const row = page
-      .getByRole('region', { name: 'Your latest orders' })
+      .getByRole('region', { name: 'Your orders' })
       .locator('tr', { has: page.locator(`a[title="${await link.getAttribute('title')}"]`) });
     await row.waitFor();
     // The button disappears when the step begins, so a click must not wait for it.

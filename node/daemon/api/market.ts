@@ -1,10 +1,11 @@
 /** Handlers of `market_*`. */
 
 import { ASK, BID } from '../../chain/market/clearing/interface.ts';
+import { calendarMs, sendWindow } from '../../chain/market/windows.ts';
 import type { OrderEntry } from '../../chain/protocol/state.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
-import { tipState } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { readStepBook } from './book.ts';
 import { getCertificate } from './certificate.ts';
@@ -15,12 +16,14 @@ import { asOf, type Queries } from './queries.ts';
 import { deliveringStep, readStepState } from './steps.ts';
 import { listTrades } from './trades.ts';
 import { handleSigning } from './writes/signing.ts';
+import { listOpenSteps } from './writes/windows.ts';
 
 type MarketHandlers = Pick<
   RpcHandlers,
   | 'market_getStep'
   | 'market_getOrderBook'
   | 'market_getTariff'
+  | 'market_listOpenSteps'
   | 'market_submitOrder'
   | 'market_cancelOrder'
   | 'market_listOrders'
@@ -89,6 +92,17 @@ export function marketHandlers(queries: Queries): MarketHandlers {
     market_getTariff() {
       const step = tipState(access).market().nextToClear;
       return { step, ...estimateTariff(access, step), asOf: asOf(access) };
+    },
+    market_listOpenSteps() {
+      const genesis = genesisOf(access);
+      const items = listOpenSteps(access, sendWindow)
+        .reverse()
+        .map((step) => ({
+          step,
+          calendarMs: calendarMs(genesis, step),
+          tariff: estimateTariff(access, step),
+        }));
+      return { items, isSealed: genesis.params.sealedOrders, asOf: asOf(access) };
     },
     market_submitOrder: handleSigning(access, 'market_submitOrder', (params) => prepareOrder(access, params)),
     market_cancelOrder: handleSigning(access, 'market_cancelOrder', ({ id }) => prepareCancel(queries, id)),

@@ -108,6 +108,14 @@ it('market_getTariff prices the next step to clear', async () => {
   });
 });
 
+it('market_listOpenSteps lists the steps in their order window, with their times and prices', async () => {
+  const tariff = { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 100_000 };
+  expect(await call('market_listOpenSteps')).toMatchObject({
+    items: [6, 7].map((step) => ({ step, calendarMs: toCalendarMs(step), tariff })),
+    isSealed: false,
+  });
+});
+
 describe('market_submitOrder', () => {
   const terms = { step: 7, account: 1, energyWh: 750, limit: 180_000 };
   const params = { energyWh: 750, limitMicroEurPerKwh: 180_000, side: 'sell' };

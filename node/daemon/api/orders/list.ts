@@ -10,6 +10,7 @@ import { kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/cod
 import { KINDS } from '../../../chain/protocol/kinds.ts';
 import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { AGENT_SEQUENCE } from '../../../home/agent/interface.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { invalidParams } from '../../rpc/errors.ts';
@@ -178,6 +179,11 @@ async function describeOrder(
   };
 }
 
+/** The owner takes the agent's number only when all others are in use, which the outbox alone remembers. */
+function findPlacer({ core }: NodeAccess, { id, body }: Sighting): 'owner' | 'agent' {
+  return body.sequence !== AGENT_SEQUENCE || core.outbox?.get(id)?.hasClient ? 'owner' : 'agent';
+}
+
 function listSteps(access: NodeAccess, held: readonly Sighting[]): number[] {
   const { end } = openSteps(genesisOf(access), access.core.clockMs());
   const recent = Array.from({ length: Math.min(end, RECENT_STEPS) }, (_, index) => end - 1 - index);
@@ -207,6 +213,7 @@ export async function listOrders(
     const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
     const orders = ofStep
       .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
+      .filter((order) => given.placedBy === undefined || findPlacer(access, order) === given.placedBy)
       .sort((a, b) => b.body.sequence - a.body.sequence);
 
     for (const order of orders.slice(0, given.limit - items.length))

@@ -29,6 +29,26 @@ it.each([
   expect(await node.call('market_cancelOrder', { id })).toMatchObject({ id: sent.id, status: 'included' });
 });
 
+it("lists the owner's orders apart from the agent's, also one that took the agent's number", async () => {
+  const node = await startWritingNode();
+  const list = async (placedBy, limit) =>
+    (await node.call('market_listOrders', { placedBy, limit })).items.map(({ step, sequence }) => [
+      step,
+      sequence,
+    ]);
+
+  for (let i = 0; i < 4; i++) await buy(node, { step: 0, energyWh: 10 });
+  await node.access.submit(
+    node.sign(bid({ step: 1, account: node.access.config.member, sequence: 0, energyWh: 10, limit: 1 })),
+  );
+  await node.mine(1);
+
+  expect(await list(undefined, 1)).toEqual([[1, 0]]);
+  expect(await list('owner', 1)).toEqual([[0, 3]]);
+  expect(await list('owner', 9)).toEqual([3, 2, 1, 0].map((sequence) => [0, sequence]));
+  expect(await list('agent', 9)).toEqual([[1, 0]]);
+});
+
 it('cancels a sealed order with its reveal, keeps the deposit, and hides its terms from readers', async () => {
   const node = await startWritingNode({
     params: { sealedOrders: true, revealWindowMs: 6000, depositNanoEur: 1000n },

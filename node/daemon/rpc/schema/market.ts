@@ -107,6 +107,12 @@ function memberOrder() {
   });
 }
 
+function stepTariff() {
+  return z
+    .strictObject({ buyMicroEurPerKwh: int32(), sellMicroEurPerKwh: int32() })
+    .describe("the grid's prices in that step, at the newest wholesale price; a worse limit can lose money");
+}
+
 const ENERGY_LIMIT = 0xffff_ffff;
 
 export const marketMethods = {
@@ -165,6 +171,32 @@ export const marketMethods = {
       result: { step: 4, buyMicroEurPerKwh: 115_500, sellMicroEurPerKwh: 104_500, asOf: SAMPLE_AS_OF },
     }),
   }),
+  market_listOpenSteps: method({
+    summary: 'List the steps for which this node takes orders now, earliest first',
+    access: 'read',
+    light: true,
+    params: () => z.strictObject({}),
+    result: () =>
+      z.strictObject({
+        items: z.array(z.strictObject({ step: uint32(), calendarMs: ms(), tariff: stepTariff() })),
+        isSealed: z.boolean().describe('orders are sealed, so a step closes early for their reveal'),
+        asOf: asOf(),
+      }),
+    example: () => ({
+      params: {},
+      result: {
+        items: [
+          {
+            step: 4,
+            calendarMs: 1_723_719_600_000,
+            tariff: { buyMicroEurPerKwh: 115_500, sellMicroEurPerKwh: 104_500 },
+          },
+        ],
+        isSealed: false,
+        asOf: SAMPLE_AS_OF,
+      },
+    }),
+  }),
   market_submitOrder: signingMethod({
     summary: "Sign an order with the node's member key and broadcast it",
     access: 'member',
@@ -183,12 +215,7 @@ export const marketMethods = {
         step: uint32(),
         account: accountName(),
         sequence: uint(0xffff),
-        tariff: z
-          .strictObject({ buyMicroEurPerKwh: int32(), sellMicroEurPerKwh: int32() })
-          .optional()
-          .describe(
-            "the grid's prices in that step, at the newest wholesale price; a worse limit can lose money",
-          ),
+        tariff: stepTariff().optional(),
         warnings: z.array(z.string()).optional().describe('why it may not trade, or may lose; absent: none'),
       }),
     example: () => ({
@@ -235,6 +262,10 @@ export const marketMethods = {
           .optional()
           .describe("default: the latest 24 steps, and older ones with orders in the node's outbox"),
         limit: limitParam(),
+        placedBy: z
+          .enum(['owner', 'agent'])
+          .optional()
+          .describe("default: both; agent: sequence 0, unless the node's outbox knows it as a client's"),
       }),
     result: () => z.strictObject({ member: accountName(), items: z.array(memberOrder()), asOf: asOf() }),
     example: () => ({

@@ -1,105 +1,132 @@
-/** The market of one step: order book, merit order with the clearing point, contracts, trades, every rule side by side. */
+/** The market of one step: its order book beside the order form, the merit order, negotiated trades and all trades. */
 
 import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Await, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
-import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
+import { useOpeningStep } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Contracts, Talks } from './contracts.tsx';
 import { MeritOrder } from './merit-order.tsx';
 import { OrderBook } from './order-book.tsx';
 import { OrderForm } from './order-form.tsx';
 import { OwnOrders } from './own-orders.tsx';
+import { RulesPanel } from './rules.tsx';
+import { StepBar } from './step-bar.tsx';
+import '../../styles/market.css';
 
 const text = messages.market;
 const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
+/** The highest step number that the node accepts. */
+const MAX_STEP = 0xffff_ffff;
+
+type Offer = Result<'market_listOpenSteps'>;
 
 export default function MarketPage() {
-  const query = usePageQuery();
-  const opening = useOpeningStep();
-  const book = useRpc('market_getOrderBook', {});
-  const ending = useEnding();
-  const hasEnded = ending !== undefined;
-  const run = ending?.run;
+  const info = useRpc('chain_getInfo', {});
+  const offer = useRpc('market_listOpenSteps', {});
+
+  return (
+    <Await query={info}>
+      {({ step, ended }) =>
+        ended ? (
+          <FinishedMarket
+            latest={ended.run ? ended.run.steps - 1 : Math.max(0, step)}
+            hasRun={Boolean(ended.run)}
+          />
+        ) : (
+          <Await query={offer}>{(open) => <RunningMarket offer={open} delivering={step} />}</Await>
+        )
+      }
+    </Await>
+  );
+}
+
+function Heading({ step, latest }: { step: number; latest: number }) {
+  return (
+    <div className="heading">
+      <h1>{text.title}</h1>
+      <StepChoice
+        step={step}
+        latest={latest}
+        onChange={(next) => setQuery({ step: String(next ?? latest) }, 'replace')}
+      />
+    </div>
+  );
+}
+
+/** Until a step is chosen, the page follows the one in delivery, which has the newest auction. */
+function RunningMarket({ offer, delivering }: { offer: Offer; delivering: number }) {
+  const node = useRpc('node_info', {}, { fresh: 'step' }).data;
+  const step = stepOf(usePageQuery(), MAX_STEP) ?? Math.max(0, delivering);
+
+  // The next step is not among the open ones while its sealed orders are revealed.
+  const inPlay = [Math.max(0, delivering), delivering + 1, ...offer.items.map((open) => open.step)];
+
   return (
     <>
-      <h1>{text.title}</h1>
-      <Await query={book}>
-        {({ step: nextToClear }) => {
-          const latest = run ? run.steps - 1 : nextToClear;
-          const step = stepOf(query, latest) ?? opening ?? (run ? latest : Math.max(0, latest - 1));
-          return (
-            <>
-              <StepChoice
-                step={step}
-                latest={latest}
-                onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
-              />
-              <div className="grid">
-                <Panel title={text.meritOrder}>
-                  <MeritOrder step={step} />
-                </Panel>
-                <Panel title={text.depth}>
-                  <OrderBook step={step} />
-                </Panel>
-                <Panel title={text.rules} wide>
-                  <Rules step={step} />
-                </Panel>
-                <Panel title={text.contracts} wide={hasEnded}>
-                  <Contracts step={step} />
-                </Panel>
-                {!hasEnded && (
-                  <Panel title={text.talks}>
-                    <Talks step={step} />
-                  </Panel>
-                )}
-                <Panel title={text.tradesOfStep} wide>
-                  <Trades step={step} />
-                </Panel>
-                {!hasEnded && (
-                  <Panel title={text.order} wide>
-                    <OrderForm />
-                    <OwnOrders />
-                  </Panel>
-                )}
-              </div>
-            </>
-          );
-        }}
-      </Await>
+      <Heading step={step} latest={inPlay.at(-1)!} />
+      <StepBar shown={step} inPlay={inPlay} offer={offer} />
+      <div className="grid">
+        <Panel title={text.bookOf(step)}>
+          <OrderBook step={step} isSealed={offer.isSealed} />
+        </Panel>
+        <Panel title={text.placeOrder}>
+          {node?.member === null ? (
+            <p className="quiet">{text.notMember}</p>
+          ) : (
+            <OrderForm open={offer.items} shown={step} />
+          )}
+        </Panel>
+        {node?.member && (
+          <Panel title={text.ordersOf.owner} wide>
+            <OwnOrders />
+          </Panel>
+        )}
+        <Panel title={text.meritOrder}>
+          <MeritOrder step={step} />
+        </Panel>
+        <Panel title={text.contracts}>
+          <Contracts step={step} />
+        </Panel>
+        <Panel title={text.tradesOfStep} wide>
+          <Trades step={step} />
+        </Panel>
+        <Panel title={text.talks} wide>
+          <Talks step={step} />
+        </Panel>
+        <RulesPanel step={step} />
+      </div>
     </>
   );
 }
 
-function Rules({ step }: { step: number }) {
-  const rules = useRpc('market_compareRules', { step }, { fresh: 'step' });
+/** A finished run has no open step, and nothing to sign. */
+function FinishedMarket({ latest, hasRun }: { latest: number; hasRun: boolean }) {
+  const opening = useOpeningStep();
+  const step = stepOf(usePageQuery(), hasRun ? latest : MAX_STEP) ?? opening ?? latest;
+
   return (
-    <Await query={rules}>
-      {(data) => (
-        <>
-          <p className="quiet">{text.rulesHint}</p>
-          <Table
-            caption={text.rules}
-            rows={data.rules}
-            keyOf={({ rule }) => rule}
-            columns={[
-              {
-                title: text.rule,
-                cell: ({ rule, inForce }) =>
-                  inForce ? <strong>{`${rule} (${text.inForce})`}</strong> : rule,
-              },
-              { title: text.traded, unit: 'kWh', value: ({ tradedWh }) => tradedWh },
-              { title: text.meanPrice, unit: 'ct/kWh', value: (row) => row.meanPriceMicroEurPerKwh },
-              { title: text.surplus, unit: '€', value: (row) => row.surplusNanoEur },
-              { title: text.buyersGain, unit: '€', value: (row) => row.buyersGainNanoEur },
-              { title: text.sellersGain, unit: '€', value: (row) => row.sellersGainNanoEur },
-              { title: text.toFund, unit: '€', value: (row) => row.fundNanoEur },
-            ]}
-          />
-        </>
-      )}
-    </Await>
+    <>
+      <Heading step={step} latest={latest} />
+      <StepBar shown={step} inPlay={[]} offer={undefined} />
+      <div className="grid">
+        <Panel title={text.meritOrder}>
+          <MeritOrder step={step} />
+        </Panel>
+        <Panel title={text.bookOf(step)}>
+          <OrderBook step={step} isSealed={false} />
+        </Panel>
+        <Panel title={text.contracts} wide>
+          <Contracts step={step} />
+        </Panel>
+        <Panel title={text.tradesOfStep} wide>
+          <Trades step={step} />
+        </Panel>
+        <RulesPanel step={step} />
+      </div>
+    </>
   );
 }
 

@@ -19,7 +19,7 @@ export function MeritOrder({ step }: { step: number }) {
   return (
     <Await query={book}>
       {({ orders, cleared, exact }) => {
-        if (orders.length === 0) return <p className="quiet">{text.noOrders}</p>;
+        if (orders.length === 0) return <p className="quiet">{cleared ? text.noOrders : text.noOrdersYet}</p>;
         const inForce = cleared ? rules.data?.rules.find((rule) => rule.inForce) : undefined;
         const clearing = inForce?.meanPriceMicroEurPerKwh ?? null;
         const series: Series[] = [

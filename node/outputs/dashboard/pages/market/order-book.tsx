@@ -25,11 +25,11 @@ function listLevels(orders: readonly Order[], side: Order['side']) {
   });
 }
 
-export function OrderBook({ step }: { step: number }) {
+export function OrderBook({ step, isSealed }: { step: number; isSealed: boolean }) {
   const book = useRpc('market_getOrders', { step });
   return (
     <Await query={book}>
-      {({ orders }) => {
+      {({ orders, cleared }) => {
         const bids = listLevels(orders, 'buy');
         const asks = listLevels(orders, 'sell');
         const most = Math.max(1, bids.at(-1)?.sumWh ?? 0, asks.at(-1)?.sumWh ?? 0);
@@ -44,7 +44,7 @@ export function OrderBook({ step }: { step: number }) {
             caption={text.depth}
             rows={rows}
             keyOf={(_row, place) => place}
-            empty={text.noOrders}
+            empty={cleared ? text.noOrders : isSealed ? text.noRevealedOrders : text.noOrdersYet}
             columns={[
               { title: text.bidDepth, bar: true, cell: ({ bid }) => depth(bid?.sumWh) },
               { title: text.bidEnergy, unit: 'kWh', value: ({ bid }) => bid?.energyWh },

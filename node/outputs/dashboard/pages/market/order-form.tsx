@@ -1,36 +1,48 @@
-/** Order form for this node's member. Requires the node's token, which is discarded when the page closes. */
-import { type FormEvent, type ReactNode, useState } from 'react';
+/** Order form for this node's member. It always sends the step that it names. */
+import { type FormEvent, type ReactNode, useRef, useState } from 'react';
+import { Link } from 'wouter';
 import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
-import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Failure, HashLink } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
-import { cents, communityFormats, money, price } from '../../format.ts';
+import { setQuery } from '../../app/urls.ts';
+import { calendar, cents, communityFormats, energy, money, price } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
-import { refresh, useRpc } from '../../rpc/queries.ts';
+import { chooseOrderStep, type OpenStep } from './open-steps.ts';
+import {
+  type Attempt,
+  hasTerms,
+  isStepRefusal,
+  listUnanswered,
+  type Terms,
+  useSubmission,
+} from './submission.ts';
 
 const text = messages.market;
 const MICRO_EUR_PER_CENT = 10_000;
 
-type Order = Parameters<typeof warnOfLoss>[0];
-
-function useSubmission() {
-  const [sent, setSent] = useState<(Result<'market_submitOrder'> & { order: Order }) | null>(null);
-  const [failure, setFailure] = useState<RpcFailure | null>(null);
-
-  const submit = async (order: Order): Promise<void> => {
-    setFailure(null);
-    setSent(null);
-    try {
-      setSent({ ...(await call('market_submitOrder', order)), order });
-    } catch (error) {
-      setFailure(error as RpcFailure);
-    }
-    refresh('block');
-  };
-
-  return { sent, failure, submit };
+/** The fields as they were typed. */
+interface Draft {
+  readonly side: Terms['side'];
+  readonly energy: string;
+  readonly limit: string;
 }
+
+/** An unanswered order is filled in again, so that it can be repeated after a visit to another page. */
+function createDraft(): Draft {
+  const terms = listUnanswered().at(-1)?.terms;
+  if (terms === undefined) return { side: 'buy', energy: '500', limit: '15' };
+
+  const limit = String(terms.limitMicroEurPerKwh / MICRO_EUR_PER_CENT);
+  return { side: terms.side, energy: String(terms.energyWh), limit };
+}
+
+const readTerms = (draft: Draft): Terms => ({
+  side: draft.side,
+  energyWh: Math.round(Number(draft.energy)),
+  limitMicroEurPerKwh: Math.round(Number(draft.limit) * MICRO_EUR_PER_CENT),
+});
+
+const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
 
 function Notice({ children }: { children: ReactNode }) {
   return (
@@ -40,32 +52,29 @@ function Notice({ children }: { children: ReactNode }) {
   );
 }
 
-export function OrderForm() {
-  const { sent, failure, submit } = useSubmission();
-  const [side, setSide] = useState<Order['side']>('buy');
-  const [energy, setEnergy] = useState('500');
-  const [limit, setLimit] = useState('15');
-  const limitMicroEurPerKwh = Math.round(Number(limit) * MICRO_EUR_PER_CENT);
-  const order = { side, energyWh: Math.round(Number(energy)), limitMicroEurPerKwh };
+function Target({ target, shown }: { target: OpenStep | undefined; shown: number }) {
+  if (target === undefined) return <p>{text.noOpenStep}</p>;
 
-  const tariff = useRpc('market_getTariff', {}, { fresh: 'step' }).data;
-  const unit = communityFormats().priceUnit;
-  const wrongUnit =
-    tariff && warnOfLimit(limitMicroEurPerKwh, tariff, { unit, isCents: true, format: cents });
-  const loss = tariff && warnOfLoss(order, tariff, { price, money });
-  // The order's step may have other prices than the next one.
-  const sentLoss = sent?.tariff && warnOfLoss(sent.order, sent.tariff, { price, money });
-
-  const onSubmit = (event: FormEvent) => {
-    event.preventDefault();
-    if (!loss?.isSevere || window.confirm(text.confirmLoss(loss.text))) void submit(order);
-  };
-
+  const { step, tariff } = target;
   return (
-    <form className="form" onSubmit={onSubmit}>
+    <p className="order-step">
+      <strong>{text.orderFor(nameStep(target))}</strong>{' '}
+      {step !== shown && <Link href={`/market?step=${step}`}>{text.showBook}</Link>}
+      <small>{text.gridPrices(price(tariff.buyMicroEurPerKwh), price(tariff.sellMicroEurPerKwh))}</small>
+    </p>
+  );
+}
+
+function Fields({ draft, onChange }: { draft: Draft; onChange: (next: Draft) => void }) {
+  return (
+    <>
       <label>
         {text.side}
-        <select name="side" onChange={({ target }) => setSide(target.value as Order['side'])}>
+        <select
+          name="side"
+          value={draft.side}
+          onChange={({ target }) => onChange({ ...draft, side: target.value as Terms['side'] })}
+        >
           <option value="buy">{text.sides.buy}</option>
           <option value="sell">{text.sides.sell}</option>
         </select>
@@ -78,37 +87,132 @@ export function OrderForm() {
           min={1}
           step={1}
           required
-          value={energy}
-          onChange={({ target }) => setEnergy(target.value)}
+          value={draft.energy}
+          onChange={({ target }) => onChange({ ...draft, energy: target.value })}
         />
       </label>
       <label>
-        {text.limitIn(unit)}
+        {text.limitIn(communityFormats().priceUnit)}
         <input
           name="limit"
           type="number"
           step="0.01"
           required
-          value={limit}
-          onChange={({ target }) => setLimit(target.value)}
+          value={draft.limit}
+          onChange={({ target }) => onChange({ ...draft, limit: target.value })}
         />
       </label>
-      <TokenField />
-      <button type="submit" className="primary">
-        {text.send}
-      </button>
+    </>
+  );
+}
+
+/** Warns of a limit that is in the wrong unit, or worse than the grid's price in that step. */
+function LimitWarnings({ terms, target: { tariff } }: { terms: Terms; target: OpenStep }) {
+  const unit = communityFormats().priceUnit;
+  const wrongUnit = warnOfLimit(terms.limitMicroEurPerKwh, tariff, { unit, isCents: true, format: cents });
+  const loss = warnOfLoss(terms, tariff, { price, money });
+
+  return (
+    <>
       {wrongUnit && <Notice>{wrongUnit}</Notice>}
-      {loss && loss.text !== sentLoss?.text && <Notice>{loss.text}</Notice>}
-      {sent !== null && (
-        <p role="status">
-          {text.sent} <HashLink what="tx" hash={sent.id} />
-        </p>
-      )}
-      {sentLoss && <Notice>{`${sentLoss.text} ${text.howToCancel}`}</Notice>}
-      {sent?.warnings?.map((warning) => (
+      {loss && <Notice>{loss.text}</Notice>}
+    </>
+  );
+}
+
+function Confirmation({ attempt: { terms, target, answer } }: { attempt: Attempt }) {
+  if (answer === undefined) return null;
+
+  const loss = warnOfLoss(terms, answer.tariff ?? target.tariff, { price, money });
+  const what = text.terms[terms.side](energy(terms.energyWh), price(terms.limitMicroEurPerKwh));
+  return (
+    <>
+      <p role="status" className="notice good">
+        {(answer.repeated ? text.sentBefore : text.sent)(nameStep(target), what)}{' '}
+        <HashLink what="tx" hash={answer.id} />
+      </p>
+      {loss && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
+      {answer.warnings?.map((warning) => (
         <Notice key={warning}>{warning}</Notice>
       ))}
-      <Failure failure={failure} />
+    </>
+  );
+}
+
+function OtherSteps({ steps, onChoose }: { steps: readonly OpenStep[]; onChoose: (step: OpenStep) => void }) {
+  if (steps.length === 0) return <p className="quiet">{text.noOtherStep}</p>;
+
+  return (
+    <p className="other-steps">
+      {steps.map((other) => (
+        <button key={other.step} type="button" onClick={() => onChoose(other)}>
+          {text.sendInstead(nameStep(other))}
+        </button>
+      ))}
+    </p>
+  );
+}
+
+export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: number }) {
+  const { sending, attempt, submit } = useSubmission();
+  const [draft, setDraft] = useState(createDraft);
+  const button = useRef<HTMLButtonElement>(null);
+
+  const terms = readTerms(draft);
+  const repeated = listUnanswered().find((order) => hasTerms(order, terms));
+  const target = (sending ?? repeated)?.target ?? chooseOrderStep(open, shown);
+  const isAttempted = attempt !== null && hasTerms(attempt, terms);
+
+  const send = (to: OpenStep | undefined): boolean => {
+    if (to === undefined || sending !== null) return false;
+
+    const loss = warnOfLoss(terms, to.tariff, { price, money });
+    if (loss?.isSevere && !window.confirm(text.confirmLoss(loss.text))) return false;
+
+    void submit({ terms, target: to });
+    return true;
+  };
+
+  // The page follows the order, and the focus leaves a button that is about to disappear.
+  const sendInstead = (other: OpenStep) => {
+    if (!send(other)) return;
+    setQuery({ step: String(other.step) });
+    button.current?.focus();
+  };
+
+  const onSubmit = (event: FormEvent) => {
+    event.preventDefault();
+    send(target);
+  };
+
+  return (
+    <form className="form order-form" onSubmit={onSubmit}>
+      <Target target={target} shown={shown} />
+      <Fields draft={draft} onChange={setDraft} />
+      <button
+        ref={button}
+        type="submit"
+        className={target && 'primary'}
+        aria-disabled={target === undefined}
+        aria-busy={sending !== null}
+        // A quick answer would let the second half of a double click place a second order.
+        onClick={(event) => event.detail > 1 && event.preventDefault()}
+      >
+        {sending ? text.sending : (repeated ? text.repeat : text.send)(target?.step)}
+      </button>
+      {attempt && <Confirmation attempt={attempt} />}
+      <Failure failure={attempt?.failure ?? null} />
+      {repeated && !sending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
+      {isAttempted && isStepRefusal(attempt.failure) && (
+        <OtherSteps steps={open.filter(({ step }) => step !== attempt.target.step)} onChoose={sendInstead} />
+      )}
+      {target && !(isAttempted && attempt.answer) && <LimitWarnings terms={terms} target={target} />}
+      <TokenField />
+      <p className="order-step">
+        <small>
+          {text.command} <code>wattmesh market order</code>
+        </small>
+      </p>
     </form>
   );
 }

@@ -1,74 +1,123 @@
-/** The latest orders of this node's member, with a button to cancel each. */
-import { useState } from 'react';
+/** The latest orders of this node's member, with a button to cancel each. The home's automatic ones have their own list. */
+import { type ReactNode, useRef, useState } from 'react';
+import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Failure, HashLink, Table } from '../../app/parts.tsx';
+import { useRange } from '../../app/range.tsx';
+import { calendar } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
 import { refresh, useRpc } from '../../rpc/queries.ts';
 
 const text = messages.market;
 const titles = text.orderColumns;
-const SHOWN_ORDERS = 10;
+const SHOWN_ORDERS = { owner: 100, agent: 10 };
+
+type Order = Result<'market_listOrders'>['items'][number];
 
 export function OwnOrders() {
+  const [showsAutomatic, setShowsAutomatic] = useState(false);
+  return (
+    <>
+      <Orders placedBy="owner" />
+      <details className="notes" onToggle={(event) => setShowsAutomatic(event.currentTarget.open)}>
+        <summary>{text.ordersOf.agent}</summary>
+        {showsAutomatic && <Orders placedBy="agent" />}
+      </details>
+    </>
+  );
+}
+
+function useCancellation() {
+  const [busyId, setBusyId] = useState<string | null>(null);
   const [failure, setFailure] = useState<RpcFailure | null>(null);
   const [warnings, setWarnings] = useState<string[]>([]);
-  const isMember = Boolean(useRpc('node_info', {}, { fresh: 'step' }).data?.member);
-  const orders = useRpc('market_listOrders', { limit: SHOWN_ORDERS }, { enabled: isMember });
-  if (!isMember) return null;
 
   const cancel = async (id: string): Promise<void> => {
+    setBusyId(id);
     setFailure(null);
     setWarnings([]);
+
     try {
       setWarnings((await call('market_cancelOrder', { id })).warnings);
     } catch (error) {
       setFailure(error as RpcFailure);
     }
+
+    setBusyId(null);
     refresh('block');
   };
 
+  return { busyId, failure, warnings, cancel };
+}
+
+function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
+  const orders = useRpc('market_listOrders', { limit: SHOWN_ORDERS[placedBy], placedBy });
+  const { busyId, failure, warnings, cancel } = useCancellation();
+  const list = useRef<HTMLDivElement>(null);
+
+  // The button disappears once the node has taken the cancellation, so its table keeps the focus.
+  const onCancel = (id: string) => {
+    list.current?.querySelector('section')?.focus({ preventScroll: true });
+    void cancel(id);
+  };
+
+  const renderAction = ({ id, canCancel }: Order) =>
+    canCancel && (
+      <button type="button" aria-busy={busyId === id} onClick={() => onCancel(id)}>
+        {text.cancel}
+      </button>
+    );
+
   return (
-    <>
-      <h3>{text.ownOrders}</h3>
+    <div ref={list}>
+      <Await query={orders}>
+        {({ items }) => <OrderTable orders={items} placedBy={placedBy} renderAction={renderAction} />}
+      </Await>
       <Failure failure={failure} />
       {warnings.length > 0 && (
         <p role="status" className="notice">
           {warnings.join('; ')}
         </p>
       )}
-      <Await query={orders}>
-        {({ items }) => (
-          <Table
-            caption={text.ownOrders}
-            empty={text.noOwnOrders}
-            rows={items}
-            keyOf={({ id }) => id}
-            columns={[
-              { title: text.order, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
-              { title: titles.step, numeric: true, cell: ({ step }) => step },
-              { title: text.side, cell: ({ side }) => side && text.sides[side] },
-              { title: titles.energy, unit: 'kWh', value: (order) => order.energyWh },
-              { title: text.limit, unit: 'ct/kWh', value: (order) => order.limitMicroEurPerKwh },
-              {
-                title: titles.state,
-                wrap: true,
-                cell: ({ state, note }) => `${state.replace('-', ' ')}${note === null ? '' : `: ${note}`}`,
-              },
-              { title: text.filled, unit: 'kWh', value: (order) => order.filledWh },
-              { title: titles.price, unit: 'ct/kWh', value: (order) => order.priceMicroEurPerKwh },
-              {
-                title: titles.action,
-                cell: ({ id, canCancel }) =>
-                  canCancel && (
-                    <button type="button" onClick={() => void cancel(id)}>
-                      {text.cancel}
-                    </button>
-                  ),
-              },
-            ]}
-          />
-        )}
-      </Await>
-    </>
+    </div>
+  );
+}
+
+function OrderTable(given: {
+  orders: readonly Order[];
+  placedBy: 'owner' | 'agent';
+  renderAction: (order: Order) => ReactNode;
+}) {
+  const { orders, placedBy, renderAction } = given;
+  const range = useRange();
+
+  return (
+    <Table
+      caption={text.ordersOf[placedBy]}
+      empty={text.noOrdersOf[placedBy]}
+      rows={orders}
+      keyOf={({ id }) => id}
+      columns={[
+        { title: text.order, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
+        {
+          title: titles.step,
+          numeric: true,
+          cell: ({ step }) => <Link href={`/market?step=${step}`}>{step}</Link>,
+        },
+        { title: messages.member.begin, cell: ({ step }) => range && calendar(range.startOf(step)) },
+        { title: text.side, cell: ({ side }) => side && text.sides[side] },
+        { title: titles.energy, unit: 'kWh', value: (order) => order.energyWh },
+        { title: text.limit, unit: 'ct/kWh', value: (order) => order.limitMicroEurPerKwh },
+        {
+          title: titles.state,
+          wrap: true,
+          cell: ({ state, note }) => `${state.replace('-', ' ')}${note === null ? '' : `: ${note}`}`,
+        },
+        { title: text.filled, unit: 'kWh', value: (order) => order.filledWh },
+        { title: titles.price, unit: 'ct/kWh', value: (order) => order.priceMicroEurPerKwh },
+        { title: titles.action, cell: renderAction },
+      ]}
+    />
   );
 }

@@ -1,0 +1,84 @@
+/** Sends an order, and remembers one that the node may have received without answering. */
+import { useState } from 'react';
+import type { Params, Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { call, type RpcFailure } from '../../rpc/client.ts';
+import { refresh } from '../../rpc/queries.ts';
+import type { OpenStep } from './open-steps.ts';
+
+export type Terms = Pick<Params<'market_submitOrder'>, 'side' | 'energyWh' | 'limitMicroEurPerKwh'>;
+
+interface Order {
+  readonly terms: Terms;
+  readonly target: OpenStep;
+}
+
+export interface Attempt extends Order {
+  readonly answer?: Result<'market_submitOrder'>;
+  readonly failure?: RpcFailure;
+}
+
+const UNANSWERED_CODES = ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE'];
+const STEP_REFUSAL_CODES = [
+  'NODE_NOT_IN_SYNC',
+  'ORDER_BOTH_SIDES',
+  'ORDER_CREDIT',
+  'ORDER_ENERGY',
+  'ORDER_WINDOW_CLOSED',
+  'TX_OVER_QUOTA',
+  'TX_SUSPENDED',
+  'TX_WINDOW_CLOSED',
+  'TX_WINDOW_NOT_OPEN',
+];
+
+/** Whether the node judged the order for its step and placed nothing, so that another step may take it. */
+export const isStepRefusal = (failure: RpcFailure | undefined): boolean =>
+  failure !== undefined && STEP_REFUSAL_CODES.includes(failure.code);
+
+export const hasTerms = ({ terms }: Order, other: Terms): boolean =>
+  terms.side === other.side &&
+  terms.energyWh === other.energyWh &&
+  terms.limitMicroEurPerKwh === other.limitMicroEurPerKwh;
+
+/**
+ * The orders without an answer, oldest first. The node recognises a repetition only if its step is the same. They outlast
+ * the form, as their request ids do.
+ */
+let unanswered: readonly Order[] = [];
+
+export const listUnanswered = (): readonly Order[] => unanswered;
+
+async function send(order: Order): Promise<Attempt> {
+  const forget = () => {
+    unanswered = unanswered.filter((other) => !hasTerms(other, order.terms));
+  };
+
+  try {
+    const answer = await call('market_submitOrder', { ...order.terms, step: order.target.step });
+    forget();
+    return { ...order, answer };
+  } catch (error) {
+    const failure = error as RpcFailure;
+    const isUnanswered = UNANSWERED_CODES.includes(failure.code);
+
+    // Any other failure, such as a missing token, does not tell whether an earlier attempt arrived.
+    if (isUnanswered || isStepRefusal(failure)) forget();
+    if (isUnanswered) unanswered = [...unanswered, order];
+    return { ...order, failure };
+  }
+}
+
+export function useSubmission() {
+  const [sending, setSending] = useState<Order | null>(null);
+  const [attempt, setAttempt] = useState<Attempt | null>(null);
+
+  const submit = async (order: Order): Promise<void> => {
+    setSending(order);
+    setAttempt(null);
+
+    setAttempt(await send(order));
+    setSending(null);
+    refresh('block');
+  };
+
+  return { sending, attempt, submit };
+}
