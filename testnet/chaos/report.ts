@@ -1,7 +1,7 @@
 /** The report of a scenario, as `--json` prints it. */
 import { type Check, type CheckStatus, combineStatuses } from '../../node/outputs/reports/chain/check.ts';
 import type { RunFaults } from '../../node/outputs/reports/chain/faults.ts';
-import type { OpenCounts, OutcomeCounts } from '../checks/delivery.ts';
+import type { DroppedWrite, OpenCounts, OutcomeCounts } from '../checks/delivery.ts';
 import type { Violation } from '../network/ledger.ts';
 import type { TransactionOutcome } from '../network/outcomes.ts';
 import type { NetworkVerdict } from '../network/verdict.ts';
@@ -38,6 +38,8 @@ export interface ChaosReport {
     stillOpen: OpenCounts | null;
     /** How many of them came from clients. */
     unjudgedWrites: number;
+    /** The clients' transactions that were judged, and are in no block. */
+    droppedWrites: DroppedWrite[];
     /** The last step that the judged blocks settle; -1: none. */
     lastJudgedStep: number;
     /** The remaining fault that kept the last writes from being awaited. */
@@ -113,6 +115,7 @@ export function makeReport(parts: ReportParts): ChaosReport {
       outcomes: parts.outcomes ?? null,
       stillOpen: parts.stillOpen ?? null,
       unjudgedWrites: parts.unjudgedWrites,
+      droppedWrites: parts.droppedWrites,
       lastJudgedStep: parts.lastJudgedStep,
       notAwaited: parts.notAwaited ?? null,
       disturbed: parts.disturbed ?? null,

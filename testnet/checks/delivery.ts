@@ -215,6 +215,40 @@ export function countUnjudgedWrites(evidence: MarketEvidence): number {
   return new Set([...open, ...sealed].map(({ id }) => id)).size;
 }
 
+export interface DroppedWrite {
+  id: string;
+  /** The node that acknowledged it. */
+  node: string;
+  reason: string;
+}
+
+function describeDrop({ outcome, excuse }: Ruling): string {
+  if (excuse === undefined) return 'lost, although it had a fair chance';
+  return `${outcome === 'noChance' ? 'no fair chance' : LABELS[outcome]}: ${excuse.text}`;
+}
+
+/** Lists the transactions that nodes acknowledged to clients, and that are in no block and no longer open. */
+export function listDroppedWrites(evidence: MarketEvidence): DroppedWrite[] {
+  const rulings = indexRulings(evidence);
+  const mined = new Set(evidence.inclusions.mined);
+  const forgotten = listForgotten(evidence);
+  const own = judgeDeliveries(evidence).flatMap(({ id, sender, method }) =>
+    method === undefined ? [] : { id, node: sender.name },
+  );
+
+  // One that was sent to several nodes is listed once, with the first.
+  const dropped = new Map<string, DroppedWrite>();
+  for (const { id, node } of [...(evidence.received ?? []), ...own, ...forgotten]) {
+    const ruling = rulings.get(id);
+    if (dropped.has(id) || mined.has(id) || ruling === undefined || ruling.outcome === 'open') continue;
+
+    const loser = forgotten.find((each) => each.id === id)?.node;
+    const reason = loser === undefined ? describeDrop(ruling) : `lost: it is not in the outbox of ${loser}`;
+    dropped.set(id, { id, node, reason });
+  }
+  return [...dropped.values()];
+}
+
 /** Such as "not yet due", or "2 not yet due, 1 awaiting finality". */
 function describeOpen(counts: OpenCounts): string {
   const reasons = (Object.keys(OPEN_LABELS) as OpenReason[]).filter((each) => counts[each] > 0);

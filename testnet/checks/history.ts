@@ -4,13 +4,24 @@ import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { blame, findUnproven, type MarketEvidence } from './causes.ts';
 import { findWindow } from './chance.ts';
-import { countOutcomes, type Delivery, describeLoss, describeOutcomes, judgeDeliveries } from './delivery.ts';
+import {
+  countOutcomes,
+  type Delivery,
+  describeLoss,
+  describeOutcomes,
+  judgeDeliveries,
+  listDroppedWrites,
+} from './delivery.ts';
 import { listActivities } from './records.ts';
 import { listForgotten } from './sent.ts';
 
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
+
+/** Commands accept the first digits of an id. */
+const SHOWN_DIGITS = 12;
 
 const NO_HISTORY = 'the nodes run a release that records no answers';
 
@@ -56,6 +67,16 @@ function findFault(evidence: MarketEvidence, delivery: Delivery): string | false
   return outcome === 'lost' && describeLoss(evidence, delivery);
 }
 
+/** Names the clients' writes that are in no block, by reason. */
+function describeDropped(evidence: MarketEvidence): string {
+  const byReason = new Map<string, string[]>();
+  for (const { id, node, reason } of listDroppedWrites(evidence))
+    getOrInsert(byReason, reason, () => []).push(`${id.slice(0, SHOWN_DIGITS)} on ${node}`);
+
+  const groups = [...byReason].map(([reason, writes]) => `${listNames(writes)} (${reason})`);
+  return groups.length === 0 ? '' : `, of which these reached no block: ${groups.join('; ')}`;
+}
+
 /** Applies the rule of delivery to what a node acknowledged or holds in its outbox, and checks the fate that it reports. */
 export function auditWrites(evidence: MarketEvidence): Findings {
   const accepted = judgeDeliveries(evidence).filter(({ method, fate }) => method ?? fate);
@@ -69,7 +90,7 @@ export function auditWrites(evidence: MarketEvidence): Findings {
       : { group: `the ${kind === 'contract' ? 'order' : kind}s of ${sender.name}`, step, excuse },
   );
   const writes = accepted.filter(({ method }) => method !== undefined).length;
-  const summary = `${describeOutcomes(countOutcomes(evidence))}; clients sent ${writes}`;
+  const summary = `${describeOutcomes(countOutcomes(evidence))}; clients sent ${writes}${describeDropped(evidence)}`;
 
   return {
     observed: attempts.length,

@@ -6,7 +6,7 @@ import { createEmptyData } from '../../node/outputs/reports/chain/collect.ts';
 import { describeFaults } from '../../node/outputs/reports/chain/faults.ts';
 import { judgeObservation } from '../network/invariants.ts';
 import { judgeRun } from '../run/checks.ts';
-import { countUnjudgedWrites } from './delivery.ts';
+import { countUnjudgedWrites, listDroppedWrites } from './delivery.ts';
 import { summariseFaults } from './faults.ts';
 import { prepareEvidence } from './judge.ts';
 import { describeReadings } from './readings.ts';
@@ -401,6 +401,31 @@ describe('an acknowledged write that is in no block', () => {
     const { get } = judge(...plants);
     expect([get(WRITES).status, get(LOST).status]).toEqual(['passed', 'passed']);
     expect(get(LOST).detail).toContain(text);
+  });
+
+  it.each([
+    [/^no fair chance: .*links were cut/, cut(46)],
+    [/^no fair chance: n02 was stopped/, [expired, stop(1, 25)]],
+    [/^refused: ORDER_CREDIT$/, [expired, refuse('ORDER_CREDIT', 'bb')]],
+    [/^displaced: .*took its slot/, [expired, take('order 2 p-0001 9', 30)]],
+    [/^lost, although it had a fair chance$/, [expired]],
+    [/^lost: it is not in the outbox of n02$/, [receive]],
+  ])('is named as dropped with %s', (reason, plants) => {
+    const dropped = listDroppedWrites(prepareEvidence(judge(...plants).seen));
+    expect(dropped).toEqual([{ id: 'bb', node: 'n02', reason: expect.stringMatching(reason) }]);
+  });
+
+  it.each([
+    ['a block holds it after all', [expired, receive, mine]],
+    ['it is still open', [payment]],
+    ['an agent sent it', [expired, (seen) => historyOf(seen, 1).writes.pop()]],
+  ])('is not named as dropped if %s', (_, plants) => {
+    expect(listDroppedWrites(prepareEvidence(judge(...plants).seen))).toEqual([]);
+  });
+
+  it('is named in the report, with its reason', () => {
+    const { detail } = judge(expired, refuse('ORDER_CREDIT', 'bb')).get(WRITES);
+    expect(detail).toContain('reached no block: bb on n02 (refused: ORDER_CREDIT)');
   });
 
   it.each([

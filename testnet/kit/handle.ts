@@ -147,12 +147,13 @@ function openNode(network: Network, { node: name, url, member }: NamedNode): Tes
 async function check(network: Network, options: unknown): ReturnType<ScenarioNet['check']> {
   const ending = parseArgument(Ending, selectCheckOptions(options), 'check({ awaitWrites: true })');
   const verdict = await network.takeTurn(() => network.watch().judge(ending));
-  const { checks, unjudgedWrites, lastJudgedStep, notAwaited } = verdict;
+  const { checks, unjudgedWrites, droppedWrites, lastJudgedStep, notAwaited } = verdict;
 
   return {
     status: combineStatuses(checks),
     checks: checks.map(({ name, status, ok, detail }) => ({ name, status, ok, detail })),
     unjudgedWrites,
+    droppedWrites,
     lastJudgedStep,
     ...(notAwaited && { notAwaited }),
   };
@@ -225,6 +226,6 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
       run(() => faults.start(findProcess(name), { resync: damaged.includes(findProcess(name)) })),
     pause: (name) => run(() => faults.pause(findName(name))),
     resume: (name) => run(() => faults.resume(findName(name))),
-    check: (options) => check(network, options),
+    check: (options?: unknown) => check(network, options),
   };
 }

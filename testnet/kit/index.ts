@@ -9,6 +9,7 @@ export type {
   TestnetCheck,
   TestnetNode,
   TestnetOptions,
+  TestnetVerdict,
 } from './interface.ts';
 
 /**

@@ -90,22 +90,33 @@ export interface ScenarioNet {
   /** Sets the node's clock ahead, or behind if negative; 0 resets it. */
   skew(name: string, offsetMs: number): Promise<void>;
   /** Advances until a new block is final, and judges everything since the start. It removes no fault. */
+  check(): Promise<TestnetVerdict>;
+  // The first overload lets `then` pass any value. TypeScript takes `Parameters`, `call` and `bind` from the last.
+  /** With `awaitWrites`, the verdict also covers the last writes. */
   check(options?: {
     /** Also advances until every write so far can be judged, and through a whole step of trading after any fault. */
     awaitWrites?: boolean | undefined;
-  }): Promise<{
-    status: 'passed' | 'failed' | 'inconclusive';
-    checks: TestnetCheck[];
-    /** The transactions that nodes acknowledged to clients, and that `status` does not cover yet. */
-    unjudgedWrites: number;
-    /** The last step whose settlement was judged, or -1. */
-    lastJudgedStep: number;
-    /** The remaining fault that kept `awaitWrites` from waiting. */
-    notAwaited?: string;
-    /** From `startTestnet`, unless the status is `passed`: the folder with the logs, which `close` then keeps. */
-    logs?: string;
-  }>;
+  }): Promise<TestnetVerdict>;
 }
+
+/** The result of `check`. */
+export type TestnetVerdict = {
+  status: 'passed' | 'failed' | 'inconclusive';
+  checks: TestnetCheck[];
+  /** The transactions that nodes acknowledged to clients, and that `status` does not cover yet. */
+  unjudgedWrites: number;
+  /**
+   * The transactions that a node acknowledged to a client, and that are in no block and no longer open. A good reason,
+   * such as a partition, leaves the status `passed`.
+   */
+  droppedWrites: { id: string; node: string; reason: string }[];
+  /** The last step whose settlement was judged, or -1. */
+  lastJudgedStep: number;
+  /** The remaining fault that kept `awaitWrites` from waiting. */
+  notAwaited?: string;
+  /** From `startTestnet`, unless the status is `passed`: the folder with the logs, which `close` then keeps. */
+  logs?: string;
+};
 
 /** `Symbol.asyncDispose`, written so that it compiles where that symbol has no type. */
 type DisposeKey = SymbolConstructor extends { asyncDispose: infer Key extends symbol } ? Key : never;

@@ -32,7 +32,7 @@ export function watchFailures(waits: Waits, dir: string, onFailure: () => void):
     advance: (goal) => waits.advance(goal).catch(fail),
     save: (target) => waits.save(target).catch(fail),
     start: (name) => waits.start(name).catch(fail),
-    async check(options) {
+    async check(options?: Parameters<Waits['check']>[0]) {
       const verdict = await waits.check(options).catch(fail);
       if (verdict.status === 'passed') return verdict;
 

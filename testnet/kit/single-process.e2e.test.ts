@@ -95,7 +95,7 @@ it('judges its last write when asked to wait for it, and otherwise counts it', a
   await net.node('n01').call('mining_start');
   const { step } = await net.setMeter('n02', { importWh: 500 });
   const verdict = await net.check({ awaitWrites: true });
-  expect(verdict).toMatchObject({ status: 'passed', unjudgedWrites: 0 });
+  expect(verdict).toMatchObject({ status: 'passed', unjudgedWrites: 0, droppedWrites: [] });
   expect(verdict.lastJudgedStep).toBeGreaterThanOrEqual(step);
 
   const { history } = await net.node('n01').call('lab_getActivity', { steps: 1 });
