@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { basename, relative, resolve, sep } from 'node:path';
+import { formatResume, readPacedMark } from '../../node/daemon/testnet-support/paced-file.ts';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
@@ -19,6 +20,7 @@ import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { inspectTestnet } from './inventory.ts';
 import { runningMeters } from './meters.ts';
+import { GIT_FILES, makeCopyPrivate } from './saved-folder.ts';
 import { faultsPath, findTestnet, type Testnet } from './state.ts';
 
 /** Files that describe the original's processes. */
@@ -65,17 +67,23 @@ async function moveToFreePorts(manifest: Manifest, portBase: number | undefined)
   return { ...manifest, nodes };
 }
 
-function damagedStoreError({ name }: ManifestNode): WattmeshError {
+function damagedStoreError(original: string, { name }: ManifestNode): WattmeshError {
   return new WattmeshError({
     code: 'STORE_RECORD_DAMAGED',
     message: `the database of node ${name} is damaged`,
-    remedy: 'start the original testnet once, so that the node repairs it: wattmesh testnet up --dir DIR',
+    remedy: readPacedMark(original)?.saved
+      ? 'get the saved folder again, unchanged, or save the testnet again'
+      : `start the original testnet once, so that the node repairs it: ${formatResume(original)}`,
     details: { node: name },
   });
 }
 
 /** Gives a node the manifest's ports and seeds, and deletes the peer addresses that it has stored. */
-async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Promise<void> {
+async function readdressNode(
+  { dir, manifest }: Testnet,
+  node: ManifestNode,
+  original: string,
+): Promise<void> {
   const folder = dataFolder(nodeFolder(dir, node.name));
   const config = readJsonFile(folder.config, NodeConfig);
   config.rpc.port = node.rpcPort;
@@ -90,7 +98,7 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
     const store = await openLevelStore(path, { log: { info: () => {}, warn: () => {} } });
     try {
       // Opening a store drops its damaged records, which the node could then no longer notice.
-      if (store.losses.length > 0) throw damagedStoreError(node);
+      if (store.losses.length > 0) throw damagedStoreError(original, node);
       await store.write([{ type: 'del', key: addressesKey() }], { sync: false });
     } finally {
       await store.close();
@@ -117,6 +125,8 @@ export async function copyTestnet(
   const isWanted = (name: string): boolean => only === undefined || name === only;
   const isCopied = (path: string): boolean => {
     const [top, name, file] = relative(source, path).split(sep);
+    // With them, Git would also take a running copy's logs and tokens.
+    if (Object.hasOwn(GIT_FILES, top!)) return false;
     if (top === 'nodes' && file !== undefined && !isWanted(name!) && !ALWAYS_COPIED.test(file)) return false;
     return (
       !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
@@ -126,8 +136,10 @@ export async function copyTestnet(
   const copy = { dir, manifest: await moveToFreePorts(original.manifest, portBase) };
   createEmptyFolder(dir);
   await cp(source, dir, { recursive: true, dereference: true, filter: isCopied });
+  makeCopyPrivate(dir);
 
-  for (const node of copy.manifest.nodes) if (isWanted(node.name)) await readdressNode(copy, node);
+  for (const node of copy.manifest.nodes)
+    if (isWanted(node.name)) await readdressNode(copy, node, original.dir);
 
   // The manifest comes last, so that it means "complete".
   writeManifest(dir, copy.manifest);

@@ -87,7 +87,7 @@ async function restartStopped(testnet: Testnet, start: StartOptions): Promise<Up
 /** Like `bringUp`, for a paced testnet. */
 export async function bringUpPaced({ testnet, ports }: Opened, start: StartOptions): Promise<UpNode[]> {
   await ports.releaseAll();
-  rememberTestnet(testnet.dir);
+  if (!start.isPrivate) rememberTestnet(testnet.dir);
   if (livingSupervisor(testnet.dir) !== null) return restartStopped(testnet, start);
 
   // The nodes of a supervisor that has just died may still be shutting down.

@@ -29,3 +29,9 @@ export function currentLogNumber(manifest: Uint8Array): number {
   }
   return logNumber;
 }
+
+/** The name of the write-ahead log that a database must have; null if it expects none. */
+export function findCurrentLog(manifest: Uint8Array): string | null {
+  const logNumber = currentLogNumber(manifest);
+  return logNumber === 0 ? null : `${String(logNumber).padStart(6, '0')}.log`;
+}

@@ -2,7 +2,7 @@ import { copyFile, link, mkdir, open, readdir, readFile, rename, rm } from 'node
 import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '../files/atomic-write.ts';
 import type { KeyRange } from './layout.ts';
-import { currentLogNumber } from './level-manifest.ts';
+import { findCurrentLog } from './level-manifest.ts';
 import { type Db, liveTables, openDb, repairDb, walk, writeBatch } from './level-walk.ts';
 import { folderDamagedError, isCorruption } from './store-errors.ts';
 import { checkTable, hasReadableBlock, type TableDamage } from './table-check.ts';
@@ -66,9 +66,8 @@ async function requireCurrentManifest(data: string, names: readonly string[]): P
   const manifest = (await readFile(join(data, 'CURRENT'), 'utf8')).slice(0, -1);
   if (!names.includes(manifest)) throw folderDamagedError(data, 'the file CURRENT names no manifest');
   // A log is deleted only after the manifest has recorded its successor.
-  const logNumber = currentLogNumber(await readFile(join(data, manifest)));
-  const log = `${String(logNumber).padStart(6, '0')}.log`;
-  if (logNumber > 0 && !names.includes(log)) {
+  const log = findCurrentLog(await readFile(join(data, manifest)));
+  if (log !== null && !names.includes(log)) {
     throw folderDamagedError(data, `${manifest} is truncated, or ${log} is missing`);
   }
 }

@@ -3,11 +3,18 @@ import { cpSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import * as copying from '../../../../testnet/launcher/copy.ts';
+import {
+  currentTestnet,
+  listTestnetFolders,
+  rememberTestnet,
+  resolveLinks,
+} from '../../../../testnet/launcher/locate.ts';
 import { readPacedMark, writePacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { writeClock } from '../../../../testnet/launcher/state.ts';
 import * as pacedUp from '../../../../testnet/network/paced-up.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { failWith } from '../../testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from '../../testing/sandbox.ts';
 
@@ -74,4 +81,25 @@ it('removes half a copy, so that the same command works afterwards', async () =>
 
   expect((await restore()).err).toContain('STORE_RECORD_DAMAGED');
   expect((await restore()).code).toBe(0);
+});
+
+it('makes the copy the most recent testnet only if it starts, and else names it in the remedy', async () => {
+  rememberTestnet(resolve('earlier'));
+  pacedUp.bringUpPaced.mockImplementationOnce(async ({ ports }, { isPrivate }) => {
+    await ports.releaseAll();
+    expect(isPrivate).toBe(true);
+    throw new WattmeshError({
+      code: 'TESTNET_NOT_READY',
+      message: 'late',
+      remedy: 'see: wattmesh testnet logs',
+    });
+  });
+
+  const { err } = await runTyped('testnet up --from saved');
+  const [copy] = listTestnetFolders();
+  expect(resolveLinks(/testnet logs --dir '?"?([^'"\n]+)/.exec(err)[1])).toBe(copy);
+  expect(currentTestnet()).toBe(resolve('earlier'));
+
+  await restore();
+  expect(currentTestnet()).toBe(resolve('copy'));
 });

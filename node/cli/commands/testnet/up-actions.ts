@@ -1,5 +1,7 @@
 /** Implements `testnet up`; loaded on demand. */
 import { MANUAL_START_SHARES } from '../../../../testnet/launcher/first-start.ts';
+import type { StartOptions } from '../../../../testnet/launcher/launcher.ts';
+import { registerTestnet, rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
 import { PACED_NOTE, readPacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
@@ -10,6 +12,7 @@ import {
   type Opened,
   openTestnet,
   storeReportSteps,
+  type UpNode,
   type UpOptions,
 } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
@@ -22,10 +25,12 @@ import { readFaults } from '../../../daemon/testnet-support/faults-file.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import { listOptions, type RunOptions, spellFlag } from '../../../inputs/community/run-option-lists.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { exitAtOnce, withInterrupt } from '../../interrupt.ts';
 import { printError, printJson, printLine, printNote } from '../../output.ts';
 import { nameProgram } from '../../program-name.ts';
+import { formatOptions } from '../../selection.ts';
 import { progressNotes, upOptions } from './actions.ts';
 import { connectStudy } from './description.ts';
 import { describeOthers, describeStopped } from './inventory-actions.ts';
@@ -71,10 +76,34 @@ function checkFrom(args: UpArguments): void {
     );
 }
 
+/** A copy that has failed to start is not the most recent testnet, so the remedy's commands must name it. */
+function rethrowForCopy(error: unknown, dir: string): never {
+  if (!(error instanceof WattmeshError) || error.code === 'INTERRUPTED') throw error;
+
+  const { code, message, remedy, details } = error;
+  const option = formatOptions({ dir });
+  const addressed = addressCommands(remedy, () => option);
+  const retry = `the copy stays; to try it again: wattmesh testnet up${option}`;
+  throw new WattmeshError({ code, message, remedy: `${addressed}\n${retry}`, details });
+}
+
+/** The copy of a saved testnet becomes the most recent testnet only once it runs. */
+async function bringUpCopy(opened: Opened, start: StartOptions): Promise<UpNode[]> {
+  const { dir } = opened.testnet;
+  const nodes = await bringUpPaced(opened, { ...start, isPrivate: true }).catch((error: unknown) =>
+    rethrowForCopy(error, dir),
+  );
+
+  rememberTestnet(dir);
+  return nodes;
+}
+
 async function openChosen(args: UpArguments, signal: AbortSignal): Promise<Opened> {
   if (args.from !== undefined) {
     checkFrom(args);
-    return openTestnet({ dir: await restorePaced(args.from, args), fresh: false });
+    const dir = await restorePaced(args.from, args);
+    registerTestnet(dir);
+    return openTestnet({ dir, fresh: false }).catch((error: unknown) => rethrowForCopy(error, dir));
   }
 
   const options = await upOptions(args, { fresh: false, meters: args.meter, ...choosePacing(args) });
@@ -102,7 +131,8 @@ export async function up(args: UpArguments): Promise<void> {
 
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes(), onNote: printNote };
     const paced = readPacedMark(dir);
-    const nodes = await (paced ? bringUpPaced : bringUp)(opened, start);
+    const launch = args.from === undefined ? (paced ? bringUpPaced : bringUp) : bringUpCopy;
+    const nodes = await launch(opened, start);
 
     // A node reads its link faults when it starts, but not its skew.
     const skewed = down.filter((name) => name in readFaults(dir).skewsMs);
