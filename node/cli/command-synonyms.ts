@@ -4,20 +4,22 @@
 export const SYNONYMS: Readonly<Record<string, string>> = {
   show: 'get view describe display print cat query detail read fetch',
   list: 'ls all',
-  new: 'create generate gen make',
+  new: 'create make',
+  generate: 'gen',
   rm: 'remove delete del',
   find: 'search lookup',
   verify: 'validate',
   latest: 'last best newest recent current',
   info: 'information',
   chain: 'blockchain ledger',
-  testnet: 'devnet localnet regtest cluster compose',
+  testnet: 'devnet localnet regtest cluster compose anvil hardhat evm',
   net: 'network p2p',
   node: 'daemon container client server',
   tx: 'transaction txn receipt',
   mempool: 'pool',
   member: 'prosumer account user home household participant',
   peer: 'connection',
+  time: 'clock timestamp mocktime',
   mine: 'mining',
   key: 'wallet keystore',
   config: 'configuration setting',
@@ -65,7 +67,7 @@ export const READING: Readonly<Record<string, string>> = {
   doctor: 'diagnose, troubleshoot',
 };
 
-/** Phrases for the commands that change something. */
+/** Phrases for the commands that change something. A typed value goes to the option at a command's end. */
 export const ACTING: Readonly<Record<string, string>> = {
   start: 'node start, node run, serve',
   init: 'node init, setup',
@@ -80,8 +82,19 @@ export const ACTING: Readonly<Record<string, string>> = {
   'testnet slow': 'delay, latency',
   'testnet add': 'node add, scale',
   'testnet rm': 'node rm, rm value',
-  'testnet clean': 'system prune, testnet prune, cleanup, purge, testnet reset, testnet rm',
-  'mine start': 'testnet mine, mine value, mine block, miner start',
+  'testnet clean': 'system prune, testnet prune, cleanup, purge, testnet rm',
+  'testnet advance':
+    'advance, testnet mine, mine block, generate, generate block, generate to address, testnet step, testnet next, next step, next block, tick, warp, roll, skip, forward, fast forward, time travel, time increase, time increase to, time set, time set next block, time advance, time skip, time jump, time warp, mine up to, mock scheduler',
+  'testnet advance --blocks':
+    'testnet mine value, mine value, mine block value, generate value, generate block value, generate to address value',
+  'testnet advance --steps': 'advance value, testnet advance value, testnet step value, tick value',
+  'testnet advance --seconds':
+    'warp value, skip value, forward value, fast forward value, time increase value, time advance value, time skip value, time warp value, mock scheduler value',
+  'testnet save':
+    'save, snapshot, testnet snapshot, take snapshot, snapshot new, testnet checkpoint, testnet backup, testnet dump, state dump, state save, dump txoutset',
+  'testnet up --from':
+    'revert, revert to snapshot, rollback, roll back, rewind, undo, go back, testnet restore, testnet load, testnet reset, state load, state restore, snapshot load, snapshot restore, snapshot revert, load fixture, load txoutset, invalidate block',
+  'mine start': 'miner start',
   'mine stop': 'miner stop',
   'market order': 'order new, order place, order submit, order send',
   'market order buy': 'buy, bid, order buy',
@@ -90,11 +103,16 @@ export const ACTING: Readonly<Record<string, string>> = {
   'member register': 'join, member add, member new',
   'regulator admit': 'member add, member approve',
   'regulator end-membership': 'member rm',
-  'key new': 'key add, address new',
+  'key new': 'key add, key generate, address new, address generate',
+  'recovery create': 'recovery generate',
+  'upgrade create': 'upgrade generate',
   'data backup': 'key backup, snapshot',
   'export chain': 'chain dump',
   billing: 'invoice',
 };
+
+/** These take a folder, whose name may be any word. */
+export const FOLDER_COMMANDS: readonly string[] = ['testnet save', 'testnet up --from'];
 
 /** Phrases for which no single command is the answer. */
 export const ADVICE: Readonly<Record<string, string>> = {
@@ -127,6 +145,8 @@ export const OPTION_SYNONYMS: Readonly<Record<string, string>> = {
   out: 'output o',
   json: 'format output o j jq',
   limit: 'count number last tail n L',
+  from: 'load-state state snapshot restore',
+  'manual-clock': 'no-mining mocktime',
   tail: 'lines limit n',
   follow: 'watch f',
   member: 'account address user prosumer',

@@ -1,6 +1,6 @@
 /** CLI hints that suggest the next command after an error. */
 import { Parser } from 'yargs/helpers';
-import { WattmeshError } from '../platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { commandWords } from './command-words.ts';
 import { printCommand, printError, printNote } from './output.ts';
@@ -37,6 +37,12 @@ function nextCommand(error: unknown, argv: readonly string[]): string | null {
   return next === undefined ? null : `Next: ${next}`;
 }
 
+async function guessInsteadOfMethod(error: unknown, argv: readonly string[]): Promise<string | null> {
+  const [command, method] = argv;
+  if (!hasCode(error, 'RPC_METHOD_NOT_FOUND') || command !== 'rpc' || method === undefined) return null;
+  return (await import('./unknown-command.ts')).guessForMethod(method);
+}
+
 /** Repeats a refused command for the regulator's node. False outside a testnet. */
 function printRedirection({ code, message }: WattmeshError, argv: readonly string[]): boolean {
   const regulator = selectRegulator();
@@ -60,6 +66,6 @@ export async function reportError(error: unknown, argv: readonly string[]): Prom
   if (isWrongNode && printRedirection(error, argv)) return;
 
   printError(error);
-  const next = nextCommand(error, argv);
+  const next = (await guessInsteadOfMethod(error, argv)) ?? nextCommand(error, argv);
   if (next !== null) printNote(next);
 }

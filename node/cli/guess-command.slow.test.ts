@@ -28,7 +28,6 @@ it.each([
   ['chain tips', 'chain info'],
   ['market buy', 'market order buy'],
   ['testnet ps', 'testnet status'],
-  ['testnet mine 1', 'mine start'],
   ['net peers', 'peers'],
   ['balance n03', 'chain show n03'],
   ['bill n03', 'prosumer statement --member n03'],
@@ -92,6 +91,45 @@ it.each([
 });
 
 it.each([
+  ['testnet mine 5', 'testnet advance --blocks 5'],
+  ['mine 5', 'testnet advance --blocks 5'],
+  ['testnet generate 5', 'testnet advance --blocks 5'],
+  ['generatetoaddress 5', 'testnet advance --blocks 5'],
+  ['anvil_mine 5', 'testnet advance --blocks 5'],
+  ['hardhat_mine', 'testnet advance'],
+  ['testnet mine', 'testnet advance'],
+  ['testnet step', 'testnet advance'],
+  ['testnet step 2', 'testnet advance --steps 2'],
+  ['testnet advance 2', 'testnet advance --steps 2'],
+  ['testnet warp 60', 'testnet advance --seconds 60'],
+  ['evm_increaseTime 60', 'testnet advance --seconds 60'],
+  ['testnet increase-time 60', 'testnet advance --seconds 60'],
+  // These take an instant, which is no duration.
+  ['evm_setNextBlockTimestamp 1700000000', 'testnet advance'],
+  ['setmocktime 1700000000', 'testnet advance'],
+  ['testnet snapshot', 'testnet save FOLDER'],
+  ['testnet snapshot before', 'testnet save before'],
+  ['testnet checkpoint', 'testnet save FOLDER'],
+  ['evm_snapshot', 'testnet save FOLDER'],
+  ['anvil_dumpState', 'testnet save FOLDER'],
+  ['dumptxoutset ./s', 'testnet save ./s'],
+  ['testnet revert', 'testnet up --from FOLDER'],
+  ['evm_revert 0x1', 'testnet up --from FOLDER'],
+  ['testnet restore S', 'testnet up --from S'],
+  ['testnet load saved', 'testnet up --from saved'],
+  ['testnet reset', 'testnet up --from FOLDER'],
+  ['hardhat_reset', 'testnet up --from FOLDER'],
+  ['anvil_loadState', 'testnet up --from FOLDER'],
+  ['invalidateblock 00a1', 'testnet up --from FOLDER'],
+  ['key generate', 'key new'],
+  ['testnet create', 'testnet up'],
+  ['miner start', 'mine start'],
+  ['restore backup.zip', 'data restore backup.zip'],
+])('answers "%s" of another development chain with "%s"', async (typed, meant) => {
+  expect(await listSuggestions(typed)).toEqual([meant]);
+});
+
+it.each([
   'testnet cp',
   'key delete',
   'tx send',
@@ -126,7 +164,7 @@ it.each([
   });
 });
 
-it('names a surplus word of every command, and never suggests that command', async () => {
+it('names a surplus word of every command, and never suggests that command without a correcting option', async () => {
   const commands = listDescendants(findCommand(await loadDeclarations(), [])).filter(
     ({ subcommands, positionals }) => subcommands.length === 0 && !positionals.join().includes('..'),
   );
@@ -137,14 +175,14 @@ it('names a surplus word of every command, and never suggests that command', asy
     const { code, err } = await runTyped(typed);
 
     expect([typed, code, err]).toEqual([typed, 2, expect.stringContaining('unknown argument: 77 ')]);
-    expect(err).not.toMatch(new RegExp(`(mean|or): ${formatCommand(command)}\\s`));
+    expect(err).not.toMatch(new RegExp(`(mean|or): ${formatCommand(command)}\\s(?!--)`));
   }
 });
 
 it('has synonyms only for commands that exist', async () => {
   const declarations = await loadDeclarations();
   const lines = Object.keys({ ...READING, ...ACTING, ...VALUE_OPTIONS }).map((line) =>
-    line.replace(/ (buy|sell)$/, ''),
+    line.replace(/ (buy|sell|--\S+)$/, ''),
   );
 
   expect(lines.map((line) => findCommand(declarations, line.split(' ')).path.join(' '))).toEqual(lines);

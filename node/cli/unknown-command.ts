@@ -88,6 +88,11 @@ export async function guessOtherMeaning(command: Command, words: readonly string
   return guessCommand(await loadRoot(), words, command);
 }
 
+/** The command that stands in for a method of anvil or Hardhat, such as `evm_mine`; null for any other method. */
+export async function guessForMethod(method: string): Promise<string | null> {
+  return /^(evm|anvil|hardhat)_/.test(method) ? guessCommand(await loadRoot(), [method]) : null;
+}
+
 /** Throws USAGE if a word in the place of a refused command's argument asks for another command. */
 export async function rejectOtherMeaning(command: Command, words: readonly string[]): Promise<void> {
   if (commandWords(words.slice(command.path.length)).length === 0) return;

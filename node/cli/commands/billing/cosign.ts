@@ -117,7 +117,7 @@ export async function runCosign(args: Options & { requestId?: string | undefined
     `wattmesh billing cosign ${file} ..., with the same files and options`;
   const inputs = listOfficialInputs(args, ['cosign', transaction, args.update]);
   const { answer, inputHash } = await findRepeat(node.client, args.requestId, inputs);
-  if (answer !== null) return printDecree({ ...args, cosign }, answer);
+  if (answer !== null) return printDecree(node.client, { ...args, cosign }, answer);
 
   // Refuses an expired or booked transaction before the month is computed.
   await node.client.call('regulator_review', { transaction });
@@ -129,6 +129,7 @@ export async function runCosign(args: Options & { requestId?: string | undefined
   if (!args.json && proposed.some(isCorrection)) printLine('This node computes the same corrections.');
 
   await printDecree(
+    node.client,
     { ...args, cosign },
     await node.client.call('regulator_cosign', { transaction, inputHash, requestId: args.requestId }),
   );

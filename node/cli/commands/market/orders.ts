@@ -10,6 +10,7 @@ import { kwhText, priceText, withCurrency } from '../../../outputs/reports/forma
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { describeAdvance } from '../../advance-hint.ts';
 import { connectToNode, ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
 import { resolveId } from '../../lookup.ts';
@@ -239,11 +240,13 @@ export function cancelCommand(y: Argv): Argv {
       );
 
       const order = `order ${id.slice(0, 12)} in step ${sent.step}`;
+      const advance = sent.status === 'pending' ? await describeAdvance({ client, json: args.json }) : [];
       printResult(args.json, sent, () =>
         sent.status === 'pending'
           ? [
               `${order}: cancel requested`,
               'The order stands until a block includes the cancel.',
+              ...advance,
               'Check it: wattmesh market orders',
             ]
           : [`${order}: cancelled`],

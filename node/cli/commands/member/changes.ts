@@ -1,9 +1,9 @@
 /** `wattmesh member update|leave`. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
 import { withSigningOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
 
 export function withAssetOptions<T>(y: Argv<T>) {
   return y
@@ -37,15 +37,18 @@ export function updateCommand(y: Argv): Argv {
     async ({ pvWp, batteryWh, ...args }) => {
       if (pvWp === undefined && batteryWh === undefined)
         throw usageError('no change specified', 'give --pv-wp or --battery-wh');
-      const sent = await (await connectToNode(args)).client.call('member_update', {
+      const { client } = await connectToNode(args);
+      const sent = await client.call('member_update', {
         pvWp,
         batteryWh,
         requestId: args.requestId,
       });
-      printResult(args.json, sent, () => [
-        `update of ${sent.member}: submitted`,
-        'Check the result: wattmesh member status',
-      ]);
+      await printPending(
+        { client, json: args.json },
+        sent,
+        [`update of ${sent.member}: submitted`],
+        ['Check the result: wattmesh member status'],
+      );
     },
   );
 }
@@ -60,24 +63,26 @@ export function leaveCommand(y: Argv): Argv {
         '31 March is the last billed day',
       ),
     async ({ fromDate, fromStep, cancel, ...args }) => {
-      const sent = await (await connectToNode(args)).client.call('member_leave', {
+      const { client } = await connectToNode(args);
+      const sent = await client.call('member_leave', {
         fromDate,
         fromStep,
         cancel,
         requestId: args.requestId,
       });
-      printResult(args.json, sent, () =>
-        sent.fromStep === null
-          ? [`cancellation of the departure of ${sent.member}: submitted`]
-          : [
-              `departure of ${sent.member} from step ${sent.fromStep}: submitted`,
-              `Keep the node and the meter running until step ${sent.fromStep - 1} is settled: its reading is the final one.`,
-              ...(sent.isMiner
-                ? [
-                    `This member mines. The regulator hands its seat on with: wattmesh regulator miner replace ${sent.member} NEW`,
-                  ]
-                : []),
-            ],
+      const pending = { client, json: args.json };
+      if (sent.fromStep === null)
+        return printPending(pending, sent, [`cancellation of the departure of ${sent.member}: submitted`]);
+
+      const handover = `This member mines. The regulator hands its seat on with: wattmesh regulator miner replace ${sent.member} NEW`;
+      await printPending(
+        pending,
+        sent,
+        [`departure of ${sent.member} from step ${sent.fromStep}: submitted`],
+        [
+          `Keep the node and the meter running until step ${sent.fromStep - 1} is settled: its reading is the final one.`,
+          ...(sent.isMiner ? [handover] : []),
+        ],
       );
     },
   );

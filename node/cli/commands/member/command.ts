@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { printPending } from '../../advance-hint.ts';
 import { findApplicant, registerApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
@@ -158,10 +159,12 @@ function appealCommand(y: Argv): Argv {
         evidence: args.evidence,
         requestId: args.requestId,
       });
-      printResult(args.json, sent, () => [
-        `appeal by ${sent.member}: submitted`,
-        'List pending actions: wattmesh regulator actions',
-      ]);
+      await printPending(
+        { client, json: args.json },
+        sent,
+        [`appeal by ${sent.member}: submitted`],
+        ['List pending actions: wattmesh regulator actions'],
+      );
     },
   );
 }
@@ -181,10 +184,12 @@ function reportCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const sent = await client.call('member_report', { miner: args.miner, requestId: args.requestId });
-      printResult(args.json, sent, () => [
-        `evidence against ${sent.miner} at height ${sent.height}: submitted as ${sent.id}`,
-        'List recorded offences: wattmesh regulator actions',
-      ]);
+      await printPending(
+        { client, json: args.json },
+        sent,
+        [`evidence against ${sent.miner} at height ${sent.height}: submitted as ${sent.id}`],
+        ['List recorded offences: wattmesh regulator actions'],
+      );
     },
   );
 }

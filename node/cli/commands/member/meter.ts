@@ -1,9 +1,9 @@
 /** `wattmesh member open-meter|replace-meter`. */
 import type { Argv } from 'yargs';
 import { withKwh } from '../../../outputs/reports/format.ts';
+import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
 import { withSigningOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
 import { kwhOption } from '../../quantity-options.ts';
 
 const CHECK = 'It applies within two steps. Check the result: wattmesh member status';
@@ -32,7 +32,12 @@ export function openMeterCommand(y: Argv): Argv {
         opening: { importWh, exportWh },
         requestId: args.requestId,
       });
-      printResult(args.json, sent, () => [`opening registers of ${sent.member}: submitted`, CHECK]);
+      await printPending(
+        { client, json: args.json, steps: 2 },
+        sent,
+        [`opening registers of ${sent.member}: submitted`],
+        [CHECK],
+      );
     },
   );
 }
@@ -87,13 +92,19 @@ export function replaceMeterCommand(y: Argv): Argv {
         requestId: args.requestId,
       });
       saveSettings?.();
-      printResult(args.json, sent, () => [
-        `meter replacement of ${sent.member}: submitted`,
-        `Total of the membership up to the replacement: ${registersText(sent.base)}`,
-        saveSettings === null
-          ? CHECK
-          : `node.json now names meter ${args.meterId}. Restart the node once "wattmesh member status" shows the replacement.`,
-      ]);
+      await printPending(
+        { client, json: args.json, steps: 2 },
+        sent,
+        [
+          `meter replacement of ${sent.member}: submitted`,
+          `Total of the membership up to the replacement: ${registersText(sent.base)}`,
+        ],
+        [
+          saveSettings === null
+            ? CHECK
+            : `node.json now names meter ${args.meterId}. Restart the node once "wattmesh member status" shows the replacement.`,
+        ],
+      );
     },
   );
 }

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { displayName, findHome } from '../../../chain/protocol/home-names.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { describeAdvance } from '../../advance-hint.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -18,7 +19,8 @@ function switchCommand(y: Argv, verb: 'start' | 'stop'): Argv {
 
       const { findOwningTestnet } = await import('../../../inputs/community/folder.ts');
       const { printWithEffect } = await import('../../finality-stall.ts');
-      const lines = () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`];
+      const advance = verb === 'start' ? await describeAdvance({ client, json: args.json }) : [];
+      const lines = () => [`${url} mining: ${result.enabled ? 'yes' : 'no'}`, ...advance];
       const dir = dataDir === null ? null : findOwningTestnet(dataDir);
       if (dir === null) printResult(args.json, result, lines);
       else await printWithEffect({ dir }, args.json, result, lines);

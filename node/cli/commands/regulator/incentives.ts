@@ -109,7 +109,7 @@ function announceCommand(y: Argv): Argv {
         values: ['announce', hours, date, fromStep, untilStep, importLevy, exportLevy, sharedReward],
         paths: [args.after],
       });
-      if (answer !== null) return printDecree(args, answer);
+      if (answer !== null) return printDecree(client, args, answer);
 
       const entries = selectSteps(args, await client.call('regulator_listIncentives')).map((step) => ({
         step,

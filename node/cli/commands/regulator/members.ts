@@ -1,6 +1,7 @@
 /** `wattmesh regulator register-home|update-member|end-membership|final-reading`. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
 import { withSigningOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -38,11 +39,15 @@ function registerHomeCommand(y: Argv): Argv {
       const { client } = await connectToNode(args);
       const home = founderHome(file, index, (await client.call('node_info')).protocolVersion);
       const sent = await client.call('regulator_registerHome', { home, requestId: args.requestId });
-      printResult(args.json, sent, () => [
-        `registration ${sent.registration}: submitted`,
-        `Once it is in a block, approve it with: wattmesh regulator admit ${sent.registration}`,
-        'Then add its member id and name to register.csv.',
-      ]);
+      await printPending(
+        { client, json: args.json },
+        sent,
+        [`registration ${sent.registration}: submitted`],
+        [
+          `Once it is in a block, approve it with: wattmesh regulator admit ${sent.registration}`,
+          'Then add its member id and name to register.csv.',
+        ],
+      );
     },
   );
 }
@@ -104,7 +109,7 @@ function finalReadingCommand(y: Argv): Argv {
         values: ['final-reading', args.member, importWh, exportWh],
         paths: [args.after],
       });
-      if (answer !== null) return printDecree(args, answer);
+      if (answer !== null) return printDecree(client, args, answer);
 
       const priced = await client.call('regulator_priceFinalReading', {
         member: args.member,

@@ -2,12 +2,14 @@
 import { existsSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import { ID_DIGITS, parseIdPrefix } from '../../../daemon/rpc/block-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../../daemon/rpc/schema/regulator.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
 import { resolveRegistration } from '../../lookup.ts';
 import { type NodeOptions, withNodeOptions, withSigningOptions } from '../../options.ts';
@@ -63,12 +65,15 @@ function missingText({ missing, step, expiresAtMs }: Decree): string {
 }
 
 export async function printDecree(
+  client: RpcClient,
   { json, out, cosign, cosignWarnings }: DecreeOptions,
   decree: Decree,
 ): Promise<void> {
   if (decree.status === 'pending') {
-    const next = [`transaction ${decree.id}`, 'Check the result: wattmesh regulator actions'];
-    return printResult(json, decree, () => [...decreeLines(decree, 'submitted'), ...next]);
+    const submitted = [...decreeLines(decree, 'submitted'), `transaction ${decree.id}`];
+    return printPending({ client, json }, decree, submitted, [
+      'Check the result: wattmesh regulator actions',
+    ]);
   }
   if (out !== undefined) (await import('../../document-files.ts')).writeText(out, `${decree.transaction}\n`);
   for (const warning of cosignWarnings?.() ?? []) printNote(`warning: ${warning}`);
@@ -96,7 +101,11 @@ export async function propose(args: DecreeOptions, action: Proposal): Promise<vo
   const after = args.after === undefined ? undefined : await transactionHex(args.after);
   const { client } = await connectToNode(args);
   const { inputHash, requestId } = args;
-  await printDecree(args, await client.call('regulator_propose', { action, after, inputHash, requestId }));
+  await printDecree(
+    client,
+    args,
+    await client.call('regulator_propose', { action, after, inputHash, requestId }),
+  );
 }
 
 /** `registration` is an id or its first digits. The node judges any other text. */
@@ -113,7 +122,7 @@ async function admit(
   const { client } = await connectToNode(args);
   const inputs = { values: ['admit', prefix, creditLimitNanoEur], paths: [args.after] };
   const { answer, inputHash } = await findRepeat(client, args.requestId, inputs);
-  if (answer !== null) return printDecree(args, answer);
+  if (answer !== null) return printDecree(client, args, answer);
 
   await propose(
     { ...args, inputHash },
@@ -281,9 +290,11 @@ function cosignCommand(y: Argv): Argv {
         .example('$0 regulator cosign march.tx', 'Read it first with: wattmesh regulator review march.tx'),
     async (args) => {
       const transaction = await transactionHex(args.transaction);
+      const { client } = await connectToNode(args);
       await printDecree(
+        client,
         args,
-        await (await connectToNode(args)).client.call('regulator_cosign', {
+        await client.call('regulator_cosign', {
           transaction,
           requestId: args.requestId,
         }),
