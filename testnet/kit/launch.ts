@@ -42,7 +42,13 @@ async function openNetwork(
   signal: AbortSignal,
 ): Promise<{ network: Network; opened: Opened }> {
   const { from, realTime, singleProcess, speed = Number.POSITIVE_INFINITY } = options;
-  const start = { ...startBase(signal), bound: true, isPrivate: true, onProgress: () => {} };
+  const start = {
+    ...startBase(signal),
+    bound: true,
+    isPrivate: true,
+    outlivesTestnet: true,
+    onProgress: () => {},
+  };
 
   if (from === undefined) {
     const clock = !realTime && { speed, backdateMs: BACKDATE_MS };

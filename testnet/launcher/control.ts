@@ -227,6 +227,12 @@ async function startStoppedMeters(testnet: Testnet, options: StartOptions): Prom
   return processFolder(dir, METERS);
 }
 
+/** The process of a single-process testnet ends by itself. Just after a move of its folder, no slot leads to it. */
+function listSharedProcesses({ dir, manifest }: Testnet): ProcessRecord[] {
+  const records = manifest.nodes.flatMap(({ name }) => readNodeProcess(dir, name) ?? []);
+  return records.flatMap(({ pid, birth, slot }) => (slot === undefined ? [] : { pid, birth }));
+}
+
 export interface DownResult extends StopResult {
   /** Testnet ports that are still in use. */
   busyPorts: number[];
@@ -264,6 +270,8 @@ export async function stopTestnet(
     await stopNodes(dir, nodes, graceMs),
     await stopUnverifiedNodes(testnet, graceMs),
   ];
+
+  if (supervisor?.pid !== process.pid) await waitForExit(listSharedProcesses(testnet), KILL_LIMIT_MS);
 
   const result = stages.reduce((total, stage) => ({
     stopped: total.stopped + stage.stopped,

@@ -29,6 +29,11 @@ const TestnetState = z.object({
   startedMs: z.int(),
   /** The process whose exit also stops the nodes; null if they are detached. */
   supervisor: Process.nullable(),
+  /**
+   * Set by a supervisor that outlives its testnet: the real path of the folder that it owns. It cannot clear its record in
+   * a folder that was moved.
+   */
+  ownedPath: z.string().optional(),
   /** The first start has not yet released the miners. */
   holdsMiners: z.boolean().optional(),
 });
@@ -105,7 +110,9 @@ export function runningNodes(dir: string, manifest: Manifest): Map<string, Proce
 
 /** The supervisor of a testnet, if one is alive. */
 export function livingSupervisor(dir: string): ProcessRecord | null {
-  const supervisor = readState(dir)?.supervisor ?? null;
+  const { supervisor = null, ownedPath } = readState(dir) ?? {};
+  if (ownedPath !== undefined && ownedPath !== identifyFolder(dir).path) return null;
+
   return supervisor !== null && isRunning(supervisor) ? supervisor : null;
 }
 
