@@ -112,14 +112,16 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
     await openNetwork(`lab#token=${findToken()}`);
     expect(page.url()).toBe(`${findUrl()}/network`);
     await openPage(page, findUrl(), 'member');
-    const decisions = page.locator('.panel', { hasText: 'Agent decisions' });
-    await decisions.locator('table').first().waitFor();
+    const decisions = page
+      .locator('.panel', { hasText: 'Agent decisions' })
+      .getByRole('heading', { name: 'Negotiations' });
+    await decisions.waitFor();
     const [session, local] = await readStored();
     expect([session.includes(findToken()), local.includes(findToken())]).toEqual([true, false]);
     expect(await page.content()).not.toContain(findToken());
 
     await button('Forget').click();
-    await decisions.locator('table').first().waitFor({ state: 'detached' });
+    await decisions.waitFor({ state: 'detached' });
     expect((await readStored()).flat()).not.toContain(findToken());
   });
 

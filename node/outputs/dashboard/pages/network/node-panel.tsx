@@ -1,7 +1,7 @@
 /** Beside the peer graph: the node that was selected last, and the actions on all that are selected. */
+import { Link } from 'wouter';
 import { listNames } from '../../../../platform/util/list-names.ts';
 import { listOthers } from '../../app/outage.tsx';
-import { AccountLink } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { nodes as text } from '../../messages/nodes.ts';
 import { messages } from '../../messages.ts';
@@ -85,7 +85,14 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
   return (
     <>
       <h3>
-        {node.member === null ? name : <AccountLink account={node.member} />}{' '}
+        <span>
+          {name}{' '}
+          {node.member !== null && (
+            <small>
+              <Link href={`/member?id=${node.member}`}>{node.member}</Link>
+            </small>
+          )}
+        </span>{' '}
         <span className={`state ${node.state}`}>{words.states[readCondition(node)]}</span>
       </h3>
       <p>
