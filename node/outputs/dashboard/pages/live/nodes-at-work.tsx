@@ -29,7 +29,7 @@ export function NodesAtWork() {
   );
 }
 
-/** A member's dot. On a testnet it shows the node's condition and, during a split, its side. */
+/** A member's dot. On a testnet it shows the node's condition and, during a split, its side, and leads to that node. */
 function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined) {
   const node = testnet?.nodes.find(({ member }) => member === id);
   const side = testnet?.groups.findIndex((group) => group.includes(node?.name ?? '')) ?? -1;
@@ -38,7 +38,8 @@ function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined)
 
   const tone = isSplit ? chooseTone(side) : isMiner ? 'tone-1' : 'tone-5';
   const state = node === undefined ? '' : `: ${messages.network.states[condition]}`;
-  return { className: `node ${condition} ${tone}`, state };
+  const href = node === undefined ? `/member?id=${id}` : `/network?nodes=${node.name}`;
+  return { className: `node ${condition} ${tone}`, state, href };
 }
 
 /** A member id is longer than a node's name, so it is set on two lines. */
@@ -70,6 +71,7 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
   const testnet = useTestnet().data;
   const block = useLive().blocks.findLast(({ orphaned }) => !orphaned);
 
+  const isLabelled = ids.length <= MAX_LABELLED;
   const dotRadius = Math.min(MAX_DOT_RADIUS, (2.8 * RADIUS) / ids.length);
   const places = new Map(
     ids.map((id, i) => {
@@ -89,7 +91,8 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
 
   return (
     <>
-      <svg className="ring" viewBox="-120 -120 240 240" role="img" aria-label={text.nodes}>
+      {/* biome-ignore lint/a11y/useSemanticElements: no HTML element can stand for a drawing that holds links */}
+      <svg className="ring" viewBox="-120 -120 240 240" role="group" aria-label={text.nodes}>
         {local.map(({ id, kind, seller, buyer }) => (
           <path
             key={id}
@@ -98,13 +101,15 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
           />
         ))}
         {ids.map((id) => {
-          const { className, state } = describeDot(id, miners.includes(id), testnet);
+          const { className, state, href } = describeDot(id, miners.includes(id), testnet);
           return (
             <g key={id} transform={`translate(${places.get(id)})`} className={className}>
-              {id === block?.author && <circle className="newest" r={dotRadius + 3.5} />}
-              <circle r={dotRadius} />
-              {ids.length <= MAX_LABELLED && <DotLabel name={shortName(id)} />}
-              <title>{displayName(id) + state}</title>
+              <Link href={href} aria-label={displayName(id) + state} tabIndex={isLabelled ? 0 : -1}>
+                {id === block?.author && <circle className="newest" r={dotRadius + 3.5} />}
+                <circle r={dotRadius} />
+                {isLabelled && <DotLabel name={shortName(id)} />}
+                <title>{displayName(id) + state}</title>
+              </Link>
             </g>
           );
         })}
