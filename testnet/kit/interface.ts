@@ -135,7 +135,7 @@ export interface Testnet extends ScenarioNet, Record<DisposeKey, () => Promise<v
     /** Default: the next that has not begun. */
     step?: number;
   }): Promise<{ id: string; step: number }>;
-  /** Copies the testnet and its chain time into a new folder, for `from`. All nodes restart, and keep their outboxes. */
+  /** Copies the testnet and its chain time into a new folder, for `from`. All nodes restart, and keep their outboxes and tokens. */
   save(dir: string): Promise<void>;
   /** Stops every process. */
   close(): Promise<void>;
