@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # Every job runs `tools` and `install` itself, and `main` includes `tarball`.
+      # Every job runs `tools` and `install` itself, and `first-run` includes `tarball`.
       - id: list
         shell: bash
         run: |

@@ -30,6 +30,7 @@ const RUN = {
     pvWh: 89_300,
     gridExportWh: 7000,
     netChargedWh: 3000,
+    batteryLevelChangeWh: 480,
   },
   figures: FLOWS,
   outcome: {
@@ -62,13 +63,14 @@ function print(changes, options = {}) {
   }
 }
 
-it('sums up a demo in 14 lines of 80 columns, even with unpaid rewards and no clear effect', () => {
+it('sums up a demo in 15 lines of 80 columns, even with unpaid rewards and no clear effect', () => {
   const text = print({ regulator: regulate(20_100, { rewardsDueNanoEur: '250000000' }) });
 
-  expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
+  expect(text).toMatch(/^(.{1,80}\n){1,15}$/);
   expect(text).toBe(`12 homes traded for 24 hours, from 2025-08-15 09:00 Europe/Rome (seed 91007).
 Energy     Their panels made 89.3 kWh, and the grid gave 48.0.
-           They used 127.3, exported 7.0 and stored 3.0. They shared 26.6.
+           They used 127.3 and exported 7.0. They shared 26.6.
+           Battery levels rose by 0.5 kWh, and battery losses were 2.5.
 Trades     73 agreed on forecasts: 11.6 kWh negotiated and 12.4 by auction.
 Money      Counting stored energy, they are 2.80 EUR better off than alone.
            They paid 10.27 EUR. 2 homes lost, at most 0.07 EUR.
@@ -89,7 +91,7 @@ it("fits a demo's report that leaves out later steps into the same space", () =>
   const text = print({ regulator, coverage: { ...lists, known, laterSteps: 1000, names: {} } }, null);
 
   expect(text).toContain('Left out   Steps 24 to 1023, which are final too. For all steps, add --all.\n');
-  expect(text).toMatch(/^(.{1,80}\n){1,14}$/);
+  expect(text).toMatch(/^(.{1,80}\n){1,15}$/);
 });
 
 it.each([
@@ -132,14 +134,27 @@ it("blames only the demo's tariff", () => {
 
 it.each([
   [
-    'gave 48.0 and batteries 2.0. They used 127.3 and exported 12.0.',
-    { gridExportWh: 12_000, netChargedWh: -2000 },
+    'exported 12.0. They shared 26.6. Battery levels fell by 3.2 kWh, and battery losses were 1.2.',
+    { gridExportWh: 12_000, netChargedWh: -2000, batteryLevelChangeWh: -3200 },
   ],
-  ['used 127.3, exported 7.0 and stored 3.0.', { loadWh: 127_340, gridExportWh: 7040, netChargedWh: 2920 }],
+  ['ended as they began, and battery losses were 3.0.', { batteryLevelChangeWh: -20 }],
   [
-    'stored 1.0. They shared 26.6. Inexact readings or expelled homes leave a gap of 2.0',
-    { netChargedWh: 1000 },
+    'rose by 0.5 kWh, and battery losses were 2.5.',
+    { loadWh: 127_340, gridExportWh: 7040, netChargedWh: 2920 },
   ],
+  // Rounding alone would leave losses of -0.1.
+  [
+    'rose by 3.0 kWh, and battery losses were 0.0.',
+    { loadWh: 127_260, gridExportWh: 6960, netChargedWh: 3080, batteryLevelChangeWh: 3080 },
+  ],
+  ['26.6. Another 3.0 kWh was stored or lost in batteries. Trades', { batteryLevelChangeWh: undefined }],
+  ['26.6. Another 3.0 kWh was stored or lost in batteries. Trades', { batteryLevelChangeWh: 4000 }],
+  [
+    'Batteries gave 2.0 kWh more than they took.',
+    { gridExportWh: 12_000, netChargedWh: -2000, batteryLevelChangeWh: undefined },
+  ],
+  ['They shared 26.6. Trades', { gridExportWh: 10_000, netChargedWh: 0, batteryLevelChangeWh: 0 }],
+  ['losses were 0.5. Inexact readings or expelled homes leave a gap of 2.0', { netChargedWh: 1000 }],
   ['They used 127.3 kWh, and their panels made 89.3.', { gridExportWh: undefined, netChargedWh: undefined }],
 ])('states the energy as "%s"', (text, changes) => {
   expect(print({ overview: { ...RUN.overview, ...changes } }).replace(/\s+/g, ' ')).toContain(text);

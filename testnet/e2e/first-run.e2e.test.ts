@@ -20,7 +20,7 @@ it('shows a regulator that works, in a short summary that follows from its CSV f
   const { stdout } = await promisify(execFile)('npm', [...words, '--dir', dir], { cwd: ROOT });
 
   const summary = stdout.slice(stdout.indexOf('12 homes traded for 24 hours')).replaceAll(dir, 'DIR');
-  expect(summary).toMatch(/^(.{1,80}\n){1,14}$/);
+  expect(summary).toMatch(/^(.{1,80}\n){1,15}$/);
   expect(summary).toMatch(/^Regulator +It cut grid use in rush hours by .*\nChain +All 12 nodes agree/m);
   expectSummaryFromCsv(summary, dir);
 

@@ -59,23 +59,47 @@ function listPayments(payments: Payments) {
   return Object.fromEntries(entries) as Record<keyof Payments, string>;
 }
 
+/** Follows each battery's level from the run's start to its home's last settled step. */
+function createLevelTally({ batteries }: ResultOptions) {
+  const levelsWh = new Map<number, number | undefined>();
+
+  return {
+    add({ lines, flows }: SettledStep): void {
+      for (const { member } of lines) levelsWh.set(member, flows[member]?.storedWh);
+    },
+
+    /** Undefined unless every level is known. */
+    sumChangesWh(): number | undefined {
+      if ([...levelsWh.values()].includes(undefined)) return undefined;
+      return sumBy([...levelsWh], ([member, levelWh]) => levelWh! - (batteries[member]?.initialWh ?? 0));
+    },
+  };
+}
+
+interface OverviewTotals {
+  isLoadKnown: boolean;
+  netChargedWh: number;
+  gridExportWh: number;
+  batteryLevelChangeWh: number | undefined;
+}
+
 function buildOverview(
   { genesis, steps }: ResultOptions,
   kpis: KpiTable,
-  {
-    isLoadKnown,
-    netChargedWh,
-    gridExportWh,
-  }: { isLoadKnown: boolean; netChargedWh: number; gridExportWh: number },
+  totals: OverviewTotals,
 ): RunOverview {
+  const { isLoadKnown, netChargedWh, gridExportWh, batteryLevelChangeWh } = totals;
   const read = (key: 'loadWh' | 'pvWh') => (isLoadKnown && kpis[key] !== null ? Number(kpis[key]) : null);
+  const knowsFlows = read('loadWh') !== null;
+
   return {
     fromMs: calendarMs(genesis, 0),
     untilMs: calendarMs(genesis, steps),
     loadWh: read('loadWh'),
     pvWh: read('pvWh'),
-    netChargedWh: read('loadWh') === null ? null : netChargedWh,
+    netChargedWh: knowsFlows ? netChargedWh : null,
     gridExportWh,
+    ...(knowsFlows && batteryLevelChangeWh !== undefined && { batteryLevelChangeWh }),
   };
 }
 
@@ -86,6 +110,7 @@ export async function createResultTally(options: ResultOptions) {
   const payments = noPayments();
   const netPaid = new Map<number, bigint>();
   const gridUse = createGridUseTally(genesis);
+  const levels = createLevelTally(options);
   const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
   const reporter = await createSavingsReporter(options);
   let unpaidRewardsNanoEur = 0n;
@@ -103,6 +128,7 @@ export async function createResultTally(options: ResultOptions) {
       addPayments(payments, settled, netPaid);
       unpaidRewardsNanoEur += sumUnpaidRewards(settled);
       gridUse.add(settled);
+      levels.add(settled);
       reporter.add(settled, step);
       feeder?.add(settled);
       return step;
@@ -131,7 +157,12 @@ export async function createResultTally(options: ResultOptions) {
       const gridExportWh = sumBy(market.totals.exchangeWh, (wh) => Math.max(0, -wh));
       const grid = outcome ? feeder?.finish() : undefined;
       const summary = {
-        overview: buildOverview(options, kpis, { ...savings.total, netChargedWh, gridExportWh }),
+        overview: buildOverview(options, kpis, {
+          ...savings.total,
+          netChargedWh,
+          gridExportWh,
+          batteryLevelChangeWh: levels.sumChangesWh(),
+        }),
         figures,
         outcome,
         regulator: regulatorReportOf({

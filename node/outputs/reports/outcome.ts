@@ -57,6 +57,8 @@ export interface RunOverview {
   netChargedWh?: number | null;
   /** The community's net export, over the steps in which it exports. */
   gridExportWh?: number;
+  /** The batteries' level at the end less that at the start. Absent where a level is unknown, and before 0.10.0. */
+  batteryLevelChangeWh?: number;
 }
 
 /** A member's saving, and the value of the energy that its stores gained beyond stand-alone. */

@@ -70,28 +70,50 @@ const ROUNDING_WH_PER_HOME = 4;
 /** Rounds as `formatKwh` does. */
 const roundWh = (wh: number): number => Math.round(1000 * Number(formatKwh(wh)));
 
-/** The first sentence has the sources and the second the uses, which add up to the same but for rounding. */
-function describeBalance(
-  flows: Record<`${'pv' | 'import' | 'load' | 'export' | 'netCharged' | 'shared'}Wh`, number>,
-  homes: number,
+type Balance = Record<`${'pv' | 'import' | 'load' | 'export' | 'netCharged' | 'shared'}Wh`, number> & {
+  levelChangeWh: number | undefined;
+};
+
+/** Divides what the batteries took, as it is printed, into their change of level and their losses. */
+function describeBatteries(
+  takenWh: number,
+  { netChargedWh, levelChangeWh }: Balance,
+  slackWh: number,
 ): string[] {
+  if (netChargedWh === 0 && !levelChangeWh) return [];
+
+  // Inexact readings can make the level rise by more than the batteries seem to have taken.
+  if (levelChangeWh === undefined || levelChangeWh - netChargedWh > slackWh) {
+    if (takenWh === 0) return [];
+    return takenWh > 0
+      ? [`Another ${formatKwh(takenWh)} kWh was stored or lost in batteries.`]
+      : [`Batteries gave ${formatKwh(-takenWh)} kWh more than they took.`];
+  }
+
+  // The losses absorb the rounding, unless that would make them negative.
+  const changeWh = Math.min(roundWh(levelChangeWh), takenWh);
+  const change =
+    changeWh === 0
+      ? 'ended as they began'
+      : `${changeWh > 0 ? 'rose' : 'fell'} by ${formatKwh(Math.abs(changeWh))} kWh`;
+  return [`Battery levels ${change}, and battery losses were ${formatKwh(takenWh - changeWh)}.`];
+}
+
+/** States the sources, the uses and what the batteries took, which add up as they are printed. */
+function describeBalance(flows: Balance, homes: number): string[] {
   const { pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh } = flows;
+  const slackWh = homes * ROUNDING_WH_PER_HOME;
 
   // The batteries' figure absorbs the rounding of the others, but never a real gap.
   const excessWh = pvWh + importWh - loadWh - exportWh - netChargedWh;
-  const gapWh = Math.abs(excessWh) <= homes * ROUNDING_WH_PER_HOME ? 0 : roundWh(excessWh);
-  const restWh = roundWh(pvWh) + roundWh(importWh) - roundWh(loadWh) - roundWh(exportWh) - gapWh;
-  const storedWh = netChargedWh === 0 ? 0 : restWh;
-
-  const [made, gave] = [`Their panels made ${formatKwh(pvWh)} kWh`, `the grid gave ${formatKwh(importWh)}`];
-  const [used, exported] = [`They used ${formatKwh(loadWh)}`, `exported ${formatKwh(exportWh)}`];
-  const uses =
-    storedWh > 0 ? `${used}, ${exported} and stored ${formatKwh(storedWh)}` : `${used} and ${exported}`;
+  const gapWh = Math.abs(excessWh) <= slackWh ? 0 : roundWh(excessWh);
+  const takenWh = roundWh(pvWh) + roundWh(importWh) - roundWh(loadWh) - roundWh(exportWh) - gapWh;
   const gap = `Inexact readings or expelled homes leave a gap of ${formatKwh(Math.abs(gapWh))} kWh.`;
 
   return [
-    storedWh < 0 ? `${made}, ${gave} and batteries ${formatKwh(-storedWh)}.` : `${made}, and ${gave}.`,
-    `${uses}. They shared ${formatKwh(sharedWh)}.`,
+    `Their panels made ${formatKwh(pvWh)} kWh, and the grid gave ${formatKwh(importWh)}.`,
+    `They used ${formatKwh(loadWh)} and exported ${formatKwh(exportWh)}. They shared ${formatKwh(sharedWh)}.`,
+    ...describeBatteries(takenWh, flows, slackWh),
     ...(gapWh === 0 ? [] : [gap]),
   ];
 }
@@ -99,7 +121,13 @@ function describeBalance(
 export function describeEnergy({ overview, figures, outcome }: RunResult): string[] {
   if (!overview || !figures) return [];
 
-  const { loadWh, pvWh, netChargedWh, gridExportWh: exportWh } = overview;
+  const {
+    loadWh,
+    pvWh,
+    netChargedWh,
+    gridExportWh: exportWh,
+    batteryLevelChangeWh: levelChangeWh,
+  } = overview;
   const [sharedWh, importWh] = [figures.sharedWh!, figures.gridImportWh!];
   const metered = [
     `They got ${formatKwh(sharedWh)} kWh from each other, and ${formatKwh(importWh)} from the grid.`,
@@ -110,7 +138,9 @@ export function describeEnergy({ overview, figures, outcome }: RunResult): strin
   // The summary of an earlier release cannot be balanced.
   if (netChargedWh == null || exportWh === undefined)
     return [`They used ${formatKwh(loadWh)} kWh, and their panels made ${formatKwh(pvWh)}.`, ...metered];
-  return describeBalance({ pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh }, outcome?.members ?? 0);
+
+  const flows = { pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh, levelChangeWh };
+  return describeBalance(flows, outcome?.members ?? 0);
 }
 
 type Traded = Pick<TierSummary, 'trades' | 'energyWh'>;

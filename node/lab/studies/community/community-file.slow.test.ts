@@ -49,6 +49,19 @@ it('settles the measured energy of the households alone', async () => {
   expect(rows.reduce((sum, row) => sum + Number(row.cost_nano_eur), 0)).toBe(220_000_000);
 });
 
+it('counts the change of level from the charge with which a battery begins', async () => {
+  const battery = { kwh: 10, kw: 10, initialKwh: 6, roundTripEfficiency: 1 };
+  const community = loadCommunity(writeCommunity([{ ...MEMBERS[1], battery }], FILES, { stepMinutes: 30 }));
+  const given = { preset: 'demo', seed: '1', steps: undefined, community };
+  const { files, summary } = await simulateCommunity(given, new AbortController().signal);
+  const rows = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true });
+
+  // Without losses, the level falls by what the battery gave.
+  const changeWh = Number(rows.at(-1)!.battery_level_wh) - 6000;
+  expect(changeWh).toBeLessThan(0);
+  expect(summary.overview).toMatchObject({ batteryLevelChangeWh: changeWh, netChargedWh: changeWh });
+});
+
 it('gives a synthetic home in Canberra its local sun and winter', () => {
   const week = (from: string) => {
     const terms = {
