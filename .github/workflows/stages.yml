@@ -59,7 +59,8 @@ jobs:
         with:
           init-shell: none
           post-cleanup: none
-      - run: .ci/run tools install "$STAGE"
+      # The stage `home-assistant` installs the few programs that it needs by itself.
+      - run: .ci/run ${{ matrix.stage != 'home-assistant' && 'tools' || '' }} install "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
           WATTMESH_CI_STRICT: '1'

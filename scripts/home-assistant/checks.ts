@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { BLUEPRINT_INPUTS } from '../../node/daemon/roles/metering/testing/guide.ts';
+import { setPointTopic } from '../../node/home/metering/home-assistant.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { MINUTE_MS } from '../../node/platform/util/time.ts';
 import type { Assistant } from './assistant.ts';
@@ -26,6 +27,18 @@ export interface Home {
 const PATIENCE = { timeoutMs: 5 * MINUTE_MS, pauseMs: 1000 };
 /** The blueprint checks every 20 s, so a second write would come within this time. */
 const QUIET_MS = 45_000;
+/** Commands in W and Wh, and the inverter's values in W and %. The battery has 10 kWh, and is charged to 80 %. */
+const LIMIT_CASES = [
+  {
+    command: { grid_setpoint: 1500, battery_floor: 3400, battery_cap: 8500 },
+    expected: { grid: 1500, minimum: 34, maximum: 85 },
+  },
+  // The minimum never exceeds the charge, and the maximum never exceeds the owner's.
+  {
+    command: { grid_setpoint: 700, battery_floor: 8800, battery_cap: 9700 },
+    expected: { grid: 700, minimum: 80, maximum: OWNER_VALUES.maximum },
+  },
+];
 const REGISTERS = [
   ['import', 'importWh'],
   ['export', 'exportWh'],
@@ -218,8 +231,36 @@ async function checkBrokerRestart(home: Home): Promise<void> {
   await awaitSteering(home);
 }
 
-async function checkNodeRestart(home: Home): Promise<void> {
+async function checkNodeStop(home: Home): Promise<void> {
   await checkRestore(home, () => home.community.home.stop());
+}
+
+/**
+ * Publishes floors and caps in the stopped node's place. Its own trade only sells, which leaves both at values that a
+ * blueprint would also write if it ignored them.
+ */
+async function checkLimits(home: Home): Promise<void> {
+  const client = await connectAs('gateway');
+  const publish = (command: object) => client.publishAsync(setPointTopic('p-0003'), JSON.stringify(command));
+
+  try {
+    for (const { command, expected } of LIMIT_CASES) {
+      // The command is repeated, because Home Assistant lets it expire.
+      const isFollowing = async () => {
+        await publish(command);
+        return isDeepStrictEqual(home.inverter.values, expected);
+      };
+      const patience = { ...PATIENCE, timeoutMs: MINUTE_MS };
+      await until(`the inverter has ${JSON.stringify(expected)}`, isFollowing, patience);
+    }
+
+    await checkRestore(home, () => publish({ grid_setpoint: 0, battery_floor: null, battery_cap: null }));
+  } finally {
+    await client.endAsync();
+  }
+}
+
+async function checkNodeRestart(home: Home): Promise<void> {
   await home.community.startHome();
   await awaitEntities(home);
 }
@@ -274,7 +315,9 @@ export const CHECKS: Record<string, (home: Home) => Promise<void>> = {
   "a pause restores the owner's values once": checkPause,
   'so does a shutdown, and a restart of Home Assistant loses no entity': checkAssistantRestart,
   'a restart of the broker loses no entity': checkBrokerRestart,
-  "a stop of the node restores the owner's values once, and its restart loses no entity": checkNodeRestart,
+  "a stop of the node restores the owner's values once": checkNodeStop,
+  "a floor and a cap move the inverter's limits, and their end restores them once": checkLimits,
+  'a restart of the node loses no entity': checkNodeRestart,
   "the community's price and the balance follow the chain": checkMoney,
   "the statistics hold exactly the meter's energy": checkStatistics,
   'Home Assistant has logged no warning about any of this': checkLog,
