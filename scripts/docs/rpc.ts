@@ -121,7 +121,7 @@ function overviewPage(): string {
     `Interface version ${info.version}. JSON-RPC 2.0 over \`POST /\` or a WebSocket on the same port, with batches and named or positional parameters. \`rpc.discover\` returns [openrpc.json](openrpc.json), the machine-readable form of this reference, from which you can [generate a client](../guides/library.md#other-languages).`,
     'A POST needs the content type `application/json` or `application/json-rpc`. `params` may be `null`, which means absent. So may an optional parameter, unless its type lists `null`. For a first call, and for polling across reorganisations, see [Inspect the chain over JSON-RPC](../tutorials/inspect-the-chain.md).',
     'Access level `read` needs no authentication. Every other level needs the header `Authorization: Bearer TOKEN`; the token is in the file `token` in the data folder (mode 0600) and is regenerated at startup. The server listens on loopback by default and rejects foreign `Host` and `Origin` headers.',
-    'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced and connected to mesh peers, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
+    'On the same port: `GET /healthz` (liveness: 200), `GET /readyz` (200 when synced, connected to mesh peers and without a full or stalled disk, otherwise 503 with the reasons), `GET /metrics` ([metrics](metrics.md)).',
     ...NOTATION,
     `## Methods\n\n${COLUMNS}\n\n${table(
       ['Method', 'Access', 'Light node', 'Calls per minute', 'Summary'],

@@ -26,6 +26,7 @@ import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../store/cha
 import type { DamageRecord } from '../store/chain/stored-records.ts';
 import type { ChainVerification } from '../store/chain/verify-chain.ts';
 import type { InstalledUpgrade } from '../store/upgrade/installed.ts';
+import type { PendingWrites } from './pending-writes.ts';
 
 /** Fault injection on a development node. */
 export interface DevControls {
@@ -102,6 +103,8 @@ export interface NodeAccess {
   unready(): string[];
   /** Whether the data folder's disk has no free block; absent on a simulated node. */
   isDiskFull?(): boolean;
+  /** The stores that wait for the disk; absent on a simulated node. */
+  listPendingWrites?(): PendingWrites[];
   /** What becomes of the checkpoint of a node behind its peers' pruning; null: none is set. */
   rejoinNote?(): string | null;
   /** Null unless the node is catching up. */

@@ -117,7 +117,7 @@ export function reportSync(access: SyncAccess): SyncReport {
   const needsTime = explanation.state === 'catching-up' && isClockManual();
   return {
     ...explanation,
-    ...(needsTime && { remedy: 'move the clock: wattmesh testnet advance --blocks 1' }),
+    ...(needsTime && { remedy: 'advance the clock: wattmesh testnet advance --blocks 1' }),
     height: chain.tip().height,
     headerHeight: chain.bestHeader().height,
     targetHeight: status.targetHeight,

@@ -12,6 +12,7 @@ import { noteManualClock } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
+import { type WriteWatch, watchWrites } from '../access/pending-writes.ts';
 import { listUnreadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
 import { endingFile } from '../rpc/schema/ending.ts';
@@ -92,6 +93,16 @@ function watchPacedClock(dataDir: string): NodeAccess['pacedClock'] {
   });
 }
 
+function watchDisk({ assembly, chain, outbox }: LiveNode, { metering }: Served): WriteWatch['list'] {
+  const watch = watchWrites({
+    chain: () => chain.store.raw.progress?.(),
+    outbox: outbox.progress,
+    readings: () => metering?.store.progress(),
+  });
+  assembly.stack.push({ name: 'disk watch', stop: watch.stop });
+  return watch.list;
+}
+
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
@@ -132,6 +143,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
       ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
       : node.repair.verify,
     isDiskFull: () => isDiskFull(folder.root),
+    listPendingWrites: watchDisk(node, parts),
     unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),

@@ -11,6 +11,7 @@ import type { LiveMember } from '../roles/member/live-member.ts';
 import type { createHistory } from '../store/chain/history.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Repair } from '../store/chain/repair.ts';
+import type { OutboxStore } from '../store/outbox/outbox-store.ts';
 import type { DisturbanceWatch } from '../testnet-support/disturbances.ts';
 import type { HistoryWatch } from '../testnet-support/history.ts';
 import type { Journal } from '../testnet-support/journal.ts';
@@ -69,6 +70,7 @@ export const isLight = ({ roles }: NodeConfig): boolean => roles.includes('light
 export interface LiveNode {
   assembly: Assembly;
   chain: OpenChain;
+  outbox: OutboxStore;
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
   /** Null outside a testnet. */

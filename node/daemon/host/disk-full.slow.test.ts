@@ -18,7 +18,7 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { createRng } from '../../platform/util/rng.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { reportHealth } from '../api/node.ts';
+import { reportHealth } from '../api/health.ts';
 import { readChain } from '../store/chain/open-chain.ts';
 import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
 import { createTestPeer, SILENT, startTestNode } from './testing/node.ts';

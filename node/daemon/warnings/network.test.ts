@@ -36,6 +36,19 @@ function track(given, { miners = [0, 1, 2], authors = miners } = {}) {
   };
 }
 
+it.each([
+  [false, '/ip4/10.0.0.2/tcp/9'],
+  [true, 'incoming connection from /ip4/10.0.0.2/tcp/9'],
+])('a seed that is connected through another address is ok, and says so', (isInbound, text) => {
+  const through = { address: '/ip4/10.0.0.2/tcp/9/p2p/12D3KooW', isInbound };
+  const [, seed] = track({ seeds: [{ ...HEALTHY.seeds[0], through }] }).doctor();
+
+  expect(seed).toMatchObject({
+    state: 'ok',
+    detail: `/dns4/hub.test/tcp/4001: connected through another address (${text})`,
+  });
+});
+
 describe('a node without peers', () => {
   const seeds = [{ address: '/dns4/hub.test/tcp/4001/p2p/12D3KooW', result: 'name-unknown' }];
 

@@ -1,7 +1,7 @@
 /** Warnings about a node that is cut off, or that others cannot reach. */
 
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
-import { DIAL_RESULTS } from '../../platform/p2p/addresses/dial-results.ts';
+import { DIAL_RESULTS, type SeedStatus } from '../../platform/p2p/addresses/dial-results.ts';
 import type { NetworkDiagnosis } from '../../platform/p2p/interface.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -21,14 +21,23 @@ type NetworkAccess = Pick<NodeAccess, 'network' | 'core' | 'config'>;
 
 export const withoutPeerId = (address: string): string => address.replace(/\/p2p\/[^/]*$/, '');
 
+function describeSeed({ result, through }: SeedStatus): string {
+  if (through === undefined) return DIAL_RESULTS[result].text;
+
+  const other = withoutPeerId(through.address).slice(0, 256);
+  return `connected through another address (${through.isInbound ? `incoming connection from ${other}` : other})`;
+}
+
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {
   return {
     peers,
     needsPeers: seeds.length > 0 || hasFellowMiners(access),
-    seeds: seeds.map(({ address, result }) => {
-      const { text, remedy } = DIAL_RESULTS[result];
-      return { address: address.slice(0, 256), result, detail: text, remedy };
-    }),
+    seeds: seeds.map((seed) => ({
+      address: seed.address.slice(0, 256),
+      result: seed.result,
+      detail: describeSeed(seed),
+      remedy: DIAL_RESULTS[seed.result].remedy,
+    })),
   };
 }
 

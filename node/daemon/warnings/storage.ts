@@ -1,10 +1,19 @@
-/** The warnings about a full disk, and about space that pruning could not free. */
+/** The warnings about a full or stalled disk, and about space that pruning could not free. */
 
 import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { CompactionSkip } from '../../platform/storage/interface.ts';
 import { describeFullDisk } from '../access/disk-space.ts';
+import type { DiskStall } from '../access/disk-stall.ts';
 import type { NodeAccess } from '../access/node-access.ts';
+import type { StoreName } from '../access/pending-writes.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
+import type { CausedWarning } from '../rpc/warning-cause.ts';
+
+const CONTENTS: Record<StoreName, string> = {
+  chain: 'blocks',
+  outbox: 'its own transactions',
+  readings: 'meter readings',
+};
 
 function explain(skip: CompactionSkip): [cause: string, remedy: string] {
   switch (skip.reason) {
@@ -32,4 +41,19 @@ export function checkDiskSpace(access: NodeAccess): Warning[] {
 
   const message = 'the disk is full, so this node cannot store blocks, orders or readings';
   return [{ code: 'STORE_NO_SPACE', message, remedy: NO_SPACE_REMEDY }];
+}
+
+export function explainStall({ stores, message }: DiskStall): Warning {
+  const contents = stores.map((store) => CONTENTS[store]).join(' or ');
+  return {
+    code: 'STORE_STALLED',
+    message: `${message}, so this node cannot store ${contents}`,
+    remedy:
+      "check the data folder's disk, its cable and its power supply, and the system log (dmesg); the node resumes by itself once the disk responds",
+  };
+}
+
+/** Whether a warning blames a meter for sending nothing. Readings count only once stored, so a stall has that effect. */
+export function blamesSilentMeter({ code, cause }: CausedWarning): boolean {
+  return code === 'MAIN_METER_SILENT' || cause === 'no-readings';
 }

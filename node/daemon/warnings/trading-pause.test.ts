@@ -96,3 +96,31 @@ it('drops the finding of an unknown register once a slow meter counts after a re
   const { shown } = await home.run(150, halfHourly);
   expect(shown.map(({ code }) => code)).not.toContain('METER_REGISTER');
 });
+
+it('blames a stalled disk instead of the meter only while the readings are stalled', async () => {
+  const home = await openWatchedHome(ZIGBEE);
+  const stall = (store) => home.pendingWrites.splice(0, 1, { store, count: 1, waitedSeconds: 40 });
+  const listCodes = ({ shown }) => shown.map(({ code }) => code);
+  await home.run(60, (minute) => send({ energy: 7 + minute / 50, power: 1200 }));
+
+  expect(await home.run(85, () => [])).toMatchObject({ reason: 'the meter is silent' });
+  stall('chain');
+  expect(listCodes(home.look())).toEqual(['STORE_STALLED', 'TRADING_PAUSED']);
+
+  stall('readings');
+  expect(home.look()).toMatchObject({
+    shown: [{ code: 'STORE_STALLED', message: expect.stringMatching(/meter readings; trading is paused$/) }],
+    tasks: ['disk-stalled'],
+  });
+
+  // Estimated steps are billed, so their warning stays, with the disk as its cause.
+  const billed = await home.run(150, () => []);
+  expect([listCodes(billed), billed.tasks]).toEqual([
+    ['STORE_STALLED', 'READING_SUBSTITUTED'],
+    ['disk-stalled'],
+  ]);
+  expect(billed.shown[1].message).toContain('the disk has finished no write of the readings');
+
+  home.pendingWrites.pop();
+  expect(home.look()).toMatchObject({ shown: [{ code: 'READING_SUBSTITUTED' }], tasks: ['meter'] });
+});

@@ -1,4 +1,4 @@
-/** Tells the owner that the agent has paused, in the meter's warning or else in a notice. */
+/** Tells the owner that the agent has paused, in the warning of its cause or else in a notice. */
 import type { NodeAccess } from '../access/node-access.ts';
 import { PUBLISH_REMEDY } from '../roles/metering/reading-warnings.ts';
 import { type PauseCause, pausesWithoutReadings } from '../roles/metering/trading-pause.ts';
@@ -22,7 +22,11 @@ const REMEDIES: Record<PauseCause, string> = {
 const OVERRIDE =
   'a member who is settled on official readings can trade on with household.tradeWithoutReadings';
 
-export function announcePause({ warnings, notices }: WarningReport, access: NodeAccess): WarningReport {
+export function announcePause(
+  { warnings, notices }: WarningReport,
+  access: NodeAccess,
+  areReadingsStalled = false,
+): WarningReport {
   const { config, metering } = access;
   const reason = access.findMeterFault?.() ?? null;
   if (reason === null || config.review || !pausesWithoutReadings(config)) return { warnings, notices };
@@ -33,7 +37,8 @@ export function announcePause({ warnings, notices }: WarningReport, access: Node
   const outlook = `trading resumes by itself once ${end}; ${OVERRIDE}`;
 
   const own = warnings.filter((warning) => !isAboutOtherMeter(warning, metering?.meterId));
-  const codes = isShort ? ['METER_REGISTER'] : GAP_CODES;
+  const gapCodes = areReadingsStalled ? [...GAP_CODES, 'STORE_STALLED'] : GAP_CODES;
+  const codes = isShort ? ['METER_REGISTER'] : gapCodes;
   const [meter] = codes.flatMap((code) => own.filter((warning) => warning.code === code));
   if (meter === undefined) {
     const message = `trading is paused: ${reason}`;

@@ -1,4 +1,5 @@
 /** Group commit: writes that arrive while a batch is being written share the next batch and its sync. */
+import type { WriteProgress } from '../../platform/storage/write-progress.ts';
 
 export type Op = { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array };
 
@@ -7,6 +8,8 @@ export interface GroupCommit {
   commit(ops: readonly Op[]): Promise<void>;
   /** Operations that are not on disk yet. */
   waiting(): number;
+  /** Counts the unfinished calls of `commit`, and the finished batches. */
+  progress(): WriteProgress;
   /** Duration of the latest writes, ms, oldest first; at most 4096. */
   syncMs(): readonly number[];
   /** Resolves when no writes are pending. */
@@ -29,6 +32,8 @@ export function createGroupCommit(options: {
 }): GroupCommit {
   let queue: Waiter[] = [];
   let count = 0;
+  let writing = 0;
+  let finished = 0;
   let running: Promise<void> | null = null;
   let failure: { error: unknown } | null = null;
   const samples: number[] = [];
@@ -39,6 +44,7 @@ export function createGroupCommit(options: {
     while (queue.length > 0 && failure === null) {
       const group = queue;
       queue = [];
+      writing = group.length;
 
       const ops: Op[] = [];
       for (const waiter of group) for (const op of waiter.ops) ops.push(op);
@@ -56,6 +62,8 @@ export function createGroupCommit(options: {
       }
 
       count -= group.reduce((sum, waiter) => sum + waiter.ops.length, 0);
+      writing = 0;
+      finished += 1;
     }
 
     if (failure !== null) {
@@ -78,6 +86,7 @@ export function createGroupCommit(options: {
       });
     },
     waiting: () => count,
+    progress: () => ({ pending: writing + queue.length, finished }),
     syncMs: () => samples,
     async idle() {
       while (running !== null) await running;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { openGuardedDb } from '../../platform/storage/level-open.ts';
+import { openGuardedDb, warnOfLoss } from '../../platform/storage/level-open.ts';
 import type { StoreFolders } from '../../platform/storage/level-recovery.ts';
 import type { Db } from '../../platform/storage/level-walk.ts';
 import { causesOf, storeError } from '../../platform/storage/store-errors.ts';
@@ -74,13 +74,18 @@ export async function openReadings(
   try {
     const { db, losses } = await openGuardedDb(dir, foldersOf, log);
     if (losses.length > 0) {
-      log.warn({ dir, aside }, 'the readings were recovered from a corrupt folder: some may be missing');
+      warnOfLoss(
+        log,
+        { dir, aside },
+        'the readings were recovered from a corrupt folder: some may be missing',
+      );
     }
     return db;
   } catch (error) {
     const named = readingsError(error, dir);
     if (named.code !== 'METER_STORE_DAMAGED' || !existsSync(root)) throw named;
-    log.warn({ dir, aside: keepDamagedAs(), err: named }, 'the readings are set aside');
+    const fields = { dir, aside: keepDamagedAs(), err: named };
+    warnOfLoss(log, fields, 'the readings are set aside as unreadable: earlier readings are missing');
   }
 
   try {

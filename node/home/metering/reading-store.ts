@@ -2,6 +2,7 @@
 
 import { isLackOfSpace } from '../../platform/files/no-space.ts';
 import { folderHasSpace } from '../../platform/storage/retrying-store.ts';
+import type { WriteProgress } from '../../platform/storage/write-progress.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { Op } from './group-commit.ts';
 import { type Arrival, addReading } from './intake.ts';
@@ -76,6 +77,7 @@ export interface ReadingStore {
   syncMs(): readonly number[];
   /** Records that are not on disk yet. */
   waiting(): number;
+  progress(): WriteProgress;
   /** METER_STORE_FAILED from a failed write until the folder is reopened; otherwise null. */
   failure(): WattmeshError | null;
   /** Waits for pending writes, then closes the database. */
@@ -280,6 +282,7 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     },
     syncMs: () => holder.parts.group.syncMs(),
     waiting: () => holder.parts.group.waiting(),
+    progress: () => holder.parts.group.progress(),
     failure: () => holder.failure,
     async close() {
       holder.stop();

@@ -5,6 +5,7 @@ import { until } from '../util/testing/until.ts';
 import { classifyDialError } from './addresses/dial-results.ts';
 import { isPrivateAddress } from './addresses/private-address.ts';
 import { testMembership } from './testing/membership.ts';
+import { generateIdentity } from './identity.ts';
 import { createTestCluster } from './testing/nodes.ts';
 import { withDeadline } from './transport/frames.ts';
 
@@ -39,6 +40,20 @@ it("keeps each seed's last result", async () => {
 
   await good.network.stop();
   await pollResults(node).not.toContain('connected');
+});
+
+it("tells a connection to a seed's address from one that its node made from elsewhere", async () => {
+  const { privateKey } = await generateIdentity();
+  const [named, gone] = await Promise.all([{}, { privateKey }].map(cluster.node));
+  const deadAddress = gone.address();
+  await gone.network.stop();
+
+  const seeds = [named.address().replace('/ip4/127.0.0.1', '/dns4/localhost'), deadAddress];
+  const node = await cluster.node({ seeds });
+  await cluster.node({ privateKey, seeds: [node.address()] });
+
+  await pollResults(node).toEqual(['connected', 'connected']);
+  expect(node.network.diagnose().seeds.map(({ through }) => through?.isInbound)).toEqual([undefined, true]);
 });
 
 it('says that a seed does not admit this node', async () => {

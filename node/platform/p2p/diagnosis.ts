@@ -32,6 +32,25 @@ function judgeSeed(
   return lastResult === 'closed' && admission.isRefused() ? 'not-member' : lastResult;
 }
 
+/** Finds the connection to a seed's node if none was made to the seed's address, which may then be wrong. */
+function findOtherConnection(
+  { node }: DiagnosisParts,
+  { peerId, address }: BookEntry,
+): SeedStatus['through'] {
+  const open = node
+    .getConnections()
+    .filter(({ remotePeer }) => remotePeer.toString() === peerId)
+    .map(({ remoteAddr, direction }) => ({
+      address: remoteAddr.toString(),
+      isInbound: direction === 'inbound',
+    }));
+
+  const isUsed = open.some(
+    (link) => !link.isInbound && parseAddress(link.address)?.endpoint === address.endpoint,
+  );
+  return isUsed ? undefined : open[0];
+}
+
 /** Lists each seed with the result of dialling it, except a seed that is this node itself. */
 function listSeeds(parts: DiagnosisParts): SeedStatus[] {
   return [...new Set(parts.settings.seeds)].flatMap((address) => {
@@ -39,7 +58,11 @@ function listSeeds(parts: DiagnosisParts): SeedStatus[] {
     if (parsed === null) return [{ address, result: 'invalid' }];
 
     const entry = parts.book.find(parsed);
-    return entry === undefined ? [] : [{ address, result: judgeSeed(parts, entry) }];
+    if (entry === undefined) return [];
+
+    const result = judgeSeed(parts, entry);
+    const through = result === 'connected' ? findOtherConnection(parts, entry) : undefined;
+    return [{ address, result, ...(through && { through }) }];
   });
 }
 

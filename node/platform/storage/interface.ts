@@ -1,3 +1,5 @@
+import type { WriteProgress } from './write-progress.ts';
+
 export type StoreOp = { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array };
 
 /** One entry of a range: a record with a valid checksum, or the key of a corrupt one. */
@@ -43,6 +45,12 @@ export interface Store {
 
   /** Why a compaction requested since opening is still outstanding. Absent if skipped ones are not retried. */
   skippedCompaction?(): CompactionSkip | null;
+
+  /** The state of the writes to the disk. Absent on a store in memory, and undefined while it is being reopened. */
+  progress?(): WriteProgress | undefined;
+
+  /** Whether the background check has found a corrupt table, which only the next opening repairs. */
+  hasCorruptTable?(): boolean;
 
   /** Waits for pending writes and compactions, then releases the store. Idempotent. */
   close(): Promise<void>;

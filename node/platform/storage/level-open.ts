@@ -14,7 +14,21 @@ import { causesOf, lockedError, noLocksError, storeError } from './store-errors.
 export type StoreLog = {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
+  /** Prints a line on the terminal of `start`; absent if nobody reads one. */
+  print?(line: string): void;
 };
+
+/** Says in the log, and on the terminal, that the database in `fields.dir` has or may have lost records. */
+export function warnOfLoss(
+  log: StoreLog,
+  fields: { dir: string; [name: string]: unknown },
+  message: string,
+): void {
+  log.warn(fields, message);
+  log.print?.(
+    `warning: ${fields.dir}: ${message}\n  see "Damaged stores and full disks" in docs/guides/maintenance.md`,
+  );
+}
 
 export type GuardedDb = {
   /** Closing it releases the lock. */
@@ -76,7 +90,7 @@ async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
   let bytes = 0;
   for (const [, count] of text.matchAll(/\.log: dropping (\d+) bytes/g)) bytes += Number(count);
   if (bytes > 0)
-    log.warn({ dir: data, bytes }, 'the write-ahead log is corrupt: some recent records are lost');
+    warnOfLoss(log, { dir: data, bytes }, 'the write-ahead log is corrupt: some recent records are lost');
 }
 
 async function prepareFolder(dir: string, foldersOf: (root: string) => StoreFolders): Promise<string> {

@@ -4,7 +4,7 @@ import { assert, type WattmeshError } from '../util/errors.ts';
 import type { CompactionSkip, Store, StoreEntry, StoreOp } from './interface.ts';
 import { describeKey, type KeyRange } from './layout.ts';
 import { compactInSlices } from './level-compaction.ts';
-import { openGuardedDb, type StoreLog } from './level-open.ts';
+import { openGuardedDb, type StoreLog, warnOfLoss } from './level-open.ts';
 import type { StoreFolders } from './level-recovery.ts';
 import { type Bounds, type Db, walk, writeBatch } from './level-walk.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
@@ -17,6 +17,7 @@ import {
   writesStoppedError,
 } from './store-errors.ts';
 import { createTableScrub, type ScrubLimits } from './table-scrub.ts';
+import { createWriteCounter } from './write-progress.ts';
 
 /** An on-disk store, with the losses detected on opening. */
 export type LevelStore = Store & {
@@ -37,18 +38,18 @@ export async function openLevelStore(
   const scrub = createTableScrub(dir, options.scrub);
   const foldersOf = (root: string) => ({ ...storeFolders(root), selectTables: scrub.select });
   const { db, losses } = await openGuardedDb(dir, foldersOf, log);
-  for (const { from, to } of losses) {
-    log.warn(
-      { dir, from: toHex(from), to: toHex(to) },
-      `records lost from ${describeKey(from)} to ${describeKey(to)}`,
-    );
+  if (losses.length > 0) {
+    const ranges = losses.map(({ from, to }) => ({ from: toHex(from), to: toHex(to) }));
+    warnOfLoss(log, { dir, ranges }, 'the database was damaged and has been rebuilt: records may be missing');
   }
   log.info({ dir }, 'store opened');
   const warn = (error: unknown) => log.warn({ dir, err: error }, 'cannot check the tables');
   let isDamaged = false;
+  let hasCorruptTable = false;
   const scrubbed = scrub.run(db).then((table) => {
     if (table === null) return;
     isDamaged = true;
+    hasCorruptTable = true;
     log.warn({ dir, table }, 'a table is corrupt: restart the node to rebuild the store');
   }, warn);
   const onDamage = (): void => {
@@ -74,7 +75,7 @@ export async function openLevelStore(
     const error = failure() ?? closedError();
     return error.code === 'STORE_NO_SPACE' ? { reason: 'no-space' } : { reason: 'failed', error };
   };
-  return { ...store, compact, losses };
+  return { ...store, compact, losses, hasCorruptTable: () => hasCorruptTable };
 }
 
 function storeFolders(root: string): StoreFolders {
@@ -100,6 +101,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
   let closing: Promise<void> | null = null;
   let failure: WattmeshError | null = null;
   const inTurn = createQueue();
+  const writes = createWriteCounter();
 
   function checkOpen(): void {
     if (closing !== null) throw closedError();
@@ -142,14 +144,20 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
   }
 
   const betweenWrites = (task: () => Promise<void>) =>
-    inTurn(async () => failure === null && closing === null && task().then(() => true));
+    inTurn(async () => {
+      if (failure !== null || closing !== null) return false;
+      await task().finally(writes.noteFinished);
+      return true;
+    });
 
   const store: Store = {
     async write(ops, { sync }) {
       checkOpen();
       const batch = toBatch(ops);
-      await inTurn(() => apply(batch, sync));
+      await writes.track(inTurn(() => apply(batch, sync)));
     },
+
+    progress: writes.read,
 
     ...pointReads(db, { dir, checkOpen, open, onDamage }),
 

@@ -110,6 +110,8 @@ export function createRetryingStore(store: Store, parts: RetryOptions): Retrying
     },
     compact: compaction.compact,
     skippedCompaction: compaction.skippedCompaction,
+    progress: () => state.store?.progress?.(),
+    hasCorruptTable: () => state.store?.hasCorruptTable?.() ?? false,
     close() {
       compaction.stop();
       state.closing ??= close(state);

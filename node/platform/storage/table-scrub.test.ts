@@ -31,10 +31,12 @@ it('finds a corrupt table that the start skipped, and recovers at the next start
   await running.write([{ type: 'del', key: Uint8Array.of(2) }], { sync: true });
   expect(await running.compact!(Uint8Array.of(0), Uint8Array.of(9))).toEqual({ reason: 'damaged' });
   expect(await warned).toContain('a table is corrupt');
+  expect(running.hasCorruptTable()).toBe(true);
   await running.close();
 
   const recovered = await open();
   expect(recovered.losses).toHaveLength(1);
+  expect(recovered.hasCorruptTable()).toBe(false);
   expect(await recovered.get(Uint8Array.of(1))).toBeNull();
   expect(await recovered.get(Uint8Array.of(3))).toEqual(value);
   await recovered.close();

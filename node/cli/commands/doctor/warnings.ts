@@ -42,6 +42,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
   STORE_NO_SPACE: 'storage',
+  STORE_STALLED: 'storage',
   METER_STORE_FAILED: 'storage',
   PRUNING_HELD: 'storage',
   HOME_SENSORS_DISAGREE: 'battery',
@@ -56,7 +57,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
 const findingOf = ({ code, message, remedy }: Warning): Finding => ({
   ...note(`${message} (${code})`, remedy),
   name: NAMES[code] ?? 'billing',
-  state: code === 'MINER_KEY_SHARED' ? 'bad' : 'note',
+  state: code === 'MINER_KEY_SHARED' || code === 'STORE_STALLED' ? 'bad' : 'note',
 });
 
 function ofRunningNode({ warnings, notices = [] }: Result<'node_health'>): Finding[] {
@@ -85,8 +86,8 @@ function ofStoppedNode({ dataDir, env }: Place): Finding[] {
 }
 
 /**
- * `url` is null for a stopped node. Except for a wrong clock, missing peers, a stuck sync and a shared miner key,
- * warnings are notes: a node works despite them.
+ * `url` is null for a stopped node. Except for a wrong clock, missing peers, a stuck sync, a stalled disk and a
+ * shared miner key, warnings are notes: a node works despite them.
  */
 export async function checkWarnings(place: Place, url: string | null, nowMs: number): Promise<Finding[]> {
   const unmeasured = checkClock(nowMs, null);

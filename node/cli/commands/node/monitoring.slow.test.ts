@@ -16,8 +16,8 @@ describe('status', () => {
 
     expect((await ask('status', { node_info })).lines).toEqual(
       expect.arrayContaining([
-        'outbox 1 waiting for a block since 1970-01-01 00:00:02 UTC, chain time (order)',
-        'chain time 1970-01-01 00:00:03 UTC, paced by the testnet',
+        'outbox 1 transaction (order) waiting for a block since 1970-01-01 00:00:02 UTC, chain time',
+        "chain time 1970-01-01 00:00:03 UTC, on the testnet's simulated clock",
         'started 1970-01-02 00:00:00 UTC, real time',
       ]),
     );
@@ -49,7 +49,12 @@ describe('status', () => {
           { name: 'peers', ok: true, detail: '4' },
           { name: 'disk', ok: false, detail: 'full' },
         ],
-        network: { seeds: [{ address: '/c/p2p/id', detail: 'silent', remedy: 'start it' }] },
+        network: {
+          seeds: [
+            { address: '/c/p2p/id', detail: 'silent', remedy: 'start it' },
+            { address: '/d', result: 'untried', detail: 'no result yet', remedy: null },
+          ],
+        },
         warnings: [makeWarning('A')],
         notices: [makeWarning('B')],
       },
@@ -67,10 +72,10 @@ describe('status', () => {
       expect.stringMatching(/^upgrade protocol 8 from step 96, .*:01 UTC .*file/),
       'height 42 bb',
       'final 30',
-      'step 3 delivery',
-      expect.stringMatching(/^outbox 3 .*:02 UTC \(order, reading\)/),
+      'step 3 (phase: delivery)',
+      expect.stringMatching(/^outbox 3 transactions \(order, reading\) .*:02 UTC/),
       expect.stringMatching(/^prices .* 01:00:03 Europe\/Rome/),
-      expect.stringMatching(/^clock ok, -1\.5 s against 3 of 4 /),
+      expect.stringMatching(/^clock ok, offset -1\.5 s against 3 of 4 /),
       'started 1970-01-01 00:00:04 UTC',
       'data /data/node-03',
       'ready no',
@@ -78,6 +83,7 @@ describe('status', () => {
       'not ok disk: full',
       'not ok seed /c: silent',
       'start it',
+      'n/a seed /d: no result yet',
       'warning: cause (A)',
       'remedy',
       'note: cause (B)',

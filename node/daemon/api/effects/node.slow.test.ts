@@ -39,6 +39,17 @@ it.each([
   [['sync'], true, { core: behind }],
   [['chain'], true, { chain: { safeMode: () => 'deep fork' } }],
   [['storage'], true, { damage: () => [{ repaired: false }] }],
+  [['storage'], true, { store: { raw: { hasCorruptTable: () => true } } }],
+  [
+    ['disk'],
+    true,
+    { metering: { store: { failure: () => ({ code: 'METER_STORE_FAILED', message: 'EIO' }) } } },
+  ],
+  [
+    ['disk'],
+    true,
+    { core: { outbox: { saveFailure: () => ({ code: 'STORE_IO_FAILED', message: 'EIO' }) } } },
+  ],
   [['disk'], false, { isDiskFull: () => true }],
   [['disk'], false, { store: { waiting: () => ({ code: 'DISK_FULL', message: 'full' }) } }],
 ])('node_health fails exactly the checks %j', async (names, isReady, changes) => {

@@ -21,6 +21,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   BATTERY_NOT_STEERED: 'battery-unsteered',
   FINALITY_STALLED: 'unconfirmed',
   STORE_NO_SPACE: 'disk',
+  STORE_STALLED: 'disk-stalled',
   CLOCK_WRONG: 'clock',
   PROTOCOL_UNSUPPORTED: 'update',
   MEMBER_KEY_REPLACED: 'key',
@@ -106,8 +107,8 @@ const TASK_OF_CAUSE: Record<NonNullable<CausedWarning['cause']>, HomeTask | null
 
 /** The tasks that would only repeat another task's cause. */
 const EXPLAINED_BY: Partial<Record<HomeTask, readonly HomeTask[]>> = {
-  'readings-refused': ['disk', 'meter'],
-  'readings-late': ['disk', 'meter', 'meter-rare'],
+  'readings-refused': ['disk', 'disk-stalled', 'meter'],
+  'readings-late': ['disk', 'disk-stalled', 'meter', 'meter-rare'],
   'meter-count': ['meter', 'readings-refused'],
   'meter-power': ['meter', 'readings-refused'],
   'meter-rare': ['meter', 'readings-refused', 'meter-count'],

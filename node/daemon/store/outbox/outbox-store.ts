@@ -12,6 +12,7 @@ import { decode, encode } from '../../../chain/protocol/codec.ts';
 import { Uint8, Uint32, Uint53 } from '../../../chain/protocol/ssz-basic.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
+import { createWriteCounter, type WriteProgress } from '../../../platform/storage/write-progress.ts';
 import { concatBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 
@@ -56,6 +57,7 @@ export interface OutboxStore {
   readonly lostRecords: number;
   /** One call at a time. After a failure, the next call opens the database again. */
   save(changes: OutboxChanges): Promise<void>;
+  progress(): WriteProgress;
   close(): Promise<void>;
 }
 
@@ -173,11 +175,24 @@ export async function openOutboxStore(
 ): Promise<OutboxStore> {
   let store = await open();
   let hasFailed = false;
+  const writes = createWriteCounter();
 
   const loaded = await loadEntries(store, genesisRoot).catch(async (error: unknown) => {
     await store.close();
     throw error;
   });
+
+  async function write(operations: StoreOp[], sync: boolean): Promise<void> {
+    // A store refuses all writes after a failed one.
+    if (hasFailed) {
+      await store.close();
+      store = await open();
+    }
+
+    hasFailed = true;
+    await store.write(operations, { sync });
+    hasFailed = false;
+  }
 
   return {
     ...loaded,
@@ -199,16 +214,9 @@ export async function openOutboxStore(
         else operations.push({ type: 'put', key, value: encoder.encode(JSON.stringify(request)) });
       }
 
-      // A store refuses all writes after a failed one.
-      if (hasFailed) {
-        await store.close();
-        store = await open();
-      }
-
-      hasFailed = true;
-      await store.write(operations, { sync });
-      hasFailed = false;
+      await writes.track(write(operations, sync));
     },
+    progress: writes.read,
     close: () => store.close(),
   };
 }

@@ -8,6 +8,7 @@ import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
 import { MINUTE_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
+import type { PendingWrites } from '../../access/pending-writes.ts';
 import { chooseTasks } from '../../api/home/tasks.ts';
 import { settledMeter } from '../../roles/metering/meter-anchor.ts';
 import { startMetering } from '../../roles/metering/metering.ts';
@@ -50,10 +51,11 @@ interface World {
   readonly market: ReturnType<typeof createTestMarket>;
   minute: number;
   pool: TransactionBody[];
+  pendingWrites: PendingWrites[];
 }
 
 /** The parts of a node that the warnings read, for one that is in sync. */
-function imitateNode({ market }: World, nowMs: () => number) {
+function imitateNode({ market, pendingWrites }: World, nowMs: () => number) {
   const tip = () => ({ height: 0, timestampMs: nowMs() });
   const chain = {
     ...{ tip, final: tip, bestHeader: tip, miners: () => genesis.miners, doubleSigned: () => new Map() },
@@ -67,6 +69,7 @@ function imitateNode({ market }: World, nowMs: () => number) {
     core: { chain, sync: { status }, clockMs: nowMs },
     store: { raw: {}, waiting: () => null },
     network: { peers: () => [] },
+    listPendingWrites: () => pendingWrites,
     nowMs,
   };
 }
@@ -134,14 +137,23 @@ export async function openWatchedHome(meter: object, household: object = {}) {
     metering: { port: 0, meters: [{ id: 'main', ...meter }] },
   });
   const dataDir = await temporaryFolder();
-  const world: World = { config, dataDir, market: createTestMarket(genesis), minute: 0, pool: [] };
+  const world: World = {
+    config,
+    dataDir,
+    market: createTestMarket(genesis),
+    minute: 0,
+    pool: [],
+    pendingWrites: [],
+  };
 
   let node = await startNode(world);
   onTestFinished(() => node.stop());
 
   function look() {
     const { warnings, notices } = node.monitor.report();
-    const shown = [...warnings, ...notices].filter(({ code }) => /^(?:METER|READING|TRADING)_/.test(code));
+    const shown = [...warnings, ...notices].filter(({ code }) =>
+      /^(?:METER|READING|STORE|TRADING)_/.test(code),
+    );
     return { reason: node.access.findMeterFault!(), shown, tasks: chooseTasks(shown, node.access) };
   }
 
@@ -164,6 +176,7 @@ export async function openWatchedHome(meter: object, household: object = {}) {
 
   return {
     dataDir,
+    pendingWrites: world.pendingWrites,
     taskChanges,
     look,
     getMetering: () => node.metering,

@@ -33,6 +33,8 @@ const tasks: Record<HomeTask, string> = {
   'battery-unsteered':
     'Wattmesh cannot control your battery at the moment, so it saves you less. Check that your meter reader and your Wattmesh computer are online. If they are, tell the person who set up your battery.',
   disk: 'Your Wattmesh computer has run out of storage space. Free some, and it carries on by itself.',
+  'disk-stalled':
+    'Your Wattmesh computer cannot save anything, because its disk or memory card does not respond. Check that it is plugged in firmly. If this stays, it may need replacing.',
   clock: 'The clock of your Wattmesh computer is wrong. Turn on automatic time.',
   update: 'Your Wattmesh computer needs a software update.',
   key: 'Your community has a new key for your home, which your Wattmesh computer is not using. Without it, your readings and trades stop. Your power stays on. Restart your Wattmesh computer. If this stays, tell your community.',

@@ -52,6 +52,8 @@ export const IT: Words = {
     'battery-unsteered':
       'Al momento Wattmesh non può comandare la batteria, che quindi le fa risparmiare meno. Controlli che il lettore del contatore e il computer Wattmesh siano in rete. Se lo sono, avvisi chi ha installato la batteria.',
     disk: 'Il suo computer Wattmesh ha esaurito lo spazio. Ne liberi un po’ e ripartirà da solo.',
+    'disk-stalled':
+      'Il suo computer Wattmesh non riesce a salvare nulla, perché il disco o la scheda di memoria non risponde. Controlli che sia ben collegato. Se il problema resta, potrebbe essere da sostituire.',
     clock: 'L’orologio del computer Wattmesh è sbagliato. Attivi l’ora automatica.',
     update: 'Il suo computer Wattmesh ha bisogno di un aggiornamento.',
     key: 'La comunità ha una nuova chiave per la sua casa, che il suo computer Wattmesh non sta usando. Senza di essa, le letture e gli scambi si fermano. La corrente non viene staccata. Riavvii il computer Wattmesh. Se il problema resta, avvisi la comunità.',

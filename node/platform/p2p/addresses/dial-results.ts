@@ -59,6 +59,8 @@ export interface SeedStatus {
   /** As written in `p2p.seeds`. */
   address: string;
   result: DialResult;
+  /** Present if the seed's node is connected, but not through `address`: the connection that is in use. */
+  through?: { address: string; isInbound: boolean };
 }
 
 const BY_SYSTEM_CODE: Readonly<Record<string, DialResult>> = {

@@ -1,0 +1,21 @@
+/** Whether a running node's disk has stopped finishing writes. */
+import { describeFullDisk } from './disk-space.ts';
+import type { NodeAccess } from './node-access.ts';
+import { isStalled, type StoreName } from './pending-writes.ts';
+
+export interface DiskStall {
+  readonly stores: readonly StoreName[];
+  readonly message: string;
+}
+
+/** Returns null if no store is stalled. A full disk is reported as that instead. */
+export function findDiskStall(access: NodeAccess): DiskStall | null {
+  const stalled = access.listPendingWrites?.().filter(isStalled) ?? [];
+  if (stalled.length === 0 || describeFullDisk(access) !== null) return null;
+
+  const waits = stalled.map(({ store, waitedSeconds }) => `of the ${store} for ${waitedSeconds} s`);
+  return {
+    stores: stalled.map(({ store }) => store),
+    message: `the disk has finished no write ${waits.join(', nor ')}`,
+  };
+}
