@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { BLUEPRINT_INPUTS } from '../../node/daemon/roles/metering/testing/guide.ts';
-import { setPointTopic } from '../../node/home/metering/home-assistant.ts';
+import { availabilityTopic, setPointTopic } from '../../node/home/metering/home-assistant.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { MINUTE_MS } from '../../node/platform/util/time.ts';
 import type { Assistant } from './assistant.ts';
@@ -244,6 +244,8 @@ async function checkLimits(home: Home): Promise<void> {
   const publish = (command: object) => client.publishAsync(setPointTopic('p-0003'), JSON.stringify(command));
 
   try {
+    await client.publishAsync(availabilityTopic('p-0003'), 'online');
+
     for (const { command, expected } of LIMIT_CASES) {
       // The command is repeated, because Home Assistant lets it expire.
       const isFollowing = async () => {
@@ -255,6 +257,7 @@ async function checkLimits(home: Home): Promise<void> {
     }
 
     await checkRestore(home, () => publish({ grid_setpoint: 0, battery_floor: null, battery_cap: null }));
+    await client.publishAsync(availabilityTopic('p-0003'), 'offline');
   } finally {
     await client.endAsync();
   }
