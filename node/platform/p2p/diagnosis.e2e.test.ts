@@ -5,7 +5,7 @@ import { until } from '../util/testing/until.ts';
 import { classifyDialError } from './addresses/dial-results.ts';
 import { isPrivateAddress } from './addresses/private-address.ts';
 import { testMembership } from './testing/membership.ts';
-import { generateIdentity } from './identity.ts';
+import { generateIdentity } from './testing/identity.ts';
 import { createTestCluster } from './testing/nodes.ts';
 import { withDeadline } from './transport/frames.ts';
 
