@@ -1,7 +1,9 @@
 /** Whether a running node's disk has stopped finishing writes. */
 import { describeFullDisk } from './disk-space.ts';
-import type { NodeAccess } from './node-access.ts';
-import { isStalled, type StoreName } from './pending-writes.ts';
+import type { NodeAccess, StoreName } from './node-access.ts';
+
+/** A store that has a pending write, and has finished nothing for this long, is stalled. */
+const STALLED_SECONDS = 30;
 
 export interface DiskStall {
   readonly stores: readonly StoreName[];
@@ -10,7 +12,8 @@ export interface DiskStall {
 
 /** Returns null if no store is stalled. A full disk is reported as that instead. */
 export function findDiskStall(access: NodeAccess): DiskStall | null {
-  const stalled = access.listPendingWrites?.().filter(isStalled) ?? [];
+  const pending = access.listPendingWrites?.() ?? [];
+  const stalled = pending.filter(({ waitedSeconds }) => waitedSeconds >= STALLED_SECONDS);
   if (stalled.length === 0 || describeFullDisk(access) !== null) return null;
 
   const waits = stalled.map(({ store, waitedSeconds }) => `of the ${store} for ${waitedSeconds} s`);

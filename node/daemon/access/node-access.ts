@@ -26,7 +26,6 @@ import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../store/cha
 import type { DamageRecord } from '../store/chain/stored-records.ts';
 import type { ChainVerification } from '../store/chain/verify-chain.ts';
 import type { InstalledUpgrade } from '../store/upgrade/installed.ts';
-import type { PendingWrites } from './pending-writes.ts';
 
 /** Fault injection on a development node. */
 export interface DevControls {
@@ -36,6 +35,15 @@ export interface DevControls {
   clockSkewMs(): number;
   /** Sets how far the core's wall clock and mined blocks' timestamps are ahead of the system clock. */
   setClockSkew(ms: number): void;
+}
+
+export type StoreName = 'chain' | 'outbox' | 'readings';
+
+export interface PendingWrites {
+  readonly store: StoreName;
+  readonly count: number;
+  /** How long the store has finished nothing while this process ran. */
+  readonly waitedSeconds: number;
 }
 
 export interface NodeAccess {

@@ -12,7 +12,6 @@ import { noteManualClock } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
-import { type WriteWatch, watchWrites } from '../access/pending-writes.ts';
 import { listUnreadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
 import { endingFile } from '../rpc/schema/ending.ts';
@@ -21,6 +20,7 @@ import { readFaults } from '../testnet-support/faults-file.ts';
 import { readPacedMark } from '../testnet-support/paced-file.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { watchSync } from './sync-watch.ts';
+import { type WriteWatch, watchWrites } from './write-watch.ts';
 
 export interface Served
   extends Pick<

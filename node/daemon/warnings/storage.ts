@@ -4,8 +4,7 @@ import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { CompactionSkip } from '../../platform/storage/interface.ts';
 import { describeFullDisk } from '../access/disk-space.ts';
 import type { DiskStall } from '../access/disk-stall.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import type { StoreName } from '../access/pending-writes.ts';
+import type { NodeAccess, StoreName } from '../access/node-access.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { CausedWarning } from '../rpc/warning-cause.ts';
 

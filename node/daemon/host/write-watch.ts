@@ -1,17 +1,6 @@
 /** Measures how long the stores' writes have been waiting for the disk. */
 import type { WriteProgress } from '../../platform/storage/write-progress.ts';
-
-/** A store that has a pending write, and has finished nothing for this long, is stalled. */
-const STALLED_SECONDS = 30;
-
-export type StoreName = 'chain' | 'outbox' | 'readings';
-
-export interface PendingWrites {
-  readonly store: StoreName;
-  readonly count: number;
-  /** How long the store has finished nothing while this process ran. */
-  readonly waitedSeconds: number;
-}
+import type { PendingWrites, StoreName } from '../access/node-access.ts';
 
 export interface WriteWatch {
   /** Lists the stores that have pending writes. */
@@ -47,8 +36,4 @@ export function watchWrites(stores: Record<StoreName, () => WriteProgress | unde
     list: () => names.map(read).filter(({ count }) => count > 0),
     stop: () => clearInterval(timer),
   };
-}
-
-export function isStalled({ waitedSeconds }: PendingWrites): boolean {
-  return waitedSeconds >= STALLED_SECONDS;
 }
