@@ -22,6 +22,9 @@ function checkPeers(access: NodeAccess): Finding {
     return { ok, detail: ok ? '0 peers; this node is the only miner' : '0 peers' };
   }
 
+  // A light node joins no mesh of blocks.
+  if (access.store.isLight) return { ok: true, detail: countOf(peers, 'peer') };
+
   const inMesh = access.network.meshPeers('block').length;
   return { ok: true, detail: `${countOf(peers, 'peer')}, ${inMesh} in the gossip mesh` };
 }

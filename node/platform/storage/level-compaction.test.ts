@@ -59,3 +59,21 @@ it('stops compacting after a failed write, and reports why', () =>
     expect(await Promise.all(refusals)).toEqual(['STORE_NO_SPACE']);
     await store.close();
   }));
+
+it('counts a finished slice as progress for the write that waits behind it', () =>
+  withFolder(async (dir) => {
+    const store = await filledStore(dir);
+    const seen = [];
+    vi.spyOn(Level.prototype, 'batch').mockImplementation(async () => void seen.push(store.progress()));
+    vi.spyOn(Level.prototype, 'compactRange').mockImplementationOnce(async () => {
+      seen.push(store.progress());
+      void store.write([put(Uint8Array.of(9))], { sync: true });
+    });
+
+    await store.compact!(FROM, TO);
+    await store.close();
+    expect(seen).toEqual([
+      { pending: 0, finished: 0 },
+      { pending: 1, finished: 1 },
+    ]);
+  }));
