@@ -132,6 +132,9 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
     await page.reload();
     await poll(() => findRows().allInnerTexts()).toEqual(rows);
     await poll(measureShift).toBeLessThan(2);
+
+    await activate(page.locator('nav a[href="/ledger"]'));
+    await expectOpened('Ledger');
   });
 
   it('opens a block from the tree, walks to its neighbours, and copies its hash as over plain HTTP', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { namePage, parseRange } from './addresses.ts';
+import { hasOnlyFilters, namePage, parseRange } from './addresses.ts';
 
 const name = (address) => namePage(new URL(address, 'http://node.invalid'));
 
@@ -33,4 +33,13 @@ it.each([
 
 it.each([null, '', '5', '-1-5', '1.5-3', 'a-b'])('finds no range in %s', (text) => {
   expect(parseRange(text, 23)).toBeNull();
+});
+
+it.each([
+  ['/market?step=3&kind=P2P', true],
+  ['/ledger?from=50', true],
+  ['/ledger', false],
+  ['/prices?explain=3&steps=0-5', false],
+])('finds only filters in %s: %s', (address, expected) => {
+  expect(hasOnlyFilters(new URL(address, 'http://node.invalid'))).toBe(expected);
 });

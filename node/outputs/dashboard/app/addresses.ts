@@ -31,6 +31,11 @@ export function namePage({ pathname, search }: { pathname: string; search: strin
   return JSON.stringify([pathname, ...(SUBJECTS[pathname] ?? []).map((name) => query.get(name))]);
 }
 
+/** Whether an address has parameters, but only steps, ranges and filters. */
+export function hasOnlyFilters({ pathname, search }: { pathname: string; search: string }): boolean {
+  return search !== '' && namePage({ pathname, search }) === namePage({ pathname, search: '' });
+}
+
 export const endAt = (toStep: number, length: number): Steps => ({
   fromStep: Math.max(0, toStep - length + 1),
   toStep,

@@ -1,5 +1,5 @@
 /** Follows the browser's history: when a new page opens, where each entry was left, and the range that pages share. */
-import { namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
+import { hasOnlyFilters, namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
 import { type Place, readPlace, type Visit } from './arrival.ts';
 import { IN_PLACE } from './urls.ts';
 
@@ -62,7 +62,10 @@ function onNavigation({ type }: Event): void {
   if (type === 'replaceState' && stored === entry) return;
 
   const isInPlace = history.state === IN_PLACE;
-  const isNewPage = !isInPlace && namePage(location) !== page;
+  // A link to the open page opens it anew, or its click would seem to do nothing.
+  const isReopened = type === 'pushState' && !hasOnlyFilters(location);
+  const isNewPage = !isInPlace && (isReopened || namePage(location) !== page);
+
   if (type !== 'replaceState') {
     rememberPlace();
     entry = stored ?? createEntry();

@@ -119,7 +119,7 @@ export const ledger = {
   changed: (at: number) => `Character ${at} of the proof was changed before verification.`,
   tamperTitle: 'Tamper with a receipt',
   tamperIntro: (step: number, seller: string, buyer: string) =>
-    `The latest trade is from ${seller} to ${buyer}, in step ${step}. Tampering changes one digit of its proof, and shows which check rejects it.`,
+    `A recent trade went from ${seller} to ${buyer}, in step ${step}. Tampering changes one digit of its proof, and shows which check rejects it.`,
   tamperMore:
     'To tamper with the storage of a stopped node or with an exported chain, run: wattmesh lesson tamper.',
 } as const;

@@ -1,5 +1,5 @@
 /** Fetches a proof and verifies its work, signature and Merkle branch in the browser, using only headers. */
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
 import { HashLink } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
@@ -50,8 +50,16 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
     setState({ at: 'idle' });
     if (atOnce) void verify(false);
   }, [key, atOnce]);
+
+  // The buttons can be the last thing on the screen, so the verdict that one of them asked for is brought into view.
+  const proof = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const isAsked = proof.current?.contains(document.activeElement);
+    if (isAsked && ['done', 'failed'].includes(state.at)) proof.current?.scrollIntoView({ block: 'nearest' });
+  }, [state]);
+
   return (
-    <div className="proof">
+    <div className="proof" ref={proof}>
       <p className="steps">
         <button type="button" className="primary" onClick={() => void verify(false)}>
           {text.verify}

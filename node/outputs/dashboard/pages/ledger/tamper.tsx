@@ -1,4 +1,6 @@
-/** Shows that verification detects one changed digit in the proof of the newest trade. */
+/** Shows that verification detects one changed digit in the proof of a recent trade. */
+import { useState } from 'react';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
@@ -8,25 +10,21 @@ import { ProofCheck } from './proof-check.tsx';
 const text = messages.ledger;
 
 export function Tamper() {
-  // It keeps one trade, so that a verdict stays on the screen.
-  const trades = useRpc('market_listTrades', { limit: 1 }, { fresh: 'never' });
+  // The first trade that is found stays, or each new one would clear the verdict.
+  const [trade, setTrade] = useState<Result<'market_listTrades'>['items'][number]>();
+  const trades = useRpc('market_listTrades', { limit: 1 }, { enabled: trade === undefined });
   const displayName = useDisplayName();
 
+  const newest = trades.data?.items[0];
+  if (trade === undefined && newest !== undefined) setTrade(newest);
+  if (trade === undefined)
+    return <Await query={trades}>{() => <p className="quiet">{messages.app.noData}</p>}</Await>;
+
   return (
-    <Await query={trades}>
-      {({ items }) =>
-        items[0] === undefined ? (
-          <p className="quiet">{messages.app.noData}</p>
-        ) : (
-          <>
-            <p>
-              {text.tamperIntro(items[0].step, displayName(items[0].seller), displayName(items[0].buyer))}
-            </p>
-            <ProofCheck asked={{ tradeId: items[0].id }} />
-            <p className="quiet">{text.tamperMore}</p>
-          </>
-        )
-      }
-    </Await>
+    <>
+      <p>{text.tamperIntro(trade.step, displayName(trade.seller), displayName(trade.buyer))}</p>
+      <ProofCheck asked={{ tradeId: trade.id }} />
+      <p className="quiet">{text.tamperMore}</p>
+    </>
   );
 }
