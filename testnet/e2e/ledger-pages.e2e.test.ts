@@ -140,7 +140,9 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
   it('opens a block from the tree, walks to its neighbours, and copies its hash as over plain HTTP', async () => {
     await page.addInitScript('delete Navigator.prototype.clipboard');
     await open('ledger');
-    const { hash, height } = await callNode()('chain_getBlock', { height: 'final' });
+    // This one is past any race between miners, and stays in the tree for over twenty blocks.
+    const height = (await callNode()('chain_getInfo')).height - 4;
+    const { hash } = await callNode()('chain_getBlock', { height });
     await page.locator(`.tree a[href$="${hash}"]`).click();
     await expectOpened(`Block ${height}`);
     await expectAccessible();
@@ -166,7 +168,7 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
     expect(await toStep.inputValue()).toBe('5');
 
     await page.locator('nav a[href="/ledger"]').click();
-    await findRows().last().scrollIntoViewIfNeeded();
+    await page.getByRole('button', { name: 'Older' }).scrollIntoViewIfNeeded();
     expect(await readScroll()).toBeGreaterThan(0);
     await page.locator('nav a[href="/member"]').click();
     await expectOpened('Member');
