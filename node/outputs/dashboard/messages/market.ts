@@ -26,6 +26,8 @@ export const market = {
   sellersGain: 'Seller surplus',
   toFund: 'To the fund',
   tradesOfStep: 'Trades',
+  noTrades: 'No trades for this step.',
+  noTradesOfKind: 'No trades of this kind for this step.',
   allKinds: 'All',
   receipt: 'Receipt',
   seller: 'Seller',
@@ -40,7 +42,7 @@ export const market = {
   askEnergy: 'Ask size',
   askDepth: 'Ask depth',
   noOrders: 'No orders for this step.',
-  noOrdersYet: 'No block has an order for this step yet.',
+  noOrdersYet: 'The book of this step has no orders yet.',
   noRevealedOrders:
     'Orders are sealed, and appear here when they are revealed shortly before the step begins.',
   demand: 'Demand',
@@ -58,6 +60,7 @@ export const market = {
   order: 'Order',
   energyWh: 'Energy (Wh)',
   limitIn: (unit: string) => `Limit (${unit})`,
+  lightNode: "A light node keeps only its own home's orders and trades. A full node shows the whole book.",
   placeOrder: 'Place an order',
   notMember: "This node is not a member. Place orders on the dashboard of a member's node.",
   orderFor: (step: string) => `For ${step}`,
@@ -71,6 +74,14 @@ export const market = {
   sending: 'Submitting …',
   unanswered: (step: number) =>
     `This order may already be placed, so it stays with step ${step}. Changing a field makes it another order.`,
+  remedies: {
+    ORDER_BOTH_SIDES:
+      "You cannot buy and sell in one step. Your own and your home's orders can be cancelled below, but a negotiated trade cannot.",
+    ORDER_ENERGY: 'Order less, or cancel an order below and wait for the next block.',
+    TX_OVER_QUOTA: 'Choose another step.',
+    TX_WINDOW_CLOSED: 'Choose another step.',
+    TX_WINDOW_NOT_OPEN: 'Choose another step.',
+  } as Partial<Record<string, string>>,
   sendInstead: (step: string) => `Submit for ${step}`,
   noOtherStep: 'No other step takes orders now.',
   terms: {

@@ -59,6 +59,7 @@ function Heading({ step, latest }: { step: number; latest: number }) {
 /** Until a step is chosen, the page follows the one in delivery, which has the newest auction. */
 function RunningMarket({ offer, delivering }: { offer: Offer; delivering: number }) {
   const node = useRpc('node_info', {}, { fresh: 'step' }).data;
+  const isLight = node?.roles.includes('light') === true;
   const step = stepOf(usePageQuery(), MAX_STEP) ?? Math.max(0, delivering);
 
   // The next step is not among the open ones while its sealed orders are revealed.
@@ -70,7 +71,11 @@ function RunningMarket({ offer, delivering }: { offer: Offer; delivering: number
       <StepBar shown={step} inPlay={inPlay} offer={offer} />
       <div className="grid">
         <Panel title={text.bookOf(step)}>
-          <OrderBook step={step} isSealed={offer.isSealed} />
+          {isLight ? (
+            <p className="quiet">{text.lightNode}</p>
+          ) : (
+            <OrderBook step={step} isSealed={offer.isSealed} />
+          )}
         </Panel>
         <Panel title={text.placeOrder}>
           {node?.member === null ? (
@@ -84,19 +89,23 @@ function RunningMarket({ offer, delivering }: { offer: Offer; delivering: number
             <OwnOrders />
           </Panel>
         )}
-        <Panel title={text.meritOrder}>
-          <MeritOrder step={step} />
-        </Panel>
-        <Panel title={text.contracts}>
-          <Contracts step={step} />
-        </Panel>
+        {!isLight && (
+          <>
+            <Panel title={text.meritOrder}>
+              <MeritOrder step={step} />
+            </Panel>
+            <Panel title={text.contracts}>
+              <Contracts step={step} />
+            </Panel>
+          </>
+        )}
         <Panel title={text.tradesOfStep} wide>
           <Trades step={step} />
         </Panel>
         <Panel title={text.talks} wide>
           <Talks step={step} />
         </Panel>
-        <RulesPanel step={step} />
+        {!isLight && <RulesPanel step={step} />}
       </div>
     </>
   );
@@ -161,6 +170,7 @@ function Trades({ step }: { step: number }) {
             <Table
               caption={text.tradesOfStep}
               rows={items}
+              empty={kind === undefined ? text.noTrades : text.noTradesOfKind}
               keyOf={({ id }) => id}
               columns={[
                 { title: text.receipt, cell: ({ id }) => <HashLink what="trade" hash={id} /> },

@@ -1,7 +1,8 @@
 /** Sends an order, and remembers one that the node may have received without answering. */
 import { useState } from 'react';
 import type { Params, Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
+import { messages } from '../../messages.ts';
+import { call, RpcFailure } from '../../rpc/client.ts';
 import { refresh } from '../../rpc/queries.ts';
 import type { OpenStep } from './open-steps.ts';
 
@@ -47,6 +48,12 @@ let unanswered: readonly Order[] = [];
 
 export const listUnanswered = (): readonly Order[] => unanswered;
 
+/** The node's own remedies for these refusals name commands. */
+function reword(failure: RpcFailure): RpcFailure {
+  const remedy = messages.market.remedies[failure.code];
+  return remedy === undefined ? failure : new RpcFailure(failure.code, failure.message, remedy);
+}
+
 async function send(order: Order): Promise<Attempt> {
   const forget = () => {
     unanswered = unanswered.filter((other) => !hasTerms(other, order.terms));
@@ -63,7 +70,7 @@ async function send(order: Order): Promise<Attempt> {
     // Any other failure, such as a missing token, does not tell whether an earlier attempt arrived.
     if (isUnanswered || isStepRefusal(failure)) forget();
     if (isUnanswered) unanswered = [...unanswered, order];
-    return { ...order, failure };
+    return { ...order, failure: reword(failure) };
   }
 }
 
