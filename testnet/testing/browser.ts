@@ -54,6 +54,26 @@ export async function openPage(page: Page, origin: string, name: string): Promis
   await page.getByText('Loading …').first().waitFor({ state: 'detached' });
 }
 
+const MAX_TABS = 120;
+
+/** Moves the focus to an element with Tab or Shift+Tab alone. Throws if they do not reach it. */
+export async function tabTo(target: Locator): Promise<void> {
+  for (let tabs = 0; tabs < MAX_TABS; tabs++) {
+    const key = await target.evaluate((element) => {
+      const focused = element.ownerDocument.activeElement!;
+      if (focused === element) return null;
+      return focused.compareDocumentPosition(element) & element.DOCUMENT_POSITION_FOLLOWING
+        ? 'Tab'
+        : 'Shift+Tab';
+    });
+    if (key === null) return;
+
+    await target.page().keyboard.press(key);
+  }
+
+  throw new Error(`${MAX_TABS} presses of Tab did not reach ${target}`);
+}
+
 export async function screenshot(page: Page, name: string): Promise<void> {
   mkdirSync(SCREENSHOTS, { recursive: true });
   const before = page.viewportSize()!;
