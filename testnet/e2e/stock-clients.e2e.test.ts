@@ -1,10 +1,11 @@
 /** A real node, called by the default HTTP clients of four languages, and fed by two MQTT clients. */
 import { execFile, spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { readToken } from '../../node/inputs/config/running-file.ts';
+import { startTestnet } from '../kit/index.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { METER_ID, type OpenNode, startOpenNode } from '../testing/open-node.ts';
 
@@ -127,6 +128,41 @@ for (const [name, isInstalled, ...command] of [
     expect(lines).toEqual(exchanges.map((exchange) => expect.stringMatching(exchange[3])));
   });
 }
+
+it.skipIf(!hasCurl)(
+  "ends the evcc guide's wait when a restarted home has its state (skipped without curl)",
+  async () => {
+    const net = await startTestnet({
+      miners: 1,
+      prosumers: 1,
+      seed: 140,
+      singleProcess: true,
+      warmUpDays: 0,
+    });
+    onTestFinished(net.close);
+    const { height } = await net.advance({ steps: 2 });
+    const ask = (name, tariff) => fetch(`${net.node(name).url}/evcc/${tariff}`);
+    const readOutbox = async () => (await net.node('n02').call('tx_getOutbox')).items.map(({ id }) => id);
+    const outbox = await readOutbox();
+
+    await net.kill('n01');
+    await net.kill('n02');
+    await net.start('n02');
+    for (const tariff of ['grid', 'feedin']) expect((await ask('n02', tariff)).status).toBe(503);
+
+    const guide = readFileSync(new URL('../../docs/guides/evcc.md', import.meta.url), 'utf8');
+    const [, command] = /^ExecStartPre=-(.+)/m.exec(guide);
+    await Promise.all([
+      run(...command.replace('http://127.0.0.1:PORT', net.node('n02').url).split(' ')),
+      net.start('n01'),
+    ]);
+
+    for (const tariff of ['grid', 'feedin'])
+      expect(await (await ask('n02', tariff)).json()).toHaveLength(144);
+    expect(await net.node('n02').call('chain_getInfo')).toMatchObject({ height });
+    expect(await readOutbox()).toEqual(outbox);
+  },
+);
 
 const TOPIC = `energy/meters/${METER_ID}`;
 let sequence = 0;

@@ -25,7 +25,7 @@ import { createSolarLog } from '../roles/member/solar-log.ts';
 import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
-import { createRpcServer } from '../rpc/server.ts';
+import { createRpcServer, type RpcServerOptions } from '../rpc/server.ts';
 import type { HistoryWatch } from '../testnet-support/history.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 import { createNarrator, describeAddresses } from './narration.ts';
@@ -112,11 +112,27 @@ function findToken({ folder, keepsToken }: ServeOptions): { tokenPath: string; k
   return { tokenPath: folder.token, keptToken: keepsToken ? readToken(folder.root) : null };
 }
 
+/** What `/evcc/grid` and `/evcc/feedin` serve, and to whom. */
+async function describeRates(
+  access: NodeAccess,
+): Promise<Pick<RpcServerOptions, 'hasPrivateRates' | 'hasHousehold' | 'evccRates'>> {
+  const genesis = genesisOf(access);
+
+  return {
+    hasPrivateRates: await hasOwnTariff(access),
+    hasHousehold: access.config.household !== null,
+    evccRates: (tariff) =>
+      buildEvccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
+        tariff,
+        agent: access.agent,
+      }),
+  };
+}
+
 /** Errors: those of `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log, narrate } = given;
   const { config } = access;
-  const genesis = genesisOf(access);
   const isLight = config.roles.includes('light');
 
   const hostWarnings: Warning[] = [];
@@ -141,12 +157,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => reportHealth(access),
-    hasPrivateRates: await hasOwnTariff(access),
-    evccRates: (tariff) =>
-      buildEvccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
-        tariff,
-        agent: access.agent,
-      }),
+    ...(await describeRates(access)),
     home: { hasMember: () => access.config.member !== null, document },
     log: (level, message, fields) => log[level](fields, message),
     pagesDir: given.pagesDir,

@@ -265,7 +265,7 @@ export interface Agent {
   batteryObstacles?(step: number): readonly BatteryObstacle[];
   /** The planned charge of each flexible device in that step; null: charge at once. */
   flexibleWh(step: number): readonly number[] | null;
-  /** Prices for the coming day; null before the first tip. */
+  /** Prices for the coming day; null while the agent cannot see the market. */
   prices(step: number): EffectivePrices | null;
   /** Plans use published wholesale prices until this instant; null: only a forecast; undefined: they need neither. */
   publishedUntilMs?(): number | null | undefined;

@@ -21,6 +21,7 @@ import {
   type AgentEvent,
   type ChainNews,
   type Decision,
+  type EffectivePrices,
   type HandedStep,
   type Handover,
   type Home,
@@ -52,6 +53,8 @@ export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
   trading?: { reserveWh: number } | undefined;
   /** The registry by account, null where not active; absent: the neighbours' demand is learnt from readings alone. */
   homes?: () => readonly (Home | null)[];
+  /** The market at the node's tip, for prices before the first `tip` event; absent: there are none until then. */
+  readView?: () => MarketView;
   /** The home's past load and PV, in order; absent if unknown. */
   past?: readonly PastStep[];
   /** What the home's previous agent saw of the market, in order; absent: there was none. */
@@ -89,6 +92,8 @@ interface Prosumer {
   /** The latest step that was decided with a reported price. */
   reportedStep: number | null;
   view: MarketView | null;
+  /** Gives prices until there is a `view`. Nothing is decided or negotiated on it. */
+  earlyView: MarketView | null;
 }
 
 export function createProsumer(options: ProsumerOptions): Agent {
@@ -140,6 +145,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     decidedUntil: 0,
     reportedStep: null,
     view: null,
+    earlyView: null,
   };
 
   return {
@@ -149,7 +155,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     controllerTally: options.controller?.tally,
     batteryObstacles: trader.batteryObstacles,
     flexibleWh: trader.flexibleWh,
-    prices: (step) => (prosumer.view === null ? null : trader.prices(step, prosumer.view)),
+    prices: (step) => findPrices(prosumer, step),
     publishedUntilMs: () => (needsWholesale(prosumer) ? outlook.publishedUntilMs() : undefined),
     surplusWh(step) {
       const { loadWh, pvWh } = forecast.forecast(step);
@@ -168,6 +174,19 @@ export function createProsumer(options: ProsumerOptions): Agent {
     listUnminedContracts: () => prosumer.bargaining?.listUnmined() ?? [],
     handOver: () => handOver(prosumer),
   };
+}
+
+function findPrices(prosumer: Prosumer, step: number): EffectivePrices | null {
+  const { options, outlook, trader } = prosumer;
+
+  // A restarted node has a state long before its next block.
+  if (prosumer.view === null && prosumer.earlyView === null && options.readView !== undefined) {
+    prosumer.earlyView = options.readView();
+    outlook.observe(prosumer.earlyView);
+  }
+
+  const view = prosumer.view ?? prosumer.earlyView;
+  return view === null ? null : trader.prices(step, view);
 }
 
 function needsWholesale({ view, options }: Prosumer): boolean {

@@ -160,6 +160,25 @@ describe('a member in the daemon', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
+  it('has the prices of its first tip before that tip, and does nothing when asked for them', async () => {
+    const [asked, unasked] = [live(), live()];
+    const listPrices = ({ member }) => [0, 1, 5, 20].map((step) => member.services.agent.prices(step));
+    for (const world of [asked, unasked]) world.victim.grow(BLOCKS);
+    vi.setSystemTime(START_MS + BLOCKS * 2000);
+
+    const early = listPrices(asked);
+    expect(early).not.toContain(null);
+    expect(asked.member.services.tick()).toEqual([]);
+    expect(asked.member.services.nextTickMs()).toBeNull();
+    expect([asked.published, asked.submitted, asked.member.services.agent.decisions()]).toEqual([[], [], []]);
+
+    for (const world of [asked, unasked]) world.member.onTip(world.tip());
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(listPrices(unasked)).toEqual(early);
+    expect(asked.submitted).toHaveLength(1);
+    expect(asked.submitted).toEqual(unasked.submitted);
+  });
+
   it('contacts members whose intents it receives, and skips unreachable ones', async () => {
     const world = await decided(live());
     hear(world, intentFrom(OTHER, 1 - world.published[0]!.intent.side));

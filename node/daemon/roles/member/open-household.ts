@@ -23,7 +23,7 @@ import type { DecisionCollector } from './decision-record.ts';
 import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
 import { pastOf } from './household-history.ts';
 import { openRecord } from './household-record.ts';
-import { homesOf } from './market-events.ts';
+import { homesOf, viewOf } from './market-events.ts';
 import { createNegotiationTransport, type NegotiationTransport } from './negotiation-transport.ts';
 import type { MemberServicesOptions } from './options.ts';
 import { watchOwnerWrites } from './owner-writes.ts';
@@ -141,6 +141,7 @@ export function openHousehold(options: MemberServicesOptions, opening: Opening):
     dispatcher: household.battery,
     trading: household.batteryTrading ? { reserveWh: household.batteryReserveWh } : undefined,
     homes: () => homesOf(state()),
+    readView: () => viewOf(core(), account),
     sizing: household.sizing,
     steps: household.trading === false ? 0 : options.steps,
     usual: PRIORS,
