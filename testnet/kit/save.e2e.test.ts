@@ -55,6 +55,11 @@ it('lets every home trade on after two saves in a row, and counts only a kill as
   expect(findInFolder(beside('second'), tokens)).toEqual([]);
 
   const copy = await start({ from: beside('second'), dir: beside('copy') });
+  const listGitFiles = (name) => readdirSync(beside(name)).filter((file) => file.startsWith('.git'));
+  expect([listGitFiles('second').sort(), listGitFiles('copy')]).toEqual([
+    ['.gitattributes', '.gitignore'],
+    [],
+  ]);
   expect(listTokens(copy).filter((token) => tokens.includes(token))).toEqual([]);
 
   // Even on a standing clock, a kill leaves no handover. The save after it must not hide that.

@@ -8,6 +8,7 @@ import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { copyTestnet } from '../launcher/copy.ts';
+import { requireWholeDatabases, writeGitFiles } from '../launcher/saved-folder.ts';
 import { findTestnet, readClock, type Testnet, writeClock } from '../launcher/state.ts';
 import type { UpNode } from '../launcher/up.ts';
 import type { Network } from './network.ts';
@@ -63,6 +64,7 @@ export async function saveNetwork(
 
   const copy = async (): Promise<void> => {
     await copyTestnet(testnet.dir, target);
+    writeGitFiles(target);
     writeClock(target, clock.pacer?.latestMs() ?? clock.nowMs());
   };
 
@@ -79,7 +81,8 @@ export async function saveNetwork(
 
 /** Copies a saved testnet into `dir`, and returns its chain time. Throws USAGE, and the errors of `copyTestnet`. */
 export async function copySaved(from: string, dir: string, portBase?: number): Promise<number> {
-  const startMs = readClock(findTestnet(from).dir);
+  const saved = findTestnet(from);
+  const startMs = readClock(saved.dir);
   if (startMs === null) {
     throw usageError(
       `${from} has no saved chain time`,
@@ -87,6 +90,7 @@ export async function copySaved(from: string, dir: string, portBase?: number): P
     );
   }
 
+  requireWholeDatabases(saved);
   const { manifest } = await copyTestnet(from, dir, { portBase });
 
   // Releases up to 0.9.0 saved no marks. A node that a command had stopped was really down.

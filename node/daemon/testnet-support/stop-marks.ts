@@ -2,15 +2,22 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
+import { requireFolder } from '../../platform/files/folder-watch.ts';
 
 const MARK = 'stopped';
 const CORRUPTED = 'corrupted';
 const ATTACKED = 'attacked';
 const SAVED = 'saved';
 
+/** Throws FOLDER_GONE. */
+function locateForWriting(folder: string, name: string): string {
+  requireFolder(folder);
+  return join(folder, name);
+}
+
 /** The mark stays as long as the database, because a node may meet the damage at any later start. */
 export function markCorrupted(folder: string): void {
-  writeFileSync(join(folder, CORRUPTED), '');
+  writeFileSync(locateForWriting(folder, CORRUPTED), '');
 }
 
 export function wasCorrupted(folder: string): boolean {
@@ -18,12 +25,12 @@ export function wasCorrupted(folder: string): boolean {
 }
 
 export function clearCorruptionMark(folder: string): void {
-  rmSync(join(folder, CORRUPTED), { force: true });
+  rmSync(locateForWriting(folder, CORRUPTED), { force: true });
 }
 
 /** Not in the journal, which has one writer, and whose unknown entries an earlier release takes for damage. */
 export function markAttack(folder: string, edge: 'from' | 'until', chainMs: number): void {
-  appendFileSync(join(folder, ATTACKED), `${edge} ${Math.floor(chainMs)}\n`);
+  appendFileSync(locateForWriting(folder, ATTACKED), `${edge} ${Math.floor(chainMs)}\n`);
 }
 
 /** Lists the attacks on a node. An attack without an end is still going on. */
@@ -38,12 +45,12 @@ export function listAttacks(folder: string): { fromMs: number; untilMs: number |
 }
 
 export function markStopped(folder: string): void {
-  writeFileSync(join(folder, MARK), '');
+  writeFileSync(locateForWriting(folder, MARK), '');
 }
 
 /** The stop mark of a paused process holds its pid, so that it says nothing of a later process. Returns its path. */
 export function markPaused(folder: string, pid: number): string {
-  const path = join(folder, MARK);
+  const path = locateForWriting(folder, MARK);
   writeFileSync(path, String(pid));
   return path;
 }
@@ -60,17 +67,17 @@ export function isMarkedPaused(folder: string, pid: number): boolean {
 }
 
 export function clearStopMark(folder: string): void {
-  rmSync(join(folder, MARK), { force: true });
+  rmSync(locateForWriting(folder, MARK), { force: true });
 }
 
 /** Says that a node's next start follows a save, of which its folder is the original or a copy. */
 export function markSaved(folder: string): void {
-  writeFileSync(join(folder, SAVED), '');
+  writeFileSync(locateForWriting(folder, SAVED), '');
 }
 
 /** Removes that mark, so that it applies to one start only. Returns whether it was there. */
 export function takeSaveMark(folder: string): boolean {
-  const path = join(folder, SAVED);
+  const path = locateForWriting(folder, SAVED);
   if (!existsSync(path)) return false;
 
   rmSync(path, { force: true });

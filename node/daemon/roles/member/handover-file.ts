@@ -8,6 +8,7 @@ import { dirname } from 'node:path';
 import * as z from 'zod';
 import type { Handover } from '../../../home/agent/interface.ts';
 import { syncDirectory, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { requireFolder } from '../../../platform/files/folder-watch.ts';
 import { int32, uint32 } from '../../rpc/schema/common.ts';
 import { stepDecision } from '../../rpc/schema/decisions.ts';
 
@@ -74,6 +75,7 @@ export function takeHandover(path: string, clock: ClockReading): MemberHandover 
   if (!existsSync(path)) return null;
 
   const text = readFileSync(path, 'utf8');
+  requireFolder(path);
   rmSync(path);
   syncDirectory(dirname(path));
 
