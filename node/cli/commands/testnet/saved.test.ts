@@ -25,9 +25,10 @@ beforeEach(() => {
   writePacedMark('saved', { singleProcess: false, manualClock: true, saved: true });
 
   vi.spyOn(build, 'nodeScriptPath').mockReturnValue('never-started.mjs');
-  vi.spyOn(copying, 'copyTestnet').mockImplementation(async (from, to) =>
-    cpSync(from, to, { recursive: true }),
-  );
+  vi.spyOn(copying, 'copyTestnet').mockImplementation(async (from, to) => {
+    cpSync(from, to, { recursive: true });
+    return { dir: to, manifest: { nodes: [] } };
+  });
   vi.spyOn(pacedUp, 'bringUpPaced').mockImplementation(async (opened) => {
     await opened.ports.releaseAll();
     return [];
