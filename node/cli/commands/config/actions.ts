@@ -10,6 +10,7 @@ import {
   variableOf,
 } from '../../../inputs/config/layers.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { ENVIRONMENT_VARIABLES } from '../../environment.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 
@@ -18,16 +19,6 @@ export interface ConfigArguments {
   set: string[] | undefined;
   json: boolean;
 }
-
-/** WATTMESH_* environment variables that are not node settings. */
-const OTHER_VARIABLES = [
-  'WATTMESH_RPC',
-  'WATTMESH_DEBUG',
-  'WATTMESH_SOURCE',
-  'WATTMESH_BROWSER',
-  'WATTMESH_GENESIS_TIME',
-  'WATTMESH_IMAGE',
-];
 
 interface Row {
   setting: string;
@@ -80,7 +71,7 @@ export function show(args: ConfigArguments & { origin: boolean }): void {
 
 /** Unknown WATTMESH_* variables, such as misspelt settings. */
 export function unknownVariables(env: Readonly<Record<string, string | undefined>>): string[] {
-  const known = new Set([...[...SETTINGS.keys()].map(variableOf), ...OTHER_VARIABLES]);
+  const known = new Set([...[...SETTINGS.keys()].map(variableOf), ...Object.keys(ENVIRONMENT_VARIABLES)]);
   return Object.keys(env).filter((name) => name.startsWith('WATTMESH_') && !known.has(name));
 }
 

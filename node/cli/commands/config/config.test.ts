@@ -73,6 +73,7 @@ describe('config', () => {
   it('reports unknown variables that look like settings', () => {
     const env = { WATTMESH_P2P_PROT: '1', WATTMESH_P2P_PORT: '1', WATTMESH_RPC: 'x', PATH: '/bin' };
     expect(unknownVariables(env)).toEqual(['WATTMESH_P2P_PROT']);
+    expect(unknownVariables({ WATTMESH_DATA_DIR: '/data', WATTMESH_SMTP_PASSWORD: 'secret' })).toEqual([]);
   });
 });
 
