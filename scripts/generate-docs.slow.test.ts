@@ -70,6 +70,18 @@ describe('the generated reference', () => {
     }
   });
 
+  it('names every environment variable that the program reads', () => {
+    const sources = readdirSync(join(ROOT, 'node'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ts') && !/\.test\.|testing/.test(path))
+      .map((path) => read(`node/${path}`));
+    const names = new Set(sources.join('').match(/(?<=env\.)WATTMESH_\w+/g));
+
+    expect(names).toContain('WATTMESH_DATA_DIR');
+    expect([...names].filter((name) => !pages.get('docs/reference/cli.md')!.includes(`\`${name}\``))).toEqual(
+      [],
+    );
+  });
+
   it('describes every setting', () => {
     const page = pages.get('docs/reference/config.md')!;
     const rows = page.split('\n').filter((line) => line.startsWith('| `'));
@@ -78,7 +90,7 @@ describe('the generated reference', () => {
   });
 });
 
-describe('the written documents', () => {
+describe('the documents', () => {
   it('link to headings that exist', () => {
     const anchorsOf = (path: string) =>
       [...read(path).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
@@ -87,7 +99,7 @@ describe('the written documents', () => {
           .replace(/[^\w -]/g, '')
           .replaceAll(' ', '-'),
       );
-    const broken = written.flatMap((path) =>
+    const broken = documents.flatMap((path) =>
       [...read(path).matchAll(/\]\(([\w./-]+\.md)?#([^)]+)\)/g)]
         .filter(([, file, anchor]) => !anchorsOf(file ? join(dirname(path), file) : path).includes(anchor!))
         .map(([link]) => `${path} ${link}`),

@@ -1,5 +1,6 @@
 /** `cli.md`: every command with its own help. */
 import { groupCommands, listCommands } from '../../node/cli/command-help.ts';
+import { ENVIRONMENT_VARIABLES } from '../../node/cli/environment.ts';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import { createParser } from '../../node/cli/parser.ts';
 import { code, fenced, page, table } from './markdown.ts';
@@ -56,9 +57,13 @@ export function cliPage(): Promise<string> {
       String(number),
       EXIT_MEANING[name as keyof typeof EXIT],
     ]);
+    const variables = Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => [code(name), text]);
     return page('Command line', [
       'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Results go to stdout, diagnostics to stderr. `--json` prints the result as JSON.',
-      'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder. `$XDG_DATA_HOME` defaults to `~/.local/share`. `WATTMESH_DEBUG=1` prints stack traces; `NO_COLOR` and `FORCE_COLOR` are supported.',
+      'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder.',
+      '## Environment variables',
+      'Every [setting of a node](config.md) has a variable, such as `WATTMESH_P2P_PORT` for `p2p.port`, or `WATTMESH_KEYS_PASSWORD_FILE` for `keysPasswordFile`. These are the others:',
+      table(['Variable', 'Meaning'], variables),
       `## Exit codes\n\n${table(['Code', 'Meaning'], exits)}\n\nAn error prints \`error: MESSAGE (${code('CODE').replaceAll('`', '')})\` and, on the next line, what to do. All codes: [errors.md](errors.md).`,
       `## Commands`,
       ...(await sectionsOf([])),

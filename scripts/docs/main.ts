@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { cliPage } from './cli.ts';
+import { renderCommunityKeys } from './community.ts';
 import { configPage } from './config.ts';
 import { errorsPage } from './errors.ts';
 import { figuresPage } from './figures.ts';
@@ -28,6 +29,7 @@ export async function referencePages(root: string): Promise<Map<string, string>>
     ...rpcPages(),
     ['docs/reference/openrpc.json', openRpcFile()],
     ['docs/reference/community.schema.json', `${JSON.stringify(communityJsonSchema(), null, 2)}\n`],
+    ['docs/reference/community-keys.md', renderCommunityKeys()],
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/figures.md', figuresPage()],

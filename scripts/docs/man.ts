@@ -1,6 +1,7 @@
 /** `wattmesh.1`: the man page, from the same help as `cli.md`. */
 
 import { listCommands } from '../../node/cli/command-help.ts';
+import { ENVIRONMENT_VARIABLES } from '../../node/cli/environment.ts';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import packageJson from '../../package.json' with { type: 'json' };
 import { EXIT_MEANING, helpOf, withPlainPaths } from './cli.ts';
@@ -66,15 +67,11 @@ export function manPage(): Promise<string> {
       `.SH COMMANDS\n${(await sectionsOf([])).join('\n')}`,
       `.SH EXIT STATUS\n${exits.join('\n')}`,
       `.SH ENVIRONMENT\n${[
-        item('WATTMESH_RPC', 'address of the node that commands talk to'),
         item(
           'WATTMESH_*',
-          'settings of a node, as in WATTMESH_P2P_PORT for p2p.port; see wattmesh config show --origin',
+          'Settings of a node, as in WATTMESH_P2P_PORT for p2p.port; see wattmesh config show --origin.',
         ),
-        item('WATTMESH_DEBUG', '1 prints the stack of an error'),
-        item('NO_COLOR, FORCE_COLOR', 'colours'),
-        item('WATTMESH_DATA_DIR', 'default of --data-dir'),
-        item('XDG_DATA_HOME, XDG_STATE_HOME', 'where data folders and testnets are'),
+        ...Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => item(name, text.replaceAll('`', ''))),
       ].join('\n')}`,
       `.SH FILES\n${item('$XDG_DATA_HOME/wattmesh', 'data folder of a node: node.json, keys.json, genesis.json, chain/')}`,
     ];

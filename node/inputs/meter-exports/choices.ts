@@ -25,7 +25,12 @@ export const fileChoiceSchema = z
       .optional()
       .describe('File name, or the end of a path; * stands for any text, such as "mill-*.csv"'),
     layout: z.string().min(1).optional().describe('The headings, as "inspect profile" prints them'),
-    readAs: z.string().optional().describe('The reading that was confirmed; another one is shown again'),
+    readAs: z
+      .string()
+      .optional()
+      .describe(
+        'How the file was read when you confirmed it; if it is now read otherwise, you are asked again',
+      ),
     ...profileSourceSchema.omit({ file: true }).shape,
   })
   .refine(({ files, layout }) => (files ?? layout) !== undefined, {

@@ -24,18 +24,34 @@ export const profileSourceSchema = z.strictObject({
   suppliedColumn: z.string().optional().describe('Column with the export that the community took'),
   residualColumn: z.string().optional().describe('Column with the import that is left after sharing'),
   surplusColumn: z.string().optional().describe('Column with the export that is left after sharing'),
-  checkTotals: z.boolean().optional().describe('False bills a file whose totals or allocation do not add up'),
+  checkTotals: z
+    .boolean()
+    .optional()
+    .describe('False bills a file whose totals or allocation do not add up; default true'),
   importSign: z
     .enum(['positive', 'negative'])
     .optional()
     .describe('Sign of energy from the grid in a column with negative values'),
-  unit: z.enum(PROFILE_UNITS).optional().describe('Energy per interval, or mean power'),
-  cumulative: z.boolean().optional().describe('Whether the values are readings of a cumulative register'),
-  stamp: z.enum(['start', 'end']).optional().describe('Which end of its interval a single timestamp marks'),
+  unit: z.enum(PROFILE_UNITS).optional().describe('Energy per interval, or mean power; default: detected'),
+  cumulative: z
+    .boolean()
+    .optional()
+    .describe('Whether the values are readings of a cumulative register; default: detected'),
+  stamp: z
+    .enum(['start', 'end'])
+    .optional()
+    .describe('Which end of its interval a single timestamp marks; default: detected'),
   timeZone: z.string().optional().describe("Zone of timestamps without an offset, if not the community's"),
-  timeFormat: z.string().min(1).optional().describe('Format of the times, such as DD.MM.YYYY HH:mm'),
-  dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year'),
-  decimalMark: z.enum(['point', 'comma']).optional().describe('Decimal mark of ambiguous numbers'),
+  timeFormat: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('Format of the times, such as DD.MM.YYYY HH:mm; default: detected'),
+  dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year; default: detected'),
+  decimalMark: z
+    .enum(['point', 'comma'])
+    .optional()
+    .describe('Decimal mark of ambiguous numbers; default: detected'),
   sheet: z.string().optional().describe('Sheet of a workbook, or file in a zip archive'),
 });
 

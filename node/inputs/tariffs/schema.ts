@@ -26,26 +26,31 @@ const factor = z.number().min(0).max(2);
 const time = z.string().regex(/^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/, 'expected a time such as "07:30"');
 
 const charges = {
-  networkPerKwh: price.optional().describe('network charge, before VAT'),
-  leviesPerKwh: price.optional().describe('taxes and levies, before VAT'),
-  vatPercent: percent.refine((vat) => vat === 0 || vat >= 1, 'write 22 % as 22, not as 0.22').optional(),
+  networkPerKwh: price.optional().describe('Network charge per kWh, before VAT; default 0.'),
+  leviesPerKwh: price.optional().describe('Taxes and levies per kWh, before VAT; default 0.'),
+  vatPercent: percent
+    .refine((vat) => vat === 0 || vat >= 1, 'write 22 % as 22, not as 0.22')
+    .optional()
+    .describe('VAT in percent; default 0.'),
 };
 
 const band = z.strictObject({
-  name: z.string().max(64).optional().describe('for the reader; not stored on the chain'),
+  name: z.string().max(64).optional().describe('A label for the reader; it is not stored on the chain.'),
   days: z
     .union([z.string(), z.array(z.string())])
     .refine((days) => parseDays(days) !== null, 'expected days such as "mon-fri" or "sat,sun"')
     .optional()
-    .describe('such as "mon-fri" or "sat,sun"; default: every day'),
+    .describe('Weekdays, such as "mon-fri" or "sat,sun"; default: every day.'),
   months: z
     .union([z.string(), z.array(z.string())])
     .refine((months) => parseMonths(months) !== null, 'expected months such as "nov-mar" or "jul,aug"')
     .optional()
-    .describe('such as "nov-mar" or "jul,aug"; default: all year'),
-  from: time.optional().describe('local time; default 00:00'),
-  until: time.optional().describe('exclusive, and may lie before "from"; default 24:00'),
-  buyPerKwh: price,
+    .describe('Months, such as "nov-mar" or "jul,aug"; default: all year.'),
+  from: time.optional().describe('Local time at which the band starts, such as "07:30"; default 00:00.'),
+  until: time
+    .optional()
+    .describe('Local time at which it ends; if before "from", it spans midnight. Default 24:00.'),
+  buyPerKwh: price.describe('Energy price per kWh in this band, before charges and VAT.'),
 });
 
 /** 64 yearly rules fit into the chain's list of holidays. */
@@ -59,52 +64,89 @@ export const holidaysSchema = z
       ),
   )
   .max(64)
-  .describe('days priced as Sundays: "IT", "DE-BY", "12-25", "2027-03-17", "easter+1", "05-last-mon"');
+  .describe('Days priced as Sundays: "IT", "DE-BY", "12-25", "2027-03-17", "easter+1", "05-last-mon"');
 
 const perMwh = z.number().min(0).max(10_000);
 
 export const incentiveSchema = z.strictObject({
-  scheme: z.literal('italy'),
-  zone: z.enum(['north', 'centre', 'south']).describe('sets the PV supplement; "south" has none'),
-  plantKw: z.number().positive().max(1000).optional().describe('size of a plant; default: up to 200'),
-  grantPercent: percent.optional().describe('share of the investment paid by capital grants'),
-  exemptPercent: percent.optional().describe('share of shared energy exempt from the reduction for grants'),
-  producersPercent: percent.optional().describe("exporters' part of the payment; default 50"),
-  zonalPricePerMwh: perMwh.optional().describe('fixed zonal price; default: the hourly wholesale price'),
+  scheme: z.literal('italy').describe("The only scheme: GSE's payments for shared energy."),
+  zone: z.enum(['north', 'centre', 'south']).describe('Sets the PV supplement; "south" has none.'),
+  plantKw: z
+    .number()
+    .positive()
+    .max(1000)
+    .optional()
+    .describe('Size of a plant, kW, which sets its rates; default: up to 200.'),
+  grantPercent: percent.optional().describe('Percent of the investment paid by capital grants; default 0.'),
+  exemptPercent: percent
+    .optional()
+    .describe('Percent of the shared energy that is exempt from the reduction for grants; default 0.'),
+  producersPercent: percent.optional().describe("Exporters' part of the payment, in percent; default 50."),
+  zonalPricePerMwh: perMwh
+    .optional()
+    .describe('Fixed zonal price, EUR/MWh; default: the hourly wholesale price.'),
   valorisationPerMwh: z
     .record(z.string().regex(/^\d{4}$/), perMwh)
     .optional()
-    .describe('by year; adds to or replaces the built-in rates'),
+    .describe('EUR/MWh by year, such as {"2027": 12.1}; adds to or replaces the built-in rates.'),
 });
 
 const monthly = z.number().min(0).max(1_000_000);
 
 const supplierFields = z.strictObject({
-  buyPerKwh: price.optional().describe('energy price outside all bands; with "wholesale", the mark-up'),
-  feedInPerKwh: price.optional().describe('paid for exported energy'),
+  buyPerKwh: price
+    .optional()
+    .describe(
+      'Energy price per kWh outside all bands, before charges and VAT. With "wholesale", it is the mark-up, by default 0.',
+    ),
+  feedInPerKwh: price.optional().describe('Paid per exported kWh; default 0.'),
   feedInAtNegativePrices: z
     .boolean()
     .optional()
-    .describe('false: exports earn and cost nothing while the wholesale price is negative; default true'),
+    .describe('If false, exports earn and cost nothing while the wholesale price is negative; default true.'),
   ...charges,
-  bands: z.array(band).max(16).optional().describe("the first band that contains a step's start applies"),
+  bands: z
+    .array(band)
+    .max(16)
+    .optional()
+    .describe("Time-of-use prices. The first band that contains a step's start applies."),
   holidays: holidaysSchema.optional(),
   wholesale: z
     .strictObject({
-      buyFactor: factor.optional().describe('multiple added to the energy price; default 1'),
-      feedInFactor: factor.optional().describe('multiple added to the feed-in price; default 0'),
-      exchangeRate: z.number().min(0.01).max(5000).optional().describe('units of the currency per EUR'),
-      feedInFeePerKwh: price.optional().describe('subtracted from the feed-in price'),
+      buyFactor: factor
+        .optional()
+        .describe('Multiple of the wholesale price that is added to the energy price; default 1.'),
+      feedInFactor: factor
+        .optional()
+        .describe('Multiple of the wholesale price that is added to the feed-in price; default 0.'),
+      exchangeRate: z
+        .number()
+        .min(0.01)
+        .max(5000)
+        .optional()
+        .describe('Units of the currency per EUR; required unless the currency is EUR.'),
+      feedInFeePerKwh: price.optional().describe('Subtracted from the feed-in price, per kWh; default 0.'),
     })
     .optional()
-    .describe('indexes the prices to the wholesale price'),
-  standingPerMonth: monthly.optional().describe("the supplier's fixed charge per member, before VAT"),
-  peakPerKwMonth: monthly.optional().describe("per kW of the month's highest import in a step, before VAT"),
+    .describe('Indexes the prices to the wholesale price; default: fixed prices.'),
+  standingPerMonth: monthly
+    .optional()
+    .describe("The supplier's fixed charge per member and month, before VAT; default 0."),
+  peakPerKwMonth: monthly
+    .optional()
+    .describe("Charge per kW of the month's highest import in a step, before VAT; default 0."),
 });
 
 const fields = supplierFields.extend({
-  shared: z.strictObject(charges).optional().describe('charges on energy received from other members'),
-  incentive: incentiveSchema.optional().describe('paid from outside the community; reported separately'),
+  shared: z
+    .strictObject(charges)
+    .optional()
+    .describe(
+      'Charges on energy received from other members, whose VAT applies only to them; default: none.',
+    ),
+  incentive: incentiveSchema
+    .optional()
+    .describe('An incentive that is paid from outside the community, and reported separately.'),
 });
 
 export type TariffSpec = z.infer<typeof fields>;

@@ -15,10 +15,10 @@ export const bankChoiceSchema = z.strictObject({
   debitMarks: text(BANK_TEXTS.debitMarks),
   creditMarks: text(BANK_TEXTS.creditMarks),
   skipRows: text(BANK_TEXTS.skipRows),
-  creditSign: z.enum(['positive', 'negative']).optional().describe('Sign of money in'),
-  checkBalance: z.boolean().optional().describe('False accepts balances that do not add up'),
-  dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year'),
-  timeFormat: text('Format of the dates, such as DDMMYYYY'),
+  creditSign: z.enum(['positive', 'negative']).optional().describe('Sign of money in; default: detected'),
+  checkBalance: z.boolean().optional().describe('False accepts balances that do not add up; default true'),
+  dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year; default: detected'),
+  timeFormat: text('Format of the dates, such as DDMMYYYY; default: detected'),
 });
 
 export type BankChoice = z.infer<typeof bankChoiceSchema>;

@@ -54,7 +54,7 @@ const Incentive = z.strictObject({
     .number()
     .min(0)
     .max(100)
-    .describe('Part that the community keeps. tariff.incentive.producersPercent divides the rest.'),
+    .describe('Percent that the community keeps. tariff.incentive.producersPercent divides the rest.'),
   paid: z
     .record(z.string().regex(/^\d{4}-(?:0[1-9]|1[0-2])$/), money)
     .optional()
@@ -64,7 +64,12 @@ const Incentive = z.strictObject({
 
 const Smtp = z.strictObject({
   host: label.describe('Name of the mail server.'),
-  port: z.int().min(1).max(65_535).optional().describe('Default 587; 465 uses TLS from the start.'),
+  port: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe('Port of the server; default 587. Port 465 uses TLS from the start.'),
   user: label.optional().describe('Login. The password comes from WATTMESH_SMTP_PASSWORD.'),
 });
 
@@ -72,11 +77,11 @@ const firstDay = localDate.describe('First day on which it applies, such as "202
 
 const TermsChange = z.strictObject({
   from: firstDay,
-  buyPerKwh: price.optional().describe('New price of received energy.'),
-  sellPerKwh: price.optional().describe('New price of supplied energy.'),
-  feePerMonth: money.optional().describe('New fee.'),
-  vatPercent: vatPercent.optional().describe('New VAT on received energy and on the fee.'),
-  feeVatPercent: vatPercent.optional().describe('New VAT on the fee, if it differs.'),
+  buyPerKwh: price.optional().describe('New price per received kWh, before VAT.'),
+  sellPerKwh: price.optional().describe('New price per supplied kWh, before VAT.'),
+  feePerMonth: money.optional().describe('New fee per member and month, before VAT.'),
+  vatPercent: vatPercent.optional().describe('New VAT on received energy and on the fee, in percent.'),
+  feeVatPercent: vatPercent.optional().describe('New VAT on the fee, in percent, if it differs.'),
   tariff: tariffSchema.optional().describe('The whole new tariff; an incentive stays unless it is given.'),
 });
 
@@ -95,11 +100,13 @@ export const BillingSection = z
     model: z
       .enum(['own-suppliers', 'community'])
       .describe('Who bills the energy that is not shared. Default: community, with a warning.'),
-    buyPerKwh: price.describe('Price of energy received from members, before VAT; default: the pool price.'),
-    sellPerKwh: price.describe('Paid for energy supplied to members, before VAT; default: the pool price.'),
-    feePerMonth: money.describe('Fee per member, before VAT; pro rata by days in a part month.'),
-    vatPercent: vatPercent.describe('VAT on received energy and on the fee; default 0.'),
-    feeVatPercent: vatPercent.describe('VAT on the fee, if it differs.'),
+    buyPerKwh: price.describe('Price per kWh received from members, before VAT; default: the pool price.'),
+    sellPerKwh: price.describe('Paid per kWh supplied to members, before VAT; default: the pool price.'),
+    feePerMonth: money.describe(
+      'Fee per member and month, before VAT; pro rata by days in a part month. Default 0.',
+    ),
+    vatPercent: vatPercent.describe('VAT on received energy and on the fee, in percent; default 0.'),
+    feeVatPercent: vatPercent.describe('VAT on the fee, in percent; default: vatPercent.'),
     changes: z
       .array(TermsChange)
       .superRefine(checkDateOrder)
@@ -116,7 +123,9 @@ export const BillingSection = z
     firstNumber: z
       .string()
       .regex(/^2\d{3}-(?!0{5})\d{5}$/, 'is not an invoice number; write year and count, as in "2027-00101"')
-      .describe('Number of the first invoice in new books, such as "2027-00101".'),
+      .describe(
+        'Number of the first invoice in new books, such as "2027-00101"; default: 00001 of the year of issue.',
+      ),
     note: z.string().max(1000).describe('Text at the end of every invoice, such as a VAT exemption.'),
     issuer: Issuer.describe('Who issues the invoices.'),
     smtp: Smtp.describe('Mail server for "billing send".'),
@@ -162,7 +171,7 @@ export type MeterDates = z.infer<typeof MeterDates>;
 
 const VatChange = z.strictObject({
   from: firstDay,
-  vatPercent: vatPercent.describe('New VAT on supplied energy.'),
+  vatPercent: vatPercent.describe('New VAT on supplied energy, in percent.'),
 });
 
 const Charge = z.strictObject({
@@ -172,7 +181,7 @@ const Charge = z.strictObject({
     .describe('The billed month whose invoice shows it, such as "2027-03".'),
   text: label.describe('Printed on the invoice.'),
   amount: signedMoney.describe('Before VAT; negative for a credit.'),
-  vatPercent: vatPercent.optional().describe("Default: the fee's."),
+  vatPercent: vatPercent.optional().describe("VAT on it, in percent; default: the fee's."),
 });
 
 const AccountAddress = z.strictObject({
@@ -209,7 +218,7 @@ export const MemberBilling = z
     ),
     mandate: Mandate.describe('SEPA direct-debit mandate: {id: "M-17", signed: "2027-01-15"}.'),
     vatId: label.describe('VAT or tax number, printed on the invoice.'),
-    vatPercent: vatPercent.describe('VAT on the energy that this member supplies; default 0.'),
+    vatPercent: vatPercent.describe('VAT on the energy that this member supplies, in percent; default 0.'),
     changes: z
       .array(VatChange)
       .superRefine(checkDateOrder)
@@ -217,7 +226,9 @@ export const MemberBilling = z
     charges: z
       .array(Charge)
       .describe('One-off charges and credits: [{month: "2027-03", text: "Joining fee", amount: 25}].'),
-    openingBalance: signedMoney.describe('Owed before the first invoice; negative if owed to the member.'),
+    openingBalance: signedMoney.describe(
+      'Owed before the first invoice; negative if owed to the member. Default 0.',
+    ),
   })
   .partial();
 

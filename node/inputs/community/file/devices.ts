@@ -17,7 +17,7 @@ const inconveniencePerKwh = z
   .min(0)
   .max(1000)
   .optional()
-  .describe('The least gain per kWh for which the owner lets it run later; default 0.');
+  .describe('The least saving per kWh for which the owner lets it run later; default 0.');
 
 const whole = (kilo: number): number => Math.round(kilo * 1000);
 /** Watts as kW, rounded up to two decimals. */
@@ -47,8 +47,13 @@ const WaterHeater = z
   .strictObject({
     kwhPerDay: kwhPerDay.describe('Electricity for hot water per day, kWh, such as 4.'),
     kw: kw.describe('Electric power, kW, such as 1.2.'),
-    litres: z.number().min(0).max(100_000).optional().describe('Size of the tank; default 80.'),
-    cop: z.number().min(1).max(10).optional().describe('Heat per kWh, for a heat pump; default 1.'),
+    litres: z.number().min(0).max(100_000).optional().describe('Size of the tank, litres; default 80.'),
+    cop: z
+      .number()
+      .min(1)
+      .max(10)
+      .optional()
+      .describe('Coefficient of performance of a heat pump: heat per electricity; default 1.'),
     inconveniencePerKwh,
   })
   .superRefine((heater, context) => {

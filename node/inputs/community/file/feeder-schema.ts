@@ -7,17 +7,21 @@ export const busName = z.union([label, z.int().min(0)]);
 const Line = z.strictObject({
   from: busName.describe('Name of a bus. The feeder starts at the bus "transformer".'),
   to: busName.describe('Name of the bus at the other end.'),
-  metres: z.number().min(0).max(1e6).describe('Length.'),
-  ohmPerKm: z.number().min(0).max(1000).describe('Resistance of one phase, such as 0.443.'),
-  reactanceOhmPerKm: z.number().min(0).max(1000).describe('Reactance of one phase, such as 0.08.'),
-  maxAmperes: z.number().min(1).max(1e6).describe('Rated current.'),
+  metres: z.number().min(0).max(1e6).describe('Length, metres.'),
+  ohmPerKm: z.number().min(0).max(1000).describe('Resistance of one phase, ohm/km, such as 0.443.'),
+  reactanceOhmPerKm: z.number().min(0).max(1000).describe('Reactance of one phase, ohm/km, such as 0.08.'),
+  maxAmperes: z.number().min(1).max(1e6).describe('Rated current, A.'),
 });
 
 const Transformer = z
   .strictObject({
-    kva: z.number().min(1).max(1e6).describe('Rated power.'),
-    vkPercent: z.number().min(0).max(50).describe('Short-circuit voltage, such as 4.'),
-    vkrPercent: z.number().min(0).max(50).describe('Its resistive part, such as 1.5.'),
+    kva: z.number().min(1).max(1e6).describe('Rated power, kVA.'),
+    vkPercent: z.number().min(0).max(50).describe('Short-circuit voltage, in percent, such as 4.'),
+    vkrPercent: z
+      .number()
+      .min(0)
+      .max(50)
+      .describe('Resistive part of that voltage, in percent, such as 1.5.'),
   })
   .refine(({ vkPercent, vkrPercent }) => vkrPercent <= vkPercent, {
     path: ['vkrPercent'],
@@ -28,9 +32,11 @@ const Transformer = z
 export const FeederSection = z
   .strictObject({
     file: z.string().min(1).describe('A radial network in pandapower JSON, instead of the other keys.'),
-    volts: z.number().min(100).max(150_000).describe('Nominal voltage, line to line; default 400.'),
+    volts: z.number().min(100).max(150_000).describe('Nominal voltage, line to line, V; default 400.'),
     sourceVoltagePu: z.number().min(0.8).max(1.2).describe('Voltage without load, per unit; default 1.'),
-    transformer: Transformer.describe('Without it, the bus "transformer" keeps its voltage.'),
+    transformer: Transformer.describe(
+      'The transformer. Without it, the bus "transformer" keeps its voltage.',
+    ),
     lines: z.array(Line).describe('The cables and overhead lines, which form a tree.'),
   })
   .partial()

@@ -15,12 +15,18 @@ const kw = z.number().min(0.001).max(MAX_KW);
 
 const Pv = z
   .strictObject({
-    kwp: z.number().min(0).max(MAX_KW).describe('Peak power, kW. Scales data whose unit is per kWp.'),
+    kwp: z
+      .number()
+      .min(0)
+      .max(MAX_KW)
+      .describe(
+        'Peak power, kW. Scales data whose unit is per kWp. Default with a file: estimated from its peak.',
+      ),
     addKwp: z
       .number()
       .min(0)
       .max(MAX_KW)
-      .describe('Studies: PV to add to what is installed or measured, kW.'),
+      .describe('Studies: PV to add to what is installed or measured, kW; default 0.'),
     tilt: z.number().min(0).max(90).describe('Synthetic PV: degrees from the horizontal; default 40.'),
     azimuth: z
       .number()
@@ -49,13 +55,18 @@ const Battery = z
   .strictObject({
     kwh: z.number().min(0).max(100_000).describe('Capacity, kWh.'),
     kw: kw.optional().describe('Charging and discharging power, kW; default: half the capacity per hour.'),
-    roundTripEfficiency: z.number().min(0.1).max(1).optional().describe('A fraction; default 0.9.'),
+    roundTripEfficiency: z
+      .number()
+      .min(0.1)
+      .max(1)
+      .optional()
+      .describe('Energy discharged per energy charged, as a fraction; default 0.9.'),
     wearPerKwh: z
       .number()
       .min(0)
       .max(1000)
       .optional()
-      .describe('Cost per discharged kWh; default about 0.005 EUR.'),
+      .describe('Cost of wear per discharged kWh; default about 0.005 EUR.'),
     initialKwh: z.number().min(0).optional().describe('Charge at the start, kWh; default 0.'),
   })
   .refine(({ kwh, initialKwh = 0 }) => initialKwh <= kwh, {
@@ -70,12 +81,16 @@ const Building = z
       .number()
       .min(50, 'is too low; write 3,500 kWh as 3500')
       .max(10_000_000)
-      .describe('Yearly consumption with heating, without ev and waterHeater; default: from the other keys.'),
+      .describe(
+        'Yearly consumption, kWh, with heating but without ev and waterHeater; default: from the other keys.',
+      ),
     residents: z.int().min(1).max(255).describe('Number of occupants; default 3.'),
     areaM2: z.int().min(1).max(65_535).describe('Living area, square metres; default 100.'),
-    heating: z.enum(HEATING_TYPES).describe('Default: natural_gas.'),
-    yearBuilt: z.int().min(1000).max(2200).describe('Default 1990.'),
-    addHeating: z.boolean().describe('Studies: adds the heating of such a home to a measured load.'),
+    heating: z.enum(HEATING_TYPES).describe('How the home is heated; default natural_gas.'),
+    yearBuilt: z.int().min(1000).max(2200).describe('Year of construction; default 1990.'),
+    addHeating: z
+      .boolean()
+      .describe('Studies: adds the heating of such a home to a measured load; default false.'),
   })
   .partial()
   .refine(({ addHeating, heating }) => !addHeating || heating === 'heat_pump' || heating === 'electric', {
@@ -90,20 +105,27 @@ export const MemberSection = z
     connectionKw: kw
       .optional()
       .describe(
-        'Grid connection, kW, which the battery, ev and waterHeater keep; default: large enough for the home.',
+        'Grid connection, kW, within which the battery, ev and waterHeater stay; default: large enough for the home, and at least 6.',
       ),
     exportLimitKw: z
       .number()
       .min(0)
       .max(MAX_KW)
       .optional()
-      .describe('Largest export, kW; more is curtailed.'),
-    tariff: memberTariffSchema.optional().describe("Own supplier's tariff for energy that is not shared."),
-    location: Location.optional().describe("Default: the community's location."),
-    neighbourhood: label.optional().describe('Members with the same value form one market zone.'),
+      .describe('Largest export, kW; more is curtailed. Default: no limit.'),
+    tariff: memberTariffSchema
+      .optional()
+      .describe("Own supplier's tariff for energy that is not shared; default: the community's."),
+    location: Location.optional().describe("Where the home is; default: the community's location."),
+    neighbourhood: label
+      .optional()
+      .describe('Members with the same value form one market zone, and so do those without.'),
     bus: busName.optional().describe('Its bus on the feeder: a name, or an index of a pandapower file.'),
     creditLimit: amount.optional().describe("Overrides the community's credit limit."),
-    load: profileSourceSchema.nullable().optional().describe('Measured consumption; null: none.'),
+    load: profileSourceSchema
+      .nullable()
+      .optional()
+      .describe('Measured consumption; null: none. Default: from import and export, or else synthetic.'),
     pv: Pv.optional().describe('PV system, such as {kwp: 5}: measured with a file, otherwise synthetic.'),
     import: profileSourceSchema.optional().describe('Measured energy from the grid.'),
     export: profileSourceSchema.optional().describe('Measured energy to the grid.'),

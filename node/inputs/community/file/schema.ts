@@ -79,13 +79,15 @@ export const CommunityFile = z
     timeZone: timeZoneSchema.describe(
       'IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.',
     ),
-    location: Location.optional().describe('Centre of the community: {latitude: 45.07, longitude: 7.68}.'),
+    location: Location.optional().describe(
+      "Centre of the community: {latitude: 45.07, longitude: 7.68}. Default: a member's location, or else from the time zone.",
+    ),
     currency: currencySchema
       .default('EUR')
       .describe('ISO 4217 code of all prices and amounts, such as "EUR".'),
-    stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
+    stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step, minutes.'),
     period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
-    tariff: tariffSchema,
+    tariff: tariffSchema.describe("The supplier's prices, such as {buyPerKwh: 0.3, feedInPerKwh: 0.08}."),
     billing: BillingSection.optional().describe('Terms and details of invoices: {model: "own-suppliers"}.'),
     prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
     mainMeter: z
@@ -99,7 +101,11 @@ export const CommunityFile = z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
       .default('none')
       .describe("The regulator's objective."),
-    creditLimit: amount.optional().describe('Largest debt of a member; simulations have none by default.'),
+    creditLimit: amount
+      .optional()
+      .describe(
+        'Largest debt of a member; default: no limit in simulations, and about 1000 EUR at a founding.',
+      ),
     grant: amount.optional().describe('Opening balance of the community fund; default 0.'),
     weather: z
       .strictObject({ file: z.string().min(1).describe('A saved hourly Open-Meteo response (JSON).') })

@@ -42,7 +42,7 @@ const AddedMember = MemberSection.safeExtend({
 
 const Variant = z
   .strictObject({
-    name: label.describe('Unique name, such as "Larger roof".'),
+    name: label.describe('Unique name, such as "Larger roof"; "today" is reserved.'),
     description: z.string().optional().describe('Free text.'),
     changeMembers: z
       .array(MemberChange)
@@ -53,17 +53,24 @@ const Variant = z
     removeMembers: z.array(label).min(1).optional().describe('Names of members who leave.'),
     tariff: tariffSchema.optional().describe("Replaces the community's tariff."),
     investment: amount.optional().describe('Paid once at the start, after subsidies; default 0.'),
-    lifetimeYears: z.int().min(1).max(100).optional().describe('Years in which the investment earns.'),
+    lifetimeYears: z
+      .int()
+      .min(1)
+      .max(100)
+      .optional()
+      .describe('Years in which the investment earns; required with an investment.'),
     runningCostPerYear: z
       .number()
       .min(-1e9)
       .max(1e9)
       .optional()
-      .describe('Upkeep, insurance and rent; negative for other savings, such as fuel.'),
+      .describe('Yearly upkeep, insurance and rent; negative for other savings, such as fuel. Default 0.'),
     owners: z
       .record(label, z.number().positive().max(100))
       .optional()
-      .describe('Who pays and earns, in percent by member: {Farm: 60, Bakery: 40}.'),
+      .describe(
+        'Who pays and earns, in percent by member: {Farm: 60, Bakery: 40}. Default: equal shares for the changed members, or else for all.',
+      ),
   })
   .superRefine((variant, context) => {
     const report = issueReporter(context);
@@ -110,20 +117,24 @@ export const PlanningSection = z
       .number()
       .min(0)
       .max(50)
-      .describe('Yearly discount rate of the net present value, above inflation; default 3.'),
+      .describe('Yearly discount rate of the net present value, in percent above inflation; default 3.'),
     co2KgPerKwh: z
       .number()
       .min(0)
       .max(2, 'is too high; write 210 g as 0.21')
-      .describe("Emissions of the grid's electricity; default 0.21."),
+      .describe("Emissions of the grid's electricity, kg of CO2 per kWh; default 0.21."),
     pessimistic: z
       .strictObject({
-        lessYieldPercent: z.number().min(0).max(90).describe('Less output of all PV; default 10.'),
+        lessYieldPercent: z
+          .number()
+          .min(0)
+          .max(90)
+          .describe('Less output of all PV, in percent; default 10.'),
         lowerPricesPercent: z
           .number()
           .min(0)
           .max(90)
-          .describe("Lower suppliers' prices for purchase and feed-in; default 20."),
+          .describe("Lower suppliers' prices for purchase and feed-in, in percent; default 20."),
       })
       .partial()
       .describe('The pessimistic case: {lessYieldPercent: 10, lowerPricesPercent: 20}.'),
