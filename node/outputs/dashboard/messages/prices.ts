@@ -19,6 +19,7 @@ export const prices = {
   levyCaption: "The regulator's levy is paid on energy from the grid, and is not part of the other lines.",
   rankedBySum:
     "Ranked by the sum of the predicted price and the regulator's announced levy, which is paid on energy from the grid.",
+  noneLevied: 'None of these hours has a levy.',
   history: 'Price history and forecast',
   historyCaption: 'The band shows the mean historical error at each forecast horizon.',
   errorBand: 'Mean error range',

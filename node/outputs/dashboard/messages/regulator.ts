@@ -50,6 +50,7 @@ export const regulator = {
   simulate: 'Policy simulation',
   simulateHint:
     'Replays the orders, negotiated trades, readings and observations of the last 96 steps under a different objective. Orders stay fixed: member reactions are not modelled.',
+  replayedObjective: 'Objective to replay',
   simulateNow: 'Replay',
   replaying: 'Replaying …',
   propose: 'Sign and propose',

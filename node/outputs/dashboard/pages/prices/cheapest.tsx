@@ -39,6 +39,7 @@ function Ranking(given: { points: readonly Point[]; now: Point | undefined; levi
   const ahead = points.filter(({ step }) => step >= (now?.step ?? 0));
   const rows = [...ahead].sort((a, b) => addLevy(a) - addLevy(b)).slice(0, ROWS);
   const hasLevy = ahead.some(({ step }) => levies.has(step));
+  const listsLevy = rows.some(({ step }) => levies.has(step));
   const nowCosts = now === undefined ? 0 : addLevy(now);
 
   const levyColumns: Column<Point>[] = [
@@ -60,7 +61,7 @@ function Ranking(given: { points: readonly Point[]; now: Point | undefined; levi
             ),
           },
           { title: text.predicted, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
-          ...(hasLevy ? levyColumns : []),
+          ...(listsLevy ? levyColumns : []),
           {
             title: text.againstNow,
             numeric: true,
@@ -68,7 +69,11 @@ function Ranking(given: { points: readonly Point[]; now: Point | undefined; levi
           },
         ]}
       />
-      {hasLevy && <p className="quiet">{text.rankedBySum}</p>}
+      {hasLevy && (
+        <p className="quiet">
+          {text.rankedBySum} {!listsLevy && text.noneLevied}
+        </p>
+      )}
     </>
   );
 }

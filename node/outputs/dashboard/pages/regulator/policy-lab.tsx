@@ -35,7 +35,7 @@ async function replay(objective: Objective): Promise<Simulated> {
 function ObjectiveChoice({ value, onChange }: { value: Objective; onChange: (next: Objective) => void }) {
   return (
     <label>
-      {text.objective}
+      {text.replayedObjective}
       <select value={value} onChange={(event) => onChange(event.target.value as Objective)}>
         {OBJECTIVES.map((name) => (
           <option key={name} value={name}>
