@@ -18,8 +18,8 @@ it.each([
     '40000 Wh available, fee 0.24, expected gain 0.41 ct/kWh, reliability 87.5 %; best price against acceptance around 9.00 ct/kWh',
   ],
   [
-    'round limit reached; would settle for 91314 now, but only 10000 Wh are left',
-    'round limit reached; would settle for 9.13 ct/kWh now, but only 10000 Wh are left',
+    'round limit reached; 91558 meets the target 91314, but only 10000 Wh are left',
+    'round limit reached; 9.16 meets the target 9.13 ct/kWh, but only 10000 Wh are left',
   ],
   ['a loss of 5000 microEUR/kWh against the limit', 'a loss of 0.50 ct/kWh against the limit'],
   ['mine: price 300000 is beyond the limit 200000', 'mine: price 30.00 is beyond the limit 20.00 ct/kWh'],

@@ -5,6 +5,7 @@
 
 const CLAUSE_SEPARATOR = '; ';
 const PRICE = '(-?\\d+)';
+/** The negotiator adds this to any strategy's reason when it cannot accept a whole offer. */
 const ENERGY_LEFT = '(?:, but only \\d+ Wh are left)?';
 
 /** The built-in clauses that have prices, as regular expressions in which `#` is a price. They have no other groups. */
@@ -17,14 +18,14 @@ const CLAUSES = [
   '\\d+ Wh available, fee #, expected gain # microEUR/kWh(?:, reliability [\\d.]+ %)?',
   'proposes #, would settle for #, expects #',
   '# (?:meets|misses) the target #',
-  `would settle for # now${ENERGY_LEFT}`,
+  'would settle for # now',
   'best price against acceptance around #',
-  `gains #, waiting (?:is worth )?#${ENERGY_LEFT}`,
+  'gains #, waiting (?:is worth )?#',
   '# is beyond the reservation price',
   'no loss against the limit #',
   'a loss of # microEUR/kWh against the limit',
   '[^:]+: price # is beyond the limit #',
-].map((clause) => new RegExp(`^${clause.replaceAll('#', PRICE)}$`, 'd'));
+].map((clause) => new RegExp(`^${clause.replaceAll('#', PRICE)}${ENERGY_LEFT}$`, 'd'));
 
 export interface PriceNotation {
   /** Writes a price without its unit. */
