@@ -6,13 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
-import { findBrowser, launchBrowser, openPage, seriousFindings } from '../testing/browser.ts';
+import { findBrowser, launchBrowser, openPage, seriousFindings, tabTo } from '../testing/browser.ts';
 import { ask, makeTestnetHome, type TestnetHome } from '../testing/testnet.ts';
 
 const executable = findBrowser();
 const LAPTOP = { width: 1366, height: 768 };
 const MINERS = ['n03', 'n05', 'n06', 'n09'];
-const MAX_TABS = 120;
 
 /** The answer of `lab_getNodes` on `testnet up --preset turin-100`. */
 const HUNDRED = new URL('testing/lab-get-nodes-110.json.gz', import.meta.url);
@@ -32,14 +31,7 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
 
   /** Uses only Tab and Enter. */
   async function press(target: Locator) {
-    for (let tabs = 0; !(await hasFocus(target)); tabs++) {
-      expect(tabs).toBeLessThan(MAX_TABS);
-      const isAhead = await target.evaluate(
-        (element) =>
-          document.activeElement.compareDocumentPosition(element) & Node.DOCUMENT_POSITION_FOLLOWING,
-      );
-      await page.keyboard.press(isAhead ? 'Tab' : 'Shift+Tab');
-    }
+    await tabTo(target);
     await page.keyboard.press('Enter');
   }
 
