@@ -30,6 +30,23 @@ it.runIf(has('docker-compose'))('Compose passes known settings and does not publ
 });
 
 it.runIf(has('helm'))(
+  'the chart takes pull secrets and a node selector, and keeps the modes of its files',
+  () => {
+    const renderPod = (values: string) => {
+      const options = [`--set=image=wattmesh,passwordSecret=keys${values}`, '-s', 'templates/node.yaml'];
+      return rendered('helm', 'template', beside('../helm/wattmesh-member'), ...options).spec.template.spec;
+    };
+
+    expect(renderPod(',imagePullSecrets[0].name=registry,nodeSelector.pool=home')).toMatchObject({
+      imagePullSecrets: [{ name: 'registry' }],
+      nodeSelector: { pool: 'home' },
+      securityContext: { fsGroup: 1000, fsGroupChangePolicy: 'OnRootMismatch' },
+    });
+    expect(renderPod('')).not.toHaveProperty('nodeSelector');
+  },
+);
+
+it.runIf(has('helm'))(
   "the chart's command waits for the genesis, then mines alone with encrypted keys",
   async () => {
     await build();

@@ -1,6 +1,9 @@
 # Required: the image with its tag.
 image: ""
 
+# Such as [{ name: my-registry }].
+imagePullSecrets: []
+
 # Required: an existing Secret whose entry "password" decrypts keys.json. It is mounted at /secrets.
 passwordSecret: ""
 
@@ -14,6 +17,8 @@ services:
 
 resources:
   requests: { cpu: 50m, memory: 256Mi }
+
+nodeSelector: {}
 
 storage: 20Gi
 # Empty: the cluster's default.

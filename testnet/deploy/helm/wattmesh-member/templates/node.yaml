@@ -17,11 +17,19 @@ spec:
       # Service variables would be read as settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
+      {{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" }}
+      {{- with $value }}
+      {{ $key }}:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- end }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
+        # Otherwise every mount would make keys.json readable for the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: node
