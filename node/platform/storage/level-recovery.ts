@@ -37,11 +37,18 @@ export async function recoverTables(folders: StoreFolders): Promise<KeyRange[]> 
   await finishReplacement(folders);
   const names = await namesIn(folders.data);
   await requireCurrentManifest(folders.data, names);
+  await requireReadableLogs(folders.data, names);
   const paths = names.filter((name) => TABLE_NAME.test(name)).map((name) => join(folders.data, name));
   const selected = new Set(await (folders.selectTables?.(paths) ?? paths));
   const suspects = await sealDamaged(selected);
   if (suspects.length === 0) return [];
   return rebuild(folders, [...suspects, ...(await sealDamaged(paths.filter((path) => !selected.has(path))))]);
+}
+
+/** LevelDB skips a write-ahead log that it cannot open, and then deletes it with its records. */
+async function requireReadableLogs(data: string, names: readonly string[]): Promise<void> {
+  for (const name of names.filter((name) => LOG_NAME.test(name)))
+    await (await open(join(data, name))).close();
 }
 
 /** Returns the damaged tables. */
