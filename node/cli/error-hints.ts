@@ -31,6 +31,7 @@ function nextCommand(error: unknown, argv: readonly string[]): string | null {
   }
   // There the folder holds another chain than the user asked for, so starting it would not help.
   if (error.code === 'DATA_FOLDER_IN_USE' && words[0] === 'testnet') return null;
+  if (error.code === 'FILE_ACCESS' && words[0] === 'doctor') return null;
   if (error.code === 'NODE_NONE' && /^billing (?:preview|close|pay)$/.test(words.slice(0, 2).join(' ')))
     return 'To bill from files instead, give --community FILE and name no node.';
   const next = NEXT[error.code];

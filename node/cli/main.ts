@@ -1,4 +1,5 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
+import { warnOfRootFiles } from './root-warning.ts';
 import '../platform/util/polyfill.ts';
 import { isLackOfSpace } from '../platform/files/no-space.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
@@ -35,6 +36,7 @@ function onOutputError(error: NodeJS.ErrnoException): void {
 export async function main(argv: readonly string[]): Promise<void> {
   process.stdout.off('error', onOutputError).on('error', onOutputError);
   process.stderr.off('error', onNoteError).on('error', onNoteError);
+  const startMs = Date.now();
   try {
     endWithNpm();
     completeShortWrites(process.stdout);
@@ -45,4 +47,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     if (process.env.WATTMESH_DEBUG) console.error(error);
     process.exitCode = exitCodeOf(error);
   }
+
+  // `start` has warned already.
+  if (process.geteuid?.() === 0 && argv[0] !== 'start') warnOfRootFiles(argv, startMs);
 }

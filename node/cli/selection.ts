@@ -48,6 +48,9 @@ export async function recordTarget(dataDir: string | null, node: string | undefi
   typed.node = node;
 }
 
+/** The data folder of the node that the command named or reached; null if none is known. */
+export const findSelectedFolder = (): string | null => folder?.path ?? null;
+
 /** The regulator's node on the selected node's testnet; null outside a testnet. */
 export function selectRegulator(): { dir: string | undefined; node: string } | null {
   const regulator = folder?.findRegulatorNode() ?? null;

@@ -1,4 +1,5 @@
 /** Records the files in a data folder's latest backup, so that commands can warn when it is out of date. */
+
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
@@ -9,6 +10,7 @@ import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readFileLimited } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { shellWord } from '../../platform/util/shell-word.ts';
+import { writeAsOwner } from './as-owner.ts';
 
 /** SHA-256 by path relative to the data folder. */
 export type Digests = Record<string, string>;
@@ -51,7 +53,8 @@ export function listFiles(path: string): { files: string[]; brokenLinks: string[
 }
 
 export function recordBackup(folder: DataFolder, path: string, digests: Digests): void {
-  writeFileAtomic(folder.lastBackup, `${JSON.stringify({ path, digests }, null, 2)}\n`, { mode: 0o600 });
+  const text = `${JSON.stringify({ path, digests }, null, 2)}\n`;
+  writeAsOwner(folder.root, () => writeFileAtomic(folder.lastBackup, text, { mode: 0o600 }));
 }
 
 /** Null if there is none. A damaged record counts as none: the advice, to back up, also replaces it. */

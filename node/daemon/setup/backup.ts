@@ -1,5 +1,15 @@
 /** Backs up and restores what peers cannot supply: keys, settings, the register and the billing folder. */
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
@@ -8,16 +18,10 @@ import { JsonTextError } from '../../inputs/config/json-text.ts';
 import { parseLargeJson5 } from '../../inputs/config/large-json.ts';
 import { readNodeConfig } from '../../inputs/config/layers.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
-import {
-  decodeText,
-  MAX_BYTES,
-  MIB,
-  readFileLimited,
-  readTextFile,
-  rethrowTooLarge,
-} from '../../platform/files/read-file.ts';
+import { decodeText, MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { closedMonths } from '../store/closed-months.ts';
+import { createOwnerReader, writeAsOwner, writeOutput } from './as-owner.ts';
 import { type Digests, digestOf, isInside, listFiles, recordBackup, relativeName } from './backup-record.ts';
 import { writeNewJson } from './folder-data.ts';
 import { isKeystoreFile } from './keys/keys-file.ts';
@@ -143,8 +147,9 @@ export function writeBackup(
   }
 
   const digests: Digests = {};
+  const reader = createOwnerReader(folder.root);
   const read = (file: string): Buffer => {
-    const bytes = readFileLimited(file, MAX_BYTES.document);
+    const bytes = reader.read(file, MAX_BYTES.document);
     digests[relativeName(folder.root, file)] = digestOf(bytes);
     return bytes;
   };
@@ -158,10 +163,19 @@ export function writeBackup(
   const billing = withBilling ? packBilling(folder, read, { maxBytes: room, warn }) : [];
   const isEncrypted = isKeystoreFile(folder.keys);
 
-  writeNewJson(
-    path,
-    billing.length === 0 ? head : { ...head, version: 2, billing: Object.fromEntries(billing) },
-  );
+  const backup = billing.length === 0 ? head : { ...head, version: 2, billing: Object.fromEntries(billing) };
+  // A link may lead to any file that root can read, and the folder's owner must not get a copy of it.
+  if (reader.denied.length === 0) writeOutput(path, () => writeNewJson(path, backup), folder.root);
+  else writeNewJson(path, backup);
+
+  for (const file of reader.denied) {
+    const target = realpathSync(file);
+    if (!isInside(realpathSync(folder.root), target))
+      warn(
+        `${file} leads to ${target}, which the data folder's owner cannot read. It is in the backup: restoring that, or changing its owner, would give it to that user`,
+      );
+  }
+
   try {
     recordBackup(folder, path, digests);
   } catch (error) {
@@ -276,8 +290,10 @@ export function restoreBackup(folder: DataFolder, path: string): BackupContents 
     throw inUse(`${target} exists and differs from the backup`);
   });
 
-  for (const file of missing) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
-  createFiles(missing.map((file) => ({ ...file, mode: 0o600 })));
+  writeAsOwner(folder.root, () => {
+    for (const file of missing) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
+    createFiles(missing.map((file) => ({ ...file, mode: 0o600 })));
+  });
 
   const digests = files.map((file) => [relativeName(folder.root, file.path), digestOf(file.text)]);
   recordBackup(folder, path, Object.fromEntries(digests));

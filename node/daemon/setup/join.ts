@@ -1,4 +1,5 @@
 /** The data folder of a household that joins a community through one of its nodes. */
+
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync } from 'node:fs';
 import { createGenesisBlock, createGenesisState } from '../../chain/consensus/genesis.ts';
@@ -18,6 +19,7 @@ import { realHomeSettings } from '../roles/real-home.ts';
 import { developmentChain, readOffer, requireKnownVersion } from '../store/chain/genesis-offer.ts';
 import { decodeMessage, PublicTerms, Refusal, SharedSeeds } from './admission/messages.ts';
 import { homeDefaults, policyOfTerms, roundLocation } from './admission/terms.ts';
+import { writeAsOwner } from './as-owner.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
 /** User-supplied home attributes; the rest get defaults. Coordinates are rounded before they are stored. */
@@ -185,11 +187,13 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
 
   if (membersOnly) {
     mkdirSync(dataDir, { recursive: true, mode: 0o700 });
-    createFiles([
-      { path: folder.terms, text },
-      { path: folder.config, text: jsonText(config) },
-      { path: folder.keys, text: jsonText(keys), mode: 0o600 },
-    ]);
+    writeAsOwner(dataDir, () =>
+      createFiles([
+        { path: folder.terms, text },
+        { path: folder.config, text: jsonText(config) },
+        { path: folder.keys, text: jsonText(keys), mode: 0o600 },
+      ]),
+    );
   } else {
     writeNodeFolder(dataDir, { genesis: text, config, keys });
   }

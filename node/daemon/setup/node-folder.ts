@@ -1,4 +1,5 @@
 /** Creates a node's data folder: genesis, configuration and keys. */
+
 import { mkdirSync } from 'node:fs';
 import { hasher as installed, setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
@@ -9,6 +10,7 @@ import { dataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { writeAsOwner } from './as-owner.ts';
 
 /** The text of `genesis.json`: the genesis with the nonce of its block. Throws the genesis rule that is broken. */
 export function genesisFileText(genesis: Genesis, options: { development: boolean }): string {
@@ -32,11 +34,13 @@ export function writeNodeFolder(root: string, files: NodeFiles): void {
 
   const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
   try {
-    createFiles([
-      { path: folder.genesis, text: files.genesis },
-      { path: folder.config, text: json(files.config) },
-      { path: folder.keys, text: json(files.keys), mode: 0o600 },
-    ]);
+    writeAsOwner(root, () =>
+      createFiles([
+        { path: folder.genesis, text: files.genesis },
+        { path: folder.config, text: json(files.config) },
+        { path: folder.keys, text: json(files.keys), mode: 0o600 },
+      ]),
+    );
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     throw new WattmeshError({

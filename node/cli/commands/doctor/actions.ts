@@ -1,16 +1,18 @@
 /** Implements `wattmesh doctor`; loaded on demand. */
 
 import { resolve } from 'node:path';
+import { checkNeed } from '../../../daemon/setup/start/access.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
+import { READ } from '../../../platform/files/path-access.ts';
+import { asPathError } from '../../../platform/files/path-errors.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { checkBugs } from './bugs.ts';
 import {
-  checkConfig,
   checkDisk,
-  checkFolder,
   checkHashes,
   checkMemory,
   checkNode,
@@ -18,9 +20,13 @@ import {
   checkSignatures,
   checkTimer,
   type Finding,
-  isWritable,
+  finding,
   type Place,
 } from './checks.ts';
+import { checkClock } from './clock.ts';
+import { checkFolder, checkPriceFile, type FolderCheck, isWritable, runFor } from './folder.ts';
+import { checkKeyUse } from './keys.ts';
+import { checkPorts } from './ports.ts';
 import { checkWarnings } from './warnings.ts';
 
 /** RPC URL of the folder's node; null if its process is not running. */
@@ -35,20 +41,50 @@ function runningUrl(dataDir: string): string | null {
   }
 }
 
+/** A folder whose files are out of reach has a finding of its own, and no warnings can be read from it. */
+async function checkReadableWarnings(place: Place, url: string | null): Promise<Finding[]> {
+  try {
+    return await checkWarnings(place, url, Date.now());
+  } catch (thrown) {
+    const error = asPathError(thrown);
+    if (!(error instanceof WattmeshError)) throw error;
+    return [
+      checkClock(Date.now(), null),
+      finding('billing', 'note', `not checked: ${error.message}`, error.remedy),
+    ];
+  }
+}
+
+/** The findings on what `start` needs of the folder's settings, keys, other files and ports. */
+export async function checkStart(place: Place, files: FolderCheck): Promise<Finding[]> {
+  const { config, findings } = files;
+  if (config === null) return findings;
+
+  const all = [...findings, ...(await checkPriceFile(place, config, files.owner))];
+  if (runningUrl(place.dataDir) !== null) return [...all, finding('ports', 'ok', 'the node is running')];
+
+  const { running } = dataFolder(place.dataDir);
+  if (checkNeed({ path: running, kind: 'file', rights: READ }, place.dataDir) !== null) {
+    const detail = `not checked: ${running} cannot be read, so another user may be running the node`;
+    return [...all, finding('ports', 'note', detail, 'run this command as root')];
+  }
+
+  return [...all, ...(await checkKeyUse(place, files)), ...(await checkPorts(config))];
+}
+
 export async function findAll(place: Place): Promise<Finding[]> {
-  const folder = checkFolder(place);
-  const url = runningUrl(place.dataDir);
+  const files = checkFolder(place);
   return [
     checkNode(process.versions.node),
     checkSignatures(),
     await checkHashes(),
-    folder,
-    ...(isWritable(place.dataDir) ? [checkDisk(place)] : []),
+    files.folder,
+    ...runFor(files.owner, () => (isWritable(place.dataDir) ? [checkDisk(place)] : [])),
     await checkTimer(),
     checkMemory(),
-    ...(await checkConfig(place, url !== null)),
+    ...(await checkStart(place, files)),
     ...checkBugs(place),
-    ...(await checkWarnings(place, url, Date.now())),
+    ...(await checkReadableWarnings(place, runningUrl(place.dataDir))),
     ...checkPrograms(place),
   ];
 }

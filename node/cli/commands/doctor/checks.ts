@@ -1,29 +1,17 @@
 /** The checks of `wattmesh doctor`. Each reports a state and, for a problem, a remedy. */
 
 import { randomBytes } from 'node:crypto';
-import {
-  accessSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { createServer } from 'node:net';
+import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
-import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { readNodeConfig } from '../../../inputs/config/layers.ts';
+import { findVisible } from '../../../daemon/setup/start/access.ts';
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { measureMemoryBytes } from '../../../platform/files/machine-memory.ts';
 import { isLackOfSpace, NO_SPACE_REMEDY } from '../../../platform/files/no-space.ts';
+import { asPathError } from '../../../platform/files/path-errors.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
-import { shellWord } from '../../../platform/util/shell-word.ts';
 import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
 
 /** ok: no problem; note: works with limitations; bad: a node will not work. */
@@ -51,12 +39,24 @@ const SLOW_LAG_MS = 100;
 /** A node needs about 130 MB. */
 const LEAST_MEMORY_BYTES = 256 * 1024 * 1024;
 
-const finding = (name: string, state: State, detail: string, remedy: string | null = null): Finding => ({
+export const finding = (
+  name: string,
+  state: State,
+  detail: string,
+  remedy: string | null = null,
+): Finding => ({
   name,
   state,
   detail,
   remedy: state === 'ok' ? null : remedy,
 });
+
+/** The finding for an error with which `start` would stop. Rethrows a bug. */
+export function toBadFinding(name: string, thrown: unknown): Finding {
+  const error = asPathError(thrown);
+  if (!(error instanceof WattmeshError)) throw error;
+  return finding(name, 'bad', error.message, error.remedy);
+}
 
 export function checkNode(version: string): Finding {
   const [major = 0, minor = 0] = version.split('.').map(Number);
@@ -94,69 +94,6 @@ export async function checkHashes(): Promise<Finding> {
   );
 }
 
-/** The path itself or its nearest existing ancestor. */
-function existing(path: string): string {
-  let at = path;
-  while (!existsSync(at)) at = join(at, '..');
-  return at;
-}
-
-/** Whether this user may write to the folder, or create it. */
-export function isWritable(dataDir: string): boolean {
-  try {
-    // Write and execute (search) permission.
-    accessSync(existing(dataDir), 0b011);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-export function checkFolder({ dataDir }: Place, platform = process.platform): Finding {
-  const place = existing(dataDir);
-  if (!isWritable(dataDir)) {
-    return finding(
-      'folder',
-      'bad',
-      `${place} is not writable`,
-      `change its owner: chown -R $(id -u) ${place}`,
-    );
-  }
-  const { keys, genesis } = dataFolder(dataDir);
-  if (!existsSync(genesis)) {
-    return finding(
-      'folder',
-      'note',
-      `${dataDir} is not initialised`,
-      `initialise it: wattmesh init --data-dir ${shellWord(dataDir)}`,
-    );
-  }
-  const mode = existsSync(keys) ? statSync(keys).mode & 0o777 : null;
-  if (mode === null)
-    return finding(
-      'folder',
-      'bad',
-      `${keys} is missing`,
-      'restore it from a backup; the member account is inaccessible without it',
-    );
-  // Windows uses access control lists; the mode that Node reports there is the same for every user.
-  if (platform === 'win32') {
-    return finding(
-      'folder',
-      'note',
-      `access to ${keys} is not checked on Windows`,
-      `confirm that only you can read it: icacls "${keys}"`,
-    );
-  }
-  const isClosed = (mode & 0o077) === 0;
-  return finding(
-    'folder',
-    isClosed ? 'ok' : 'bad',
-    `${keys} has mode ${mode.toString(8).padStart(4, '0')}`,
-    `restrict access: chmod 600 ${keys}`,
-  );
-}
-
 /** Durations in ms of block-sized writes, each synced to disk. */
 export function syncTimes(
   folder: string,
@@ -182,7 +119,7 @@ export function syncTimes(
 export function checkDisk({ dataDir }: Place, times = syncTimes): Finding {
   let p99: number;
   try {
-    p99 = nearestRankQuantile(times(existing(dataDir), SYNCS), 0.99);
+    p99 = nearestRankQuantile(times(findVisible(dataDir), SYNCS), 0.99);
   } catch (error) {
     if (!isLackOfSpace(error)) throw error;
     return finding('disk', 'bad', 'the disk is full', NO_SPACE_REMEDY);
@@ -223,46 +160,6 @@ export function checkMemory(bytes = measureMemoryBytes()): Finding {
     `${mb} MB in total`,
     'a node needs about 130 MB: give this machine or container at least 256 MiB',
   );
-}
-
-/** Null if the port can be bound, otherwise the error. */
-function portProblem(host: string, port: number): Promise<string | null> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
-  });
-}
-
-/** Checks the node's settings and that its ports are free. A running node holds its own ports. */
-export async function checkConfig({ dataDir, env }: Place, isRunning: boolean): Promise<Finding[]> {
-  const { config: path, genesis } = dataFolder(dataDir);
-  if (!existsSync(genesis)) return [];
-  try {
-    const { config } = readNodeConfig({ path, env, settings: [] });
-    const settings = finding('settings', 'ok', `${path} is valid`);
-    if (isRunning) return [settings, finding('ports', 'ok', 'the node is running')];
-    const wanted = [
-      ['p2p', config.p2p.host === '*' ? '0.0.0.0' : config.p2p.host, config.p2p.port],
-      ['rpc', config.rpc.host, config.rpc.port],
-    ] as const;
-    const ports = wanted.map(async ([name, host, port]) => {
-      const problem = await portProblem(bindHost(host), port);
-      const where = port === 0 ? `any free port on ${host}` : hostAndPort(host, port);
-      return finding(
-        `port ${name}`,
-        problem === null ? 'ok' : 'bad',
-        problem === null ? `${where} is free` : `${where} cannot be used (${problem})`,
-        problem === 'EADDRINUSE'
-          ? `stop the process using the port, or change ${name}.port`
-          : `change ${name}.host`,
-      );
-    });
-    return [settings, ...(await Promise.all(ports))];
-  } catch (error) {
-    if (!(error instanceof WattmeshError)) throw error;
-    return [finding('settings', 'bad', error.message, error.remedy)];
-  }
 }
 
 /** Finds the first of `names` in PATH or in the `more` directories. */

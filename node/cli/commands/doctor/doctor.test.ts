@@ -7,10 +7,9 @@ import { estimateClockOffset } from '../../../daemon/roles/clock/offset.ts';
 import { initNode } from '../../../daemon/setup/init.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { IS_WINDOWS } from '../../../platform/util/testing/platform.ts';
+import { checkStart } from './actions.ts';
 import {
-  checkConfig,
   checkDisk,
-  checkFolder,
   checkMemory,
   checkNode,
   checkPrograms,
@@ -20,6 +19,7 @@ import {
   syncTimes,
 } from './checks.ts';
 import { checkClock } from './clock.ts';
+import { checkFolder } from './folder.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -47,9 +47,7 @@ describe('doctor', () => {
 
   it('does not check file modes on Windows', async () => {
     await init();
-    chmodSync(dataFolder(place().dataDir).keys, 0o666);
-    expect(checkFolder(place(), 'linux').state).toBe('bad');
-    expect(checkFolder(place(), 'win32')).toMatchObject({
+    expect(checkFolder(place(), 'win32').folder).toMatchObject({
       state: 'note',
       remedy: expect.stringContaining('icacls'),
     });
@@ -107,36 +105,41 @@ describe('doctor', () => {
   });
 
   it.skipIf(IS_WINDOWS)('checks the folder and its keys (needs file modes)', async () => {
-    expect(checkFolder(place())).toMatchObject({
+    expect(checkFolder(place()).folder).toMatchObject({
       state: 'note',
       remedy: expect.stringContaining('wattmesh init'),
     });
     await init();
-    expect(checkFolder(place())).toMatchObject({ state: 'ok', remedy: null });
+    expect(checkFolder(place()).folder).toMatchObject({ state: 'ok', remedy: null });
     const { keys } = dataFolder(place().dataDir);
     chmodSync(keys, 0o640);
-    expect(checkFolder(place())).toMatchObject({
+    expect(checkFolder(place()).folder.state).toBe('note');
+    chmodSync(keys, 0o604);
+    expect(checkFolder(place()).folder).toMatchObject({
       state: 'bad',
-      remedy: `restrict access: chmod 600 ${keys}`,
+      remedy: expect.stringContaining(`chmod 600 ${keys}`),
     });
     rmSync(keys);
-    expect(checkFolder(place()).remedy).toContain('backup');
+    expect(checkFolder(place()).folder.remedy).toContain('backup');
   });
 
   it('probes the configured ports, unless the node is using them', async () => {
-    expect(await checkConfig(place(), false)).toEqual([]);
+    const check = () => checkStart(place(), checkFolder(place()));
+    expect(await check()).toEqual([]);
     const server = createServer();
     await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
     const { port } = server.address() as { port: number };
     await init({ rpcPort: port });
-    const states = async (isRunning: boolean) =>
-      (await checkConfig(place(), isRunning)).map(({ name, state }) => `${name} ${state}`);
-    expect(await states(false)).toEqual(['settings ok', 'port p2p ok', 'port rpc bad']);
-    expect(await states(true)).toEqual(['settings ok', 'ports ok']);
+    const states = async () => (await check()).map(({ name, state }) => `${name} ${state}`);
+    expect(await states()).toEqual(['settings ok', 'port p2p ok', 'port rpc bad']);
+    const { running } = dataFolder(place().dataDir);
+    writeFileSync(running, JSON.stringify({ url: '', p2p: [], pid: process.pid, startedMs: 0, peerId: '' }));
+    expect(await states()).toEqual(['settings ok', 'ports ok']);
+    rmSync(running);
     await new Promise((done) => server.close(done));
-    expect(await states(false)).toEqual(['settings ok', 'port p2p ok', 'port rpc ok']);
+    expect(await states()).toEqual(['settings ok', 'port p2p ok', 'port rpc ok']);
     writeFileSync(dataFolder(place().dataDir).config, '{ "name": 1 }');
-    expect(await states(false)).toEqual(['settings bad']);
+    expect(await states()).toEqual(['settings bad']);
   });
 
   it('finds programs in PATH and beside it', () => {

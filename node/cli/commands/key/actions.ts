@@ -91,10 +91,10 @@ interface OutArguments {
   json: boolean;
 }
 
-async function writeKey(name: string, seedHex: string, args: OutArguments): Promise<void> {
+async function writeKey(name: string, seedHex: string, args: OutArguments, dataDir?: string): Promise<void> {
   const path = resolve(args.out);
   const password = await newPassword(args.keyPasswordFile, path);
-  writeNewKeyFile(path, keystoreOfKey(name, seedHex, password, args.kdf));
+  writeNewKeyFile(path, keystoreOfKey(name, seedHex, password, args.kdf), dataDir);
   const publicKey = publicKeyHex(seedHex);
   printResult(args.json, { path, publicKey }, () => [`Saved key ${publicKey} to ${path}`]);
 }
@@ -106,7 +106,7 @@ export function newKey(args: OutArguments): Promise<void> {
 export async function exportKey(args: FolderArguments & OutArguments & { name: KeyName }): Promise<void> {
   const { keys, folder } = await openKeys(args);
   const seed = keys[args.name] ?? null;
-  if (seed !== null) return writeKey(args.name, seed, args);
+  if (seed !== null) return writeKey(args.name, seed, args, folder.root);
   throw new WattmeshError({
     code: 'KEY_NOT_FOUND',
     message: `${folder.keys} has no ${args.name} key`,

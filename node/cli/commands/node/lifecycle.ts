@@ -12,6 +12,7 @@ import { withDetailGroups } from '../../option-groups.ts';
 import { checkAddress, dataDirOption, JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
+import { warnOfRoot } from '../../root-warning.ts';
 import { warningLines } from '../../warning-lines.ts';
 
 const DATA_DIR = 'data-dir';
@@ -192,6 +193,8 @@ export function startCommand(y: Argv): Argv {
       printNote(
         `node in ${dataDir}; status: wattmesh status --data-dir ${shellWord(dataDir)}; press Ctrl-C to stop`,
       );
+      for (const dir of args.dataDirs ?? [dataDir]) warnOfRoot(resolve(dir));
+
       // The daemon is a separate program that parses process.argv as if it had been invoked directly.
       process.argv = [process.execPath, script, 'start', '--narrate', '--data-dir', dataDir];
       for (const other of args.dataDirs?.slice(1) ?? []) process.argv.push('--data-dir', resolve(other));

@@ -1,8 +1,9 @@
 /** What `status`, `peers`, `mine`, `top`, `community kpis` and `doctor` make of a node's answers. */
 
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { initNode } from '../../../daemon/setup/init.ts';
 import { ask, failWith, markRunning, NODE_URL, readExample, runWithNodes } from '../../testing/fake-node.ts';
-import { enterSandbox, NODE_SETTINGS, writeFiles } from '../../testing/sandbox.ts';
+import { enterSandbox } from '../../testing/sandbox.ts';
 import * as checks from '../doctor/checks.ts';
 
 beforeEach(enterSandbox);
@@ -327,7 +328,7 @@ describe('doctor', () => {
   ])('judges %j as %s: %s, and fails only if that is bad', async (health, name, state) => {
     // These two measure the machine, which takes over a second.
     for (const check of ['checkTimer', 'checkDisk']) vi.spyOn(checks, check).mockReturnValue({ state: 'ok' });
-    writeFiles({ 'genesis.json': {}, 'keys.json': {}, 'node.json': NODE_SETTINGS });
+    await initNode({ preset: 'demo', dataDir: '.', rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
     markRunning('.');
 
     const { code, out } = await runWithNodes('doctor --data-dir . --json', {

@@ -75,26 +75,28 @@ function isRevealPending({ mempool }: Core, { step, account, sequence }: KeptOrd
     );
 }
 
-/**
- * A data folder's sealed orders file. `load` throws SEALED_FILE if it is corrupt, because starting without it would
- * forfeit the deposits of its orders.
- */
+/** Throws SEALED_FILE if the file is corrupt, because starting without it would forfeit the deposits of its orders. */
+export function readSealedFile(path: string): KeptOrder[] {
+  if (!existsSync(path)) return [];
+
+  try {
+    return z.array(KeptOrder).parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'SEALED_FILE',
+      message: `the sealed orders file ${path} is corrupt`,
+      remedy: 'move it away; each unrevealed order in it forfeits its deposit',
+      cause,
+    });
+  }
+}
+
+/** A data folder's sealed orders file. */
 export function createSealedFile(path: string): SealedFile {
   return {
     load() {
       removeTemporaryFiles(path);
-      if (!existsSync(path)) return [];
-
-      try {
-        return z.array(KeptOrder).parse(JSON.parse(readFileSync(path, 'utf8')));
-      } catch (cause) {
-        throw new WattmeshError({
-          code: 'SEALED_FILE',
-          message: `the sealed orders file ${path} is corrupt`,
-          remedy: 'move it away; each unrevealed order in it forfeits its deposit',
-          cause,
-        });
-      }
+      return readSealedFile(path);
     },
     // Owner-only: anyone who reads an order before its reveal could trade on it.
     save: (orders) => writeFileAtomic(path, `${JSON.stringify(orders)}\n`, { mode: 0o600 }),

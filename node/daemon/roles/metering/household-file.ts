@@ -41,25 +41,30 @@ function isObject(value: unknown): boolean {
   return typeof value === 'object' && value !== null;
 }
 
+/** Null if there is no file. Throws HOUSEHOLD_FILE. */
+export function readHouseholdFile(path: string): SavedHousehold | null {
+  if (!existsSync(path)) return null;
+
+  try {
+    const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;
+    const isWhole = Number.isSafeInteger(saved?.step) && saved!.step >= 0 && isObject(saved!.snapshot);
+    if (!isWhole) throw new TypeError('missing step or meter state');
+    return saved;
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'HOUSEHOLD_FILE',
+      message: `${path} is corrupt: ${(cause as Error).message}`,
+      remedy: 'move the file away: the meter resets and is settled as a replaced meter',
+      cause,
+    });
+  }
+}
+
 export function createHouseholdFile(path: string): HouseholdFile {
   return {
     load() {
       removeTemporaryFiles(path);
-      if (!existsSync(path)) return null;
-
-      try {
-        const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;
-        const isWhole = Number.isSafeInteger(saved?.step) && saved!.step >= 0 && isObject(saved!.snapshot);
-        if (!isWhole) throw new TypeError('missing step or meter state');
-        return saved;
-      } catch (cause) {
-        throw new WattmeshError({
-          code: 'HOUSEHOLD_FILE',
-          message: `${path} is corrupt: ${(cause as Error).message}`,
-          remedy: 'move the file away: the meter resets and is settled as a replaced meter',
-          cause,
-        });
-      }
+      return readHouseholdFile(path);
     },
     save: (saved) => writeFileAtomic(path, `${JSON.stringify(saved)}\n`),
   };

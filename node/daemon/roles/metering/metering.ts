@@ -170,7 +170,8 @@ export function meterSources(
   return [...sources, { ...PLAIN, meterId: FEEDER_METER, meterKey: null, isFeeder: true }];
 }
 
-function passwordFrom(path: string): string {
+/** Throws METER_PASSWORD_FILE. */
+export function readBrokerPassword(path: string): string {
   try {
     return readTextFile(path, MAX_BYTES.secret).trim();
   } catch (cause) {
@@ -208,7 +209,7 @@ function connectExternalBroker(
     }),
     protocolVersion: metering.protocolVersion,
     ...(username === null ? {} : { username }),
-    ...(passwordFile === null ? {} : { password: passwordFrom(resolve(dataDir, passwordFile)) }),
+    ...(passwordFile === null ? {} : { password: readBrokerPassword(resolve(dataDir, passwordFile)) }),
     tls,
     gateway,
     availabilityTopic: availabilityTopic(gateway.meters[0]!.meterId),

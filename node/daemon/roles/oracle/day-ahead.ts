@@ -82,6 +82,13 @@ function createService(
   return entsoeService(codes, readToken(resolve(dataDir, tokenFile), setting), url);
 }
 
+/** Reads the zone and the tokens, and asks no service. Throws the errors of `openDayAheadPrices`. */
+export function requireServices(settings: Settings, dataDir: string): void {
+  const { zone, fallback } = settings;
+  createService(settings, { zone, setting: 'feeds.dayAhead' }, dataDir);
+  if (fallback !== undefined) createService(fallback, { zone, setting: 'feeds.dayAhead.fallback' }, dataDir);
+}
+
 interface Feed extends PriceClient {
   readonly name: string;
 }

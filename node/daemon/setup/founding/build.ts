@@ -10,6 +10,7 @@ import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { createFiles } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { writeOutput } from '../as-owner.ts';
 import {
   documentText,
   type FoundingFile,
@@ -157,8 +158,11 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
 
   const register = join(dirname(out), 'register.csv');
   requireNewOutput(out);
-  mkdirSync(dirname(out), { recursive: true });
-  createFiles([{ path: out, text: documentText(document) }, ...registerFiles(register, members)]);
+  const files = [{ path: out, text: documentText(document) }, ...registerFiles(register, members)];
+  writeOutput(out, () => {
+    mkdirSync(dirname(out), { recursive: true });
+    createFiles(files);
+  });
 
   return { founding, register, absent: absent.filter((name) => indexOfName(members, name) < 0) };
 }

@@ -1,7 +1,8 @@
 /** Generates a founder's keys and signs its request. */
+
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import { PROTOCOL_VERSION } from '../../../chain/protocol/types.ts';
 import { rulesOfVersion } from '../../../chain/protocol/versions.ts';
@@ -12,9 +13,11 @@ import { creditLimitOf } from '../../../inputs/community/file/terms.ts';
 import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
 import type { HomeConfig } from '../../../inputs/config/node-config.ts';
 import { scaleOfCurrency } from '../../../inputs/tariffs/currencies.ts';
-import { createFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { findDataFolder, writeAsOwner } from '../as-owner.ts';
+import { isInside } from '../backup-record.ts';
 import { type PasswordSource, readKeysFile } from '../keys/keys-file.ts';
 import { parseAddress } from './address.ts';
 import { digestOf, documentText, Terms } from './documents.ts';
@@ -90,6 +93,29 @@ async function loadOrCreateKeys(folder: DataFolder, password: PasswordSource) {
   return { peer, account, meter, oracle, regulator };
 }
 
+/** If the copy `out` cannot be written, no new keys stay behind. */
+function saveRequest(
+  folder: DataFolder,
+  { text, out, newKeys }: { text: string; out: string | null; newKeys: string | null },
+): void {
+  if (newKeys !== null)
+    writeAsOwner(folder.root, () => writeFileAtomic(folder.keys, newKeys, { mode: 0o600, exclusive: true }));
+
+  try {
+    if (out !== null) {
+      writeAsOwner(isInside(folder.root, resolve(out)) ? folder.root : findDataFolder(out), () => {
+        mkdirSync(dirname(out), { recursive: true });
+        writeFileAtomic(out, text, { exclusive: true });
+      });
+    }
+  } catch (error) {
+    if (newKeys !== null) writeAsOwner(folder.root, () => rmSync(folder.keys));
+    throw error;
+  }
+
+  writeAsOwner(folder.root, () => writeFileAtomic(folder.request, text));
+}
+
 /** Throws USAGE, DATA_FOLDER_IN_USE, DATA_FILE and the community file's errors, before writing anything. */
 export async function createRequest(options: RequestOptions) {
   const { address, mines, dataDir, out } = options;
@@ -113,12 +139,7 @@ export async function createRequest(options: RequestOptions) {
   const text = documentText(signRequest({ name, terms, home, mines, address }, keys));
 
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
-  if (out !== null) mkdirSync(dirname(out), { recursive: true });
-  createFiles([
-    ...(isNew ? [{ path: folder.keys, text: documentText(keys), mode: 0o600 }] : []),
-    ...(out === null ? [] : [{ path: out, text }]),
-  ]);
-  writeFileAtomic(folder.request, text);
+  saveRequest(folder, { text, out, newKeys: isNew ? documentText(keys) : null });
 
   const termsHash = digestOf(terms).toString('hex');
   return { request: out ?? folder.request, keysFile: folder.keys, name, terms, termsHash, home, address };

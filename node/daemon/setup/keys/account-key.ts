@@ -77,6 +77,25 @@ function isListening(address: string): Promise<boolean> {
   });
 }
 
+function inUseError(): WattmeshError {
+  return new WattmeshError({
+    code: 'KEYS_IN_USE',
+    message: 'another process on this computer signs with the same key',
+    remedy: 'stop the other node; if it is a copy, create separate keys: wattmesh init --join ADDRESS',
+  });
+}
+
+/** A copied testnet has the keys and genesis of its original, but is a network of its own. */
+export function identifyNetwork(genesisRoot: Uint8Array, copyIdPath: string | null): Uint8Array {
+  const copyId = copyIdPath !== null && existsSync(copyIdPath) ? [readFileSync(copyIdPath)] : [];
+  return Buffer.concat([genesisRoot, ...copyId]);
+}
+
+/** Looks at a key's lock without taking it. Throws KEYS_IN_USE. */
+export async function requireUnlocked(publicKey: Uint8Array, network: Uint8Array): Promise<void> {
+  if (await isListening(addressOf(publicKey, network, process.platform).address)) throw inUseError();
+}
+
 /**
  * Locks a key for this process until it is released. Throws KEYS_IN_USE if another process holds it: both would sign
  * conflicting blocks and orders. Use on other computers is not detected.
@@ -96,13 +115,7 @@ export async function lockKey(
     isHeld = await listen(server, address);
   }
 
-  if (!isHeld) {
-    throw new WattmeshError({
-      code: 'KEYS_IN_USE',
-      message: 'another process on this computer signs with the same key',
-      remedy: 'stop the other node; if it is a copy, create separate keys: wattmesh init --join ADDRESS',
-    });
-  }
+  if (!isHeld) throw inUseError();
 
   server.unref();
   return () => new Promise((done) => server.close(() => done()));
@@ -118,9 +131,7 @@ export async function lockAccountKey(
   const account = keyInForce(chain.execution(chain.tip()).state, current, next);
   if (account === null) return { account, release: async () => {} };
 
-  // A copied testnet has the keys and genesis of its original, but is a network of its own.
-  const copyId = copyIdPath !== null && existsSync(copyIdPath) ? [readFileSync(copyIdPath)] : [];
-  const network = Buffer.concat([chain.rules.genesisRoot, ...copyId]);
+  const network = identifyNetwork(chain.rules.genesisRoot, copyIdPath);
   const release = await lockKey(account.publicKey, network);
   if (current === null || next === null || equalBytes(account.publicKey, next.publicKey))
     return { account, release };

@@ -1,6 +1,7 @@
 /** A data folder's `keys.json`: plain JSON readable only by its owner, or a password-encrypted keystore. */
+
 import { existsSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
@@ -11,6 +12,8 @@ import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { writeAsOwner } from '../as-owner.ts';
 import { findPassword, type Password } from './password.ts';
 
 /** Called only if the file is encrypted. */
@@ -29,13 +32,13 @@ function requirePrivate(path: string): void {
   if (process.platform === 'win32') return;
 
   const { mode, uid, gid } = statSync(path);
-  const foreign = gid === process.getgid?.() ? 0o007 : 0o077;
-  if ((mode & foreign) === 0 || uid !== process.getuid?.()) return;
+  const foreign = gid === process.getegid?.() ? 0o007 : 0o077;
+  if ((mode & foreign) === 0 || uid !== process.geteuid?.()) return;
 
   throw new WattmeshError({
     code: 'KEYS_OPEN',
     message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
-    remedy: `run chmod 600 ${path}; on a shared computer, also replace the keys`,
+    remedy: `run chmod 600 ${shellWord(path)}; on a shared computer, also replace the keys`,
     details: { path },
   });
 }
@@ -66,15 +69,21 @@ export interface KeysFile {
   kdf: Kdf;
 }
 
-/** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and the password source's errors. */
-export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
-  if (!isKeystoreFile(path)) {
-    const keys = readJsonFile(path, NodeKeys);
-    requirePrivate(path);
-    return { keys, password: null, kdf: 'scrypt' };
-  }
+/** Reads a key file as far as that needs no password. Throws CONFIG_MISSING, CONFIG_INVALID and KEYS_OPEN. */
+export function loadKeysFile(path: string): { keys: NodeKeys } | { keystore: Keystore } {
+  if (isKeystoreFile(path)) return { keystore: readJsonFile(path, Keystore) };
 
-  const keystore = readJsonFile(path, Keystore);
+  const keys = readJsonFile(path, NodeKeys);
+  requirePrivate(path);
+  return { keys };
+}
+
+/** Throws as `loadKeysFile`, and KEYS_PASSWORD and the password source's errors. */
+export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
+  const loaded = loadKeysFile(path);
+  if ('keys' in loaded) return { keys: loaded.keys, password: null, kdf: 'scrypt' };
+
+  const { keystore } = loaded;
   const opened = openKeystore(path, keystore, await password());
   const text = new TextDecoder().decode(opened.secret);
   return {
@@ -105,19 +114,27 @@ export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Prom
 
 export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
 
-/** Writes the keys atomically, encrypted if there is a password. */
-export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): void {
-  // An interrupted write may have left the keys unencrypted.
-  removeTemporaryFiles(path);
+function formatKeysFile({ keys, password, kdf }: KeysFile): string {
   const text = `${JSON.stringify(keys, null, 2)}\n`;
-  if (password === null) return writeFileAtomic(path, text, { mode: 0o600 });
+  if (password === null) return text;
 
   const keystore = encryptSecret(new TextEncoder().encode(text), password, {
     description: 'keys of a wattmesh node',
     publicKey: publicKeyHex(keys.account ?? keys.peer),
     kdf,
   });
-  writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, { mode: 0o600 });
+  return `${JSON.stringify(keystore, null, 2)}\n`;
+}
+
+/** Writes the keys atomically, encrypted if there is a password. */
+export function writeKeysFile(path: string, file: KeysFile): void {
+  const text = formatKeysFile(file);
+
+  writeAsOwner(dirname(path), () => {
+    // An interrupted write may have left the keys unencrypted.
+    removeTemporaryFiles(path);
+    writeFileAtomic(path, text, { mode: 0o600 });
+  });
 }
 
 /** Exports one key as a keystore whose secret is the 32-byte seed. */

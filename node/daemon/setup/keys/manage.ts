@@ -1,4 +1,5 @@
 /** Exports, imports and rotates a node's keys. */
+
 import { randomBytes } from 'node:crypto';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import type { NodeKeys } from '../../../inputs/config/node-config.ts';
@@ -7,15 +8,18 @@ import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clientOf } from '../../rpc/client-pool.ts';
+import { writeOutput } from '../as-owner.ts';
 import { type KeysFile, publicKeyHex, writeKeysFile } from './keys-file.ts';
 
 export type KeyName = Exclude<keyof NodeKeys, 'nextAccount' | 'extraOracles'>;
 
-/** Never overwrites a file: it may be the only copy of a key. */
-export function writeNewKeyFile(path: string, text: string): void {
+/** Never overwrites a file: it may be the only copy of a key. `dataDir` is the folder that the key comes from. */
+export function writeNewKeyFile(path: string, text: string, dataDir?: string): void {
   try {
-    writeFileAtomic(path, text, { exclusive: true, mode: 0o600 });
+    writeOutput(path, () => writeFileAtomic(path, text, { exclusive: true, mode: 0o600 }), dataDir);
   } catch (cause) {
+    if (cause instanceof WattmeshError) throw cause;
+
     const { code } = cause as NodeJS.ErrnoException;
     throw new WattmeshError({
       code: 'KEYS_FILE',

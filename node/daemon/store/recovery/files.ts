@@ -34,7 +34,8 @@ export function readCheckpointFile(path: string): CheckpointFile {
 export const checkpointText = (value: CheckpointFile | CheckpointFile[]): string =>
   `${JSON.stringify(value, null, 2)}\n`;
 
-function readAccepted(path: string): CheckpointFile[] {
+/** Throws RECOVERY_FILE. */
+export function readAccepted(path: string): CheckpointFile[] {
   if (!existsSync(path)) return [];
   return read(
     path,

@@ -47,3 +47,14 @@ export async function resolveAddressOptions(p2p: {
       : await resolveListenAddress(host, port);
   return { listen, announce, seeds, ...(p2p.upnp ? { upnp: { gateways } } : {}) };
 }
+
+export function p2pListenError(cause: unknown, listen: NetworkOptions['listen']): WattmeshError {
+  const busy = String(cause).includes('EADDRINUSE');
+  return new WattmeshError({
+    code: busy ? 'P2P_PORT_BUSY' : 'P2P_LISTEN_FAILED',
+    message: busy ? `Another process listens on ${listen}.` : `The network cannot listen on ${listen}.`,
+    remedy: 'Choose another p2p.host or p2p.port, or stop the process that uses this address.',
+    details: { listen },
+    cause,
+  });
+}

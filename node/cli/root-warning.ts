@@ -1,0 +1,44 @@
+/** Warns root of files that would lock a data folder's own user out. */
+import { lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { findDataFolder, takeWrittenAsRoot } from '../daemon/setup/as-owner.ts';
+import { findOtherOwner, formatChown, nameOwner } from '../platform/files/folder-owner.ts';
+import { printCommand, printWarning } from './output.ts';
+import { defaultDataDir } from './paths.ts';
+import { findSelectedFolder } from './selection.ts';
+
+/** Prints nothing unless this is root in another user's folder. */
+export function warnOfRoot(dataDir: string): void {
+  const owner = findOtherOwner(dataDir);
+  if (owner === null) return;
+
+  const user = nameOwner(owner);
+  printWarning(
+    `${dataDir} belongs to user ${user}, who may be unable to open what root writes there. Before that user starts the node, run:`,
+  );
+  printCommand(formatChown(user, dataDir));
+}
+
+/** Follows no link. */
+function hasNewRootFile(path: string, sinceMs: number): boolean {
+  try {
+    const stats = lstatSync(path);
+    if (stats.uid === 0 && stats.ctimeMs >= sinceMs) return true;
+    return stats.isDirectory() && readdirSync(path).some((name) => hasNewRootFile(join(path, name), sinceMs));
+  } catch (error) {
+    // A running node deletes files meanwhile, and a network share may refuse root. Neither is this command's work.
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    return false;
+  }
+}
+
+/** After a command, looks for its files in the data folders that it selected, or that hold a path among its words. */
+export function warnOfRootFiles(argv: readonly string[], startMs: number): void {
+  const words = argv.map((word) => word.replace(/^--[\w-]+=/, ''));
+  const paths = [findSelectedFolder() ?? defaultDataDir(), ...words];
+  const changed = [...new Set(paths.flatMap((path) => findDataFolder(path) ?? []))].filter(
+    (dir) => findOtherOwner(dir) !== null && hasNewRootFile(`${dir}/`, startMs),
+  );
+
+  for (const dir of new Set([...takeWrittenAsRoot(), ...changed])) warnOfRoot(dir);
+}

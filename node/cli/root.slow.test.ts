@@ -1,0 +1,156 @@
+/** Commands that root runs in a data folder of another user, who has no account. */
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { createFounders } from '../daemon/setup/founding/testing/founders.ts';
+import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
+import { run } from './testing/served-chain.ts';
+
+const USER = 54_321;
+const SECRET = 'only for root';
+
+function createFolder(path: string, gid = USER): void {
+  fs.mkdirSync(path, { recursive: true, mode: 0o700 });
+  fs.chownSync(path, USER, gid);
+}
+
+/** The files at or below `dir`, by the user and group that own them. */
+function listOwners(dir: string): string[] {
+  const stats = fs.readdirSync(dir, { recursive: true }).map((name) => fs.lstatSync(join(dir, name)));
+  return [...new Set(stats.map(({ uid, gid }) => `${uid}:${gid}`))];
+}
+
+async function succeed(typed: string): Promise<string> {
+  const { code, err } = await runTyped(typed);
+  expect(code, err).toBe(0);
+  return err;
+}
+
+function plantLink(target: string, path: string): void {
+  fs.symlinkSync(fs.realpathSync('.') + target, path);
+  fs.lchownSync(path, USER, USER);
+}
+
+describe.runIf(process.getuid?.() === 0)("root in another user's data folder (needs root)", () => {
+  beforeEach(() => {
+    enterSandbox();
+    fs.chmodSync('.', 0o755);
+    createFolder('node');
+    writeFiles({ password: 'a password that only root can read' });
+  });
+
+  it('gives that user what init, key and backup create there, and keeps what they create elsewhere', async () => {
+    const keyOptions = '--key-password-file password --kdf pbkdf2';
+    const commands = [
+      'init --data-dir node',
+      `key export meter --data-dir node --out node/meter.json ${keyOptions}`,
+      `key export meter --data-dir node --out meter.json ${keyOptions}`,
+      `key new --out node/new.json ${keyOptions}`,
+      'key rotate --data-dir node',
+      'key encrypt --data-dir node --new-password-file password --kdf pbkdf2',
+      'data backup --data-dir node --out node/backup.json',
+      'data backup --data-dir node --out backup.json',
+    ];
+
+    for (const typed of commands) expect(await succeed(typed), typed).toBe('');
+    expect(listOwners('node')).toEqual([`${USER}:${USER}`]);
+    expect(['meter.json', 'backup.json'].map((name) => fs.statSync(name).uid)).toEqual([0, 0]);
+    expect([process.geteuid(), process.getegid()]).toEqual([0, 0]);
+  });
+
+  it("restores root's backup for that user", async () => {
+    await succeed('init --data-dir old');
+    writeFiles({ 'old/billing/2026-01/month.json': {} });
+    await succeed('data backup --data-dir old --out backup.json');
+
+    expect(await succeed('data restore backup.json --data-dir node')).toBe('');
+    expect(fs.readdirSync('node/billing/2026-01')).toEqual(['month.json']);
+    expect(listOwners('node')).toEqual([`${USER}:${USER}`]);
+  });
+
+  it('founds a chain for that user', async () => {
+    const { community } = await createFounders(process.cwd());
+    fs.rmSync('requests/2.json');
+    const request = ['genesis', 'request', '--community', community, '--member', 'Home 2'];
+    await run(...request, '--data-dir', 'node', '--out', 'node/out/request.json');
+    fs.copyFileSync('node/out/request.json', 'requests/2.json');
+
+    await succeed(`genesis build requests --community ${community} --out node/founding.json`);
+    await succeed('genesis accept node/founding.json --data-dir node');
+    expect(fs.readdirSync('node')).toEqual(expect.arrayContaining(['genesis.json', 'register.csv']));
+    expect(listOwners('node')).toEqual([`${USER}:${USER}`]);
+  });
+
+  it("does not hand a backup to another folder's owner", async () => {
+    await succeed('init --data-dir old');
+    await succeed('init --data-dir node');
+
+    await succeed('data backup --data-dir old --out node/other.json');
+    expect(fs.statSync('node/other.json').uid).toBe(0);
+  });
+
+  it('writes as root and names the chown command where the owner cannot reach the folder', async () => {
+    createFolder('closed/node');
+    const chown = `chown -R ${USER} ${fs.realpathSync('closed/node')}\n`;
+
+    expect(await succeed('init --data-dir closed/node')).toContain(chown);
+    expect(listOwners('closed/node')).toEqual(['0:0']);
+    expect(await succeed('key list --data-dir closed/node')).toBe('');
+  });
+
+  it('names the chown command after another command has written there', async () => {
+    await succeed('init --data-dir node');
+
+    expect(await succeed('config check --data-dir node')).not.toContain('chown');
+    expect(await succeed('member phone --data-dir node')).toContain(
+      `chown -R ${USER} ${fs.realpathSync('node')}\n`,
+    );
+  });
+
+  describe('with a link planted by that user', () => {
+    beforeEach(async () => {
+      // Root's group may write here, and the folder is in that group, as after `install -d -o USER`.
+      writeFiles({ 'outside/secret': SECRET });
+      fs.chmodSync('outside', 0o775);
+      fs.chownSync('node', USER, 0);
+
+      await succeed('init --data-dir old');
+      writeFiles({ 'old/billing/2026-01/month.json': {} });
+      await succeed('data backup --data-dir old --out backup.json');
+    });
+
+    const RESTORE = 'data restore backup.json --data-dir node';
+
+    it.each([
+      ['billing', '/outside', RESTORE],
+      ['keys.json', '/outside/new', RESTORE],
+      ['last-backup.json', '/outside/secret', RESTORE],
+      ['last-backup.json', '/outside/new', RESTORE],
+      ['node.json', '/outside/new', 'init --data-dir node'],
+    ])('writes nothing through %s to %s', async (name, target, typed) => {
+      plantLink(target, `node/${name}`);
+
+      expect((await runTyped(typed)).code).not.toBe(0);
+      expect(fs.readdirSync('outside')).toEqual(['secret']);
+      expect(fs.readFileSync('outside/secret', 'utf8')).toBe(SECRET);
+      expect(listOwners('outside')).toEqual(['0:0']);
+    });
+
+    it("does not replace another node's keys", async () => {
+      const before = fs.readFileSync('old/keys.json');
+      plantLink('/old/keys.json', 'node/keys.json');
+
+      expect((await runTyped('key rotate --data-dir node')).err).toContain('FILE_ACCESS');
+      expect(fs.readFileSync('old/keys.json')).toEqual(before);
+    });
+
+    it("keeps a backup that holds a file of root's from that user, and warns of it", async () => {
+      await succeed('init --data-dir node');
+      plantLink('/outside', 'node/billing');
+
+      const err = await succeed('data backup --data-dir node --out node/backup.json');
+      expect(err).toContain("outside/secret, which the data folder's owner cannot read");
+      expect(fs.statSync('node/backup.json')).toMatchObject({ uid: 0, mode: 0o100600 });
+    });
+  });
+});

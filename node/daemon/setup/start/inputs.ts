@@ -1,0 +1,37 @@
+/** Reads the files of a start with the readers that the start uses, and opens no database. */
+import { resolve } from 'node:path';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { readBrokerTls } from '../../../home/metering/tls.ts';
+import { readOwnHome } from '../../../inputs/community/own-home.ts';
+import type { DataFolder } from '../../../inputs/config/data-folder.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { readSealedFile } from '../../roles/member/sealed-orders.ts';
+import { readHouseholdFile } from '../../roles/metering/household-file.ts';
+import { meterSources, readBrokerPassword } from '../../roles/metering/metering.ts';
+import { requireServices } from '../../roles/oracle/day-ahead.ts';
+import { requireRealMeter } from '../../roles/real-home.ts';
+import { readAccepted } from '../../store/recovery/files.ts';
+
+/** Each function throws the error with which a start would stop. `genesis` is null before an admission. */
+export function listInputChecks(
+  folder: DataFolder,
+  config: NodeConfig,
+  genesis: Genesis | null,
+): (() => unknown)[] {
+  const { root } = folder;
+  const { metering, household, feeds } = config;
+  const brokerPasswordFile = metering?.broker === 'embedded' ? null : metering?.passwordFile;
+
+  return [
+    () => readAccepted(folder.checkpoints),
+    () => metering && meterSources(config, metering, null),
+    () => metering && readBrokerTls(metering, root),
+    () => brokerPasswordFile && readBrokerPassword(resolve(root, brokerPasswordFile)),
+    () => config.oracle !== null && feeds.dayAhead && requireServices(feeds.dayAhead, root),
+    () => household && !metering && readHouseholdFile(folder.household),
+    () => genesis && requireRealMeter(config, genesis),
+    () => genesis && readOwnHome(root, config, localeOf(genesis.policy)),
+    () => genesis?.params.sealedOrders && readSealedFile(folder.sealed),
+  ];
+}
