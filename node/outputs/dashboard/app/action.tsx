@@ -4,7 +4,7 @@ import { duration, toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
 import { type Action, dismissAction, useAction } from '../rpc/actions.ts';
 import { describeFailure } from './parts.tsx';
-import { TokenField } from './token-field.tsx';
+import { TokenNote } from './token.tsx';
 
 const text = messages.app.action;
 
@@ -36,7 +36,7 @@ function Outcome({ action }: { action: Action }) {
 
   if (action.state === 'failed') {
     const { failure, label } = action;
-    if (failure.code === 'RPC_UNAUTHORISED') return <TokenField />;
+    if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote />;
 
     return (
       <p>

@@ -16,7 +16,7 @@ import { UnlessOutage, useOutage } from './outage.tsx';
 import { describeFailure } from './parts.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
-import { TokenInput } from './token-field.tsx';
+import { TokenInput } from './token.tsx';
 import { ledgerHref } from './urls.ts';
 import { NodeWarnings } from './warnings.tsx';
 

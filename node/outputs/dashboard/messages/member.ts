@@ -84,7 +84,7 @@ export const member = {
   stepRange: (from: string, to: string) => `Steps ${from} to ${to}`,
   monthly: 'Monthly statements',
   decisions: 'Agent decisions',
-  decisionsPrivate: 'Forecasts and decisions are private to the household. Enter the RPC token to view them.',
+  decisionsPrivate: 'Forecasts and decisions are private to the household.',
   decisionsElsewhere: (home: string) => `Available only on the dashboard of ${home}.`,
   planned: 'Planned load, PV generation and battery charge per step',
   load: 'Load',

@@ -1,7 +1,7 @@
 /** Bilateral trading outside the auction: contracts, and the negotiations of this node's agent. */
 
 import { AccountLink, Await, HashLink, Table } from '../../app/parts.tsx';
-import { TokenField, useHasToken } from '../../app/token-field.tsx';
+import { TokenNote, useHasToken } from '../../app/token.tsx';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Negotiations } from '../member/negotiations.tsx';
@@ -37,13 +37,7 @@ export function Talks({ step }: { step: number }) {
   return (
     <>
       <p className="quiet">{text.talksHint}</p>
-      {given ? (
-        <Negotiations step={step} />
-      ) : (
-        <div className="form">
-          <TokenField />
-        </div>
-      )}
+      {given ? <Negotiations step={step} /> : <TokenNote />}
     </>
   );
 }

@@ -3,7 +3,7 @@ import { type FormEvent, type ReactNode, useRef, useState } from 'react';
 import { Link } from 'wouter';
 import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import { Failure, HashLink } from '../../app/parts.tsx';
-import { TokenField } from '../../app/token-field.tsx';
+import { TokenNote } from '../../app/token.tsx';
 import { setQuery } from '../../app/urls.ts';
 import { calendar, cents, communityFormats, energy, money, price } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -207,7 +207,7 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
         <OtherSteps steps={open.filter(({ step }) => step !== attempt.target.step)} onChoose={sendInstead} />
       )}
       {target && !(isAttempted && attempt.answer) && <LimitWarnings terms={terms} target={target} />}
-      <TokenField />
+      <TokenNote />
       <p className="order-step">
         <small>
           {text.command} <code>wattmesh market order</code>

@@ -6,7 +6,7 @@ import { MemberChoice } from '../../app/member-choice.tsx';
 import { useDisplayName, useHomes } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { RangeHeading, showStep, useRange } from '../../app/range.tsx';
-import { TokenField, useHasToken } from '../../app/token-field.tsx';
+import { TokenNote, useHasToken } from '../../app/token.tsx';
 import { ledgerHref, setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { count, energy, money, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -136,9 +136,7 @@ function Private() {
   return (
     <>
       <p className="quiet">{text.decisionsPrivate}</p>
-      <div className="form">
-        <TokenField />
-      </div>
+      <TokenNote />
       {given && <Decisions />}
     </>
   );

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { formatTerm } from '../../../../chain/protocol/display-terms.ts';
 import { formatReason } from '../../../../platform/util/reason-prices.ts';
 import { AccountLink, Await, Table } from '../../app/parts.tsx';
-import { useHasToken } from '../../app/token-field.tsx';
+import { useHasToken } from '../../app/token.tsx';
 import { cents, clockCell, communityFormats, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';

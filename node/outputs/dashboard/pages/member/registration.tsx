@@ -1,7 +1,7 @@
 /** A joining household's registration status, and the button to register. */
 import { useState } from 'react';
 import { Await, Failure } from '../../app/parts.tsx';
-import { TokenField } from '../../app/token-field.tsx';
+import { TokenNote } from '../../app/token.tsx';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
 import { refresh, useRpc } from '../../rpc/queries.ts';
@@ -32,7 +32,7 @@ export function Registration() {
           )}
           {data.status === 'unknown' && data.keyWarning === undefined && (
             <div className="form">
-              <TokenField />
+              <TokenNote />
               <button type="button" className="primary" onClick={() => void register()}>
                 {text.registerNow}
               </button>

@@ -4,7 +4,7 @@ import type { LabNode } from '../../../../daemon/rpc/schema/lab.ts';
 import { shellWord } from '../../../../platform/util/shell-word.ts';
 import { ActionButton } from '../../app/action.tsx';
 import { listOthers } from '../../app/outage.tsx';
-import { useHasToken } from '../../app/token-field.tsx';
+import { useHasToken } from '../../app/token.tsx';
 import { nodes as text } from '../../messages/nodes.ts';
 import { type Act, runAction } from '../../rpc/actions.ts';
 import { call } from '../../rpc/client.ts';

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Table } from '../../app/parts.tsx';
-import { TokenField } from '../../app/token-field.tsx';
+import { TokenNote } from '../../app/token.tsx';
 import { count, power, shortHash } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
@@ -32,7 +32,7 @@ export function Decrees() {
     <>
       <p className="quiet">{text.actsHint}</p>
       <div className="form">
-        <TokenField />
+        <TokenNote />
       </div>
       <h3>{text.registrations}</h3>
       <Await query={registrations}>

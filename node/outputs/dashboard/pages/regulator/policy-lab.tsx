@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { findFigure } from '../../../../chain/accounting/figures.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Failure, Figure, Figures, Table } from '../../app/parts.tsx';
-import { TokenField } from '../../app/token-field.tsx';
+import { TokenNote } from '../../app/token.tsx';
 import { count, inWords, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
@@ -91,7 +91,7 @@ export function PolicyLab() {
         </button>
         {!hasEnded && (
           <>
-            <TokenField />
+            <TokenNote />
             <button type="button" disabled={state.found === null} onClick={() => void propose()}>
               {text.propose}
             </button>

@@ -55,7 +55,7 @@ export function TokenInput() {
 }
 
 /** Says where the token is and where it goes, until one is set. */
-export function TokenField() {
+export function TokenNote() {
   const state = useTokenState();
   const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
   const hasEnded = useEnding() !== undefined;
