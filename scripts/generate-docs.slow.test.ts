@@ -82,6 +82,12 @@ describe('the generated reference', () => {
     );
   });
 
+  it('has help with one column per character, as the bundles assume in place of string-width', () => {
+    const wideOrInvisible = /[\p{M}\p{Cf}\u1100-\u11ff\u2300-\u{10ffff}]/gu;
+
+    expect(pages.get('docs/reference/cli.md')!.match(wideOrInvisible)).toBeNull();
+  });
+
   it('describes every setting', () => {
     const page = pages.get('docs/reference/config.md')!;
     const rows = page.split('\n').filter((line) => line.startsWith('| `'));
