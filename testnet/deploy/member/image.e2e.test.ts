@@ -95,8 +95,8 @@ it.runIf(process.platform === 'linux')('runs a node from an empty volume (needs 
   expect(await succeed('status')).toContain('demo-dev');
 
   const logIn = (password: string) =>
-    mqtt.connectAsync(`mqtt://127.0.0.1:${mqttPort}`, { username: 'p-0000', password, reconnectPeriod: 0 });
-  const meter = await logIn(await succeed('meters', 'password', 'p-0000'));
+    mqtt.connectAsync(`mqtt://127.0.0.1:${mqttPort}`, { username: 'p-0003', password, reconnectPeriod: 0 });
+  const meter = await logIn(await succeed('meters', 'password', 'p-0003'));
   await meter.endAsync();
   await expect(logIn('mistyped')).rejects.toThrow('Connection refused');
 

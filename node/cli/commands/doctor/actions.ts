@@ -50,7 +50,7 @@ async function checkReadableWarnings(place: Place, url: string | null): Promise<
     if (!(error instanceof WattmeshError)) throw error;
     return [
       checkClock(Date.now(), null),
-      finding('billing', 'note', `not checked: ${error.message}`, error.remedy),
+      finding('billing', 'note', `not checked: ${error.message}`, 'correct the access to that file first'),
     ];
   }
 }

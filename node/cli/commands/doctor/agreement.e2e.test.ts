@@ -292,11 +292,12 @@ describe.skipIf(IS_WINDOWS)('start and doctor (needs file modes)', () => {
     expect(await findBad()).toMatchObject([{ detail: expect.stringContaining('household.json is corrupt') }]);
   });
 
-  it('doctor passes without the password of encrypted keys', async () => {
+  it('doctor passes without the passwords that only a service gets', async () => {
     await encrypt(null);
     expect(await findBad()).toEqual([]);
 
     set({ keysPasswordFile: 'credentials/wattmesh' });
+    set({ ...EXTERNAL, 'metering.passwordFile': '/run/credentials/wattmesh.service/broker' });
     expect(await findBad()).toEqual([]);
   });
 

@@ -33,6 +33,8 @@ function adviseAccess({ path, rights }: Need, stats: Stats, root: string): strin
 
   // Advice to take over a folder such as /etc, or another user's node, would do harm.
   const folder = statIfReachable(root);
+  if (folder === null && rights === ENTER)
+    return `give user ${user} access to it; if the node runs in a container, run this command there`;
   if (folder === null || !isInside(realpathSync(root), realpathSync(path)))
     return `give user ${user} access to it, or choose another place`;
 
