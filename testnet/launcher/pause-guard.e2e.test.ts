@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { markPaused } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
@@ -40,5 +40,18 @@ describe.skipIf(process.platform !== 'linux')('a paused process (needs /proc)', 
     supervisor.child.kill('SIGKILL');
     await once(supervisor.child, 'exit');
     expect(await ended).toEqual([0, null]);
+  });
+
+  it('resumes if its folder is replaced before the guard has started', async () => {
+    const { dir } = scratchFile();
+    const node = await start();
+    node.child.kill('SIGSTOP');
+    await isPaused(node.record).toBe('T');
+
+    guardPaused(node.record, null, markPaused(dir, node.record.pid));
+    rmSync(dir, { recursive: true });
+    mkdirSync(dir);
+
+    await isPaused(node.record).not.toBe('T');
   });
 });
