@@ -29,8 +29,8 @@ export function rpcListenError(cause: NodeJS.ErrnoException, { host, port }: Lis
       ? `port ${port} on ${host} is in use by another program`
       : `the RPC server cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
     remedy: busy
-      ? 'stop that program, or choose another rpc.port (0 selects a free one)'
-      : 'set rpc.host to an address of this machine, and rpc.port to a port that this user may open',
+      ? 'stop that program, or choose another port in rpc.port (0 selects a free one)'
+      : 'choose an address of this machine (rpc.host) and a port that this user may open (rpc.port)',
     details: { host, port },
     cause,
   });

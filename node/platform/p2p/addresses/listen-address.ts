@@ -53,7 +53,7 @@ export function p2pListenError(cause: unknown, listen: NetworkOptions['listen'])
   return new WattmeshError({
     code: busy ? 'P2P_PORT_BUSY' : 'P2P_LISTEN_FAILED',
     message: busy ? `Another process listens on ${listen}.` : `The network cannot listen on ${listen}.`,
-    remedy: 'Choose another p2p.host or p2p.port, or stop the process that uses this address.',
+    remedy: 'Choose another listen address (p2p.host, p2p.port), or stop the process that uses this one.',
     details: { listen },
     cause,
   });
