@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { startClock } from '../network/clock.ts';
+import { startClock } from '../network/clock/clock.ts';
 import { limitRate } from './pace.ts';
 
 const rates = vi.hoisted(() => []);

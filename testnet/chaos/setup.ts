@@ -7,7 +7,7 @@ import { currentTestnet } from '../launcher/locate.ts';
 import { readPacedMark } from '../launcher/paced-mark.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
-import { BACKDATE_MS, type Pacing } from '../network/clock.ts';
+import { BACKDATE_MS, type Pacing } from '../network/clock/clock.ts';
 import { listRunning } from '../network/parts.ts';
 import { planTestnet } from '../setup/description.ts';
 import type { Scenario, StormOptions } from './scenario.ts';

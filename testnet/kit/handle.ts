@@ -13,7 +13,7 @@ import { raceSignal } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
 import { listHomes, requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { advance } from '../network/advance.ts';
+import { advance } from '../network/clock/advance.ts';
 import { MAX_FLIPS } from '../network/corrupt.ts';
 import { MAX_DELAY_MS, MAX_SKEW_MS } from '../network/faults.ts';
 import { adoptAddedNodes, type Network } from '../network/network.ts';

@@ -12,7 +12,7 @@ import type { Stated } from '../../node/inputs/community/stated.ts';
 import type { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { requireNode } from '../launcher/locate.ts';
-import { askFullTips } from '../network/advance.ts';
+import { askFullTips } from '../network/clock/advance.ts';
 import { type Network, reloadTestnet } from '../network/network.ts';
 import { listSides } from '../network/sides.ts';
 import { parseArgument } from './handle.ts';

@@ -7,7 +7,7 @@ import { findRecoveryMs, isVisible, TIMEOUT_MS } from '../checks/causes.ts';
 import type { Subject } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { askDisturbances } from '../checks/records.ts';
-import { advance, type Goal } from './advance.ts';
+import { advance, type Goal } from './clock/advance.ts';
 import type { Observation } from './invariants.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { awaitFinality } from './recovery.ts';

@@ -10,7 +10,7 @@ import type { StartOptions } from '../launcher/launcher.ts';
 import { createSingleProcess } from '../launcher/single-process.ts';
 import { type Testnet, takeStartRequests, writeClock, writeStartFailure } from '../launcher/state.ts';
 import { bringUp, type Opened, openTestnet, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
-import { type Pacing, startClock } from './clock.ts';
+import { type Pacing, startClock } from './clock/clock.ts';
 import { blameFailure } from './failures.ts';
 import { guardFolder } from './folder-loss.ts';
 import { createInjector, type FaultEvent, type Injector } from './injector.ts';

@@ -8,7 +8,7 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import type { TestnetClock } from './clock.ts';
+import type { TestnetClock } from './clock/clock.ts';
 
 export interface NetworkParts {
   readonly testnet: Testnet;

@@ -10,7 +10,7 @@ import { stopTestnet } from '../launcher/control.ts';
 import * as pacer from '../launcher/pacer.ts';
 import { findTestnet, readNodeProcess } from '../launcher/state.ts';
 import { installFakeNodes } from '../testing/fake-testnet.ts';
-import { startClock } from './clock.ts';
+import { startClock } from './clock/clock.ts';
 
 // Linux lacks the file locks by which macOS identifies a process, so that part keeps its /proc.
 vi.mock('node:fs', async (original) => {

@@ -6,8 +6,8 @@ import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
 import { markPaced } from '../launcher/paced-mark.ts';
 import * as processes from '../launcher/processes.ts';
 import * as state from '../launcher/state.ts';
-import { hurryDuring, sweepRequests } from './clock-requests.ts';
-import { requireRoom } from './requested-advance.ts';
+import { hurryDuring, sweepRequests } from './clock/clock-requests.ts';
+import { requireRoom } from './clock/requested-advance.ts';
 import { keepRealSpeed, reserveChainTime } from './supervisor.ts';
 
 afterEach(() => vi.restoreAllMocks());

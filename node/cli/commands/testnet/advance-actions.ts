@@ -1,7 +1,11 @@
 /** Implements `testnet advance`; loaded on demand. */
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
-import type { Goal } from '../../../../testnet/network/advance.ts';
-import { type Advanced, type Progress, requestAdvance } from '../../../../testnet/network/clock-requests.ts';
+import type { Goal } from '../../../../testnet/network/clock/advance.ts';
+import {
+  type Advanced,
+  type Progress,
+  requestAdvance,
+} from '../../../../testnet/network/clock/clock-requests.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { countText } from '../../../platform/util/text.ts';
 import { spanText } from '../../../platform/util/time.ts';

@@ -12,7 +12,7 @@ import { markPaced, readPacedMark } from '../../../../testnet/launcher/paced-mar
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { readClock, writeClock, writeState } from '../../../../testnet/launcher/state.ts';
 import * as launcher from '../../../../testnet/launcher/up.ts';
-import { sweepRequests } from '../../../../testnet/network/clock-requests.ts';
+import { sweepRequests } from '../../../../testnet/network/clock/clock-requests.ts';
 import { superviseTestnet } from '../../../../testnet/network/supervisor.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import { gatedDevHandlers } from '../../../daemon/api/dev-gate.ts';

@@ -4,7 +4,7 @@ import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { markPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { writeState } from '../../../../testnet/launcher/state.ts';
-import * as requests from '../../../../testnet/network/clock-requests.ts';
+import * as requests from '../../../../testnet/network/clock/clock-requests.ts';
 import * as injector from '../../../../testnet/network/injector.ts';
 import * as observer from '../../../../testnet/network/observer.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';

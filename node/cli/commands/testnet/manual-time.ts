@@ -1,6 +1,10 @@
 /** Gives a command the time that it needs on a manual clock, and says what that has changed. */
 import type { Testnet } from '../../../../testnet/launcher/state.ts';
-import { catchUp, createTimeSource, type TimeSource } from '../../../../testnet/network/manual-clock.ts';
+import {
+  catchUp,
+  createTimeSource,
+  type TimeSource,
+} from '../../../../testnet/network/clock/manual-clock.ts';
 import { listNames } from '../../../platform/util/list-names.ts';
 import { describeStepChange } from '../../../platform/util/step-text.ts';
 import { withInterrupt } from '../../interrupt.ts';

@@ -6,7 +6,7 @@ import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { markPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { type Testnet, writeState } from '../../../../testnet/launcher/state.ts';
-import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock-requests.ts';
+import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock/clock-requests.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { until } from '../../../platform/util/testing/until.ts';

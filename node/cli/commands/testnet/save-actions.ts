@@ -1,7 +1,7 @@
 /** Implements `testnet save`; loaded on demand. */
 import { resolve } from 'node:path';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
-import { requestSave, requirePaced } from '../../../../testnet/network/clock-requests.ts';
+import { requestSave, requirePaced } from '../../../../testnet/network/clock/clock-requests.ts';
 import {
   formatRemainingFault,
   listRemainingFaults,

@@ -11,7 +11,7 @@ import {
 } from '../../../../testnet/launcher/locate.ts';
 import { readPacedMark, writePacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { writeClock } from '../../../../testnet/launcher/state.ts';
-import * as pacedUp from '../../../../testnet/network/paced-up.ts';
+import * as pacedUp from '../../../../testnet/network/clock/paced-up.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';

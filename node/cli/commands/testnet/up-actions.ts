@@ -16,10 +16,10 @@ import {
   type UpOptions,
 } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
-import { BACKDATE_MS } from '../../../../testnet/network/clock.ts';
+import { BACKDATE_MS } from '../../../../testnet/network/clock/clock.ts';
+import { restorePaced } from '../../../../testnet/network/clock/paced-save.ts';
+import { bringUpPaced } from '../../../../testnet/network/clock/paced-up.ts';
 import { imposeEverywhere } from '../../../../testnet/network/faults.ts';
-import { restorePaced } from '../../../../testnet/network/paced-save.ts';
-import { bringUpPaced } from '../../../../testnet/network/paced-up.ts';
 import { formatRemainingFault, listRemainingFaults } from '../../../../testnet/network/remaining-faults.ts';
 import { readFaults } from '../../../daemon/testnet-support/faults-file.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';

@@ -1,15 +1,15 @@
 /** A testnet's clock, as its owner sees it: paced, or the system's. */
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
-import { readProcessState } from '../../node/daemon/testnet-support/listing.ts';
-import { listSlots } from '../../node/daemon/testnet-support/slots.ts';
-import { presetOf } from '../../node/inputs/community/configured.ts';
-import { listNodeFolders } from '../../node/inputs/community/folder.ts';
-import { isCutting } from '../../node/platform/p2p/faults/link-rules.ts';
-import { DAY_MS } from '../../node/platform/util/time.ts';
-import { type Pacer, type PacerOptions, startPacer } from '../launcher/pacer.ts';
-import { faultsPath, type Testnet } from '../launcher/state.ts';
+import { hasSlowLinks, readFaults } from '../../../node/daemon/testnet-support/faults-file.ts';
+import { readProcessState } from '../../../node/daemon/testnet-support/listing.ts';
+import { listSlots } from '../../../node/daemon/testnet-support/slots.ts';
+import { presetOf } from '../../../node/inputs/community/configured.ts';
+import { listNodeFolders } from '../../../node/inputs/community/folder.ts';
+import { isCutting } from '../../../node/platform/p2p/faults/link-rules.ts';
+import { DAY_MS } from '../../../node/platform/util/time.ts';
+import { type Pacer, type PacerOptions, startPacer } from '../../launcher/pacer.ts';
+import { faultsPath, type Testnet } from '../../launcher/state.ts';
 
 /** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
 export const BACKDATE_MS = 7 * DAY_MS;

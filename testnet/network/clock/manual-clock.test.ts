@@ -1,7 +1,7 @@
 /** How much time a waiting command asks for. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { markPaced } from '../launcher/paced-mark.ts';
-import { scriptTestnet } from '../testing/scripted-testnet.ts';
+import { markPaced } from '../../launcher/paced-mark.ts';
+import { scriptTestnet } from '../../testing/scripted-testnet.ts';
 import * as requests from './clock-requests.ts';
 import { catchUp, createTimeSource } from './manual-clock.ts';
 

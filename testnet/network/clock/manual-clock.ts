@@ -3,15 +3,15 @@
  * first waits for them, and asks for time only when nothing changes any more.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
-import { presetOf } from '../../node/inputs/community/configured.ts';
-import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
-import type { Testnet } from '../launcher/state.ts';
+import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
+import { hasManualClock } from '../../../node/daemon/testnet-support/paced-file.ts';
+import { presetOf } from '../../../node/inputs/community/configured.ts';
+import { ignoreSilence, mapNodes } from '../../checks/patient-call.ts';
+import type { Testnet } from '../../launcher/state.ts';
+import { askTips, waitUntil } from '../observer.ts';
+import { hasFullNode, listRunning } from '../parts.ts';
+import { listSides } from '../sides.ts';
 import { type Advanced, hurryDuring, requestAdvance } from './clock-requests.ts';
-import { askTips, waitUntil } from './observer.ts';
-import { hasFullNode, listRunning } from './parts.ts';
-import { listSides } from './sides.ts';
 
 /** Real ms without a change before time is asked for. Dialling takes real time, and chain time does not speed it up. */
 const QUIET_MS = { connected: 1000, dialling: 10_000 };

@@ -4,20 +4,20 @@ import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
-import { METERS } from '../../node/inputs/community/folder.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { raceSignal } from '../checks/patient-call.ts';
-import { listAwaited } from '../launcher/awaited.ts';
-import { stopTestnet } from '../launcher/control.ts';
-import { type StartOptions, waitForPeers } from '../launcher/launcher.ts';
-import { rememberTestnet } from '../launcher/locate.ts';
-import { hasMeters, runningMeters } from '../launcher/meters.ts';
-import { supervisorLogPath } from '../launcher/paced-mark.ts';
-import { livingSupervisor, runningNodes, type Testnet } from '../launcher/state.ts';
-import { listUpNodes, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
-import { ownNetwork } from './network.ts';
-import type { StartMessage } from './supervisor.ts';
+import { mapPool } from '../../../node/daemon/rpc/concurrency.ts';
+import { METERS } from '../../../node/inputs/community/folder.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { raceSignal } from '../../checks/patient-call.ts';
+import { listAwaited } from '../../launcher/awaited.ts';
+import { stopTestnet } from '../../launcher/control.ts';
+import { type StartOptions, waitForPeers } from '../../launcher/launcher.ts';
+import { rememberTestnet } from '../../launcher/locate.ts';
+import { hasMeters, runningMeters } from '../../launcher/meters.ts';
+import { supervisorLogPath } from '../../launcher/paced-mark.ts';
+import { livingSupervisor, runningNodes, type Testnet } from '../../launcher/state.ts';
+import { listUpNodes, type Opened, STOP_GRACE_MS, type UpNode } from '../../launcher/up.ts';
+import { ownNetwork } from '../network.ts';
+import type { StartMessage } from '../supervisor.ts';
 
 /** Starts the supervisor in a session of its own, and relays its progress until the testnet is ready. */
 async function startSupervisor(dir: string, options: StartOptions): Promise<UpNode[]> {

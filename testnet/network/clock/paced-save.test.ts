@@ -2,11 +2,11 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import * as copying from '../launcher/copy.ts';
-import { markPaced } from '../launcher/paced-mark.ts';
-import { scriptTestnet } from '../testing/scripted-testnet.ts';
+import { scratchFile } from '../../../node/platform/files/testing/scratch.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import * as copying from '../../launcher/copy.ts';
+import { markPaced } from '../../launcher/paced-mark.ts';
+import { scriptTestnet } from '../../testing/scripted-testnet.ts';
 import { savePaced } from './paced-save.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,10 +1,12 @@
 /** The supervisor's side of one advance: it checks the goal, reports progress, and ends when the request does. */
-import { readingWindow, stepAt } from '../../node/chain/market/windows.ts';
-import type { Genesis } from '../../node/chain/protocol/types.ts';
-import { buildGenesis } from '../../node/inputs/community/genesis.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { countText } from '../../node/platform/util/text.ts';
-import { usageError } from '../../node/platform/util/usage-error.ts';
+import { readingWindow, stepAt } from '../../../node/chain/market/windows.ts';
+import type { Genesis } from '../../../node/chain/protocol/types.ts';
+import { buildGenesis } from '../../../node/inputs/community/genesis.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { countText } from '../../../node/platform/util/text.ts';
+import { usageError } from '../../../node/platform/util/usage-error.ts';
+import type { Tip } from '../observer.ts';
+import type { NetworkParts } from '../parts.ts';
 import { advance, findGuide, type Goal, listPunctual, locateTip, type Position } from './advance.ts';
 import {
   type Advanced,
@@ -14,8 +16,6 @@ import {
   type StepPosition,
   writeAnswer,
 } from './clock-requests.ts';
-import type { Tip } from './observer.ts';
-import type { NetworkParts } from './parts.ts';
 
 const WATCH_MS = 100;
 

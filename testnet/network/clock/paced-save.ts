@@ -2,15 +2,15 @@
 
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { usageError } from '../../node/platform/util/usage-error.ts';
-import { resolveLinks } from '../launcher/locate.ts';
-import { readPacedMark, writePacedMark } from '../launcher/paced-mark.ts';
-import { requireJumpingClock } from '../launcher/single-process.ts';
-import { findTestnet } from '../launcher/state.ts';
-import { nameNewFolder, testnetExistsError, type UpNode, type UpOptions } from '../launcher/up.ts';
-import type { Network } from './network.ts';
-import { copySaved, isOccupied, requireUnused, saveNetwork } from './save.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { usageError } from '../../../node/platform/util/usage-error.ts';
+import { resolveLinks } from '../../launcher/locate.ts';
+import { readPacedMark, writePacedMark } from '../../launcher/paced-mark.ts';
+import { requireJumpingClock } from '../../launcher/single-process.ts';
+import { findTestnet } from '../../launcher/state.ts';
+import { nameNewFolder, testnetExistsError, type UpNode, type UpOptions } from '../../launcher/up.ts';
+import type { Network } from '../network.ts';
+import { copySaved, isOccupied, requireUnused, saveNetwork } from '../save.ts';
 
 /** The real path of something that need not exist yet. */
 function resolveFully(path: string): string {

@@ -1,15 +1,15 @@
 /** Lets the last writes of a test come due, so that the verdict can judge them. */
-import { orderWindow, readingWindow, revealWindow } from '../../node/chain/market/windows.ts';
-import { isDecree } from '../../node/chain/protocol/kinds.ts';
-import type { Genesis, TransactionKind } from '../../node/chain/protocol/types.ts';
-import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { askOutbox, nameSlot, type OutboxRow } from '../checks/outboxes.ts';
-import { ignoreCodes, ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
-import { type AfterFaults, tryAdvance, type WatchedNetwork } from './after-faults.ts';
-import { type AgreedBlock, findAgreedBlock, NO_AGREEMENT } from './agreement.ts';
-import { listRunning, readNodeToken } from './parts.ts';
-import { listSides } from './sides.ts';
+import { orderWindow, readingWindow, revealWindow } from '../../../node/chain/market/windows.ts';
+import { isDecree } from '../../../node/chain/protocol/kinds.ts';
+import type { Genesis, TransactionKind } from '../../../node/chain/protocol/types.ts';
+import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
+import type { NodeAddress } from '../../../node/outputs/reports/chain/collect.ts';
+import { askOutbox, nameSlot, type OutboxRow } from '../../checks/outboxes.ts';
+import { ignoreCodes, ignoreSilence, mapNodes, raceSignal } from '../../checks/patient-call.ts';
+import { type AfterFaults, tryAdvance, type WatchedNetwork } from '../after-faults.ts';
+import { type AgreedBlock, findAgreedBlock, NO_AGREEMENT } from '../agreement.ts';
+import { listRunning, readNodeToken } from '../parts.ts';
+import { listSides } from '../sides.ts';
 
 /** Each round stops the clock, so a long wait takes one block more at a time after this many. */
 const ROUNDS_PER_STRIDE = 16;
