@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import * as z from 'zod';
 import { MAX_KBIT_PER_SECOND } from '../../node/daemon/rpc/schema/dev.ts';
-import { WRITE_METHODS } from '../../node/daemon/testnet-support/history.ts';
+import { WRITE_METHODS } from '../../node/daemon/testnet-support/acknowledged-writes.ts';
 import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import { createClient } from '../../node/library/client.ts';

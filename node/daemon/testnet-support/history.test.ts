@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { createTestChain, signTransaction } from '../../chain/consensus/testing/helpers.ts';
 import { ask } from '../../chain/market/testing/helpers.ts';
 import { METHODS } from '../rpc/schema/methods.ts';
-import { listRollbacks, WRITE_METHODS, watchHistory } from './history.ts';
+import { WRITE_METHODS } from './acknowledged-writes.ts';
+import { listRollbacks } from './final-heights.ts';
+import { watchHistory } from './history.ts';
 
 const { rules } = createTestChain({ members: 4, miners: 3 });
 const order = signTransaction(rules, ask({ step: 2, account: 3, sequence: 1, energyWh: 100, limit: 90_000 }));

@@ -21,7 +21,7 @@ import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { describeTalk } from '../../testnet-support/decisions.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
-import { listRollbacks } from '../../testnet-support/history.ts';
+import { listRollbacks } from '../../testnet-support/final-heights.ts';
 import { readIntents } from '../../testnet-support/intents.ts';
 import {
   countBlocks,
