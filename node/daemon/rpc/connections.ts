@@ -15,13 +15,27 @@ interface Waiting {
   bytes: number | null;
 }
 
+/**
+ * The state of one connection. A pipelined request passes through it like this:
+ *
+ * | Event                    | Method          | Change                                                   |
+ * | ------------------------ | --------------- | -------------------------------------------------------- |
+ * | Its headers arrive       | `#track`        | Its response joins `due`                                 |
+ * | An earlier one is open   | `enqueue`       | It joins `waiting`, or sets `isOverrun` if that is full  |
+ * | Its body is read         | `proceedInTurn` | Its entry in `waiting` gets `proceed` and `bytes`        |
+ * | The earlier one ends     | `#schedule`     | `isScheduled`, until `#startNext` runs                   |
+ * | Its handler runs         | `hold`          | `isWorking`, until the handler ends                      |
+ * | Its response closes      | `#track`        | It leaves `due`, and a pending `refuse` may run          |
+ */
 interface Connection {
   readonly socket: Socket;
   /** Responses that are not sent yet. */
   readonly due: Set<ServerResponse>;
-  /** In the order of arrival. */
+  /** The pipelined requests before their turn, in the order of arrival. */
   readonly waiting: Map<ServerResponse, Waiting>;
+  /** A request's handler is running, which may outlast the socket. */
   isWorking: boolean;
+  /** A call of `#startNext` is pending. */
   isScheduled: boolean;
   /** A request found no room, so none behind it may run. */
   isOverrun: boolean;
@@ -155,11 +169,15 @@ export class Connections {
   #refuseWhenAnswered({ socket, due, refuse }: Connection): void {
     if (refuse === null || socket.destroyed) return;
 
+    // Complete requests are answered first. An incomplete one is the malformed input, and would wait for ever.
     const [next] = due;
     if (next === undefined || !next.req.complete) refuse();
   }
 
-  /** The next request starts in a later turn of the event loop, where blocks, peers and other clients wait. */
+  /**
+   * Starts the next request in a later turn of the event loop, so that blocks, peers and other clients get their turn.
+   * Forgets a closed connection that has no work left.
+   */
   #schedule(connection: Connection): void {
     if (connection.isScheduled || connection.isWorking) return;
     if (connection.waiting.size === 0) {
@@ -174,6 +192,7 @@ export class Connections {
     });
   }
 
+  /** Starts the first waiting request. On a closed connection, decides whether it still runs. */
   #startNext(connection: Connection): void {
     const { socket, waiting } = connection;
     const [first] = waiting;
@@ -181,13 +200,16 @@ export class Connections {
 
     const [response, { proceed, bytes }] = first;
     if (!socket.destroyed) {
+      // The client is still there. Wait until the earlier responses are sent, unless this one was answered early.
       if (response.socket === null && !response.writableEnded) return;
       this.#remove(connection, response);
       proceed?.();
     } else if (bytes !== null && mayBegin(socket)) {
+      // The client sent the whole request and then closed cleanly. A POST may be a write, so it runs without an answer.
       this.#remove(connection, response);
       if (response.req.method === 'POST') proceed?.();
     } else {
+      // The body is unread, or `mayBegin` forbids the request. Those behind it must not run without it.
       for (const dropped of waiting.keys()) this.#remove(connection, dropped);
     }
 

@@ -1,4 +1,11 @@
-/** Plans a battery's step from the value of its charge: self-consumption bounds, a set-point, and quotes. */
+/**
+ * Plans a battery's step from the value of its charge: self-consumption bounds, a set-point, and quotes.
+ *
+ * A `ValueCurve` says what each stored kWh will be worth after this step, and `curve.levelWh(price)` is the charge up
+ * to which that exceeds a price. Every decision compares the present charge with such a level. The battery discharges
+ * what is worth less than the price minus its wear, and charges what is worth more than the price plus its losses.
+ * Purchases use the more cautious `buyingCurve`. Prices are microEUR/kWh.
+ */
 import { type BatteryBounds, powerLimitWh } from '../household/battery.ts';
 import {
   askOf,
@@ -44,25 +51,26 @@ export interface BatteryPlan {
 }
 
 /** Moves the limit from the usual towards the most aggressive one, only as far as needed to offer `wantedWh`. */
-function quoteOf(
+function findQuote(
   energyAt: (limit: number) => number,
   wantedWh: number,
-  usual: number,
-  keenest: number,
+  usualLimit: number,
+  aggressiveLimit: number,
 ): Quote {
-  const enoughWh = Math.min(wantedWh, energyAt(keenest));
+  const enoughWh = Math.min(wantedWh, energyAt(aggressiveLimit));
   for (let part = 0; ; part++) {
-    const limitMicroEurPerKwh = usual + Math.round(((keenest - usual) * part) / LIMIT_PARTS);
+    const limitMicroEurPerKwh =
+      usualLimit + Math.round(((aggressiveLimit - usualLimit) * part) / LIMIT_PARTS);
     const energyWh = energyAt(limitMicroEurPerKwh);
     if (energyWh >= enoughWh || part === LIMIT_PARTS) return { energyWh, limitMicroEurPerKwh };
   }
 }
 
 /**
- * The level import and export that complete, by the last equally priced step, the trade with the supplier that pays.
- * Without them every battery would trade in the same few steps, at full power.
+ * Spreads a profitable trade with the supplier evenly over a tie: this step and the following ones with the same price.
+ * Returns this step's import and export. Without it every battery would trade in the same few steps, at full power.
  */
-function levelTies(values: BatteryValues, index: number, step: StepForecast) {
+function spreadOverTie(values: BatteryValues, index: number, step: StepForecast) {
   const { planning, tieEnds } = values;
   const { battery, durationMs, limits, reserveWh } = planning.options;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
@@ -71,11 +79,11 @@ function levelTies(values: BatteryValues, index: number, step: StepForecast) {
   return {
     importWh(storedWh: number): number {
       const end = tieEnds.buy[index]!;
-      const worth = values.buyingCurves[end];
-      if (end === index || worth === undefined) return 0;
+      const curve = values.buyingCurves[end];
+      if (end === index || curve === undefined) return 0;
 
       const wantedWh =
-        (worth.levelWh(gridChargePrice(planning, step.rates)) - storedWh) / planning.efficiency;
+        (curve.levelWh(gridChargePrice(planning, step.rates)) - storedWh) / planning.efficiency;
       return levelFlowWh({
         steps: listSteps(end),
         sign: 1,
@@ -108,11 +116,11 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
   const wear = battery.wearMicroEurPerKwh;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
 
-  /** The best import minus export if energy at the meter has this price. */
-  const meterWh = (worth: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
-    const spareWh = storedWh - Math.max(keptWh, worth.levelWh(price - wear));
+  /** The best import minus export if energy at the meter has this price, and the battery should hold `keptWh`. */
+  const meterWh = (valueCurve: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
+    const spareWh = storedWh - Math.max(keptWh, valueCurve.levelWh(price - wear));
     const wantedWh = Math.floor(
-      (Math.max(keptWh, worth.levelWh(price / efficiency)) - storedWh) / efficiency,
+      (Math.max(keptWh, valueCurve.levelWh(price / efficiency)) - storedWh) / efficiency,
     );
     return netWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)));
   };
@@ -130,28 +138,32 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     };
   };
 
+  // The home gets no charge that is worth more later than buying now, and stores no surplus that is better sold now.
   const caution = CAUTION_MICRO_EUR_PER_KWH * currencyScale;
-  const keptAbove = rates.buy - wear + caution;
+  const keepAbovePrice = rates.buy - wear + caution;
   // Importing in order to keep the charge is a purchase, and is judged like one.
   const floorWh =
-    netWh > limits.importWh ? 0 : Math.min(curve.levelWh(keptAbove), buyingCurve.levelWh(keptAbove));
+    netWh > limits.importWh
+      ? 0
+      : Math.min(curve.levelWh(keepAbovePrice), buyingCurve.levelWh(keepAbovePrice));
 
   return {
     bounds: { floorWh, capWh: Math.max(reserveWh, curve.levelWh(rates.sell / efficiency - caution)) },
     gridWh(storedWh) {
       if (!isTrading) return 0;
 
-      // Only what later steps of the same price cannot trade is due now; the rest is levelled.
+      // Within a tie, a price that is worse by 1 leaves only what its later steps cannot trade. That much is due now,
+      // and the rest is spread evenly.
       const breakTie = (price: 'buy' | 'sell') => (values.tieEnds[price][index]! > index ? 1 : 0);
-      const level = levelTies(values, index, step);
+      const spread = spreadOverTie(values, index, step);
       const dueWh = boughtWh(storedWh, gridChargePrice(planning, rates) * efficiency + breakTie('buy'));
-      const importWh = Math.max(dueWh, level.importWh(storedWh));
+      const importWh = Math.max(dueWh, spread.importWh(storedWh));
       if (importWh > Math.max(0, netWh)) return importWh;
       if (!isTariffKnown) return 0;
 
       const exportWh = Math.max(
         soldWh(storedWh, rates.sell - gridMargin - breakTie('sell')),
-        level.exportWh(storedWh),
+        spread.exportWh(storedWh),
       );
       return exportWh > Math.max(0, -netWh) ? -exportWh : 0;
     },
@@ -162,11 +174,11 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     },
     ask(storedWh, wantedWh) {
       const energyAt = (limit: number) => soldWh(storedWh, localIncome(rates, limit));
-      return quoteOf(energyAt, wantedWh, askOf(planning, rates), priceAt(rates.band, MAX_ASK_POSITION));
+      return findQuote(energyAt, wantedWh, askOf(planning, rates), priceAt(rates.band, MAX_ASK_POSITION));
     },
     bid(storedWh, wantedWh) {
       const energyAt = (limit: number) => boughtWh(storedWh, localCost(rates, limit));
-      return quoteOf(energyAt, wantedWh, bidOf(planning, rates), priceAt(rates.band, MIN_BID_POSITION));
+      return findQuote(energyAt, wantedWh, bidOf(planning, rates), priceAt(rates.band, MIN_BID_POSITION));
     },
   };
 }

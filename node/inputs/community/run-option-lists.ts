@@ -5,21 +5,28 @@ import { type OptionValues, RUN_OPTIONS, type RunOption, type Taker } from './ru
 type Table = typeof RUN_OPTIONS;
 export type OptionName = keyof Table;
 
+/** The type of an option's value: one of its `choices`, or else what its `type` names. */
 type ValueOf<Row extends RunOption> = Row extends { choices: readonly (infer Choice)[] }
   ? Choice
   : OptionValues[Row['type']];
+/** An object in which each of these options may be set. */
 type Values<Names extends OptionName> = { [Name in Names]?: ValueOf<Table[Name]> | undefined };
 
+/** The names of the options whose row in the table has these fields. */
 type NamesWith<Fields> = { [Name in OptionName]: Table[Name] extends Fields ? Name : never }[OptionName];
+/** The names of the options that a command or function takes. */
 type NamesTakenBy<By extends Taker> = {
   [Name in OptionName]: By extends Table[Name]['takenBy'][number] ? Name : never;
 }[OptionName];
 
 /** The options that a command or function takes. */
 export type RunOptions<By extends Taker> = Values<NamesTakenBy<By>>;
-/** Those that a testnet's manifest holds as they are. */
+/** The options that a testnet's manifest stores unchanged, under their own names. */
 export type StoredOptions = Values<Exclude<NamesTakenBy<'testnet folder'>, NamesWith<{ stored: string }>>>;
-/** Those of which it holds something else. The options of a price file are part of `prices`. */
+/**
+ * The names of the options that a manifest stores in another form, such as `prosumers`, which becomes a list of nodes.
+ * The options that describe a price file are left out, because they are stored as part of `prices`.
+ */
 export type DerivedName = Exclude<NamesWith<{ stored: 'derived' }>, NamesWith<{ needs: 'prices' }>>;
 
 export interface NamedOption extends RunOption {

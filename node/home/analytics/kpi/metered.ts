@@ -5,35 +5,41 @@ import type { MemberBill } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
 import type { SettledStep } from './settled-step.ts';
 
+/**
+ * Tallies the figures that a node can also compute from its settlements. A simulated bill holds more than those: the
+ * terms of a member's own supplier, and a policy's rewards and penalties. `add` sums these extras step by step, and
+ * `figures` subtracts them from the finished bills.
+ */
 export function createMeteredTally() {
-  // By member: the parts of its bill that the settlement does not know.
-  const otherCosts: bigint[] = [];
-  const otherGridOnly: bigint[] = [];
+  // By member: the extras in its cost, and in what the same flows would cost with the grid alone.
+  const extraCosts: bigint[] = [];
+  const extraGridOnly: bigint[] = [];
   let netImportWh = 0;
 
   return {
     add({ lines }: SettledStep, { members }: CommunityStep): void {
       for (const [i, { member, importWh, exportWh, inexact, offChain }] of members.entries()) {
+        // A substituted or catch-up reading shares nothing, so it does not count towards the local share.
         if (!inexact) netImportWh += Math.max(0, importWh - exportWh);
 
         const { policyPenaltyNanoEur: penalty = 0n, policyRewardNanoEur: reward = 0n } = lines[i]!;
         if (offChain === undefined && penalty === reward) continue;
-        otherCosts[member] = (otherCosts[member] ?? 0n) + (offChain?.costNanoEur ?? 0n) + penalty - reward;
-        otherGridOnly[member] = (otherGridOnly[member] ?? 0n) + (offChain?.gridOnlyNanoEur ?? 0n);
+        extraCosts[member] = (extraCosts[member] ?? 0n) + (offChain?.costNanoEur ?? 0n) + penalty - reward;
+        extraGridOnly[member] = (extraGridOnly[member] ?? 0n) + (offChain?.gridOnlyNanoEur ?? 0n);
       }
     },
 
     figures(bills: readonly MemberBill[], sharedWh: number, expelledImportWh: number) {
       const importWh = netImportWh + expelledImportWh;
-      const cost = ({ member, costNanoEur }: MemberBill) => costNanoEur - (otherCosts[member] ?? 0n);
-      const alone = ({ member, gridOnlyNanoEur }: MemberBill) =>
-        gridOnlyNanoEur - (otherGridOnly[member] ?? 0n);
+      const settledCost = ({ member, costNanoEur }: MemberBill) => costNanoEur - (extraCosts[member] ?? 0n);
+      const standAloneCost = ({ member, gridOnlyNanoEur }: MemberBill) =>
+        gridOnlyNanoEur - (extraGridOnly[member] ?? 0n);
 
       return {
-        meteredSavingNanoEur: String(sumBigints(bills, (bill) => alone(bill) - cost(bill))),
-        meteredStandAloneNanoEur: String(sumBigints(bills, alone)),
-        settledCostNanoEur: String(sumBigints(bills, cost)),
-        meteredWorseOff: bills.filter((bill) => alone(bill) < cost(bill)).length,
+        meteredSavingNanoEur: String(sumBigints(bills, (bill) => standAloneCost(bill) - settledCost(bill))),
+        meteredStandAloneNanoEur: String(sumBigints(bills, standAloneCost)),
+        settledCostNanoEur: String(sumBigints(bills, settledCost)),
+        meteredWorseOff: bills.filter((bill) => standAloneCost(bill) < settledCost(bill)).length,
         meteredLocalShare: importWh === 0 ? null : sharedWh / importWh,
       };
     },
