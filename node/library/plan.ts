@@ -14,6 +14,7 @@ const Options = z.strictObject({
 });
 
 /**
+ * Compares the variants of a community file, as `wattmesh community plan` does.
  * Deterministic for the same input. Rejects with a `WattmeshError` or the signal's reason, and prints nothing.
  *
  * @example

@@ -78,7 +78,7 @@ export type ProvenFact = {
     root: string;
     /** The proof shows the block to be final. */
     final: boolean;
-    /** Unless `final`: the miner whose signature is the only evidence for the fact. */
+    /** The miner whose signature is the only evidence for the fact; absent if `final`. */
     vouchedBy?: number;
     /** Set if this lowered quorum confirmed the block, but the proof does not show that it applied. */
     unprovenQuorum?: { quorum: number; miners: number };
@@ -111,7 +111,10 @@ export interface VerifiedProof {
   facts: ProvenFact[];
 }
 
-/** A misspelt or undefined option must not silently disable the genesis check. */
+/**
+ * Reads the genesis root that the caller trusts; null if the options name no genesis. A misspelt or undefined option
+ * must not silently disable the genesis check.
+ */
 function trustedRoot(options: VerifyOptions): Uint8Array | null {
   if (Object.keys(options).every((key) => key === 'requireFinal' || key === 'checkpoints')) return null;
   const { genesis } = options;

@@ -1,4 +1,7 @@
-/** In the package these two types are written out by scripts/build/declarations.ts, so that users need no zod. */
+/**
+ * The types of the RPC methods and events. In the package these two types are written out by
+ * scripts/build/declarations.ts, so that users need no zod.
+ */
 import type { MethodName, ParamsInput, Result } from '../daemon/rpc/schema/methods.ts';
 import type { Topic, TopicData } from '../daemon/rpc/schema/rpc.ts';
 

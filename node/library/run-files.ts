@@ -34,7 +34,10 @@ function checkController(
   return choice;
 }
 
-/** Null without the option. The file's readers are loaded only when needed. Throws as `loadVariant`. */
+/**
+ * Loads the file of the option `community`, and passes on its warnings; null without the option. The file's readers are
+ * loaded only when needed. Throws as `loadVariant`.
+ */
 export async function loadCommunityOption(
   options: GivenOptions,
   warn: Warn,

@@ -7,6 +7,7 @@ import type { SimulateOptions } from './simulate-options.ts';
 const OWN_FIELDS = { signal: z.instanceof(AbortSignal), onProgress: z.function() };
 
 /**
+ * Simulates a community's market, and returns what each member saves.
  * Deterministic for the same input. Rejects with a `WattmeshError` or the signal's reason, and prints nothing.
  *
  * @example

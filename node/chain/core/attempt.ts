@@ -22,7 +22,10 @@ export interface EffectSink {
 /** Refuses a transaction without blaming it or its sender. */
 export const CHECK_FAILED = violation('RPC_INTERNAL', 'the node failed to check the transaction');
 
-/** Returns undefined if `read` throws, which it may do only before it has changed anything but a cache. */
+/**
+ * Runs `read`, and turns an error into a `caught` effect and the result undefined. `read` may throw only before it has
+ * changed anything but a cache.
+ */
 export function attempt<T>(sink: EffectSink, action: string, read: () => T): T | undefined {
   try {
     return read();
@@ -32,7 +35,10 @@ export function attempt<T>(sink: EffectSink, action: string, read: () => T): T |
   }
 }
 
-/** Like `attempt`, for a sender who awaits the result. It learns of an expected error, such as a light node's lack of state. */
+/**
+ * Runs a transaction's check for a sender who awaits the result, and turns an error into a violation. The sender learns
+ * of an expected error, such as a light node's lack of state; any other becomes a `caught` effect.
+ */
 export function attemptCheck(sink: EffectSink, check: () => Violation | null): Violation | null {
   try {
     return check();

@@ -18,7 +18,7 @@ export const PRUNE_SCAN_INTERVAL = 16;
 /** A chain's starting point: genesis, or the data loaded at a restart. */
 export interface ChainStart {
   genesis: Block;
-  /** Absent: all headers stay in memory. */
+  /** Holds old main-chain headers outside memory. Without it, all headers stay in memory. */
   archive?: HeaderArchive | undefined;
   /** Headers after the archive's top, or the genesis, up to and including the snapshot's block. */
   headers: SignedHeader[];

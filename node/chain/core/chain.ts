@@ -96,7 +96,7 @@ export interface Chain {
   version(): number;
   /** Headers above the executed part of the best branch whose bodies are missing, lowest first. */
   missingBodies(limit: number): HeaderNode[];
-  /** For a peer's header, give the `sink` that takes an error of its check. */
+  /** Checks a header and adds it to the tree. For a peer's header, give the `sink` that takes an error of its check. */
   addHeader(signed: SignedHeader, nowMs: number, sink?: EffectSink): HeaderResult;
   /** Validates a header against a parent outside the tree. Returns null if it is valid. */
   checkChild(parent: HeaderNode, signed: SignedHeader, nowMs: number): HeaderRefusal | null;
@@ -126,7 +126,7 @@ export interface Chain {
   forgetBranch(first: HeaderNode): void;
   /** Whether a block of this author on this parent is known. */
   hasChildBy(parent: HeaderNode, author: number): boolean;
-  /** By miner, the pair of its blocks on one parent that was seen last. */
+  /** The last pair of blocks that each miner was seen to sign on one parent, by miner. */
   doubleSigned(): ReadonlyMap<number, DoubleSigned>;
   /** Main-chain headers up to this height are read from the archive. */
   archivedHeight(): number;

@@ -52,7 +52,7 @@ export type CoreEvent =
   | { type: 'upgradeFile'; requestId: number; transaction: Transaction }
   /** The host found the record of a block of the main chain damaged. */
   | { type: 'damaged'; height: number }
-  /** With `once`, mining lasts until the next own block or the next `setMining` event. */
+  /** Turns mining on or off. With `once`, mining lasts until the next own block or the next `setMining` event. */
   | { type: 'setMining'; on: boolean | 'once' };
 
 /** A block to be written, with its receipts. */
@@ -113,7 +113,7 @@ export type Notice =
       disconnected: HeaderNode[];
       finalHeight: number;
     }
-  /** `receivedMs`: wall time at which an expired transaction entered the mempool. */
+  /** A transaction was dropped. `receivedMs` is the wall time at which an expired one entered the mempool. */
   | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
   /** A block with valid proof of work and signature whose execution breaks a rule. */
   | { type: 'invalid'; node: HeaderNode; violation: Violation }
@@ -156,7 +156,7 @@ export type Effect =
   | { type: 'restart' }
   | { type: 'publish'; topic: Topic; bytes: Uint8Array }
   | ({ type: 'verdict'; topic: Topic; messageId: string; from: string } & Judgement)
-  /** Only after `Core.reportArrivals`. */
+  /** A block or transaction has arrived from a peer. Reported only after `Core.reportArrivals`. */
   | { type: 'received'; arrival: Arrival }
   | Caught
   /** A peer is banned at 100 points. */

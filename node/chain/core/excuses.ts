@@ -13,7 +13,7 @@ const PERIOD_MS = 10_000;
 const MAX_PEERS = 1024;
 
 export interface Excuses {
-  /** Call it when a peer's message has failed a check against the state. Returns whether the peer is excused. */
+  /** Decides whether to excuse a peer whose message has just failed a check against the state. */
   grant(peer: string): boolean;
   /** Whether the peer has used its allowance, so that its messages are ignored without such a check. */
   isSpent(peer: string): boolean;

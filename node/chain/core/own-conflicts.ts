@@ -17,7 +17,7 @@ export interface BlockLink {
 
 /** A block that this node signed: the guard against a second one on its parent. */
 export interface OwnBlock extends BlockLink {
-  /** Absent if its header is no longer stored. */
+  /** The block's timestamp; absent if its header is no longer stored. */
   readonly timestampMs?: number | undefined;
   /**
    * The block or one of its ancestors: the lowest that was seen off the main chain. It may have joined the main chain

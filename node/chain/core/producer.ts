@@ -58,7 +58,7 @@ export interface Producer {
   seal(found: { jobId: number; timestampMs: number; nonce: Uint8Array }): { job: Job; block: Block } | null;
   /** Restores the guard if a block from a peer is this node's own, lost with its disk. Returns whether it is. */
   restoreGuard(node: HeaderNode): boolean;
-  /** After a reorganisation above this height, notes where the branches of own blocks leave the new main chain. */
+  /** Notes where the branches of own blocks leave the new main chain, after a reorganisation above this height. */
   traceBranches(forkHeight: number): void;
   job(): Job | null;
   /** Discards the current job, for example when mining stops. */

@@ -56,7 +56,7 @@ export interface OutgoingRequest {
 export interface SyncTargets {
   /** Blocks of the main chain that are damaged on disk. */
   damaged: ReadonlyMap<string, HeaderNode>;
-  /** False while body requests are deferred for a snapshot download. */
+  /** Whether to request block bodies; false while they are deferred for a snapshot download. */
   bodies: boolean;
   snapshot: SnapshotRequestPlan | null;
 }

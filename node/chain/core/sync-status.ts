@@ -58,7 +58,7 @@ export interface SyncFacts {
   readonly peers: readonly Claimant[];
   /** The first block whose data is missing; null while a snapshot replaces the blocks. */
   readonly neededHeight: number | null;
-  /** For how long requests have brought nothing. */
+  /** How long requests have brought nothing. */
   readonly stalledMs: number;
   readonly wallMs: number;
   /** A deep fork has proven to be better, and is being downloaded. */

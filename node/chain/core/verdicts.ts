@@ -35,6 +35,6 @@ export type Arrival = (Judgement | typeof DEFERRED) & {
   readonly id: string;
   readonly height?: number;
   readonly peer: string;
-  /** `retry`: a block from the future has become due. */
+  /** How it arrived. `retry` means that a block from the future has become due. */
   readonly via: 'gossip' | 'sync' | 'follow' | 'retry';
 };

@@ -59,7 +59,7 @@ function createDevControls({ clock, journal, assembly }: LiveNode, network: Netw
   };
 }
 
-/** Throws TESTNET_ENDED on a node that shows a stopped testnet. */
+/** Requires a node that accepts writes. Throws TESTNET_ENDED on a node that shows a stopped testnet. */
 function requireWritable(node: LiveNode): LiveNode {
   if (!node.assembly.config.review) return node;
 
@@ -70,7 +70,10 @@ function requireWritable(node: LiveNode): LiveNode {
   });
 }
 
-/** Undefined for the kit and `testnet run`, whose clocks no command can move. */
+/**
+ * Finds the paced testnet that owns a data folder, and whose clock a command can advance. Undefined for any other,
+ * including those of the kit and `testnet run`.
+ */
 function findPacedTestnet(dataDir: string): { dir: string; manualClock: boolean } | undefined {
   const dir = findOwningTestnet(dataDir);
   const mark = dir === null ? null : readPacedMark(dir);

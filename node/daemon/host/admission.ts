@@ -12,7 +12,7 @@ import { membershipSigners } from '../setup/admission/signers.ts';
 import { PACKED_FOLLOW } from '../store/light/packed-follow.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 
-/** Omitted settings keep the network's defaults. */
+/** Network options for the allowed peers and the length of a ban. Omitted settings keep the network's defaults. */
 export function admissionOf({ p2p }: NodeConfig): Pick<NetworkOptions, 'admits' | 'banMs'> {
   const { allowedPeers, banMinutes } = p2p;
   const allowed = new Set(allowedPeers);

@@ -73,10 +73,10 @@ export interface LiveNode {
   outbox: OutboxStore;
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
-  /** Null outside a testnet. */
+  /** Records what a testnet's checks need to know of this node; null outside a testnet. */
   journal: (Journal & Omit<DisturbanceWatch, 'stop'> & { history: HistoryWatch }) | null;
   repair: Repair;
-  /** For callbacks only: the runtime is created after the network and miner that call it. */
+  /** Returns the runtime. Use it only in callbacks: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;
   side: PeerSide;
   clock: { skewMs: number };

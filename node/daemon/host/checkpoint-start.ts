@@ -18,7 +18,10 @@ const RETRY_MS = 3000;
 
 type EmptyNode = Pick<LiveNode, 'assembly' | 'chain'>;
 
-/** Resolves once the store holds the checkpoint. Retries indefinitely, and reports each reason for waiting once. */
+/**
+ * Downloads the checkpoint from the seeds into the store. Retries indefinitely, and reports each reason for waiting
+ * once.
+ */
 export async function startFromCheckpoint(node: EmptyNode, checkpoint: string): Promise<void> {
   const { config, folder, log, options } = node.assembly;
   if (config.p2p.seeds.length === 0) {

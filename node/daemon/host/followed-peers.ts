@@ -23,7 +23,7 @@ export function createFollowedPeers(dispatch: (event: CoreEvent) => void) {
   }
 
   return {
-    /** Also for a peer's new connection, on which the core starts anew. */
+    /** Adds a connected peer. Call it also for a known peer's new connection, on which the core starts anew. */
     add(peer: string): void {
       isSilentByPeer.set(peer, false);
       followed.delete(peer);

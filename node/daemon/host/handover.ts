@@ -12,7 +12,10 @@ import { type Assembly, type LiveNode, wallMs } from './assembly.ts';
 
 const readClock = (nowMs: number): ClockReading => ({ nowMs, isStanding: chainClock.pace()?.rate === 0 });
 
-/** Call it before any agent exists. */
+/**
+ * Takes the state that the agent handed over at the last stop; undefined if none is usable. Call it before any agent
+ * exists.
+ */
 export function loadHandover({ folder, log }: Assembly): MemberHandover | undefined {
   const handover = takeHandover(folder.handover, readClock(chainClock.wallMs()));
   if (handover !== 'unusable') return handover ?? undefined;

@@ -55,7 +55,10 @@ function describeChanges(before: Standing, now: Standing): string[] {
   return lines;
 }
 
-/** A node that catches up, as after a split, judges neither finality nor members. They have not recovered by that. */
+/**
+ * Keeps the earlier warnings about finality and members while the node catches up, as after a split. It judges neither
+ * meanwhile, so their absence is no recovery.
+ */
 function keepUnjudged(
   { core }: NodeAccess,
   before: Standing,

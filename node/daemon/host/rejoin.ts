@@ -56,7 +56,10 @@ export function startRejoin(node: LiveNode, network: Network): () => string | nu
   return () => explainTooOld(rejoin) ?? rejoin.note;
 }
 
-/** A full node goes on to the newest final state, but a light node needs every block after its checkpoint. */
+/**
+ * Says why the checkpoint is too old to close the node's gap; null if it is not, or there is no gap. A full node goes
+ * on to the newest final state, but a light node needs every block after its checkpoint.
+ */
 function explainTooOld(rejoin: Rejoin): string | null {
   const gap = findGap(rejoin);
   if (gap === null) return null;
@@ -66,7 +69,10 @@ function explainTooOld(rejoin: Rejoin): string | null {
   return height < leastHeight ? `its checkpoint, block ${height}, is too old: ${GET_ANOTHER}` : null;
 }
 
-/** A node whose peers can serve it keeps its history, so the checkpoint is used only while it is stuck. */
+/**
+ * Restarts the node from its checkpoint once it is stuck behind a gap. A node whose peers can serve it keeps its
+ * history instead.
+ */
 async function watch(rejoin: Rejoin): Promise<void> {
   const { node, signal } = rejoin;
   const { config, folder, log, restart } = node.assembly;
@@ -112,7 +118,7 @@ async function download(rejoin: Rejoin, store: Store): Promise<boolean> {
   return false;
 }
 
-/** A slow answer must not delay the node's stop. */
+/** Makes requests resolve to null once the signal aborts, so that a slow answer does not delay the node's stop. */
 function untilStopped(ask: PeerRequest, signal: AbortSignal): PeerRequest {
   return (protocol, bytes) =>
     new Promise((resolve, reject) => {

@@ -66,7 +66,7 @@ export interface Runtime {
   answer(request: { from: string; protocol: Protocol; bytes: Uint8Array }): Promise<Uint8Array | null>;
   /** Stops timers and waits for pending writes. */
   stop(): Promise<void>;
-  /** Like `stop`, and resets every connection, as the end of a process would. */
+  /** Stops like `stop`, and also resets every connection, as the end of a process would. */
   kill(): Promise<void>;
 }
 
@@ -195,7 +195,10 @@ function dispatch(runtime: RuntimeState, event: CoreEvent): void {
   }
 }
 
-/** The core may have moved while its effects were lost. Only a start from the store makes the two agree again. */
+/**
+ * Stops the runtime after a fatal error, and rejects the waiting submissions. The core may have moved while its effects
+ * were lost. Only a start from the store makes the two agree again.
+ */
 function halt(runtime: RuntimeState, error: unknown): void {
   if (runtime.failure !== null) return;
 

@@ -49,7 +49,7 @@ interface ServeOptions {
   narrate?: ((message: string) => void) | undefined;
 }
 
-/** Null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
+/** Serves the page "My home" to the home network; null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
 async function serveHomeNetwork(
   { access, folder, log, pagesDir }: ServeOptions,
   document: () => Promise<HomeDocument>,
@@ -99,7 +99,7 @@ function announce(given: ServeOptions, url: string): void {
   for (const line of describeAddresses(running)) given.narrate?.(line);
 }
 
-/** A supplier's tariff comes from the settings or, as in a testnet, from the home model. */
+/** Whether the home has its own supplier's tariff, from the settings or, as in a testnet, from the home model. */
 async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAccess): Promise<boolean> {
   if (household?.tariffFile !== undefined) return true;
   if (feeds.homeModel === undefined) return false;
@@ -129,7 +129,7 @@ async function describeRates(
   };
 }
 
-/** Errors: those of `RpcServer.start`. */
+/** Starts the node's JSON-RPC server and its warning monitor. Throws as `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log, narrate } = given;
   const { config } = access;

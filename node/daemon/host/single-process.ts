@@ -33,7 +33,7 @@ export interface SharedOptions extends Pick<StartOptions, 'workerUrl' | 'pagesDi
 }
 
 interface Tenant {
-  /** Null if the start failed. */
+  /** Resolves to the control of the started node or meters, or to null if the start failed. */
   readonly started: Promise<(Pick<NodeControl, 'stop'> & Partial<NodeControl>) | null>;
   readonly killing: AbortController;
   ended?: Promise<void>;

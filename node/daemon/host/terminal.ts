@@ -6,19 +6,28 @@ import { isatty } from 'node:tty';
 const HANG_UP =
   'stopping after a hang-up (SIGHUP); to keep a node running after logging out, see docs/guides/deployment.md';
 
-/** A node's record is its log, so it outlives a closed pipe or a full disk on its standard streams. */
+/**
+ * Ignores errors of the standard streams, such as a closed pipe or a full disk. A node's record is its log, so it
+ * outlives them.
+ */
 export function ignoreOutputErrors(): void {
   // The command line's own listeners would end the process.
   for (const stream of [process.stdout, process.stderr])
     stream.removeAllListeners('error').on('error', () => {});
 }
 
-/** Node.js undoes what `nohup` does to the signal, but bash names the command that it ran in `_`. */
+/**
+ * Whether `nohup` started this process. Node.js undoes what `nohup` does to the signal, but bash names the command that
+ * it ran in `_`.
+ */
 function isUnderNohup(): boolean {
   return basename(process.env._ ?? '') === 'nohup';
 }
 
-/** At exit Node.js restores each open terminal's settings, and aborts if that terminal has hung up. */
+/**
+ * Closes a terminal that has hung up when the process exits. Node.js would otherwise abort while it restores that
+ * terminal's settings.
+ */
 function closeLostTerminalAtExit(): void {
   const terminals = [0, 1, 2].filter((fd) => isatty(fd));
   process.on('exit', () => {

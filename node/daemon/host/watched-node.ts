@@ -5,8 +5,8 @@ import type { NodeControl, StartOptions } from './assembly.ts';
 import { startNode } from './node.ts';
 
 /**
- * `onGone` must end the process or call `stop`, which then imitates a kill: the node can no longer store what it would
- * promise.
+ * Starts a node, and calls `onGone` if its data folder disappears. `onGone` must end the process or call `stop`, which
+ * then imitates a kill: the node can no longer store what it would promise.
  */
 export async function startWatchedNode(
   options: StartOptions,

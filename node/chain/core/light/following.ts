@@ -241,7 +241,10 @@ function importBlock(
   return ACCEPT;
 }
 
-/** Apart from `importState`, because closures share their function's variables, and would keep every proof in memory. */
+/**
+ * Builds a block's state from its proven parts. It is separate from `importState`, because closures share their
+ * function's variables, and would keep every proof in memory.
+ */
 function buildState(machine: LightMachine, node: HeaderNode, parts: ProvenParts): StateStore {
   return createProvenState(parts, {
     miners: machine.chain.minerSchedule(node).decreed.miners,

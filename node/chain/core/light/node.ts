@@ -78,7 +78,7 @@ export interface LightCoreOptions {
 export interface LightCore extends Core {
   /** The proven facts of a recently received block. */
   facts(idHex: string): BlockFacts | undefined;
-  /** `NO_ACCOUNT` until the node's key is known to be a member's. */
+  /** The node's own account; `NO_ACCOUNT` until the node's key is known to be a member's. */
   account(): number;
   /** The state that was verified last, if it was requested for this account. */
   heldState(account: number): StateFacts | null;
@@ -147,7 +147,10 @@ export function createLightCore(options: LightCoreOptions): LightCore {
   };
 }
 
-/** Until a full node has proven the state, the node has only the members that it stored. */
+/**
+ * Whether the node's keys and members may differ from the peer's. Until a full node has proven the state, the node has
+ * only the members that it stored.
+ */
 function isOutdated(machine: LightMachine, peer: string): boolean {
   const { chain, peers } = machine;
   const { state } = chain.execution(chain.tip());

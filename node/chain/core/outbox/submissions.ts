@@ -181,8 +181,8 @@ export function answerDue(machine: OutboxMachine): void {
 }
 
 /**
- * A client must not wait for a failing disk, so it hears that its transaction goes out without a promise. The submission
- * stays, so that a repeated call is acknowledged only after a save.
+ * Answers `TX_NOT_SAVED` for a transaction that is sent but cannot be saved, because a client must not wait for a
+ * failing disk. The submission stays, so that a repeated call is acknowledged only after a save.
  */
 function answerUnsaved(machine: OutboxMachine, entry: Entry, submission: Submission): void {
   const { saveFailure } = machine;

@@ -267,7 +267,7 @@ interface ForwardingOptions {
   maxBatchBytes: number;
   extraOfferPeers: number;
   heartbeatMs: number;
-  /** While true, only batched messages are forwarded; of the others, only the ids are offered. */
+  /** Whether to forward only batched messages for now, and to offer only the ids of the others. */
   offersOnly(): boolean;
 }
 

@@ -19,7 +19,7 @@ interface InboundStream {
 
 /** The router's methods for reading a peer's stream, which its exported type omits. */
 interface FrameReader {
-  /** Throws for an invalid frame, or one with more entries than our limits allow. */
+  /** Decodes a gossip frame. Throws for an invalid one, or one with more entries than our limits allow. */
   decodeRpc(bytes: Uint8Array): RPC;
   handleReceivedRpc(peerId: PeerId, rpc: RPC): Promise<void>;
   pipePeerReadStream(peerId: PeerId, stream: InboundStream): Promise<void>;
@@ -31,7 +31,10 @@ interface Sanctions {
   cut(peerId: string, reason: string): void;
 }
 
-/** Not penalised: the same library can exceed our limits on a busy node. */
+/**
+ * The decoder's errors for an exceeded limit. They are not penalised: the same library can exceed our limits on a busy
+ * node.
+ */
 const LIMIT_ERRORS = new Set(['MaxLengthError', 'MaxSizeError']);
 /** Errors that make the stream unreadable: a frame's length prefix is invalid or over the limit. */
 const LENGTH_ERRORS = new Set([

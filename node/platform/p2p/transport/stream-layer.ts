@@ -17,8 +17,8 @@ export class StreamLayer extends AbstractMessageStream {
   readonly #write: (data: OutgoingData) => boolean;
 
   /**
-   * `write` takes all bytes, and returns false to pause the writer until the next `drain`. `read` takes the incoming
-   * bytes, and must pass them on to `onData`.
+   * Creates a layer on top of the stream `below`. `write` takes all bytes, and returns false to pause the writer until
+   * the next `drain`. `read` takes the incoming bytes, and must pass them on to `onData`.
    */
   constructor(
     below: MessageStream,
