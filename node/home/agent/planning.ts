@@ -138,7 +138,7 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     };
   };
 
-  // The home gets no charge that is worth more later than buying now, and stores no surplus that is better sold now.
+  // The floor keeps charge that is worth more later than buying now. The cap leaves surplus that is better sold now.
   const caution = CAUTION_MICRO_EUR_PER_KWH * currencyScale;
   const keepAbovePrice = rates.buy - wear + caution;
   // Importing in order to keep the charge is a purchase, and is judged like one.
