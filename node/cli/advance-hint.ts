@@ -25,7 +25,7 @@ export async function describeAdvance({ client, json, steps }: Pending): Promise
   if (json || !(await hasManualClock(client))) return [];
 
   const goal = steps === undefined ? '' : ` --steps ${steps}`;
-  return [`The clock stands, so this takes effect only after: wattmesh testnet advance${goal}`];
+  return [`The clock is manual, so this takes effect only after: wattmesh testnet advance${goal}`];
 }
 
 /** Prints what was submitted, then the advance if one is needed, and then what to do next. */

@@ -39,7 +39,7 @@ it('moves the clock until an order is mined, with the token and time for it, and
   );
 
   expect([code, blocks]).toEqual([0, 2]);
-  expect(err).toContain('the clock stood in step 2, and now stands in step 4');
+  expect(err).toContain('advanced the manual clock from step 2 to step 4');
 
   const { token, timeoutMs } = targets[calls.findIndex(([method]) => method === 'lab_advance')];
   expect([token, timeoutMs > 195_000]).toEqual(['home', true]);

@@ -22,8 +22,8 @@ export interface Subscription {
   /** Resolves when the connection ends. With `resume`: resolves when you end it, and rejects if it cannot continue. */
   readonly closed: Promise<void>;
   /**
-   * Set when `closed` resolves. `no-answer`: the line was silent for over a minute, also after a ping. A quiet chain is
-   * no silence.
+   * Set when `closed` resolves. `no-answer`: nothing arrived for over a minute, not even the answer to a ping. A
+   * node that has no events but answers pings keeps the subscription open.
    */
   readonly closeReason?: 'client-closed' | 'node-stopped' | 'connection-lost' | 'no-answer' | undefined;
 }

@@ -39,7 +39,7 @@ describe('the outcome of healing', () => {
       'One chain after 2.4 s, at height 60',
       'Won:  n3',
       'Lost: n1, n2 dropped 4 blocks (41 to 44)',
-      'Caught up, with nothing to drop: n4',
+      'Caught up without dropping a block: n4',
       'The dropped blocks held 2 transactions',
       '  1 mined again: reading 1',
       '    bb  reading of p-0000, step 8',

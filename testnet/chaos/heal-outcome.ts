@@ -98,7 +98,7 @@ const countOf = (count: number, noun: string): string => `${count} ${noun}${coun
 
 function describeSide({ nodes, won, keptHeight, droppedBlocks }: Side): string {
   if (won) return `Won:  ${listNames(nodes)}`;
-  if (droppedBlocks === 0) return `Caught up, with nothing to drop: ${listNames(nodes)}`;
+  if (droppedBlocks === 0) return `Caught up without dropping a block: ${listNames(nodes)}`;
 
   const heights = droppedBlocks === 1 ? keptHeight + 1 : `${keptHeight + 1} to ${keptHeight + droppedBlocks}`;
   return `Lost: ${listNames(nodes)} dropped ${countOf(droppedBlocks, 'block')} (${heights})`;

@@ -127,7 +127,7 @@ export async function healAndWait(
     throw new WattmeshError({
       code: 'CHECK_FAILED',
       message: `the links are healed, but the nodes do not follow one chain: ${after.faults.join(' | ') || 'their tips differ'}`,
-      remedy: `${hasManualClock(testnet.dir) ? 'give them time: wattmesh testnet advance; or ' : ''}compare the nodes: wattmesh testnet status`,
+      remedy: `${hasManualClock(testnet.dir) ? 'advance the clock: wattmesh testnet advance; or ' : ''}compare the nodes: wattmesh testnet status`,
     });
   }
 

@@ -154,7 +154,7 @@ describe('measurements', () => {
     expect(make(false, 1).figures).toMatchObject({ killsSurvived: 2, staleRate: 0.02, oneTipMs: null });
     expect(formatSummary(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
     expect(formatSummary(make(false, 1)).join('').replace(/ +/g, ' ')).toContain(
-      'transactions 31 sent: 28 in blocks, 2 refused, 1 without a fair chance, 0 lost',
+      'transactions 31 sent: 28 in blocks, 2 refused, 1 could not reach a block in time, 0 lost',
     );
     const { figures } = make(false, 1, true, [true, false]);
     expect(figures).toMatchObject({ finalLost: 0, confirmedLost: 0, leftForGood: 1 });

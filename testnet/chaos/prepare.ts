@@ -18,7 +18,7 @@ const TRADELESS_STEPS = 3;
 const POLL_MS = 500;
 
 async function findFinalTrade(network: Network, genesis: Genesis): Promise<Finding & { outcome: string }> {
-  const waiting = { awaited: 'a final trade', outcome: 'no trade became final; going on without one' };
+  const waiting = { awaited: 'a final trade', outcome: 'no trade became final; continuing without one' };
   const [leader] = await askFullTips(network);
   if (leader === undefined) return waiting;
 
@@ -32,7 +32,7 @@ async function findFinalTrade(network: Network, genesis: Genesis): Promise<Findi
   if (trades?.length === 0 && stepAt(genesis, leader.info.marketClockMs) >= TRADELESS_STEPS)
     return {
       awaited: null,
-      outcome: `no trade was agreed in ${TRADELESS_STEPS} steps; going on without one`,
+      outcome: `no trade was agreed in ${TRADELESS_STEPS} steps; continuing without one`,
     };
   return waiting;
 }

@@ -60,7 +60,7 @@ function adoptTestnet(testnet: Testnet, options: ChaosOptions): Setup {
   // The checks would judge a chain that lies in the past by the system clock.
   if (readPacedMark(testnet.dir) !== null) {
     throw usageError(
-      `the testnet in ${testnet.dir} is paced, and a scenario cannot take over its clock`,
+      `the testnet in ${testnet.dir} is paced, and a scenario cannot control its clock`,
       'omit --dir, or name a testnet that was started without --paced and --single-process',
     );
   }

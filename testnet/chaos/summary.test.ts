@@ -34,6 +34,7 @@ it.each([0, 1, 2, 30])(
     const text = lines.join('\n');
     expect(text).toContain('no write was accepted: 3 refused, 1 unanswered');
     expect(text).toContain('2 lost');
+    expect(text).toContain('convergence after the heal: 21.0 s');
     expect(text.includes('FAILED check 0')).toBe(failures > 0);
   },
 );
@@ -59,10 +60,10 @@ it('says what it did not check or judge, also beside a failure', () => {
   });
 
   expect(lines.slice(2)).toEqual([
-    '  transactions    11 sent: 9 in blocks, 2 still open (not yet due), 0 lost',
+    '  transactions    11 sent: 9 in blocks, 2 still pending (not yet due), 0 lost',
     'Checks: 1 failed, 1 skipped',
     '  FAILED one tip: two',
     '  Not checked: whether finality returns (no tip)',
-    '  Not judged: 1 write of clients, and the steps after 4 (a split)',
+    '  Not judged: 1 write from clients, and the steps after 4 (a split)',
   ]);
 });

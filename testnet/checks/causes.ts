@@ -243,7 +243,7 @@ function describeExcess(arrived: readonly Attempt[], excused: readonly Attempt[]
   if (excused.length <= Math.max(1, arrived.length)) return false;
 
   const causes = countCauses(excused.map(({ excuse }) => excuse!.text));
-  return `${excused.length} of ${arrived.length + excused.length} are missing and only excused: ${causes}`;
+  return `${excused.length} of ${arrived.length + excused.length} are missing, too many to pass although faults explain them: ${causes}`;
 }
 
 /**

@@ -28,9 +28,9 @@ const LEFT: Excuse = { text: 'its member had left', isTotal: true };
 const LABELS = {
   mined: 'in blocks',
   refused: 'refused',
-  displaced: 'displaced',
-  noChance: 'without a fair chance',
-  open: 'still open',
+  displaced: 'replaced',
+  noChance: 'could not reach a block in time',
+  open: 'still pending',
   lost: 'lost',
 };
 type Outcome = keyof typeof LABELS;
@@ -40,7 +40,7 @@ export type OutcomeCounts = Record<Outcome, number>;
 const OPEN_LABELS = {
   notDue: 'not yet due',
   notFinal: 'awaiting finality',
-  laterStep: 'of later steps',
+  laterStep: 'for later steps',
 };
 type OpenReason = keyof typeof OPEN_LABELS;
 export type OpenCounts = Record<OpenReason, number>;
@@ -224,7 +224,7 @@ export interface DroppedWrite {
 
 function describeDrop({ outcome, excuse }: Ruling): string {
   if (excuse === undefined) return 'lost, although it had a fair chance';
-  return `${outcome === 'noChance' ? 'no fair chance' : LABELS[outcome]}: ${excuse.text}`;
+  return `${outcome === 'noChance' ? 'no fair chance' : outcome}: ${excuse.text}`;
 }
 
 /** Lists the transactions that nodes acknowledged to clients, and that are in no block and no longer open. */
@@ -256,7 +256,7 @@ function describeOpen(counts: OpenCounts): string {
   return reasons.map((each) => `${counts[each]} ${OPEN_LABELS[each]}`).join(', ');
 }
 
-/** Such as "31 sent: 26 in blocks, 3 refused, 2 still open (not yet due), 0 lost". */
+/** Such as "31 sent: 26 in blocks, 3 refused, 2 still pending (not yet due), 0 lost". */
 export function describeOutcomes({ outcomes, stillOpen }: ReturnType<typeof countOutcomes>): string {
   const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => outcomes[each] > 0 || each === 'lost');
   const total = shown.reduce((sum, each) => sum + outcomes[each], 0);
@@ -283,7 +283,7 @@ export function describeLoss(evidence: MarketEvidence, sent: SentTransaction): s
   const window = isDecree(kind)
     ? `in no block up to ${open.at(-1)!.height}`
     : `step ${step}, window from block ${open[0]!.height} to ${open.at(-1)!.height}`;
-  return `${sender.name} had a fair chance to deliver ${account}'s ${formatTerm(kind)} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
+  return `${sender.name} had enough time to deliver ${account}'s ${formatTerm(kind)} ${id} (${window}), and the miners recorded ${listNames([...new Set(records)]) || 'nothing'}`;
 }
 
 export const fulfils = (kind: string, due: Duty['kind']): boolean =>

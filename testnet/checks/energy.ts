@@ -36,7 +36,7 @@ function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
   );
 }
 
-const NO_RECORD = 'no undisturbed step has a reading and a record of its simulated home';
+const NO_RECORD = 'no fault-free step has a reading and a record of its simulated home';
 
 /** Compares the totals since step 0, in which errors of timing cancel. */
 export function auditTotals(evidence: MarketEvidence): Findings {
@@ -154,6 +154,6 @@ export function auditFeeder(evidence: MarketEvidence): Findings {
     observed: compared,
     evidence: summary,
     failure: apart.length > agreed.length && summary,
-    skip: `no undisturbed step${changedStep < Infinity ? ' before a home joined or left' : ''} has a reading of every home at both ends`,
+    skip: `no fault-free step${changedStep < Infinity ? ' before a home joined or left' : ''} has a reading of every home at both ends`,
   };
 }

@@ -61,7 +61,7 @@ describe('the check of intents', () => {
   });
 
   it.each([
-    ['a home is never heard', ({ from }) => from.member !== 2, 'nobody ever heard n2;'],
+    ['a home is never heard', ({ from }) => from.member !== 2, 'no intent ever arrived from n2;'],
     ['a home hears nobody', ({ to }) => to.member !== 3, 'no intent ever reached n3;'],
     [
       'a neighbourhood loses most of its deliveries',
@@ -71,7 +71,7 @@ describe('the check of intents', () => {
     [
       'the last neighbourhood does not hear the first',
       ({ from, to }) => from.zone !== 1 || to.zone !== 9,
-      'the ring is broken: neighbourhood 9 lost 48 of 48 deliveries from neighbourhood 1;',
+      'the ring of neighbourhoods is broken: neighbourhood 9 lost 48 of 48 deliveries from neighbourhood 1;',
     ],
   ])('fails if %s', (_, arrives, text) => {
     const { status, detail } = judge(record({ arrives }));
@@ -143,7 +143,9 @@ describe('the check of intents', () => {
     });
 
     it('fails a ring that stays', () => {
-      expect(judgeChange(() => before).detail).toContain('the ring is broken: neighbourhood 1');
+      expect(judgeChange(() => before).detail).toContain(
+        'the ring of neighbourhoods is broken: neighbourhood 1',
+      );
     });
   });
 

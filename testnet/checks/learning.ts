@@ -45,6 +45,6 @@ export function auditLearning(evidence: MarketEvidence): Findings {
     evidence: count,
     failure: idle.length > 0 && `${listNames(idle)} learnt nothing from most auctions; ${count}`,
     nodes: idle,
-    skip: 'too few auctions traded while a negotiating home was undisturbed',
+    skip: 'too few auctions traded while a negotiating home was free of faults',
   };
 }

@@ -353,15 +353,15 @@ describe('an acknowledged write that is in no block', () => {
     [
       'expired',
       [expired],
-      "n02 had a fair chance to deliver p-0001's order bb (step 2, window from block 26 to 38)",
+      "n02 had enough time to deliver p-0001's order bb (step 2, window from block 26 to 38)",
     ],
     ['was sent just in time', [late], 'recorded nothing'],
-    ['was sent after a fault, while finality was still out', restart(35), 'fair chance'],
-    ['had time on a slow line', [expired, disturb(1, 'links', { sizeMs: 500 })], 'fair chance'],
-    ['expired before its node was stopped', [expired, stop(1, 900)], 'fair chance'],
-    ['had time after a cut', cut(38), 'fair chance'],
-    ['had time after a black hole', mute(25), 'fair chance'],
-    ["had time beside a miner's restart", [expired, follow(), disturb(2, 'down')], 'fair chance'],
+    ['was sent after a fault, while finality was still out', restart(35), 'had enough time'],
+    ['had time on a slow line', [expired, disturb(1, 'links', { sizeMs: 500 })], 'had enough time'],
+    ['expired before its node was stopped', [expired, stop(1, 900)], 'had enough time'],
+    ['had time after a cut', cut(38), 'had enough time'],
+    ['had time after a black hole', mute(25), 'had enough time'],
+    ["had time beside a miner's restart", [expired, follow(), disturb(2, 'down')], 'had enough time'],
     [
       'is invalid only by its own word',
       [acknowledge({ status: 'invalid', code: 'ORDER_CREDIT' })],
@@ -487,7 +487,7 @@ describe("a test's last write, whose step has not settled,", () => {
     (_, plants) => {
       const verdict = judge(...plants, end(38));
       expect([verdict.get(LOST).ok, verdict.get(WRITES).ok]).toEqual([true, true]);
-      expect(verdict.get(WRITES).detail).toContain('1 still open (awaiting finality), 0 lost');
+      expect(verdict.get(WRITES).detail).toContain('1 still pending (awaiting finality), 0 lost');
       expect(countUnjudged(verdict)).toBe(1);
     },
   );
@@ -495,8 +495,8 @@ describe("a test's last write, whose step has not settled,", () => {
   // Blocks 26 to 28 are mined at 31.6, 31.8 and 34.6 s.
   it.each([
     ['waiting', 28, withDetail('failed', "regulator's policy bb (in no block up to 45)"), 0],
-    ['waiting', 27, withDetail('passed', '1 still open (not yet due)'), 1],
-    ['included', 39, withDetail('passed', '1 still open (awaiting finality)'), 1],
+    ['waiting', 27, withDetail('passed', '1 still pending (not yet due)'), 1],
+    ['included', 39, withDetail('passed', '1 still pending (awaiting finality)'), 1],
   ])('is a policy decree that is %s at block %i', (status, height, expected, unjudged) => {
     const verdict = judge(decree(status, 30), end(height));
     expect([verdict.get(WRITES), countUnjudged(verdict)]).toMatchObject([expected, unjudged]);
@@ -539,7 +539,7 @@ describe("a test's last write, whose step has not settled,", () => {
   it('is left out of a report of fewer steps', () => {
     const { get } = judge(...LOSSES.order, end(39, { isPartial: true }));
     expect(get(LOST).ok).toBe(true);
-    expect(get(WRITES).detail).toContain('1 still open (of later steps)');
+    expect(get(WRITES).detail).toContain('1 still pending (for later steps)');
   });
 });
 

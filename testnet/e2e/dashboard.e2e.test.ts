@@ -42,7 +42,7 @@ const OUTCOME = [
 const SHOWS: Record<PageName, readonly string[]> = {
   live: [
     ...OUTCOME,
-    '.legend :text("Own sun and battery")',
+    '.legend :text("Own solar and battery")',
     'dt:text("Local share")',
     '.ring .newest',
     '.sankey .flow',

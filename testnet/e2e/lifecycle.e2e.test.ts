@@ -53,7 +53,7 @@ it('completes a start that a closed pipe and then SIGKILL cut short', async () =
   const { child, exit } = launchWattmesh('testnet', 'up', '--dir', dir);
   child.stderr!.on('data', (text) => String(text).includes('nodes started') && child.kill('SIGKILL'));
   await exit;
-  expect((await readStatus(dir)).faults.join()).toContain('the start is not complete');
+  expect((await readStatus(dir)).faults.join()).toContain('the testnet has not finished starting');
 
   await ask('testnet', 'up', '--dir', dir);
   const { faults, community } = await readStatus(dir);

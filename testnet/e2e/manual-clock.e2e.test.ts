@@ -85,14 +85,14 @@ it('moves only on request, and for the commands that need time', LIMIT, async ()
   const net = await startTestnet({ miners: 4, prosumers: 0, warmUpDays: 0, seed: 1272, singleProcess: true });
   await net.save(beside('by-kit')).finally(() => net.close());
   const { nodes } = await type(`testnet up --from ${beside('by-kit')} --single-process`);
-  expect((await run('testnet status')).out).toContain('The clock stands before step 0');
+  expect((await run('testnet status')).out).toContain('The manual clock is before step 0');
 
   const fromMs = await readClockMs();
   expect(await call('lab_advance', { seconds: 3 })).toMatchObject({ chainMs: fromMs + 3000 });
   await expect(callOf({ url: nodes[0].rpc })('lab_advance', {})).rejects.toMatchObject({
     code: 'RPC_UNAUTHORISED',
   });
-  await expect(call('lab_advance', { seconds: 1e9 })).rejects.toThrow('cannot pass real time');
+  await expect(call('lab_advance', { seconds: 1e9 })).rejects.toThrow('cannot overtake real time');
 
   const late = await run('rpc lab_advance {"steps":9000,"waitSeconds":1} --timeout 60');
   expect(late.err).toMatch(/stopped at its limit of 1 s: .* the tip is block \d+ \(ADVANCE_TIMEOUT\)/);

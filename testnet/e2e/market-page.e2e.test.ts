@@ -246,6 +246,6 @@ describe.skipIf(executable === null)('trading in a browser', { timeout: 600_000 
       .waitFor();
 
     await open('regulator');
-    await page.getByText('The objective "Quieter rush hours" works through the levies').waitFor();
+    await page.getByText('The objective "Less grid use in rush hours" works through the levies').waitFor();
   });
 });

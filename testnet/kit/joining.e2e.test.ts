@@ -141,7 +141,9 @@ it('reports on homes that join and leave, and finds a wrong bill of one', { time
     { status: 'failed', detail: expect.stringContaining('x01 on p-0004') },
   ]);
 
-  expect((await wattmesh('testnet', 'rm', 'x02', ...dir)).err).toContain("the miner's seat of p-0005 stays");
+  expect((await wattmesh('testnet', 'rm', 'x02', ...dir)).err).toContain(
+    'p-0005 remains an authorised miner',
+  );
   const { outcome, coverage } = await ask('testnet', 'report', '--all', ...dir);
   expect(coverage).toMatchObject({
     uncheckedMembers: ['p-0005'],

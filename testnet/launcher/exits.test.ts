@@ -28,7 +28,7 @@ it.each([
   ['error', 'exited: the disk failed (STORE_IO_FAILED)', { 'node.log': logFatal(6000, ioError) }],
   ['error', 'exited: bad settings', { 'output.log': 'error: bad settings\n  correct them\n  code X\n' }],
   ['error', 'exited: out of memory', { 'output.log': 'FATAL ERROR: out of memory\n-----\n 9: a\n10: b\n' }],
-  ['command', 'on a command', { stopped: '', 'running.json': RUNNING }],
+  ['command', 'by a command', { stopped: '', 'running.json': RUNNING }],
   ['killed', 'ended abruptly', { 'running.json': RUNNING, 'node.log': logFatal(4000, bug) }],
   ['shutdown', 'logged no error', { 'output.log': 'error: of an earlier start\nwaiting for peers\n' }],
 ])('finds the cause %s: %s', (cause, text, files) => {

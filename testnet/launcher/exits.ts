@@ -59,11 +59,11 @@ export function explainExit(dir: string, name: string): Exit | null {
   const error =
     started && (findLoggedError(folder, started.startedMs) ?? findPrintedError(folder, started.startedMs));
   if (error) return error;
-  if (listStopped(dir, [{ name }]).includes(name)) return { cause: 'command', text: 'stopped on a command' };
+  if (listStopped(dir, [{ name }]).includes(name)) return { cause: 'command', text: 'stopped by a command' };
   if (started === null) return null;
 
   // An orderly stop removes this file.
   return readRunningFile(folder) === null
     ? { cause: 'shutdown', text: 'stopped, and logged no error' }
-    : { cause: 'killed', text: 'ended abruptly, as after kill -9, a lack of memory or a reboot' };
+    : { cause: 'killed', text: 'ended abruptly, such as by kill -9, lack of memory or a reboot' };
 }

@@ -17,7 +17,7 @@ import { livingSupervisor, type Testnet, writeClock, writeState } from './state.
 export { type PacedMark, readPacedMark };
 
 export const PACED_NOTE =
-  'The clock is paced and shows a past date, so no guest or real meter can join: they need real time.';
+  'The clock is simulated and shows a past date, so outside nodes and real meters cannot join.';
 
 /** The output of a paced testnet's supervisor. */
 export const supervisorLogPath = (dir: string): string => join(dir, 'supervisor.log');

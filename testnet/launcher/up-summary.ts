@@ -17,7 +17,7 @@ function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean): strin
   const token = isTerminal ? readToken(dataDir) : null;
 
   return token === null
-    ? [dashboardLine(nodes), `Token for its buttons: ${dataFolder(dataDir).token}`]
+    ? [dashboardLine(nodes), `Token for the dashboard's buttons: ${dataFolder(dataDir).token}`]
     : [`${dashboardLine(nodes)}#token=${token}`];
 }
 
@@ -53,7 +53,7 @@ export function describeUp(
     ...(paced === null
       ? []
       : [
-          `${paced.manualClock ? 'The clock stands. To move it' : 'Move time forward'}: wattmesh testnet advance --steps 3`,
+          `${paced.manualClock ? 'The clock is manual. To advance it' : 'To advance the clock'}: wattmesh testnet advance --steps 3`,
         ]),
     'Status: wattmesh testnet status    Stop: wattmesh testnet down',
   ];

@@ -103,7 +103,7 @@ export async function awaitRecovery(
   { awaitWrites, tell }: Ending,
 ): Promise<AfterFaults> {
   const { testnet, clock, genesis, start } = network;
-  tell('all nodes share one tip; waiting for a new final block');
+  tell('all nodes follow one chain; waiting for a new final block');
 
   // The reference model reads only final blocks, so these must settle the last disturbed step.
   const oneTipMs = clock.nowMs();
@@ -129,7 +129,7 @@ export async function awaitRecovery(
   if (!(kinds.couldFork || kinds.hadRestarts || (awaitWrites && hadFault))) return { ...kinds, finality };
 
   if (!checkFinality(finality).ok) {
-    tell('finality has not returned, so no whole step of trading is awaited');
+    tell('finality has not resumed, so the wait for a whole step of trading is skipped');
     return { ...kinds, finality };
   }
 

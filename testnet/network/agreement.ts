@@ -9,7 +9,7 @@ const TRIES = 3;
 const RETRY_MS = 1000;
 
 /** Why there may be no agreed block. */
-export const NO_AGREEMENT = 'a running node is silent or far behind';
+export const NO_AGREEMENT = 'a running node does not answer or is far behind';
 
 export interface AgreedBlock {
   height: number;

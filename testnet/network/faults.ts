@@ -246,7 +246,7 @@ function listNeighbours(testnet: Testnet, links: readonly (readonly string[])[])
     if (link.length !== 2 || a === b) {
       throw usageError(
         `a link needs two different nodes, but got: ${link.join(', ') || 'none'}`,
-        'list each link of a line by itself: wattmesh testnet connect n01,n02 n02,n03',
+        'list each link as a pair of nodes: wattmesh testnet connect n01,n02 n02,n03',
       );
     }
 
@@ -367,7 +367,8 @@ export function pauseNode(testnet: Testnet, name: string): void {
     throw new WattmeshError({
       code: 'NODE_SHARED',
       message: `cannot pause ${name}: all nodes of this testnet share one process`,
-      remedy: 'silence it with a black hole, kill it, or start the testnet without the single-process option',
+      remedy:
+        'drop its traffic with a black hole, kill it, or start the testnet without the single-process option',
       details: { node: name },
     });
   }

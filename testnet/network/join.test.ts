@@ -35,6 +35,8 @@ it.each([
     const obstacle =
       "the regulator's node n03 is on another side of the split than n02; to join them: wattmesh testnet heal";
     expect(onObstacle.mock.calls).toEqual([[obstacle]]);
-    expect(error.remedy).toBe(`${obstacle}\nThen send the rest:\n  wattmesh regulator admit ab12 --node n03`);
+    expect(error.remedy).toBe(
+      `${obstacle}\nThen run the remaining commands:\n  wattmesh regulator admit ab12 --node n03`,
+    );
   },
 );

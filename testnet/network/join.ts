@@ -125,11 +125,11 @@ async function waitFor(
   const first = (await findObstacle(joining)) ?? 'look for a fault: wattmesh testnet status';
   const then =
     remaining.length === 0
-      ? ['The rest then happens by itself.']
-      : ['Then send the rest:', ...remaining.map((command) => `  ${command}`)];
+      ? ['The remaining steps then complete automatically.']
+      : ['Then run the remaining commands:', ...remaining.map((command) => `  ${command}`)];
   throw new WattmeshError({
     code: 'TESTNET_STALLED',
-    message: `gave up waiting for ${awaited}${performance.now() > endMs ? ` after ${limitMs / 1000} s` : ''}; ${name} keeps running, and what was sent still counts`,
+    message: `gave up waiting for ${awaited}${performance.now() > endMs ? ` after ${limitMs / 1000} s` : ''}; ${name} keeps running, and the transactions that were sent remain valid`,
     remedy: [first, ...then].join('\n'),
     details: { node: name },
   });
@@ -197,7 +197,7 @@ export async function joinAsMiner(joining: Joining, member: string): Promise<voi
   updateNode(testnet, name, { roles: ['miner', 'prosumer'] });
   onCommand(`regulator miner add ${member}`, regulator);
 
-  await waitFor(joining, { awaited: 'the seat to be in force', remaining: [] }, async () => {
+  await waitFor(joining, { awaited: 'the new miner to be authorised', remaining: [] }, async () => {
     const { miners } = await adminCall(testnet, name)('regulator_getAuthorities', {});
     return miners.some((miner) => miner.member === member);
   });

@@ -35,7 +35,7 @@ export function listRemainingFaults({ dir, manifest }: Testnet): RemainingFault[
     ),
     ...(rules.size === 0
       ? []
-      : [{ fault: `links are disturbed (${[...rules].join(', ')})`, command: 'wattmesh testnet heal' }]),
+      : [{ fault: `links have faults (${[...rules].join(', ')})`, command: 'wattmesh testnet heal' }]),
     ...Object.keys(faults.skewsMs).map((name) => ({
       fault: `the clock of ${name} is skewed`,
       command: `wattmesh testnet skew ${name} 0`,

@@ -54,17 +54,19 @@ describe('the room before real time', () => {
 
   it('ends with the last step that is due', () => {
     expect(ask({ settledStep: 9 }, 136_000)).not.toThrow();
-    expect(ask({ settledStep: 9 }, 135_999)).toThrow('room for 6 steps, up to step 8');
+    expect(ask({ settledStep: 9 }, 135_999)).toThrow(
+      'the most that you can advance is 6 steps, up to step 8',
+    );
   });
 
   it('counts seconds', () => {
     expect(ask({ seconds: 80 }, 136_000)).not.toThrow();
-    expect(ask({ seconds: 80 }, 135_999)).toThrow('room for 79 seconds');
+    expect(ask({ seconds: 80 }, 135_999)).toThrow('the most that you can advance is 79 seconds');
   });
 
   it('counts blocks at their spacing', () => {
     expect(ask({ blocks: 40 }, 136_000)).not.toThrow();
-    expect(ask({ blocks: 41 }, 136_000)).toThrow('room for about 40 blocks');
+    expect(ask({ blocks: 41 }, 136_000)).toThrow('the most that you can advance is about 40 blocks');
   });
 });
 

@@ -41,7 +41,7 @@ function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check
   const { genesis, data, nodes, stopped, disturbances } = evidence;
   const figures = measureMining(evidence);
   if (genesis.miners.length === 1 && new Set(data.blocks.map(({ author }) => author)).size <= 1)
-    return staleCheck(figures, maxRate, 'a single miner has no rival');
+    return staleCheck(figures, maxRate, 'a single miner produces no competing blocks');
 
   if (evidence.manifest.nodes.filter((node) => !isLight(node)).length === 1)
     return staleCheck(figures, maxRate, 'the other miners are guests, whose records are left out');

@@ -27,7 +27,7 @@ async function adviseOnTimeout(client: RpcClient): Promise<string> {
   });
 
   return info?.pacedClock?.testnet?.manualClock
-    ? 'do not submit it again; move the clock with lab_advance, or with: wattmesh testnet advance'
+    ? 'do not submit it again; advance the clock with lab_advance, or with: wattmesh testnet advance'
     : 'wait longer instead of submitting it again; "wattmesh status" shows whether the chain advances';
 }
 

@@ -141,7 +141,7 @@ function explainUnfilled(
     suspended: 'the member was suspended or had left when the step cleared',
     'trading-closed': 'the step had no trading, because the grid paid more than it charged',
     'no-counterparty': `nobody placed an order to ${others} in this step`,
-    'used-up': `every ${order} in this step was used up`,
+    'used-up': `every ${order} in this step was already filled`,
     price: `${limit} was ${side === 'buy' ? 'below' : 'above'} ${missed}`,
     'not-matched': `${best} made no trade after network fees, the grid's prices and the auction's rule`,
   }[reason];

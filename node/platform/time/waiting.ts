@@ -9,7 +9,7 @@ export function noteManualClock(value: boolean): void {
 
 /** Advice to let time pass, such as "wait" in "wait until its step opens". */
 export function adviseWait(): string {
-  return isManual ? 'move the clock (wattmesh testnet advance)' : 'wait';
+  return isManual ? 'advance the clock (wattmesh testnet advance)' : 'wait';
 }
 
 export function isClockManual(): boolean {

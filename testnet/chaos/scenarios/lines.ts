@@ -70,7 +70,9 @@ export const longAbsence: Scenario = {
     const { spacingMs } = presetOf(context.testnet.manifest).params;
     const readFirst = async () =>
       (await net.node(peer).call('chain_getInfo').catch(ignoreSilence))?.firstHeight ?? 0;
-    const pruned = async () => ({ awaited: (await readFirst()) > lastHeight + 1 ? null : 'the pruning' });
+    const pruned = async () => ({
+      awaited: (await readFirst()) > lastHeight + 1 ? null : 'the peer to prune its old blocks',
+    });
     const hasPruned = await context.waitUntil(pruned, PRUNING_LIMIT_SPACINGS * spacingMs);
     const pruning = `${absent} left at block ${lastHeight}, and ${peer} keeps blocks from ${await readFirst()}`;
     if (!conclude('a peer prunes', hasPruned, pruning)) return net.start(absent);

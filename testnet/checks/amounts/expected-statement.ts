@@ -128,7 +128,7 @@ export function compareStatement(stated: Statement, account: Account, given: Cir
   for (let i = 0; i < Math.max(lines.length, statedLines.length); i++) {
     const [have, want] = [statedLines[i], lines[i]];
     const order = have && want ? byPlace(have, want) : have ? -1 : 1;
-    if (order < 0) return `step ${have!.step} has a surplus line ${have!.kind}`;
+    if (order < 0) return `step ${have!.step} has an unexpected line ${have!.kind}`;
     if (order > 0) return `step ${want!.step} lacks a line ${want!.kind}`;
 
     const difference = findDifference(have, expectLine(want!, given.params));

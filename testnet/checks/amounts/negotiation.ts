@@ -179,7 +179,7 @@ export function auditNegotiation(evidence: MarketEvidence): Findings {
         ? 'no node reports an agent that negotiates'
         : proposals === 0
           ? 'no member found a partner to propose to'
-          : `${proposals} unanswered proposals, too few of them undisturbed`,
+          : `${proposals} unanswered proposals, too few of them made without a fault`,
     ...findUndelivered(market),
   };
 }

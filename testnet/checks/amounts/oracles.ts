@@ -146,8 +146,8 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
   // The oracles use the same generator and the same reader.
   const usual =
     manifest.prices === null
-      ? 'the simulated prices, which are taken as given'
-      : 'the price file, whose parsing and averaging are taken as given';
+      ? 'the simulated prices, which are assumed to be correct'
+      : 'the price file, whose parsing and averaging are assumed to be correct';
   const source = manifest.stated?.prices.length ? `the prices that were set, or ${usual}` : usual;
   const compared = priceOf(0) === undefined ? 'each other; the price file cannot be read here' : source;
 
@@ -159,7 +159,7 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
     skip:
       oracles.length === 0
         ? 'the oracles have settings of their own'
-        : 'no step gave an undisturbed oracle time to report',
+        : 'no oracle had a fault-free step in which to report',
   };
 }
 

@@ -125,7 +125,7 @@ const FURTHER_PLANTS = [
   ['replay', 'receiptsRoot', falsify('receiptsRoot', (height) => height === 9)],
   ['replay', 'refuses', { chain_getBlock: ({ transactions }) => transactions.reverse() }],
   ['statements', 'lacks a line', { prosumer_getStatement: ({ lines }) => lines.pop() }],
-  ['statements', 'surplus line', { prosumer_getStatement: ({ lines }) => lines.push(...lines.slice(-1)) }],
+  ['statements', 'unexpected line', { prosumer_getStatement: ({ lines }) => lines.push(...lines.slice(-1)) }],
   ['statements', 'step 0 is left out', { prosumer_getStatement: (stated) => stated.fromStep++ }],
   [
     'oracles',

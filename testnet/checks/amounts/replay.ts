@@ -67,7 +67,7 @@ export function startReplay(genesis: Genesis, lastHeight: number): Replay {
         return executed;
       } catch (error) {
         if (!(error instanceof ReferenceViolation)) throw error;
-        diverge(`the model refuses it: ${error.message}`);
+        diverge(`the reference model rejects it: ${error.message}`);
         replay.refusedHeight = height;
         return null;
       }

@@ -156,7 +156,7 @@ export async function auditTerms({ manifest, genesis, steps, witnesses }: Subjec
       const failure = isOther && `the genesis of ${name} is not the one that follows from ${source}`;
       return {
         observed: 1,
-        evidence: `the genesis has the terms of ${source}${manifest.community ? '' : ', which are taken as given'}`,
+        evidence: `the genesis has the terms of ${source}${manifest.community ? '' : ', which are assumed to be correct'}`,
         failure,
         nodes: [name],
         heights: [0],

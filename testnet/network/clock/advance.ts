@@ -149,7 +149,10 @@ function guardClock(parts: NetworkParts): () => void {
     const now = { chainMs: parts.clock.nowMs(), realMs: performance.now() };
     if (now.chainMs > last.chainMs) last = now;
     if (now.realMs - last.realMs > CLOCK_LIMIT_MS) {
-      throw stalled(parts, `its clock has stood for ${CLOCK_LIMIT_MS / 1000} s; was the system's set back?`);
+      throw stalled(
+        parts,
+        `its clock has not advanced for ${CLOCK_LIMIT_MS / 1000} s; was the system clock set back?`,
+      );
     }
   };
 }

@@ -97,7 +97,7 @@ async function advanceUntilDue(
     waiting = await listWaiting(network, waiting, writes, agreed);
     if (waiting.length === 0 && agreed.marketClockMs >= statedDueMs) return null;
 
-    if (round === 0) tell('waiting for the last writes to come due');
+    if (round === 0) tell('waiting until the last transactions are mined or expire');
     const blocks = 1 + Math.floor(round / ROUNDS_PER_STRIDE);
     if (!(await tryAdvance(network, { blocks }))) return 'the chain has stalled';
   }

@@ -49,7 +49,7 @@ export function requireRoom(
   }
 
   throw usageError(
-    `chain time cannot pass real time, which leaves room for ${left}`,
+    `chain time cannot overtake real time, so the most that you can advance is ${left}`,
     'advance less, or create a new testnet: wattmesh testnet up --manual-clock',
   );
 }

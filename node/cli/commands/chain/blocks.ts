@@ -123,7 +123,7 @@ export function blocksCommand(y: Argv): Argv {
           alias: 'f',
           type: 'boolean',
           default: false,
-          describe: 'Instead, print each new block, reorganisation and final block as one line, until Ctrl-C',
+          describe: 'Print a line for each new block, reorganisation and finalised block, until Ctrl-C',
         })
         .example('$0 chain blocks --follow --node n03', 'Watch the chain of n03 grow')
         .example('$0 chain blocks --from final --limit 5', 'List the five newest irreversible blocks'),

@@ -36,7 +36,9 @@ it('prints the tip and the final block', async () => {
   ]);
 
   const stalled = { finality: { reached: false, quorum: 7 }, safeMode: 'deep fork' };
-  expect((await ask('chain info', { chain_getInfo: stalled })).out).toMatch(/no quorum of 7.*deep fork/s);
+  expect((await ask('chain info', { chain_getInfo: stalled })).out).toMatch(
+    /no quorum: fewer than 7 miners.*deep fork/s,
+  );
 });
 
 it('prints a block with all its transactions and trades', async () => {

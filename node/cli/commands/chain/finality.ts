@@ -6,5 +6,7 @@ export function describeFinality({ height, finalHeight, finality }: Result<'chai
   const blocks = height - finalHeight;
   const distance = `${blocks} ${blocks === 1 ? 'block' : 'blocks'} behind the tip`;
 
-  return finality.reached ? distance : `${distance}, no quorum of ${finality.quorum} authors`;
+  return finality.reached
+    ? distance
+    : `${distance}; no quorum: fewer than ${finality.quorum} miners mined the recent blocks`;
 }

@@ -31,7 +31,7 @@ async function readInfo(client: RpcClient): Promise<Result<'chain_getInfo'>> {
     throw new WattmeshError({
       code: error.code,
       message: `this light node has no state yet, and is ${sync.detail}`,
-      remedy: sync.remedy ?? 'repeat this once it has one: wattmesh status shows its progress',
+      remedy: sync.remedy ?? 'try again when it has synced: wattmesh status shows its progress',
     });
   }
 }

@@ -123,7 +123,7 @@ export function showCommand(y: Argv): Argv {
         })
         .example('$0 chain show 12', 'Show block 12')
         .example('$0 chain show n03', 'Show a member and its balance')
-        .example('$0 chain show 7b02ce41', 'Show whatever has an ID that begins like this'),
+        .example('$0 chain show 7b02ce41', 'Find an item by the first digits of its ID'),
     async (args) => {
       const { query } = args;
       const { client } = await connectToHolder(args, query);

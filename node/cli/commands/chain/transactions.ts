@@ -73,7 +73,7 @@ export function timelineLines(timeline: Result<'tx_getTimeline'>, formats: Timel
 export function txCommand(y: Argv): Argv {
   return y.command(
     'tx <id>',
-    'Follow a transaction, and an order to its line on the bill',
+    "Show a transaction's status, and for an order its trades and bill",
     (options) =>
       withNodeOptions(options)
         .positional('id', {
@@ -102,7 +102,7 @@ function declareMempool(y: Argv, name: string, description: string): Argv {
       withNodeOptions(options)
         .option('member', { type: 'string', describe: 'Filter by sender, such as p-0003' })
         .option('limit', LIMIT_OPTION)
-        .example(`$0 chain ${name} --node n03`, 'Show what waits for a block at n03'),
+        .example(`$0 chain ${name} --node n03`, 'Show the pending transactions of n03'),
     async (args) => {
       const { client } = await connectToNode(args);
       const pending = await client.call('tx_getPending', { limit: args.limit, account: args.member });
@@ -128,7 +128,7 @@ function declareMempool(y: Argv, name: string, description: string): Argv {
 }
 
 export function mempoolCommand(y: Argv): Argv {
-  return declareMempool(y, 'mempool', 'List the transactions that wait for a block');
+  return declareMempool(y, 'mempool', 'List the pending transactions, which are not yet in a block');
 }
 
 export function pendingCommand(y: Argv): Argv {

@@ -27,7 +27,7 @@ function feederText(check: NonNullable<Result<'market_getStep'>['feederCheck']>)
 function stepCommand(y: Argv): Argv {
   return y.command(
     'step [step]',
-    "Show a step's windows, phase, prices and energy (default: current delivery step)",
+    "Show a step's deadlines, phase, prices and energy (default: current delivery step)",
     (options) =>
       withNodeOptions(options)
         .positional('step', { type: 'number', describe: 'Step number' })

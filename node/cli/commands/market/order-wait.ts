@@ -43,7 +43,7 @@ async function advanceToOrder(
     throw new WattmeshError({
       code: 'TX_WAIT_TIMEOUT',
       message: `transaction ${id} is ${status}, and not ${until}${stall ? `; ${stall.message}` : ''}`,
-      remedy: `do not submit it again; ${obstacle ? `${obstacle}, then ` : ''}move the clock: wattmesh testnet advance`,
+      remedy: `do not submit it again; ${obstacle ? `${obstacle}, then ` : ''}advance the clock: wattmesh testnet advance`,
       details: { id, status },
     });
   }

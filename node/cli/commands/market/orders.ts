@@ -119,7 +119,7 @@ async function placeOrder(args: OrderArguments): Promise<void> {
   const printLoss = (): void => {
     if (loss === null) return;
     printWarning(loss.text);
-    printNote(`To withdraw it: wattmesh market cancel ${id}`);
+    printNote(`To cancel it: wattmesh market cancel ${id}`);
   };
 
   // After the wait it may be too late to cancel.
@@ -144,7 +144,7 @@ async function placeOrder(args: OrderArguments): Promise<void> {
     `${displayName(homes, result.account)} ${side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${unit} in step ${result.step}: ${result.status}${mined ? ` in block ${mined.blockHeight}` : ''}`,
     `transaction ${id}`,
     `Follow it: wattmesh chain tx ${id}`,
-    ...(paced ? [`To reach its bill: wattmesh testnet advance --to-step ${result.step}`] : []),
+    ...(paced ? [`To advance until it is billed: wattmesh testnet advance --to-step ${result.step}`] : []),
   ]);
   printLoss();
 }
@@ -189,7 +189,7 @@ function formatOrders({ items }: Result<'market_listOrders'>): string[] {
   return [
     ...tableLines(['~ORDER', '>STEP', 'SIDE', '>kWh', '>LIMIT', 'STATE', '>FILLED', '>PRICE'], rows),
     ...items.flatMap(({ id, note }) => (note === null ? [] : [`${id.slice(0, 12)}: ${note}`])),
-    ...(items.some(({ canCancel }) => canCancel) ? ['To withdraw one: wattmesh market cancel ORDER'] : []),
+    ...(items.some(({ canCancel }) => canCancel) ? ['To cancel one: wattmesh market cancel ORDER'] : []),
   ];
 }
 
@@ -226,7 +226,7 @@ export function ordersCommand(y: Argv): Argv {
 export function cancelCommand(y: Argv): Argv {
   return y.command(
     'cancel <id>',
-    "Withdraw an order before its step's orders close",
+    'Cancel an order before its delivery step begins',
     (options) =>
       withSigningOptions(options)
         .positional('id', { type: 'string', demandOption: true, describe: 'Order ID, or its first digits' })
@@ -245,7 +245,7 @@ export function cancelCommand(y: Argv): Argv {
         sent.status === 'pending'
           ? [
               `${order}: cancel requested`,
-              'The order stands until a block includes the cancel.',
+              'The order remains valid until a block includes the cancellation.',
               ...advance,
               'Check it: wattmesh market orders',
             ]

@@ -172,7 +172,7 @@ export function startCommand(y: Argv): Argv {
         .option('from-checkpoint', {
           type: 'string',
           describe:
-            'Start a new node, or one behind its peers\' pruning, at the HEIGHT:HASH of "chain checkpoint" (chain.checkpoint)',
+            'Start at the HEIGHT:HASH of "chain checkpoint": for a new node, or one whose peers have pruned the blocks that it needs (chain.checkpoint)',
         })
         .option('from-snapshot', {
           type: 'boolean',

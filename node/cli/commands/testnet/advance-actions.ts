@@ -102,7 +102,7 @@ function describeAdvance(goal: Goal, advanced: Advanced, durationMs: number): st
 function describeSkew({ skewedNode: name }: Advanced): string[] {
   if (name === undefined) return [];
   return [
-    `No running full node keeps the testnet's time, so this is the tip of ${name}; to reset its clock: wattmesh testnet skew ${name} 0`,
+    `Every running full node has a skewed clock, so this is the tip of ${name}; to reset its clock: wattmesh testnet skew ${name} 0`,
   ];
 }
 

@@ -7,20 +7,23 @@ const COUNT = { type: 'number', requiresArg: true } as const;
 export function advanceCommand(y: Argv): Argv {
   return y.command(
     'advance',
-    'Move the time of a testnet from "up --manual-clock" or "up --paced" forward',
+    'Advance the clock of a testnet that was started with --manual-clock or --paced',
     (options) =>
       withTestnetOptions(options)
-        .option('steps', { ...COUNT, describe: 'Until this many more steps are settled (default: 1)' })
-        .option('blocks', { ...COUNT, conflicts: 'steps', describe: 'By at least this many blocks' })
+        .option('steps', {
+          ...COUNT,
+          describe: 'Advance until this many more steps are settled (default: 1)',
+        })
+        .option('blocks', { ...COUNT, conflicts: 'steps', describe: 'Advance by at least this many blocks' })
         .option('to-step', {
           ...COUNT,
           conflicts: ['steps', 'blocks'],
-          describe: 'Until this step is settled, and so billed',
+          describe: 'Advance until this step is settled and billed',
         })
         .option('seconds', {
           ...COUNT,
           conflicts: ['steps', 'blocks', 'to-step'],
-          describe: 'By this much chain time, with or without blocks',
+          describe: 'Advance by this much chain time, whether or not blocks are mined',
         })
         .option('wait-seconds', { ...COUNT, describe: 'Stop after this much real time (default: no limit)' })
         .option('json', JSON_OPTION)
@@ -30,8 +33,8 @@ export function advanceCommand(y: Argv): Argv {
           describe: 'For lab_advance: print an error as JSON',
         })
         .example('$0 testnet advance --steps 12', 'Trade for twelve more steps')
-        .example('$0 testnet advance --to-step 3', 'Follow an order for step 3 to its bill')
-        .example('$0 testnet advance --blocks 20', 'Let both sides of a partition grow'),
+        .example('$0 testnet advance --to-step 3', 'Advance until the orders of step 3 are billed')
+        .example('$0 testnet advance --blocks 20', 'Mine 20 blocks, such as during a partition'),
     async (args) => (await import('./advance-actions.ts')).advance(args),
   );
 }

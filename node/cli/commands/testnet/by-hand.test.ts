@@ -117,6 +117,6 @@ it('does not say that a member stays, whose departure may be pending', async () 
   net.setAll({ answers: { prosumer_get: () => ({ status: 'active', miner: false }) } });
 
   expect((await type('rm n04')).err).toBe(
-    'warning: removing a node ends no membership; until p-0003 has left, its readings are estimated\n',
+    'warning: removing a node does not end its membership; until p-0003 has left, its readings are estimated\n',
   );
 });

@@ -110,7 +110,7 @@ describe('lab_advance', () => {
 
     await expect(advance({ seconds: 4e9 })).rejects.toMatchObject({
       code: 'USAGE',
-      message: expect.stringContaining('chain time cannot pass real time'),
+      message: expect.stringContaining('chain time cannot overtake real time'),
     });
     expect(await advance({ seconds: 1 })).toMatchObject({ chainMs: START_MS + 1000, from: { step: 4 } });
   });

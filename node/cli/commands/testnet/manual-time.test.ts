@@ -62,7 +62,7 @@ it.each(['start n02', 'resume n02', 'skew n02 0'])(
 
     const { code, err } = await runTyped(`testnet ${line}`);
     expect([code, passed.chain]).toEqual([0, 2]);
-    expect(err).toContain('the clock stood in step 4, and now stands in step 5');
+    expect(err).toContain('advanced the manual clock from step 4 to step 5');
   },
 );
 
@@ -89,7 +89,9 @@ it('gives healed nodes 15 block spacings to agree', async () => {
   const apart = { nodes, groups: [['a', 'b']], branches: [], faults: [] };
   vi.spyOn(survey, 'createSurvey').mockReturnValue(async () => apart);
 
-  expect((await runTyped('testnet heal --wait')).err).toContain('give them time: wattmesh testnet advance');
+  expect((await runTyped('testnet heal --wait')).err).toContain(
+    'advance the clock: wattmesh testnet advance',
+  );
   expect(passed.chain).toBe(30);
 });
 

@@ -35,5 +35,5 @@ export async function awaitCatchUp(
   );
   if (lagging.length === 0) return;
 
-  printNote(`Not in sync yet: ${listNames(lagging)}. That needs more time: wattmesh testnet advance`);
+  printNote(`Not in sync yet: ${listNames(lagging)}. To let it catch up: wattmesh testnet advance`);
 }

@@ -108,16 +108,16 @@ async function listRemains(testnet: Testnet, { member, roles }: ManifestNode): P
 
   const regulator = testnet.manifest.nodes.find((node) => node.roles.includes('regulator'));
   const replace = regulator
-    ? `; to pass it on: wattmesh regulator miner replace ${id} MEMBER --node ${regulator.name}`
+    ? `; to replace it: wattmesh regulator miner replace ${id} MEMBER --node ${regulator.name}`
     : '';
   // The member may have sent a departure that is not yet mined, or not yet due.
   const isMember = status !== 'left' && status !== 'expelled' && roles.includes('prosumer');
   return [
     ...(isMember
-      ? [`removing a node ends no membership; until ${id} has left, its readings are estimated`]
+      ? [`removing a node does not end its membership; until ${id} has left, its readings are estimated`]
       : []),
     ...(miner
-      ? [`the miner's seat of ${id} stays, and counts towards the quorum of finality${replace}`]
+      ? [`${id} remains an authorised miner, and still counts towards the quorum for finality${replace}`]
       : []),
   ];
 }

@@ -32,7 +32,7 @@ export function watchDashboard(
       if (!isDiskFull(testnet.dir)) writeFileSync(path, name);
       return {
         fields: { dashboard },
-        lines: [`The dashboard of ${gone.name} is gone; ${name} has one: ${dashboard}`],
+        lines: [`The dashboard of ${gone.name} is unavailable; use that of ${name}: ${dashboard}`],
       };
     }
     return { fields: {}, lines: [] };

@@ -67,7 +67,7 @@ it('runs no scenario on a paced testnet, whose time the checks would misread', a
 
   const { code, err } = await type('chaos pause-miner');
   expect(code).toBe(2);
-  expect(err).toContain('is paced, and a scenario cannot take over its clock');
+  expect(err).toContain('is paced, and a scenario cannot control its clock');
 });
 
 it('lets a bare up find a paced testnet that runs', () => {

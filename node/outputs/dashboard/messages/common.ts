@@ -61,9 +61,9 @@ export const app = {
     title: (node: string | undefined, time: string) =>
       `${node ?? 'This node'} has not answered since ${time}.`,
     retries: 'This page resumes when it is back.',
-    others: 'These nodes ran at that time, and each has a dashboard:',
+    others: 'These nodes were running at that time, and each has a dashboard:',
     show: 'Show the last state',
-    old: 'What follows is the state at that time.',
+    old: 'The page below shows the state at that time.',
   },
   manualClock: 'manual clock',
   clock: {
@@ -79,7 +79,7 @@ export const app = {
   faults: {
     title: 'Faults',
     none: (nodes: number) =>
-      `No faults. ${nodes === 1 ? 'The only node runs' : `All ${nodes} nodes run and reach each other`}.`,
+      `No faults. ${nodes === 1 ? 'The only node is running' : `All ${nodes} nodes are running and connected`}.`,
     remedies: {
       heal: () => 'Heal',
       start: (names: readonly string[]) => `Start ${nameNodes(names)}`,
@@ -176,14 +176,14 @@ export const outcome = {
   worseOffHint: 'in the whole community',
   largestLoss: (amount: string) => `in the whole community; largest loss ${amount}`,
   lossCauses: (fund: string) =>
-    `Levies and penalties count at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member also loses on energy that it traded ahead and then did not use or deliver.`,
+    `Levies and penalties are charged at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member can also lose money on energy that it traded in advance and then did not use or deliver.`,
   of: (part: string, whole: string) => `${part} of ${whole}`,
   basis: (actual: string, atGridPrices: string) =>
     `The totals cover all settled steps: ${actual}, against ${atGridPrices} at grid prices.`,
   runBasis:
     "The totals cover the whole run. The saving is that of the run's summary. It compares with simulated homes, and counts the energy left in their batteries, cars and water heaters.",
   estimated: (readings: string) =>
-    `The totals are estimates: they include ${many(readings, 'substituted or catch-up reading')}. A catch-up reading counts in the step of its arrival.`,
+    `The totals are estimates: they include ${many(readings, 'estimated or late reading')}. A late reading counts in the step in which it arrived.`,
   day: 'Energy over the day',
   days: 'Energy over several days',
   views: { sources: 'By source', homes: 'Load, PV and battery' },
@@ -194,7 +194,7 @@ export const outcome = {
     'Energy per settled step. Below zero: energy given to others or the grid, or a battery that charges.',
   notYet: 'No settled steps to show yet.',
   series: {
-    own: 'Own sun and battery',
+    own: 'Own solar and battery',
     p2p: 'Negotiated',
     market: 'Local market',
     imported: 'Grid import',

@@ -37,7 +37,7 @@ export const ledger = {
     dropped: 'This block was dropped from the chain, and this node does not have it.',
     notReceived: 'This node does not have this block, which is on the chain of other nodes.',
     notReached: "This node's chain has not reached this height yet.",
-    notStored: 'This node has yet to fetch this block from its peers.',
+    notStored: 'This node has not fetched this block from its peers yet.',
     notKept: 'This node does not keep blocks as old as this one.',
     light: 'This is a light node, which stores no blocks.',
     unknown:
@@ -108,7 +108,7 @@ export const ledger = {
   verifying: 'Verifying …',
   proven: 'Proof verified.',
   provenFinal: 'The block is final: more than two thirds of the miners have confirmed it twice.',
-  notProvenFinal: (miner: string) => `Not shown to be final: only one miner, ${miner}, vouches for this.`,
+  notProvenFinal: (miner: string) => `Not shown to be final: only one miner, ${miner}, has confirmed it.`,
   unprovenQuorum: (quorum: number, miners: number) =>
     `Not shown to be final: ${quorum} of ${miners} miners confirmed this, but the proof does not show that the change to this lower quorum was final. The block may be on an abandoned branch. Update this node, then verify again.`,
   community: 'Verified against this genesis root. Compare it with a copy from a trusted source:',

@@ -6,7 +6,7 @@ export const live = {
   allFigures: 'All figures and their definitions',
   localShareHint: 'of metered imports came from members',
   chart: { pickStep: 'Energy by step', notSettled: 'not settled yet' },
-  nodes: 'Nodes at work',
+  nodes: 'Node activity',
   nodesCaption: (members: string, peers: string) =>
     `${many(members, 'member')}; this node has ${many(peers, 'peer')}.`,
   minedBy: (miner: string) => `mined by ${miner}`,
@@ -42,10 +42,10 @@ export const live = {
   energy: 'Energy',
   share: 'Share',
   windows: { orders: 'orders', delivery: 'delivery', readings: 'meter readings' },
-  gateCloses: (time: string, orders: string) => `gate closes in ${time}, ${many(orders, 'order')}`,
+  gateCloses: (time: string, orders: string) => `orders close in ${time}, ${many(orders, 'order')}`,
   deliveryEnds: (time: string) => `ends in ${time}`,
   readingsEnd: (time: string) => `readings due in ${time}`,
   recent: 'Latest trades',
-  noTradesYet: 'No trades yet. Trades appear after the first gate closure.',
+  noTradesYet: 'No trades yet. Trades appear once the first step stops taking orders.',
   tradesCounted: (trades: string) => many(trades, 'trade'),
 } as const;

@@ -50,8 +50,8 @@ export const market = {
   clearing: 'Clearing point',
   feeOnTop: 'Buyers pay any network fee on top.',
   notCleared: 'The auction of this step has not run yet.',
-  noMatch: 'No orders matched at gate closure.',
-  inexact: 'These orders do not reproduce the auction: a member was suspended at gate closure.',
+  noMatch: 'No orders matched when the auction ran.',
+  inexact: 'These orders do not reproduce the auction: a member was suspended when it ran.',
   member: 'Member',
   side: 'Side',
   sides: { buy: 'Buy', sell: 'Sell' },
@@ -73,7 +73,7 @@ export const market = {
   repeat: (step: number | undefined) => `Repeat order for step ${step}`,
   sending: 'Submitting …',
   unanswered: (step: number) =>
-    `This order may already be placed, so it stays with step ${step}. Changing a field makes it another order.`,
+    `This order may already be placed, so repeating it keeps step ${step}. If you change a field, you submit a new order.`,
   remedies: {
     ORDER_BOTH_SIDES:
       "You cannot buy and sell in one step. Your own and your home's orders can be cancelled below, but a negotiated trade cannot.",

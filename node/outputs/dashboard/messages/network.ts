@@ -5,14 +5,15 @@ export const network = {
   title: 'Network',
   graph: 'Peer topology',
   graphCaption: (nodes: string, links: string) => `${many(nodes, 'node')}, ${many(links, 'connection')}.`,
-  spread: 'Miners are filled, and colours are branches. Gold replays the newest block’s spread, hop by hop.',
+  spread:
+    'Filled circles are miners, and each colour is a branch. Gold lines show the shortest paths from the newest block’s miner.',
   group: 'Group',
   groupTitle: (nodes: number, miners: number) =>
     `${many(String(nodes), 'node')}, ${many(String(miners), 'miner')}`,
   tree: 'Block tree',
   treeCaption: (final: string) =>
     `Each block names its miner. Filled blocks, up to ${final}, are final on at least one node.`,
-  deletedBlocks: 'Finality has deleted some dropped blocks, so their miners are unknown.',
+  deletedBlocks: 'The nodes have already deleted some dropped blocks, so their miners are unknown.',
   forksAt: (height: string) => `The side branch on the left forks at block ${height}.`,
   finalMark: 'final',
   genesis: 'genesis',
@@ -28,7 +29,7 @@ export const network = {
   miners: 'Miners',
   minersHint: 'Over time, the block share of each miner converges to its hash rate share.',
   nodes: 'Testnet nodes',
-  noTestnet: 'This node is not part of a running testnet; its own peers and blocks are all that it knows.',
+  noTestnet: 'This node is not part of a running testnet; it shows only its own peers and blocks.',
   parts: {
     network: 'Network',
     finality: 'Finality',
@@ -67,7 +68,7 @@ export const network = {
   staleHint: 'while this node has been running',
   staleShare: (share: string, mined: string) => `${share} of the ${mined} that the run mined`,
   notRecorded: 'not recorded by the release that ran this testnet',
-  mostOfAny: 'the most of any node',
+  mostOfAny: 'highest value among the nodes',
   reorgs: 'Reorganisations',
   deepest: (depth: string) => `deepest: ${many(depth, 'block')}`,
   ready: 'Ready: all components are healthy.',
@@ -96,7 +97,7 @@ export const network = {
   shareOfHashes: 'Hash rate share',
   omitted: 'Omitted',
   omittedHint:
-    'Omitted counts the transactions that this node already held when a miner left them out of a block with room. Honest miners omit what has not reached them, as after a split or a restart. Only a count that keeps growing for one miner suggests censorship.',
+    'The column "Omitted" counts the transactions that a miner left out of a block that was not full, although this node already had them. Honest miners omit what has not reached them, as after a split or a restart. Only a count that keeps growing for one miner suggests censorship.',
   unknownMiner: 'unknown',
   thisNode: 'this node',
   node: 'Node',

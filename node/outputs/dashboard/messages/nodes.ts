@@ -30,8 +30,8 @@ export const nodes = {
     skew: 'clock skewed',
   },
   verbs: {
-    kill: { label: 'Kill', hint: 'End at once, as in a power cut' },
-    start: { label: 'Start', hint: 'Start again with the stored data' },
+    kill: { label: 'Kill', hint: 'Kill the process at once, as in a power cut' },
+    start: { label: 'Start', hint: 'Restart the node with its stored data' },
     pause: { label: 'Pause', hint: 'Freeze the process, and keep its connections open' },
     resume: { label: 'Resume', hint: 'Let the paused process continue' },
     partition: { label: 'Split off', hint: 'Partition the selected nodes from the rest' },

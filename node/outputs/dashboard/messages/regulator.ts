@@ -10,7 +10,7 @@ export const regulator = {
     'maximise-renewables': 'Renewables',
     'maximise-community-profit': 'Community profit',
     'maximum-chaos': 'Chaos',
-    'rush-hours': 'Quieter rush hours',
+    'rush-hours': 'Less grid use in rush hours',
   },
   tiersUnused: 'No bonus or penalty tiers apply.',
   announcedOnly: (objective: string) =>
