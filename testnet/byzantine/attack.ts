@@ -62,7 +62,7 @@ export interface Arena {
   refresh(): Promise<void>;
   /** Creates a new identity and connects it to the target; it is stopped after the attack. */
   meet(options?: Partial<PeerOptions>): Promise<HostilePeer>;
-  /** Like `meet`, without connecting. */
+  /** Creates a new identity like `meet`, without connecting it. */
   create(options?: Partial<PeerOptions>): Promise<HostilePeer>;
 }
 

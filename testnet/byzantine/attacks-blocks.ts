@@ -18,7 +18,10 @@ type Seal = (
   right: HeaderBody,
 ) => SignedHeader | Promise<SignedHeader>;
 
-/** With a miner's key, the proof of work and signature are valid, so only the changed field is wrong. */
+/**
+ * Seals a changed header. With a miner's key, the proof of work and signature are valid, so only the changed field is
+ * wrong.
+ */
 const sealed: Seal = (forge, body, { target }) =>
   // Mine against the correct target, even if the header declares another.
   forge.miner === null ? forge.unsealed(body) : forge.seal(body, { within: target });

@@ -15,7 +15,7 @@ import { waitFor, waitUntilClear } from './view.ts';
 /** Time to wait for an expected disconnection after the last message; the attack's own limit also applies. */
 const END_WITHIN_MS = 4000;
 const REDIAL_WATCH_MS = 1500;
-/** For the next block: many times the mean spacing. */
+/** How long to wait for the next block: many times the mean spacing. */
 const TIP_WITHIN_MS = 40_000;
 const LINKS_WITHIN_MS = 20_000;
 const RSS_WITHIN_MS = 10_000;

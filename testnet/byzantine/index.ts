@@ -40,7 +40,10 @@ export interface ByzantineOptions {
   /** Nodes that the target must stay linked to and agree with. */
   honest: readonly { name: string; url: string }[];
   genesis: GenesisDocument;
-  /** `memberSeed`: the account key of an admitted miner; without it, attacks that need one are skipped. */
+  /**
+   * The attacker's keys. `memberSeed` is the account key of an admitted miner; without it, attacks that need one are
+   * skipped.
+   */
   keys: { memberSeed?: Uint8Array };
   /** Names of attacks, in this order; all where it is left out. */
   attacks?: readonly string[];

@@ -52,7 +52,7 @@ export interface HostilePeer {
 
 interface Link {
   connection: Connection;
-  /** Null until the target accepts the stream. */
+  /** The gossip stream; null until the target accepts it. */
   gossip: Stream | null;
   closedAtMs: number | null;
   closedBy: string | null;

@@ -12,7 +12,10 @@ const RATES = { 'real-time': 1, paced: 2.5, 'single-process': 8 };
 const CHAIN_SECONDS = { firstTransaction: 20, firstTrade: 60, recovery: 85 };
 const REAL_SECONDS_PER_NODE = { start: 1.5, verification: 0.5 };
 
-/** A dead connection outlasts the fault that caused it, so real speed holds until the scenario's end. */
+/**
+ * The clock's highest rate after the faults so far. A dead connection outlasts the fault that caused it, so real speed
+ * holds until the scenario's end.
+ */
 export function limitRate({ faults }: Figures): number {
   return REAL_TIME_FAULTS.some((fault) => fault in faults) ? 1 : OUTAGE_RATE;
 }

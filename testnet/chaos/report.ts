@@ -10,7 +10,7 @@ import type { Figures, TimingTarget, WriteCounts } from './scenario.ts';
 import type { Plan } from './storm/plan.ts';
 
 interface TimingVerdict extends TimingTarget {
-  /** `inconclusive`: a timing target was missed on an overloaded machine. */
+  /** Whether the target was met; `inconclusive` if it was missed on an overloaded machine. */
   verdict: 'ok' | 'failed' | 'inconclusive';
 }
 
@@ -46,7 +46,7 @@ export interface ChaosReport {
     notAwaited: string | null;
     /** The faults that the nodes recorded, and the estimated readings; null like `outcomes`. */
     disturbed: RunFaults | null;
-    /** Null unless a storm sent writes. */
+    /** The counts of a storm's writes; null unless it sent any. */
     writes: WriteCounts | null;
     /** This count and the following ones are of what the observer saw. */
     transactions: number;
@@ -70,7 +70,7 @@ export interface ChaosReport {
   logLines: string[];
 }
 
-/** A met timing target passes on any machine; a missed one fails only if the machine was not overloaded. */
+/** Judges a timing target. A met one passes on any machine; a missed one fails only if the machine was not overloaded. */
 export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 'sane'>): TimingVerdict {
   if (bar.valueMs <= bar.limitMs) return { ...bar, verdict: 'ok' };
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };

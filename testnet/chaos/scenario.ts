@@ -62,7 +62,7 @@ export interface ChaosContext extends StormOptions {
   waitOneTip: Watch['waitOneTip'];
   /** Whether the condition came to hold within the limit. */
   waitUntil(condition: Condition, limitMs: number): Promise<boolean>;
-  /** For a node that runs with a temporary setting. */
+  /** Restarts a node when the faults are undone, because it runs with a temporary setting. */
   restartAfterwards(name: string): void;
   topHeight(): Promise<number>;
   bar(bar: TimingTarget): void;
@@ -83,8 +83,9 @@ export interface Scenario {
   /** The path of a user's scenario. */
   file?: string;
   /**
-   * By default a temporary testnet is paced around the faults. `on-request`: only with `--paced`. `stepwise`: likewise,
-   * and the clock then stands between the scenario's calls. `never`: it reads the system's clock.
+   * The clock that the scenario runs on. By default a temporary testnet is paced around the faults. `on-request`: only
+   * with `--paced`. `stepwise`: likewise, and the clock then stands between the scenario's calls. `never`: it reads the
+   * system's clock.
    */
   pacing?: 'on-request' | 'stepwise' | 'never';
   /** The least size of a new testnet. The text follows "needs". */

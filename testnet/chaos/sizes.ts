@@ -9,7 +9,7 @@ export function countMiners(nodes: readonly ManifestNode[]): number {
   return nodes.filter(({ roles }) => roles.includes('miner')).length;
 }
 
-/** Finality needs more than two thirds of the miners. */
+/** Counts the miners that may fail without stopping finality, which needs more than two thirds of them. */
 export function countSpareMiners(miners: number): number {
   return Math.floor((miners - 1) / 3);
 }

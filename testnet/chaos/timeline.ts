@@ -139,7 +139,10 @@ function listMinerPeriods(
   }));
 }
 
-/** During the faults, finality has stalled if no block became final for more than `stallMs`. */
+/**
+ * Builds the report's timeline from the observer's samples. During the faults, finality has stalled if no block became
+ * final for more than `stallMs`.
+ */
 export function buildTimeline(
   observed: Observed,
   { startMs, stallMs, miners }: { startMs: number; stallMs: number; miners: readonly MinerSample[] },

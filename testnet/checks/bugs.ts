@@ -47,7 +47,7 @@ export function checkBugs(sources: Sources): Check {
   });
 }
 
-/** A run that a bug has cut short fails for that bug. Its other checks would only report the missing node and steps. */
+/** Skips the other checks of a run that a bug has cut short, since they would only report the missing node and steps. */
 export function skipAfterCrash(checks: Check[], crashed: readonly string[]): Check[] {
   const bug = checks.find(({ name, status }) => name === NO_BUG && status === 'failed');
   if (crashed.length === 0 || bug === undefined) return checks;

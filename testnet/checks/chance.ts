@@ -30,7 +30,7 @@ const ARRIVAL_MS = 2000;
 const TRAVEL_MS = 3000;
 /** In block spacings: an outbox repeats a lost offer at the first block after this time. */
 const REPEAT_SPACINGS = 3;
-/** Without any fault, a transaction leaves its node within this time. */
+/** The time within which a transaction leaves its node if there is no fault. */
 const DEPARTURE_MS = 1000;
 /** In finality depths: the time in which the others replace a peer that was stopped for good. */
 const REDIAL_DEPTHS = 2;

@@ -44,7 +44,7 @@ export interface Evidence extends Subject, RunRecords {
   /** Not `complete` if no node returned the full chain. */
   data: ChainData;
   inclusions: Inclusions;
-  /** Absent if the nodes' folders are on other machines. */
+  /** The failures that the nodes' folders record; absent if those are on other machines. */
   failures?: NodeFailures[] | undefined;
 }
 
@@ -65,7 +65,7 @@ export function skipIfPruned({ verification }: Evidence, checks: readonly Check[
   );
 }
 
-/** A node lists the members of its tip, also those that joined after the steps. */
+/** Drops the members that joined after the steps. A node lists all those of its tip. */
 function dropLaterMembers(data: ChainData, founders: number): ChainData {
   const count = founders + (data.memberChanges ?? []).filter(({ kind }) => kind === 'joined').length;
   return { ...data, prosumers: data.prosumers.filter(({ id }) => accountFromName(id)! < count) };

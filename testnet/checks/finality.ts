@@ -7,7 +7,7 @@ export const FINALITY = 'finality returns';
 
 interface NodeFinality {
   name: string;
-  /** Null: it did not answer. */
+  /** What the node reported; null if it did not answer. */
   state: { height: number; finalHeight: number; quorum: number; isMining: boolean } | null;
 }
 

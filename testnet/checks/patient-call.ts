@@ -19,7 +19,7 @@ const RETRY_MS = 1000;
 /** Long enough for a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
 
-/** Rejects as soon as the signal aborts, and leaves `work` to end by itself. */
+/** Waits for `work`, but rejects as soon as the signal aborts, and leaves `work` to end by itself. */
 export function raceSignal<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason);

@@ -31,9 +31,9 @@ export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'hou
   /** The settings that shape the home are the node's; the others are those of a new folder. */
   config: NodeConfig;
   model: HomeModel | undefined;
-  /** Null if the node keeps none: it runs an earlier release, or its journal is full. */
+  /** The activity in its journal; null if it runs an earlier release, or the journal is full. */
   activity: Result<'lab_getActivity'> | null;
-  /** Null if its token is unknown, or it runs an earlier release. */
+  /** Its outbox; null if its token is unknown, or it runs an earlier release. */
   outbox: Outbox | null;
 }
 

@@ -21,8 +21,9 @@ export interface StaleFigures {
 const FIRST_STRETCH_BLOCKS = 10;
 
 /**
- * Miners begin at the lowest difficulty, so the first blocks come several times faster and fork more often. The mean
- * spacing hides that in a short run. This predicts each stretch of blocks by its own pace, and doubles their length.
+ * Predicts the rate of stale blocks for each stretch of blocks by its own pace; each stretch is twice as long as the
+ * last. Miners begin at the lowest difficulty, so the first blocks come several times faster and fork more often. The
+ * mean spacing hides that in a short run.
  */
 function predictByPace(propagationMs: number, timesMs: readonly number[]): number {
   const spans = timesMs.length - 1;

@@ -27,8 +27,9 @@ function countUnreadSteps(genesis: Genesis, { blocks, settlements }: Chain, step
 }
 
 /**
- * A node is late if its first start came after the orders of step 0 closed. Nodes that were added later do not count.
- * `wasReady`: the launcher saw the meters connect before mining, so missing readings have another cause.
+ * Checks that the testnet started in time. A node is late if its first start came after the orders of step 0 closed.
+ * Nodes that were added later do not count. `wasReady`: the launcher saw the meters connect before mining, so missing
+ * readings have another cause.
  */
 export function startCheck(
   { genesis, steps }: { genesis: Genesis; steps: number },

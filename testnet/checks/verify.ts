@@ -140,7 +140,10 @@ function checkLedger({ ledger, height }: Verification): Check {
   return concludeCheck(name, { observed: 1, evidence, failure, nodes: [ledger.node], heights: [height] });
 }
 
-/** `stopped` names the processes that were stopped on purpose, and were not asked. */
+/**
+ * Turns the nodes' verification of the chain into checks. `stopped` names the processes that were stopped on purpose,
+ * and were not asked.
+ */
 export function judgeVerification(
   verification: Verification,
   stopped: readonly string[],

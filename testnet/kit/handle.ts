@@ -159,7 +159,10 @@ async function check(network: Network, options: unknown): ReturnType<ScenarioNet
   };
 }
 
-/** `seed` chooses the bytes that `corrupt` damages. */
+/**
+ * Creates the handle through which a test or a scenario controls a network. `seed` chooses the bytes that `corrupt`
+ * damages.
+ */
 export function createHandle(network: Network, seed: bigint): ScenarioNet {
   const { testnet, faults } = network;
 

@@ -31,7 +31,7 @@ export interface TestnetNode {
   readonly url: string;
   /** Such as `p-0003`; null for a node without a member. */
   readonly member: string | null;
-  /** For a client of your own, while the node runs. */
+  /** The node's RPC token while it runs, for a client of your own. */
   readonly token: string | undefined;
   /** Sends the token. */
   readonly call: Client['call'];
@@ -41,9 +41,9 @@ export interface TestnetNode {
 
 export interface TestnetCheck {
   name: string;
-  /** `skipped`: there was nothing to observe. `inconclusive`: the evidence could not be read. */
+  /** The check's result. `skipped`: there was nothing to observe. `inconclusive`: the evidence could not be read. */
   status: 'passed' | 'failed' | 'skipped' | 'inconclusive';
-  /** False if it failed or is inconclusive. */
+  /** Whether it passed or was skipped. */
   ok: boolean;
   /** The evidence, or the counter-example. */
   detail: string;
@@ -92,7 +92,7 @@ export interface ScenarioNet {
   /** Advances until a new block is final, and judges everything since the start. It removes no fault. */
   check(): Promise<TestnetVerdict>;
   // The first overload lets `then` pass any value. TypeScript takes `Parameters`, `call` and `bind` from the last.
-  /** With `awaitWrites`, the verdict also covers the last writes. */
+  /** Runs the testnet's checks, and returns the verdict. With `awaitWrites`, it also covers the last writes. */
   check(options?: {
     /** Also advances until every write so far can be judged, and through a whole step of trading after any fault. */
     awaitWrites?: boolean | undefined;

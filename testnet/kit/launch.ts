@@ -72,7 +72,7 @@ async function openNetwork(
   };
 }
 
-/** `signal` stands in for the caller's, which cannot enter this thread. */
+/** Launches the kit's testnet. `signal` stands in for the caller's, which cannot enter this thread. */
 export async function launchKit(
   options: TestnetOptions,
   signal: AbortSignal,

@@ -21,7 +21,10 @@ export interface Launched {
 
 type ErrorFields = ConstructorParameters<typeof WattmeshError>[0];
 
-/** `aborted`: the reason of the caller's signal, which stays with the caller. */
+/**
+ * An error in a form that can pass between threads. `aborted` stands for the reason of the caller's signal, which stays
+ * with the caller.
+ */
 export type Failure = 'aborted' | (Partial<ErrorFields> & { message: string; stack?: string | undefined });
 
 /** Sent as JSON text. Parsed by the caller, its objects then belong to a test runner's sandbox, and compare as equal. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { findBuild } from '../../node/platform/files/node-script.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
-/** In a checkout, rebuilds the programs whose sources have changed, as the command line does. Rejects with BUILD_MISSING. */
+/** Rebuilds a checkout's programs whose sources have changed, as the command line does. Rejects with BUILD_MISSING. */
 export async function refreshBuild(): Promise<void> {
   const script = join(findBuild(), '../scripts/build.mjs');
   if (!existsSync(script)) return;

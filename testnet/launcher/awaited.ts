@@ -16,8 +16,9 @@ function listUrls({ dir, manifest }: Testnet): Addresses {
 }
 
 /**
- * Without a fault these are all nodes. Otherwise they are those that can answer and can reach a full node, and one peer
- * is enough: a node may know no other address on its side.
+ * Lists the nodes that a start waits for until they have peers: all of them, unless a fault remains. Under a fault,
+ * only those count that can answer and can reach a full node. One peer is then enough, because a node may know no other
+ * address on its side.
  */
 export function listAwaited(testnet: Testnet): Addresses {
   const { nodes, faults } = listLocalTestnet(testnet.dir);

@@ -9,7 +9,7 @@ import { findHandStarted } from './unverified-stop.ts';
 
 export interface ListedTestnet {
   dir: string;
-  /** `open`: stopped, and served by `testnet open`. */
+  /** Whether it runs. `open` means stopped, and served by `testnet open`. */
   state: 'running' | 'open' | 'stopped';
   nodes: number;
   nodesRunning: number;

@@ -63,7 +63,7 @@ function fieldText(value: unknown): string {
     : JSON.stringify(value);
 }
 
-/** `12:00:01.250 UTC n03 WARN  message key=value`. */
+/** Formats a line as `12:00:01.250 UTC n03 WARN  message key=value`. */
 export function formatLogLine(line: LogLine): string {
   const date = new Date(line.timeMs);
   const pad = (value: number, width: number) => String(value).padStart(width, '0');

@@ -14,13 +14,13 @@ export interface NodeView {
   seat?: string | null;
   /** The node accepts connections, but did not answer in time. */
   isSlow?: boolean;
-  /** Null: the node does not answer. */
+  /** What the node reports; null if it does not answer. */
   up: {
     height: number;
     hash: string;
     finalHeight: number;
     peers: number;
-    /** Null if the node does not mine. */
+    /** Its hash rate; null if it does not mine. */
     hashesPerSecond: number | null;
     /** Since its process started, like `blocksStale`. */
     blocksMined: number;
@@ -33,7 +33,7 @@ export interface CommunityView {
   /** Step that delivers now, -1 before the first. */
   step: number;
   phase: string;
-  /** Absent: EUR. */
+  /** The currency's code; absent means EUR. */
   currency?: string | undefined;
   marketClockMs: number;
   height: number;
@@ -53,7 +53,7 @@ export interface CommunityView {
 
 export interface TestnetView {
   nodes: NodeView[];
-  /** Null: no full node returned it in time. */
+  /** The state of the chain and its market; null if no full node returned it in time. */
   community: CommunityView | null;
 }
 

@@ -38,7 +38,10 @@ function listDatabases(root: string): string[] {
   return existsSync(readings) ? [...stores, readings] : stores;
 }
 
-/** A node would repair such a database, and start without its pending orders or readings. Throws STORE_RECORD_DAMAGED. */
+/**
+ * Requires that no database of a saved testnet lacks a file. A node would repair such a database, and start without its
+ * pending orders or readings. Throws STORE_RECORD_DAMAGED.
+ */
 export function requireWholeDatabases({ dir, manifest }: Testnet): void {
   const missing = manifest.nodes.flatMap(({ name }) =>
     listDatabases(nodeFolder(dir, name)).flatMap((database) => {

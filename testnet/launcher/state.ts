@@ -145,7 +145,7 @@ const StartFailure = z.object({
   details: z.record(z.string(), z.unknown()),
 });
 
-/** For the supervisor: tells the waiting command why its start has failed. */
+/** Records why the supervisor could not start a process, for the command that waits for it. */
 export function writeStartFailure(dir: string, name: string, error: WattmeshError): void {
   const { code, message, remedy, details } = error;
   writeRecord(dir, failurePath(dir, name), { code, message, remedy, details });

@@ -21,7 +21,7 @@ export interface ViewFrame {
 const BAR_CELLS = 32;
 const PROGRESS_PER_LINE = 0.1;
 
-/** m:ss */
+/** Formats a duration as m:ss. */
 export function durationText(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
@@ -99,7 +99,7 @@ const limitProgress = (progress: number): number => Math.min(0.99, Math.max(0, p
 
 const formatTimeLeft = (ms: number): string => (ms < 500 ? 'finishing' : `${durationText(ms)} left`);
 
-/** `[#####-----] 42 %  3:10 left` */
+/** Draws a progress bar, such as `[#####-----] 42 %  3:10 left`. */
 export function progressBar(progress: number, remainingMs: number): string {
   const share = limitProgress(progress);
   const done = Math.floor(share * BAR_CELLS);

@@ -20,7 +20,10 @@ async function abandon({ testnet, clock }: NetworkParts, work: Promise<unknown>)
   return { ...(await stopProcesses(listChildren(testnet.dir), STOP_GRACE_MS)), busyPorts: [] };
 }
 
-/** `cancel` fails the owner's work with the error, and resolves when that work has ended. */
+/**
+ * Abandons the testnet if its folder disappears. `cancel` fails the owner's work with the error, and resolves when that
+ * work has ended.
+ */
 export function guardFolder(
   parts: NetworkParts,
   cancel: (error: WattmeshError) => Promise<unknown>,

@@ -235,7 +235,10 @@ function createStoredFaults(
 ): Pick<Injector, 'partition' | 'connect' | 'heal' | 'slow' | 'throttle' | 'blackHole' | 'skew'> {
   const { testnet, report } = state;
 
-  /** `act` stores its change before it waits for the nodes, so nobody else's change is taken for its own. */
+  /**
+   * Runs `act`, and records how it changed the faults file. `act` stores its change before it waits for the nodes, so
+   * nobody else's change is taken for its own.
+   */
   const track = <T>(act: () => Promise<T>): Promise<T> => {
     const before = readFaults(testnet.dir);
     const result = act();

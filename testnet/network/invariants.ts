@@ -22,11 +22,11 @@ export interface Observation {
   exits: Violation[];
   /** Waits for a common tip that timed out. */
   splits: Violation[];
-  /** Null: not awaited, because the nodes were on different branches. */
+  /** What the wait for finality found; null if it was skipped because the nodes were on different branches. */
   finality: FinalityEvidence | null;
   /** Final transactions at the first fault; null: there was no fault. */
   finalBeforeFault: number | null;
-  /** Null: no node's chain could be read whole. */
+  /** The accounting of transactions against the chain; null if no node's chain could be read whole. */
   accounts: Accounts | null;
   questions: Question[];
   /** The heights of reverted blocks at whose time a fault could fork the chain to any depth. */

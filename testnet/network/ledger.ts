@@ -218,7 +218,10 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
   memory.finalHeight = Math.max(memory.finalHeight, finalHeight);
 }
 
-/** A node with an intact disk never reverts a final block; a corrupted node may resync its chain. */
+/**
+ * Records the violation when a node has replaced a final block. A node with an intact disk never reverts a final block;
+ * a corrupted node may resync its chain.
+ */
 function onReplaced(
   state: State,
   replaced: { node: string; height: number; before: string; hash: string; isFinal: boolean },

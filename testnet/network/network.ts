@@ -27,7 +27,7 @@ export interface Network extends NetworkParts {
   watch(): Watch;
   /** Runs work that `close` must wait for. Throws TESTNET_CLOSED, FOLDER_GONE. */
   perform<T>(work: () => Promise<T>): Promise<T>;
-  /** Like `perform`, for work that moves the clock: one at a time. */
+  /** Runs work that advances the clock, like `perform` but one at a time. */
   takeTurn<T>(work: () => Promise<T>): Promise<T>;
   /** Stops all processes for the work, and then launches them again on the same clock. */
   whileHalted(work: () => Promise<void>): Promise<UpNode[]>;

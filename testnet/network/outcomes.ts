@@ -7,7 +7,10 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { findOwner } from '../checks/causes.ts';
 import type { SeenTransaction } from './ledger.ts';
 
-/** `expired`: dropped, with a reason from the node; `silent`: unknown to every queried node; `unread`: one did not respond. */
+/**
+ * What became of a transaction. `expired`: dropped, with a reason from the node; `silent`: unknown to every queried
+ * node; `unread`: one did not respond.
+ */
 export type TransactionOutcome = 'pending' | 'included' | 'expired' | 'silent' | 'unread';
 
 const ANSWER_LIMIT_MS = 10_000;

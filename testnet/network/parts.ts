@@ -45,7 +45,7 @@ export function nameOutage(testnet: Testnet): string {
   return `no ${listRunning(testnet).length === 0 ? '' : 'full '}node is running`;
 }
 
-/** Like `nameOutage`, with the command that ends it. */
+/** Describes an outage like `nameOutage`, and adds the command that ends it. */
 export function describeOutage(testnet: Testnet): { message: string; remedy: string } {
   const { dir, manifest } = testnet;
   const processes = runningNodes(dir, manifest);

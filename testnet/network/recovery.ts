@@ -54,7 +54,10 @@ function describeNodes(
   });
 }
 
-/** After a fault, waits until a block above all present tips is final. A silent node and too few miners are faults too. */
+/**
+ * Waits until a block is final on every node; after a fault, one above all present tips. A silent node and too few
+ * miners are faults too.
+ */
 export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Promise<FinalityEvidence> {
   const { listRunning, params, nowMs, signal, limitMs = Number.POSITIVE_INFINITY } = wait;
   const [startMs, realStartMs] = [nowMs(), performance.now()];

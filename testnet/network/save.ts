@@ -19,7 +19,7 @@ export function isOccupied(path: string): boolean {
   return existsSync(path) && (!statSync(path).isDirectory() || readdirSync(path).length > 0);
 }
 
-/** Throws TESTNET_EXISTS. */
+/** Requires the target of a save to be absent or an empty folder. Throws TESTNET_EXISTS. */
 export function requireUnused(target: string): void {
   if (!isOccupied(target)) return;
 
@@ -36,7 +36,10 @@ function readTokens({ dir, manifest }: Testnet): Map<string, string | null> {
   return new Map(folders.map((folder) => [folder, readToken(folder)]));
 }
 
-/** A node with the mark goes on with the token that it finds. Copies leave out that file. */
+/**
+ * Marks each node as saved and restores its token, which a node with the mark goes on using. Copies leave out that
+ * file.
+ */
 function handBackTokens(tokens: ReadonlyMap<string, string | null>): void {
   for (const [folder, token] of tokens) {
     markSaved(folder);
@@ -44,7 +47,10 @@ function handBackTokens(tokens: ReadonlyMap<string, string | null>): void {
   }
 }
 
-/** A node that did not return gets a new token at its next start, and has been down. */
+/**
+ * Removes the mark and token of each node that did not return. It gets a new token at its next start, and has been
+ * down.
+ */
 function withdrawUnusedTokens(folders: Iterable<string>): void {
   for (const folder of folders) if (takeSaveMark(folder)) rmSync(dataFolder(folder).token, { force: true });
 }

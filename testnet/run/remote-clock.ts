@@ -16,7 +16,7 @@ export interface RemoteClock {
   readonly testnet?: { dir: string; manualClock: boolean } | undefined;
 }
 
-/** Another node can tell the time, and the checks report one that fails. */
+/** Turns a node's failure into null. Another node can tell the time, and the checks report one that fails. */
 function ignoreFailure(error: unknown): null {
   if (error instanceof WattmeshError) return null;
   throw error;

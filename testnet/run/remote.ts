@@ -188,7 +188,10 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
   return options.measureEffect(manifest, run.steps);
 }
 
-/** The final steps may end at any hour, and levies that the fund has not yet returned then look like losses. */
+/**
+ * Gives a note on money that the fund still holds. The final steps may end at any hour, and levies that the fund has
+ * not yet returned then look like losses.
+ */
 function explainFund({ outcome }: Summary): string[] {
   if (!outcome || BigInt(outcome.fundChangeNanoEur) < CENT_NANO_EUR) return [];
 

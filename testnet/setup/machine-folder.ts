@@ -53,7 +53,7 @@ export interface MachineFolderOptions extends TestnetDescription, Placement {
 interface Written {
   dataDir: string;
   chainName: string;
-  /** False: the folder existed already. */
+  /** Whether the folder was created; false if it existed already. */
   isNew: boolean;
   /** The settings of an existing `node.json` that the options changed. */
   changed: string[];
@@ -143,7 +143,7 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   return { manifest, places };
 }
 
-/** Throws DATA_FOLDER_IN_USE if the folder holds another node, chain or home. */
+/** Requires an existing folder to hold the same node, chain and home. Throws DATA_FOLDER_IN_USE. */
 function requireSameNode(
   { community }: MachineFolderOptions,
   { manifest, genesis, node, root }: PlannedFolder & { manifest: Manifest; genesis: string },

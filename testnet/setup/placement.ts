@@ -53,7 +53,10 @@ export function expandHost(template: string, name: string, index: number, proces
   );
 }
 
-/** Throws USAGE for an invalid host, for ports that collide, and for JSON-RPC that is exposed without consent. */
+/**
+ * Assigns each node its host and ports. Throws USAGE for an invalid host, for ports that collide, and for JSON-RPC that
+ * is exposed without consent.
+ */
 export function placeNodes(manifest: Manifest, placement: Placement): Places {
   const { hosts, prosumerHosts = hosts, p2pPort, rpcPort, rpcHost } = placement;
   if (!placement.insecureRpc && !/^(127\.|localhost$|::1$)/.test(rpcHost)) {

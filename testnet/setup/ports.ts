@@ -65,7 +65,7 @@ async function tryHoldPorts(ports: readonly number[]): Promise<Map<number, Serve
   return held;
 }
 
-/** Like `tryHoldPorts`, but waits a moment for a busy port. */
+/** Holds the ports like `tryHoldPorts`, but waits a moment for a busy one. */
 async function waitForPorts(ports: readonly number[]): ReturnType<typeof tryHoldPorts> {
   const endMs = performance.now() + RELEASE.limitMs;
   for (; ; await delay(RELEASE.pollMs)) {

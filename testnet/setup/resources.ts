@@ -14,7 +14,7 @@ const MEMORY_MB = {
   singleProcess: 300,
   sharingFullNode: 30,
 };
-/** For each light node, its own process and every full node need memory, which grows during the first day. */
+/** The memory that each light node costs in its own process and in every full node. It grows during the first day. */
 const MB_PER_LIGHT_NODE = {
   own: { start: 8, perStep: 0.45 },
   full: { start: 0.4, perStep: 0.015 },
@@ -52,7 +52,7 @@ interface Size {
   readonly full: number;
   readonly light: number;
   readonly nodesPerProcess: number;
-  /** Undefined: the testnet keeps running. */
+  /** The length of the run; undefined if the testnet keeps running. */
   readonly steps?: number | undefined;
   readonly singleProcess?: boolean | undefined;
 }
@@ -68,11 +68,11 @@ interface Machine extends Resources {
 }
 
 export interface SizeOptions {
-  /** Undefined: chosen for the machine. */
+  /** How many light nodes share a process; by default chosen for the machine. */
   nodesPerProcess?: number | undefined;
   /** All nodes and meters share one process. */
   singleProcess?: boolean | undefined;
-  /** False: a testnet that seems too large gets a warning instead of an error. */
+  /** Whether to refuse a testnet that seems too large; if false, it only gets a warning. */
   sizeCheck?: boolean | undefined;
   warn?: ((text: string) => void) | undefined;
 }
@@ -82,7 +82,7 @@ function measureSize({ nodes, nodesPerProcess }: Manifest): Size {
   return { full: nodes.length - light, light, nodesPerProcess };
 }
 
-/** The file limit is known on Linux only. */
+/** Measures the machine's cores, memory and limit of open files. That limit is known on Linux only. */
 function inspectMachine(): Machine {
   const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'latin1') : '';
   return {

@@ -5,7 +5,10 @@ import { isPacedByLauncher } from '../../platform/time/launcher-link.ts';
 import { usageError } from '../../platform/util/usage-error.ts';
 import { formatResume, readPacedMark, refuseSaved } from '../testnet-support/paced-file.ts';
 
-/** A block in real time would move the chain from the past to the present for good. Throws USAGE. */
+/**
+ * Refuses to start a paced testnet's node without its launcher. A block in real time would move the chain from the past
+ * to the present for good. Throws USAGE.
+ */
 export function requireTestnetClock(dataDir: string): void {
   const dir = findOwningTestnet(dataDir);
   if (dir === null || readPacedMark(dir) === null) return;

@@ -15,7 +15,7 @@ const PacedMark = z.object({
 });
 export type PacedMark = z.infer<typeof PacedMark>;
 
-/** Null for any other testnet. */
+/** Reads `paced.json`; null if the testnet has none. */
 export function readPacedMark(dir: string): PacedMark | null {
   return existsSync(pacedMarkPath(dir)) ? readJsonFile(pacedMarkPath(dir), PacedMark) : null;
 }
@@ -29,7 +29,7 @@ export function formatResume(dir: string): string {
   return `wattmesh testnet up ${readPacedMark(dir)?.saved ? '--from' : '--dir'} ${shellWord(dir)}`;
 }
 
-/** Throws USAGE for a saved testnet. */
+/** Refuses to run a saved testnet. Throws USAGE. */
 export function refuseSaved(dir: string): void {
   if (!readPacedMark(dir)?.saved) return;
 

@@ -30,7 +30,10 @@ export async function healToOneTip(
   context.bar({ name: 'one tip after heal', valueMs: slowest, limitMs });
 }
 
-/** Block times are random: in a short split, a side may mine nothing, which would leave no fork to resolve. */
+/**
+ * Waits until each side has mined a block. Block times are random: in a short split, a side may mine nothing, which
+ * would leave no fork to resolve.
+ */
 async function waitForBothSides(net: ScenarioNet, context: ChaosContext): Promise<void> {
   const miners = net.nodes.filter(({ name }) => context.miners.includes(name));
   const grown = heightEverywhere(miners, (await context.topHeight()) + 1, { allowsSilence: true });

@@ -26,7 +26,7 @@ import { BACK_IN_SYNC_MS } from './lines.ts';
 import { healToOneTip } from './links.ts';
 
 const ANSWERS = 'every answer to a write agrees with the chain';
-/** For the estimate only: a step of the default testnet. */
+/** The length of a step in the default testnet, used only to estimate the duration. */
 const STEP_SECONDS = 12;
 
 type Wait = Extract<Action, { do: 'wait' }>;
@@ -125,7 +125,10 @@ function injectFault({ net, absent, skewed }: Player, fault: Fault): Promise<voi
   }
 }
 
-/** In real time the actions take time too, which the next waits make up for. */
+/**
+ * Returns a function that carries out the plan's waits. In real time the actions take time too, which the next waits
+ * make up for.
+ */
 function createWaiter(net: ScenarioNet, { clock }: Plan): (wait: Wait) => Promise<void> {
   let dueMs = performance.now();
 

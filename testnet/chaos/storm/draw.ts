@@ -98,7 +98,10 @@ function isPossible(storm: Storm, { begin, end }: Fault, target: ManifestNode): 
   return storm.active.filter((fault) => fault.end !== HEAL).length < Math.min(MAX_HELD, nodes.length / 2);
 }
 
-/** Every second write goes to the fault's target. Amounts are small, and tell the writes apart in the chain. */
+/**
+ * Draws the actions of a random write. Every second write goes to the fault's target. Amounts are small, and tell the
+ * writes apart in the chain.
+ */
 function drawWrite(storm: Storm, target: ManifestNode | undefined): Action[] {
   const { rng, actions } = storm;
   const running = listFree(storm, ['start', 'resume']);
@@ -133,7 +136,7 @@ function drawWrite(storm: Storm, target: ManifestNode | undefined): Action[] {
   }
 }
 
-/** One heal ends every fault of the links. */
+/** Adds the actions that end the faults whose time is up. One heal ends every fault of the links. */
 function endDue(storm: Storm, nowSeconds: number): void {
   const ends = new Set(
     storm.active.flatMap(({ end, untilSeconds }) => (untilSeconds <= nowSeconds ? end : [])),

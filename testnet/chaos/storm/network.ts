@@ -12,7 +12,10 @@ import type { Plan, StoredPlan } from './plan.ts';
 const DEFAULT_HOMES = 12;
 const DEFAULT_REGULATOR = 'n12';
 
-/** For a folder that the user did not name, whose damage must not stop the run. */
+/**
+ * Reads a manifest; null if it is missing or damaged. Damage in a folder that the user did not name must not stop the
+ * run.
+ */
 export function readIntactManifest(dir: string): Manifest | null {
   try {
     return readManifest(dir);
@@ -40,8 +43,8 @@ export function recordNetwork(manifest: Manifest, seed: string): Omit<Plan, 'clo
 }
 
 /**
- * Release 0.6.0 also counted the default testnet's full nodes as `prosumers`. Such a plan shows it by the node that takes
- * its payments, or else by the testnet beside it.
+ * Whether a plan counts the default testnet's full nodes as `prosumers` too, as release 0.6.0 did. Such a plan shows it
+ * by the node that takes its payments, or else by the testnet beside it.
  */
 function countsFullNodes({ miners, prosumers = 0, actions, source }: StoredPlan): boolean {
   if (prosumers === 0 || miners + prosumers !== DEFAULT_HOMES) return false;

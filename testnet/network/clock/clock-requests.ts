@@ -26,9 +26,9 @@ const SUFFIXES = { request: '.request', answer: '.answer' };
 export interface ClockRequest {
   /** The path of its files, without their suffixes. */
   path: string;
-  /** Null: run faster for as long as the request lasts. */
+  /** What to advance to, or where to save. Null asks the clock to run faster for as long as the request lasts. */
   goal: Goal | { saveTo: string } | null;
-  /** On the system clock: when an advance stops, wherever it is. */
+  /** When an advance stops, wherever it is; on the system clock. */
   untilMs?: number | undefined;
   sender: ProcessRecord;
   /** A request is for one supervisor, and not for its successor. */
@@ -48,7 +48,7 @@ export interface StepPosition extends Position {
 export interface Advanced extends StepPosition {
   /** Where the advance began. */
   from: StepPosition;
-  /** No running full node keeps the testnet's time, so the advance followed this one. */
+  /** The node that the advance followed; set only if every running full node's clock is skewed. */
   skewedNode?: string;
   /** The time limit ended the advance before its goal. */
   timedOut?: true;
@@ -62,7 +62,7 @@ type Answer<Result> = { progress: Progress } | { result: Result } | { error: Fai
 
 const requestsFolder = (dir: string): string => join(dir, 'clock-requests');
 
-/** Null if the other side has not written the file, or has removed it. */
+/** Reads a request or an answer; null if the other side has not written the file, or has removed it. */
 function readIfPresent<T>(path: string): T | null {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
@@ -81,7 +81,7 @@ export function isAwaited({ path, sender }: ClockRequest): boolean {
   return existsSync(path + SUFFIXES.request) && isRunning(sender);
 }
 
-/** For the supervisor: lists the requests that a command still waits for, oldest first, and removes all others. */
+/** Lists the supervisor's requests that a command still waits for, oldest first, and removes all others. */
 export function sweepRequests(dir: string): ClockRequest[] {
   const files = listFolder(requestsFolder(dir)).filter((name) => /\.(request|answer)$/.test(name));
   const paths = new Set(files.sort().map((name) => join(requestsFolder(dir), name.replace(/\.\w+$/, ''))));
@@ -122,7 +122,7 @@ export function hurryDuring<T>(dir: string, work: () => Promise<T>): Promise<T> 
   return readPacedMark(dir) === null ? work() : withRequest(dir, { goal: null }, work);
 }
 
-/** Throws USAGE, NODE_NOT_RUNNING. */
+/** Requires a paced testnet whose supervisor is running. Throws USAGE, NODE_NOT_RUNNING. */
 export function requirePaced(dir: string, action: 'advanced' | 'saved'): void {
   if (readPacedMark(dir) !== null) return requireSupervisorIfPaced(dir);
 

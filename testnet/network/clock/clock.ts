@@ -26,29 +26,34 @@ export interface Pacing {
   reserve?: PacerOptions['reserve'];
 }
 
-/** Under real time, `run`, `stand`, `keepMoving` and `noteFault` do nothing. */
+/**
+ * Reads and controls a testnet's chain time. Under real time, `run`, `stand`, `keepMoving` and `noteFault` do nothing.
+ */
 export interface TestnetClock {
   readonly pacer: Pacer | undefined;
   nowMs(): number;
   /**
-   * By default as fast as the nodes keep up. Until the next call, no block is mined above `lastHeight`.
-   * `goalMs`: the caller expects to stop the clock soon after this time.
+   * Lets the clock run, by default as fast as the nodes keep up. Until the next call, no block is mined above
+   * `lastHeight`. `goalMs`: the caller expects to stop the clock soon after this time.
    */
   run(maxRate?: number, lastHeight?: number, goalMs?: number): void;
   stand(): Promise<void>;
   /**
-   * During the work, `stand` only slows the clock to real speed, and `run` keeps to `limitRate()`. On a standing clock a
-   * kill would hit an idle node, which would miss no block.
+   * Keeps the clock running during the work: `stand` only slows it to real speed, and `run` keeps to `limitRate()`. On
+   * a standing clock a kill would hit an idle node, which would miss no block.
    */
   keepMoving<T>(limitRate: () => number, work: () => Promise<T>): Promise<T>;
-  /** Call after each fault, because one may begin and end between two of the pacer's rounds. */
+  /** Tells the clock of a fault. Call it after each, because one may begin and end between two of the pacer's rounds. */
   noteFault(): void;
 }
 
 /** Real ms for nodes to dial each other and form their gossip mesh, and the highest rate meanwhile. */
 const RECONNECTING = { durationMs: 1500, rate: 4 };
 
-/** Dialling and slow links take real time, which a jumping clock cannot see. */
+/**
+ * Returns a function that limits a jumping clock's rate while links are slow or have just changed. Dialling and slow
+ * links take real time, which such a clock cannot see.
+ */
 function followLinks(dir: string): () => number {
   const describe = () => ({ links: readFaults(dir).links, slots: listSlots(dir) });
   let known = describe();

@@ -1,6 +1,6 @@
 /**
- * Time for the commands that wait for a testnet whose clock is manual. Messages travel while it stands, so a command
- * first waits for them, and asks for time only when nothing changes any more.
+ * Advances a manual clock for commands that wait for the testnet. Messages travel while the clock stands still, so a
+ * command first waits for them, and advances only when nothing changes any more.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
@@ -13,22 +13,25 @@ import { hasFullNode, listRunning } from '../parts.ts';
 import { listSides } from '../sides.ts';
 import { type Advanced, hurryDuring, requestAdvance } from './clock-requests.ts';
 
-/** Real ms without a change before time is asked for. Dialling takes real time, and chain time does not speed it up. */
+/**
+ * Real ms without a change before the clock is advanced. Dialling takes real time, and chain time does not speed it up.
+ */
 const QUIET_MS = { connected: 1000, dialling: 10_000 };
-/** In block spacings: how much time passes at once, and the most that catching up may take. */
-const NUDGE_SPACINGS = 0.5;
+/** The size of one advance, and the default budget for catching up, in block spacings. */
+const ADVANCE_SPACINGS = 0.5;
 const CATCH_UP_SPACINGS = 10;
 
-/** On any other clock it asks for nothing. */
+/** Advances a manual clock for one command, and remembers how far. On any other clock, only `hurry` has an effect. */
 export interface TimeSource {
   /**
-   * Returns a function to call after each poll that was in vain, with what the poll saw. That lets a little time pass if
-   * it has seen the same for a while, and gives false once this many block spacings are spent.
+   * Gives one wait a budget of chain time, in block spacings. Call the result after each failed poll, with what the
+   * poll saw. It advances the clock once that stops changing, and returns false when the budget is spent or no full
+   * node runs.
    */
   allow(spacings: number): (seen: unknown, isConnected?: boolean) => Promise<boolean>;
-  /** Lets any paced clock run fast during the work. */
+  /** Runs work that waits for the chain, while a paced or manual clock runs faster than real time. */
   hurry<T>(work: () => Promise<T>): Promise<T>;
-  /** The steps before and after the time that was asked for; null if there was none. */
+  /** The steps before the first advance and after the last; null if there was none. */
   readSteps(): { from: number; to: number } | null;
 }
 
@@ -40,33 +43,34 @@ export function createTimeSource(testnet: Testnet, signal: AbortSignal): TimeSou
   const record = ({ from, step }: Advanced): void => {
     steps = { from: steps?.from ?? from.step, to: step };
   };
-  const pass = (seconds: number): Promise<void> => requestAdvance(dir, { seconds }, { signal }).then(record);
+  const advanceBy = (seconds: number): Promise<void> =>
+    requestAdvance(dir, { seconds }, { signal }).then(record);
 
   return {
     allow(spacings) {
-      let left = spacings;
+      let leftSpacings = spacings;
       let last = { seen: undefined as unknown, atMs: performance.now() };
 
       return async (seen, isConnected = true) => {
         if (!isManual) return true;
         if (!isDeepStrictEqual(seen, last.seen)) last = { seen, atMs: performance.now() };
         if (performance.now() - last.atMs < QUIET_MS[isConnected ? 'connected' : 'dialling']) return true;
-        if (left < NUDGE_SPACINGS || !hasFullNode(testnet)) return false;
+        if (leftSpacings < ADVANCE_SPACINGS || !hasFullNode(testnet)) return false;
 
-        left -= NUDGE_SPACINGS;
-        await pass((NUDGE_SPACINGS * presetOf(manifest).params.spacingMs) / 1000);
+        leftSpacings -= ADVANCE_SPACINGS;
+        await advanceBy((ADVANCE_SPACINGS * presetOf(manifest).params.spacingMs) / 1000);
         return true;
       };
     },
     async hurry(work) {
       if (!isManual) return hurryDuring(dir, work);
 
-      // An advance by nothing gives the step, and ends only once the clock stands.
-      await pass(0);
+      // An advance by 0 s reports the current step, and returns only once the clock has stopped.
+      await advanceBy(0);
       try {
         return await hurryDuring(dir, work);
       } finally {
-        if (!signal.aborted && hasFullNode(testnet)) await pass(0);
+        if (!signal.aborted && hasFullNode(testnet)) await advanceBy(0);
       }
     },
     readSteps: () => steps,
@@ -99,7 +103,7 @@ async function findLagging(testnet: Testnet, names: readonly string[]) {
   };
 }
 
-/** Lets nodes that have returned to a manual clock catch up, which takes the chain's timers. Returns those that still lag. */
+/** Lets returned nodes catch up on a manual clock, advancing it if they need its timers. Returns those that still lag. */
 export async function catchUp(
   testnet: Testnet,
   names: readonly string[],
@@ -111,10 +115,10 @@ export async function catchUp(
 ): Promise<string[]> {
   if (!hasManualClock(testnet.dir)) return [];
 
-  const nudge = time.allow(spacings);
+  const advanceIfQuiet = time.allow(spacings);
   const { lagging } = await waitUntil(() => findLagging(testnet, names), {
     signal,
-    givesUp: async ({ seen, isConnected }) => !(await nudge(seen, isConnected)),
+    givesUp: async ({ seen, isConnected }) => !(await advanceIfQuiet(seen, isConnected)),
   });
   return lagging;
 }

@@ -19,13 +19,13 @@ function resolveFully(path: string): string {
   return isKnown ? resolveLinks(whole) : join(resolveFully(dirname(whole)), basename(whole));
 }
 
-/** Throws USAGE. */
+/** Refuses a path inside the folder that is to be copied. Throws USAGE. */
 function requireOutside(path: string, dir: string): void {
   if (!resolveFully(path).startsWith(resolveLinks(dir) + sep)) return;
   throw usageError(`${path} is inside the folder that is to be copied`, `choose a folder outside ${dir}`);
 }
 
-/** For the supervisor. Returns the restarted nodes. Throws TESTNET_EXISTS, USAGE. */
+/** Saves the supervisor's testnet into a new folder, and returns the restarted nodes. Throws TESTNET_EXISTS, USAGE. */
 export async function savePaced(network: Network, path: string): Promise<UpNode[]> {
   const { dir } = network.testnet;
   const target = resolveFully(path);

@@ -84,7 +84,7 @@ async function restartStopped(testnet: Testnet, start: StartOptions): Promise<Up
   return listUpNodes(testnet);
 }
 
-/** Like `bringUp`, for a paced testnet. */
+/** Starts a paced testnet, or its stopped nodes, as `bringUp` does in real time. */
 export async function bringUpPaced({ testnet, ports }: Opened, start: StartOptions): Promise<UpNode[]> {
   await ports.releaseAll();
   if (!start.isPrivate) rememberTestnet(testnet.dir);
