@@ -20,7 +20,7 @@ const cloudy = (i) => clear(i) * (0.4 + 0.6 * noise(i, 0));
 const check = (...members) =>
   checkPlausibility(
     members.map(({ connectionW, hasBattery, ...flows }, i) => ({
-      name: 'abc'[i],
+      name: 'abcdef'[i],
       connectionW,
       hasBattery,
       flows,
@@ -38,6 +38,20 @@ it('finds nothing in ordinary homes', () => {
     ),
   ).toEqual([]);
   expect(check({ export: week(home(1)), hasBattery: true })).toEqual([]);
+});
+
+it('takes no battery that fills in the morning for a wrong clock', () => {
+  const feedIn = (sun, from, until) => week((i) => (i % 96 >= from && i % 96 < until ? sun(i) : 0));
+  const hazy = (seed) => (i) => clear(i) * (0.7 + 0.3 * noise(i, seed));
+  const small = { export: feedIn(hazy(1), 36, 70) };
+
+  // Larger roofs show that the sun is up for all of the battery's day.
+  const large = [3, 4, 5, 6].map((seed) => ({ export: week(hazy(seed)) }));
+  expect(check(small, ...large, { export: feedIn(hazy(2), 44, 76) })).toEqual([]);
+
+  // Some clouds pass both roofs at once.
+  const nearby = (i) => hazy(1)(i) + 2 * hazy(2)(i);
+  expect(check(small, { export: feedIn(nearby, 44, 76) })).toEqual([]);
 });
 
 it.each([

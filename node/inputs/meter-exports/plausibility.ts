@@ -181,7 +181,9 @@ function shiftedGeneration(flows: readonly Flow[], timeZone: string): Finding[] 
   );
   const shiftOf = (flow: Flow, other: Flow) =>
     flow.member === other.member ? undefined : generationShift(flow.series, other.series, timeZone);
-  const sample = solar.slice(0, 5);
+  // Load and batteries shorten a day's export, so those that are on for the largest share are closest to the sun.
+  const on = new Map(solar.map((own) => [own, own.series.wh.filter(Boolean).length / own.series.wh.length]));
+  const sample = solar.toSorted((a, b) => on.get(b)! - on.get(a)!).slice(0, 5);
   const disputes = sample.map((flow) => sample.filter((other) => shiftOf(flow, other)).length);
   const reference = sample[disputes.indexOf(Math.min(...disputes))]!;
   return solar.flatMap((flow): Finding[] => {

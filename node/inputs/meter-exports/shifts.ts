@@ -82,10 +82,8 @@ export function generationShift(series: Series, reference: Series, timeZone: str
   const [ripplesA, ripplesB, most] = [ripples(a), ripples(b), MAX_SHIFT_MS / stepMs];
   const scores = Array.from({ length: 2 * most + 1 }, (_, i) => correlation(ripplesA, ripplesB, i - most));
   const best = Math.max(...scores);
-  if (best >= MIN_CORRELATION) {
-    if (scores[most]! > best / 2) return undefined;
-    return { shiftMs: (scores.indexOf(best) - most) * stepMs, evidence: 'clouds' };
-  }
+  if (scores[most]! > best / 2) return undefined;
+  if (best >= MIN_CORRELATION) return { shiftMs: (scores.indexOf(best) - most) * stepMs, evidence: 'clouds' };
   const [dawn = 0, dusk = 0] = edgeDelays(a, b).map((steps) => steps * stepMs);
   const commonMs = Math.min(Math.abs(dawn), Math.abs(dusk));
   if (dawn * dusk <= 0 || commonMs < MIN_DAYLIGHT_SHIFT_MS) return undefined;
