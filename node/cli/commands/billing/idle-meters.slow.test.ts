@@ -214,6 +214,53 @@ describe('a standstill at the end of a file', () => {
   );
 });
 
+describe('an estimate that changes only the amounts of other members', () => {
+  /** The flat shares for free, so the roof alone gets a correction for the flat's last day. */
+  async function closeWithZeros() {
+    const billing = {
+      model: 'own-suppliers',
+      buyPerKwh: 0,
+      sellPerKwh: 0.2,
+      issuer: { address: '1 Main Street' },
+    };
+    const lane = startJune({ flat: writeEmptyZeros(stopAt(696)) }, {}, { billing });
+    expect((await lane.run('close')).bills[0]).toMatchObject({ total: -11.6 });
+    return lane;
+  }
+
+  it('is not undone by a revision without the flag, unless readings have replaced it', async () => {
+    const { run, save } = await closeWithZeros();
+    expect((await run('close', '--revise', '--estimate=similar-days')).bills).toMatchObject([
+      { total: -0.4 },
+    ]);
+    expect(await run('close', '--revise')).toMatchObject({ code: 5, err: STOPPED[0] });
+
+    save('flat', writeEmptyZeros(stopAt(708)));
+    expect(await run('close', '--revise')).toMatchObject({ code: 5, err: STOPPED[0] });
+
+    save(
+      'flat',
+      writeEmptyZeros((hour) => (hour === 706 ? 1400 : use(hour))),
+    );
+    expect((await run('close', '--revise')).bills).toMatchObject([{ total: -0.19 }]);
+
+    save('flat', writeEmptyZeros(stopAt(719, (hour) => (hour === 706 ? 1400 : use(hour)))));
+    expect(await run('close', '--revise')).toMatchObject({ alreadyClosed: true });
+  });
+
+  it('is not undone if the revision is one of 0.9.0, which did not record it', async () => {
+    const { run, at } = await closeWithZeros();
+    const request = openBooks({ community: at('community.json5'), json: false });
+    const { totals } = monthFromFiles(request, '2026-06', { estimate: 'similar-days' });
+    await appendEntry(request.books, {
+      ...prepareIssue(request, totals).issue,
+      estimatedAccounts: undefined,
+    });
+
+    expect(await run('close', '--revise')).toMatchObject({ code: 5, err: STOPPED[0] });
+  });
+});
+
 describe('a register that never moves', () => {
   const PLAIN = 'time,Import kWh,Export kWh';
   const IDLE = { flat: { importWh: 0, exportWh: 0, estimate: null }, stops: [] };

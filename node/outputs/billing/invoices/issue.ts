@@ -110,19 +110,23 @@ export const findLatestInvoices = (books: Books, month: string): Map<string, Inv
   );
 
 /** Builds an issue without invoices: its dates, issuer and terms. */
-function buildHead(request: IssueRequest, { month, root, calculation }: PeriodTotals): Issue {
+function buildHead(request: IssueRequest, { month, root, calculation, members }: PeriodTotals): Issue {
   const { source, books, nowMs } = request;
   const { name, timeZone, currency, billing: { dueDays = 14, note = '' } = {} } = source.file;
   const issueDate = localDateAt(nowMs, timeZone);
   const issuer = readIssuer(source);
   const usesSepa = currency === 'EUR' && issuer.iban !== null;
 
+  const revision = listIssues(books, month).length + 1;
+  const estimated = new Set(members.filter(({ estimate }) => estimate).map((own) => own.name));
+  const estimatedAccounts = source.file.members.filter((own) => estimated.has(own.name)).map(accountKey);
+
   return {
     kind: 'issue',
     month,
-    revision: listIssues(books, month).length + 1,
+    revision,
     root,
-    ...(calculation !== undefined && { calculation }),
+    ...(calculation !== undefined && { calculation, ...(revision > 1 && { estimatedAccounts }) }),
     separatesVat: true,
     ...(request.rebuild && { isRebuilt: true }),
     community: name,

@@ -135,6 +135,11 @@ export interface Issue {
   readonly root: string;
   /** The version of the calculation from files. Default: 1. */
   readonly calculation?: number;
+  /**
+   * In a revision from files: the accounts whose energy has an estimate, also those that get no correction. Absent up
+   * to release 0.9.0.
+   */
+  readonly estimatedAccounts?: readonly string[];
   /** Absent in books of format 1, whose documents net the VAT of purchases and sales and are restored that way. */
   readonly separatesVat?: true;
   /** Issued again after a loss of the books. The bank already has its orders, so it has no SEPA files. */
