@@ -22,7 +22,7 @@ interface Doubt {
 const MAX_CHOSEN = 12;
 /** A day of equal values above this energy is no home's use. */
 const MIN_STILL_READINGS = 24;
-const MIN_REGISTER_WH = 20_000;
+export const MIN_REGISTER_WH = 20_000;
 
 /** Whether the column and the home's own use add up to its generation or consumption. */
 function followsOwnUse(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
@@ -52,6 +52,9 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt |
   return { error, isProven: shared.length > 0 };
 }
 
+export const findFirstReadingWh = (column: Column): number | undefined =>
+  namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
+
 /** A register that never moves does not look like one, and would be billed as the energy of every interval. */
 export function isIdleRegister(
   file: ProfileFile,
@@ -63,13 +66,8 @@ export function isIdleRegister(
   if (second || isChosen || isPower(options.unit) || file.finerSheet || file.skipsColumnChecks) return false;
 
   const { known, rises, falls } = trendOf(column);
-  return (
-    namesRegister(column.name) &&
-    formOf(file, column) === 'energy' &&
-    known.length >= MIN_STILL_READINGS &&
-    known[0]! * scaleOf(column.unit ?? 'kWh') > MIN_REGISTER_WH &&
-    rises.length + falls === 0
-  );
+  const isStill = known.length >= MIN_STILL_READINGS && rises.length + falls === 0;
+  return isStill && (findFirstReadingWh(column) ?? 0) > MIN_REGISTER_WH && formOf(file, column) === 'energy';
 }
 
 function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {

@@ -33,6 +33,8 @@ export interface FileSeries {
   readonly series: Series;
   /** An `idle` register never moves. Values per interval are `stated` by an option or a unit of power, or `assumed`. */
   readonly form: 'register' | 'idle' | 'stated' | 'assumed';
+  /** The column's first value, if its heading names a register. */
+  readonly readingWh?: number | undefined;
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');

@@ -305,11 +305,43 @@ describe('a register that never moves', () => {
     ).toMatchObject(IDLE);
   });
 
-  it('is named if it has moved only before the month', () => {
+  it.each([
+    [30, {}],
+    [320, { connectionKw: 400 }],
+  ])('leaves a plant that never imports its flat export of %i kW', (kw, member) => {
+    const lines = writeFlat('End,Import meter reading (kWh),Export (kWh)', `5000,${kw}`, { until: 721 });
+    expect(readFlat(lines, member)).toMatchObject({
+      flat: { importWh: 0, exportWh: 720_000 * kw },
+      stops: [],
+    });
+  });
+
+  it.each(['Import', 'Export'])('is named if its %s has moved only before the month', (word) => {
     const rows = listRows((hour) => 5000 + Math.min(hour, 0) / 2, { from: -240, until: 721 });
-    expect(readFlat(['Time,Import meter reading (kWh)', ...rows])).toMatchObject({
+    expect(readFlat([`Time,${word} meter reading (kWh)`, ...rows])).toMatchObject({
       ...IDLE,
       warnings: [expect.stringContaining('stood still for the whole month')],
+    });
+  });
+
+  it.each([
+    ['Import', 5000, 'Export', 1],
+    ['Export', 5000, 'Import', 1],
+    ['Export', 0.012, 'Import', 0],
+  ])('with an %s of %d kWh beside a moving %s gives %i warning', (still, kwh, moving, count) => {
+    const headings = `Time,${still} meter reading (kWh),${moving} meter reading (kWh)`;
+    const { warnings } = readFlat([
+      headings,
+      ...listRows((hour) => `${kwh},${900 + hour / 2}`, { until: 721 }),
+    ]);
+    expect(warnings.filter((text) => text.includes('stood still'))).toHaveLength(count);
+  });
+
+  it('is not said of a member who uses nothing on its only day', () => {
+    const rows = listRows((hour) => 5000 + Math.min(hour, 696) / 2, { until: 721 });
+    expect(readFlat(['Time,Import meter reading (kWh)', ...rows], { joined: '2026-06-30' })).toMatchObject({
+      ...IDLE,
+      warnings: [],
     });
   });
 

@@ -2,11 +2,13 @@
 import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
 import type { Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { MIN_REGISTER_WH } from '../../../inputs/meter-exports/doubts.ts';
 import { LARGE_CONNECTION_W } from '../../../inputs/meter-exports/plausibility.ts';
 import {
   type FileSeries,
   measure,
   mergeSeries,
+  type Period,
   periodOf,
   type Series,
   sliceSeries,
@@ -44,8 +46,10 @@ function listIdleFiles(flow: Flow, { connectionKw }: MemberSection): FileSeries[
 const isOtherDirection = (a: Flow, b: Flow): boolean =>
   isDraw(a) !== isDraw(b) && (a.meter === '' || b.meter === '' || meterKey(a.meter) === meterKey(b.meter));
 
-const overlap = (a: FileSeries, b: FileSeries): boolean =>
-  sliceSeries(a.series, periodOf(b.series)) !== undefined;
+/** A plant's import register may stand beside a real flat export, so a named register speaks only for another. */
+const isShownIdle = (file: FileSeries, idle: FileSeries): boolean =>
+  (idle.form !== 'idle' || file.readingWh !== undefined) &&
+  sliceSeries(file.series, periodOf(idle.series)) !== undefined;
 
 function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
   const parts = flow.byFile!.map((file) =>
@@ -54,17 +58,22 @@ function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
   return { ...flow, series: mergeSeries(parts).series };
 }
 
-/** Whether a register of consumption has moved at some time, but not in the month. */
-function standsAllMonth(flow: Flow): boolean {
-  const { series, span, byFile = [] } = flow;
+/** Whether a register has counted at some time, but not in the month. A home without PV has one that never has. */
+function standsAllMonth({ series, span, byFile = [] }: Flow, month: Period): boolean {
   const billed = byFile.filter((file) => sliceSeries(file.series, span));
-  if (!isDraw(flow) || billed.length === 0 || billed.some(({ form }) => form !== 'register')) return false;
+  if (billed.length === 0 || billed.some(({ form }) => form !== 'register')) return false;
 
-  return totalWh(series!) > 0 && measure(series!, span.startMs, span.endMs).wh === 0;
+  const hasCounted = totalWh(series!) > 0 || billed.some(({ readingWh = 0 }) => readingWh > MIN_REGISTER_WH);
+  return hasCounted && measure(series!, month.startMs, month.endMs).wh === 0;
 }
 
 /** Returns a member's flows with zero in place of its idle meters' readings. Warns once for all that the month bills. */
-export function zeroIdleMeters(flows: readonly Flow[], member: MemberSection, warn: Warn): Flow[] {
+export function zeroIdleMeters(
+  flows: readonly Flow[],
+  member: MemberSection,
+  month: Period,
+  warn: Warn,
+): Flow[] {
   const idleFiles = new Map(flows.map((flow) => [flow, listIdleFiles(flow, member)]));
   const repeated: string[] = [];
   let isTooLarge = false;
@@ -76,7 +85,7 @@ export function zeroIdleMeters(flows: readonly Flow[], member: MemberSection, wa
       .flatMap((other) => idleFiles.get(other)!);
     const idle = listFlatFiles(flow).filter(
       (file) =>
-        totalWh(file.series) > 0 && (own.includes(file) || beside.some((other) => overlap(file, other))),
+        totalWh(file.series) > 0 && (own.includes(file) || beside.some((other) => isShownIdle(file, other))),
     );
     if (idle.length === 0) return flow;
 
@@ -95,7 +104,7 @@ export function zeroIdleMeters(flows: readonly Flow[], member: MemberSection, wa
     );
   }
 
-  for (const flow of flows.filter(standsAllMonth))
+  for (const flow of flows.filter((own) => standsAllMonth(own, month)))
     warn(`the register for the ${nameFlow(flow)} stood still for the whole month, and counts as zero use`);
   return counted;
 }
