@@ -31,21 +31,27 @@ export interface Subscription {
 type Arguments<P> = Record<string, never> extends P ? [params?: P] : [params: P];
 
 export interface Client {
-  /** Rejects with a WattmeshError: the node's own, `NODE_UNREACHABLE`, `RPC_TIMEOUT` or `RPC_BAD_RESPONSE`. */
+  /**
+   * Calls a method of the node. Rejects with a WattmeshError: the node's own, `NODE_UNREACHABLE`, `RPC_TIMEOUT` or
+   * `RPC_BAD_RESPONSE`.
+   */
   call<M extends keyof RpcMethods>(
     method: M,
     ...params: Arguments<RpcMethods[M]['params']>
   ): Promise<RpcMethods[M]['result']>;
   /**
-   * `dropped` counts events that a slow reader missed. For `newBlock` only, `fromHeight` replays earlier blocks, and
-   * `resume` reconnects and misses none.
+   * Subscribes to a topic's events. `dropped` counts events that a slow reader missed. For `newBlock` only,
+   * `fromHeight` replays earlier blocks, and `resume` reconnects and misses none.
    */
   subscribe<T extends keyof RpcEvents>(
     topic: T,
     onEvent: (event: { seq: number; dropped: number; data: RpcEvents[T] }) => void,
     options?: { fromHeight?: number; resume?: boolean },
   ): Promise<Subscription>;
-  /** By default until it is mined, for an hour. Rejects with `TX_DROPPED`, `TX_NOT_FOUND`, `TX_WAIT_TIMEOUT`, or as `call`. */
+  /**
+   * Waits for a transaction, by default until it is mined and for at most an hour. Rejects with `TX_DROPPED`,
+   * `TX_NOT_FOUND`, `TX_WAIT_TIMEOUT`, or as `call`.
+   */
   waitForTransaction(
     id: string,
     options?: { until?: 'mined' | 'final'; timeoutMs?: number },

@@ -14,7 +14,7 @@ export interface RevertedTransaction {
   kind: string;
   account: string;
   step: number;
-  /** `unknown`: no node that answers remembers it. */
+  /** What became of it; `unknown` if no node that answers remembers it. */
   fate: 'mined again' | 'expired' | 'pending' | 'unknown';
 }
 

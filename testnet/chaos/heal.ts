@@ -15,7 +15,7 @@ const ONE_CHAIN_LIMIT_MS = 120_000;
 /** Reverted transactions return to the mempool, and are normally in the next block. */
 const PENDING_LIMIT_MS = 30_000;
 
-/** On a manual clock, the most block spacings that each of the two waits asks for. */
+/** The most block spacings by which each of the two waits advances a manual clock. */
 const MANUAL_SPACINGS = 15;
 
 const FATES = {

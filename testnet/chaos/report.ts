@@ -21,7 +21,7 @@ export interface ChaosReport {
   ok: boolean;
   status: Exclude<CheckStatus, 'skipped'>;
   clock: Plan['clock'];
-  /** In real time, like every duration but the next. */
+  /** The run's length in real time, like every duration but the next. */
   durationMs: number;
   chainDurationMs: number;
   violations: Violation[];

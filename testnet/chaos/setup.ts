@@ -29,10 +29,10 @@ export interface ChaosOptions extends StormOptions {
 
 export interface Setup {
   testnet: Testnet;
-  /** Null: the testnet runs already. */
+  /** The opened testnet, ready to launch; null if it runs already. */
   opened: Opened | null;
   pacing: Pacing | null;
-  /** With the defaults for this testnet. */
+  /** The options, completed with the defaults for this testnet. */
   options: ChaosOptions;
 }
 

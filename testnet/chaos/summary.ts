@@ -26,7 +26,7 @@ function describeWrites({ accepted, refused, unanswered }: WriteCounts): string 
   return accepted === 0 ? `no write was accepted: ${others}` : `${accepted} accepted, ${others}`;
 }
 
-/** Such as "9 x kill, 1 x pause". */
+/** Lists the injected faults, such as "9 x kill, 1 x pause". */
 export function countFaults({ figures }: ChaosReport): string {
   const counts = Object.entries(figures.faults).map(([name, times]) => `${times} x ${name}`);
   return counts.join(', ') || 'none';

@@ -14,7 +14,7 @@ import { listActivities } from './records.ts';
 
 /** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
 const LEAST_DELAY_MS = 100;
-/** After a fault, requests must time out and dead connections be replaced. */
+/** The time after a fault in which requests time out and dead connections are replaced. */
 export const TIMEOUT_MS = 10_000;
 
 export interface Span {
@@ -129,7 +129,7 @@ export function listDuring<T extends Period>(disturbances: readonly T[], span: S
   );
 }
 
-/** A command has stopped or paused the node, and it has not returned. */
+/** Whether a command has stopped or paused the node, and it has not returned. */
 export function isAbsent({ stopped }: Evidence, { node, cause, untilMs }: NodeDisturbance): boolean {
   return stopped.includes(node.name) && untilMs === null && (cause === 'down' || cause === 'stalled');
 }
@@ -234,7 +234,7 @@ export interface Attempt {
   /** Names its sender, as in "the orders of n02". */
   group: string;
   step: number;
-  /** Null: it is in a block. */
+  /** Why it is missing; null if it is in a block. */
   excuse: Excuse | null;
 }
 

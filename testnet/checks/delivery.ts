@@ -20,7 +20,7 @@ import { nameSlot } from './outboxes.ts';
 import { listActivities } from './records.ts';
 import { listForgotten, listSent, type SentTransaction } from './sent.ts';
 
-/** No sound node's transaction is rightly refused with these. */
+/** The codes with which no sound node's transaction is rightly refused. */
 export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
 const BARRED: Excuse = { text: 'a sanction barred it', isTotal: true };
 const LEFT: Excuse = { text: 'its member had left', isTotal: true };
@@ -249,14 +249,14 @@ export function listDroppedWrites(evidence: MarketEvidence): DroppedWrite[] {
   return [...dropped.values()];
 }
 
-/** Such as "not yet due", or "2 not yet due, 1 awaiting finality". */
+/** Says why transactions are still open, such as "not yet due", or "2 not yet due, 1 awaiting finality". */
 function describeOpen(counts: OpenCounts): string {
   const reasons = (Object.keys(OPEN_LABELS) as OpenReason[]).filter((each) => counts[each] > 0);
   if (reasons.length === 1) return OPEN_LABELS[reasons[0]!];
   return reasons.map((each) => `${counts[each]} ${OPEN_LABELS[each]}`).join(', ');
 }
 
-/** Such as "31 sent: 26 in blocks, 3 refused, 2 still pending (not yet due), 0 lost". */
+/** Sums up the transactions' outcomes, such as "31 sent: 26 in blocks, 3 refused, 2 still open (not yet due), 0 lost". */
 export function describeOutcomes({ outcomes, stillOpen }: ReturnType<typeof countOutcomes>): string {
   const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => outcomes[each] > 0 || each === 'lost');
   const total = shown.reduce((sum, each) => sum + outcomes[each], 0);

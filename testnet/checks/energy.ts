@@ -72,7 +72,10 @@ export function auditTotals(evidence: MarketEvidence): Findings {
   };
 }
 
-/** Load + charge - PV must equal import - export in most of each home's steps that have a reading at both ends. */
+/**
+ * Audits each home's energy balance. Load + charge - PV must equal import - export in most of each home's steps that
+ * have a reading at both ends.
+ */
 export function auditBalances(evidence: MarketEvidence): Findings {
   const flowsOf = combineFlows(evidence);
 

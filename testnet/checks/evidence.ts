@@ -41,7 +41,7 @@ export interface Subject {
 
 export interface Evidence extends Subject, RunRecords {
   verification: Verification;
-  /** Not `complete` if no node returned the full chain. */
+  /** The chain's content; not `complete` if no node returned all of it. */
   data: ChainData;
   inclusions: Inclusions;
   /** The failures that the nodes' folders record; absent if those are on other machines. */

@@ -37,7 +37,7 @@ function findRefusal(evidence: MarketEvidence, decision: Decision): string | nul
   return refusals.find((each) => each.step === step && fulfils(each.kind, kind))?.code ?? null;
 }
 
-/** Only another trade of the member in the same step can cause these. */
+/** The refusals that only another trade of the member in the same step can cause. */
 const CONFLICTS = ['ORDER_BOTH_SIDES', 'TX_DUPLICATE'];
 const MIN_WITHHELD_STEPS = 3;
 

@@ -10,7 +10,10 @@ import { createLineReader, parseLogLine } from './log-lines.ts';
 import { readNodeProcess } from './state.ts';
 
 export interface Exit {
-  /** `command`: a command of the testnet. `killed`: it had no time to stop. `shutdown`: any other orderly stop. */
+  /**
+   * Why the process ended. `command`: a command of the testnet. `killed`: it had no time to stop. `shutdown`: any other
+   * orderly stop.
+   */
   cause: 'bug' | 'error' | 'command' | 'killed' | 'shutdown';
   /** One line, to follow the node's name. */
   text: string;
@@ -45,13 +48,16 @@ function findPrintedError(folder: string, sinceMs: number): Exit | null {
   return what === undefined ? null : { cause: 'error', text: `exited: ${what}` };
 }
 
-/** A light node that fails leaves its process to the others in it. Null for a node that is only starting. */
+/**
+ * Finds the fatal error that a node has logged since its start; null if it is only starting. A light node that fails
+ * leaves its process to the others in it.
+ */
 export function findFailure(dir: string, name: string): Exit | null {
   const started = readNodeProcess(dir, name);
   return started && findLoggedError(processFolder(dir, name), started.startedMs);
 }
 
-/** Call it for a node, or the meters, without a process. Null if there is no record of a start. */
+/** Explains why a node, or the meters, have no process. Null if there is no record of a start. */
 export function explainExit(dir: string, name: string): Exit | null {
   const folder = processFolder(dir, name);
   const started = readNodeProcess(dir, name);

@@ -33,7 +33,10 @@ const MAX_GRACE_MS = 30_000;
 /** A repeated start may take this many times as long as the one before. */
 const RETRY_MARGIN = 1.5;
 const MAX_STARTS = 5;
-/** On a jumping clock, each miner's first turn waits for a slice of hashing and for the link delay. */
+/**
+ * The rate of a jumping clock during the miners' first turns, each of which waits for a slice of hashing and for the
+ * link delay.
+ */
 const JUMPING_TURN_RATE = 4;
 
 /** The shares of the time before step 0 that a manual clock gives to the miners' turns, and to the whole start. */

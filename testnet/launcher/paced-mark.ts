@@ -33,7 +33,9 @@ export function markPaced({ dir, manifest }: Testnet, mark: PacedMark): void {
   writePacedMark(dir, mark);
 }
 
-/** Throws NODE_NOT_RUNNING for a paced testnet without its supervisor, which alone can start its processes. */
+/**
+ * Requires a paced testnet's supervisor to be running, since it alone can start the processes. Throws NODE_NOT_RUNNING.
+ */
 export function requireSupervisorIfPaced(dir: string): void {
   if (readPacedMark(dir) === null || livingSupervisor(dir) !== null) return;
 

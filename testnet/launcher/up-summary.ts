@@ -11,7 +11,7 @@ import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 /** A longer table would scroll out of sight; the full nodes come first. */
 const MAX_ROWS = 20;
 
-/** Only a terminal gets the token, since other output may end up in a log. */
+/** Gives the dashboard's address and token. Only a terminal gets the token, since other output may end up in a log. */
 function describeDashboard(nodes: readonly UpNode[], isTerminal: boolean): string[] {
   const { dataDir } = chooseFrontNode(nodes);
   const token = isTerminal ? readToken(dataDir) : null;

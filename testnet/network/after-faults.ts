@@ -79,7 +79,7 @@ function canOverlap(network: WatchedNetwork, recorded: readonly Disturbance[], o
   );
 }
 
-/** Returns false if the network stalls, which fails the verdict. */
+/** Advances to a goal. Returns false if the network stalls, which fails the verdict. */
 export async function tryAdvance(network: WatchedNetwork, goal: Goal): Promise<boolean> {
   try {
     await advance(network, goal);
@@ -97,7 +97,10 @@ export async function describeSplit(network: WatchedNetwork): Promise<AfterFault
   return { ...classifyFaults(network, await askFaults(network)), finality: null };
 }
 
-/** Call it when the nodes share one tip. Leaves a paced clock standing. */
+/**
+ * Waits for a new final block, and where the faults require it for a whole step of trading. Call it when the nodes
+ * share one tip. Leaves a paced clock standing.
+ */
 export async function awaitRecovery(
   network: WatchedNetwork,
   { awaitWrites, tell }: Ending,

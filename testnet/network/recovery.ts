@@ -9,7 +9,10 @@ import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import { finalEverywhere } from './conditions.ts';
 import { type Tip, waitUntil } from './observer.ts';
 
-/** With a bare quorum, finality waits twice for the weakest miner. In block spacings, beyond the finality depth. */
+/**
+ * The longest wait for finality, in block spacings beyond the finality depth. With a bare quorum, finality waits twice
+ * for the weakest miner.
+ */
 const LIMIT_SPACINGS = 200;
 /** The wait ends early once too few miners have been mining, or only silent nodes have been left, for this long. */
 const HOPELESS_SPACINGS = 30;
@@ -27,7 +30,7 @@ export interface FinalityWait {
   limitMs?: number;
   /** Asks the nodes once. */
   isUnawaited?: boolean;
-  /** With them, the other members' seats count as guests that may be mining. */
+  /** The testnet's own nodes. If they are given, the other members' seats count as guests that may be mining. */
   ownNodes?: readonly ManifestNode[];
 }
 

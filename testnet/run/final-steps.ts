@@ -11,7 +11,10 @@ import { ignoreSilence } from '../checks/patient-call.ts';
 import { currentTestnet, resolveLinks } from '../launcher/locate.ts';
 import { askTips, type Tip } from '../network/observer.ts';
 
-/** A step's results are complete once the policy's decision on it is final, which only the regulator's node knows. */
+/**
+ * Counts the steps on which the policy's decision is final. Only then are their results complete, and only the
+ * regulator's node knows it.
+ */
 async function countDecidedSteps(manifest: Manifest, addresses: readonly NodeAddress[]): Promise<number> {
   const regulator = addresses[manifest.nodes.findIndex(({ roles }) => roles.includes('regulator'))];
   if (manifest.policyFile === undefined || regulator === undefined) return Infinity;

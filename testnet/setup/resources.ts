@@ -27,7 +27,10 @@ const SERVING_NODES = 10;
 const GROWING_STEPS = 24;
 /** A node's live heap once its caches are full. */
 const LIVE_HEAP_MB = 100;
-/** After the first day a node grows on, up to twice its live heap: garbage and the verdict's second execution come on top. */
+/**
+ * A node's growth after the first day, up to twice its live heap: garbage and the verdict's second execution come on
+ * top.
+ */
 const LATER_GROWTH_MB = { perStep: 0.4, most: 2 * LIVE_HEAP_MB - MEMORY_MB.sharingFullNode };
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };

@@ -3,7 +3,7 @@ export const MAX_REORG_DEPTH = 720;
 
 /** Bounds on a node's memory and request rate: local policy, not consensus. */
 export interface CoreLimits {
-  /** At most `MAX_REORG_DEPTH`. */
+  /** The deepest reorganisation that the node follows in memory; at most `MAX_REORG_DEPTH`. */
   readonly reorgDepth: number;
   /** Maximum number and encoded size of pending transactions. */
   readonly mempoolCount: number;

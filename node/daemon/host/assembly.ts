@@ -41,7 +41,7 @@ export interface StartOptions {
   narrate?: ((message: string) => void) | undefined;
   /** Called before the node first opens its ports. From then on, ending the process without `stop` leaves traces. */
   onOpening?: (node: NodeControl) => void;
-  /** Once it is aborted, `stop` imitates a kill: the node handles nothing more, and its connections are reset. */
+  /** Makes `stop` imitate a kill once it is aborted: the node handles nothing more, and its connections are reset. */
   killed?: AbortSignal;
   /** Called when an operator requests a shutdown. */
   onShutdown: () => void;

@@ -34,7 +34,7 @@ export interface PeerSide {
   readonly handlers: Omit<NetworkHandlers, 'onMessage'>;
   /** Sends a request of the core, in the most compact protocol that the peer offers. */
   readonly request: Network['request'];
-  /** Call on every new tip. */
+  /** Tells the request server of a new tip; call it on every one. */
   onTip(): void;
   stop(): void;
 }

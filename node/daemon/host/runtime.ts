@@ -25,7 +25,10 @@ import { readBlocks } from './read-blocks.ts';
 /** Maximum size of a peer's response, including framing. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
-/** On a jumping clock a block would take no time to arrive, and miners would never fork. This is the mean for a hop. */
+/**
+ * The mean delay of one hop on a jumping clock. Without it a block would take no time to arrive, and miners would never
+ * fork.
+ */
 const LINK_DELAY_MS = 80;
 /** A testnet's clock may stand, so a light node's client waits at most this much real time for the peers' verdict. */
 const PACED_VERDICT_WAIT_MS = 3000;

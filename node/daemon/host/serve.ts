@@ -32,7 +32,7 @@ import { createNarrator, describeAddresses } from './narration.ts';
 
 export interface Served {
   url: string;
-  /** Call on every new tip. */
+  /** Tells the subscribers of a new tip; call it on every one. */
   onTip: ReturnType<typeof createEvents>['onTip'];
   stop(): Promise<void>;
 }
@@ -42,7 +42,7 @@ interface ServeOptions {
   folder: ReturnType<typeof dataFolder>;
   log: Logger;
   pagesDir: string | null;
-  /** Only a testnet's node has one. */
+  /** Records the node's answers for a testnet's checks; absent outside a testnet. */
   history?: HistoryWatch | undefined;
   /** The node goes on with the token in its folder, if there is one. */
   keepsToken?: boolean | undefined;

@@ -1,6 +1,6 @@
 import { WattmeshError } from '../util/errors.ts';
 
-/** Since 2, blocks are announced without the transactions that peers know. */
+/** The version in the names of protocols. Since 2, blocks are announced without the transactions that peers know. */
 const VERSION = '/2';
 
 /** Short names of topics and protocols, and their ids on the wire `/wattmesh/<chain>/<name>/2`. */

@@ -10,9 +10,9 @@ import type { ScenarioNet, Testnet } from '../../kit/interface.ts';
 import type { WriteCounts } from '../scenario.ts';
 import type { Write } from './plan.ts';
 
-/** After these errors the write may have arrived. Any other says that it has not. */
+/** The errors after which the write may have arrived. Any other says that it has not. */
 const IN_TRANSIT = ['RPC_TIMEOUT', 'NODE_UNREACHABLE'];
-/** No write deserves these. */
+/** The errors that no write deserves. */
 const BREAKDOWNS = ['RPC_INTERNAL', 'RPC_BAD_RESPONSE'];
 
 type Mined = Exclude<Result<'chain_getBlock'>['transactions'][number], string>;

@@ -39,7 +39,7 @@ interface Circumstances {
 }
 
 const COLUMNS = ['valueNanoEur', 'feeNanoEur', 'bonusNanoEur', 'penaltyNanoEur'] as const;
-/** Not payments for energy. */
+/** The kinds of lines that are not payments for energy. */
 const OUTSIDE_COST: readonly string[] = ['network-fee-share', 'deposit', ...POSTED_KINDS];
 
 type Place = { step: number; kind: string };
@@ -93,7 +93,10 @@ function expectTotals(lines: readonly BookedLine[]): object {
   };
 }
 
-/** Import and export cancel within a step, but not within a late reading that spans several. */
+/**
+ * Prices a reading at the grid's prices, as without a community. Import and export cancel within a step, but not within
+ * a late reading that spans several.
+ */
 function priceAlone({ importWh, exportWh, correctedWh, sharing }: SettlementLine): bigint {
   const { metering, buyMicroEurPerKwh, sellMicroEurPerKwh } = sharing!;
   const cancelledWh = METERINGS[metering] === 'catch-up' ? 0 : Math.min(importWh, exportWh);
@@ -104,7 +107,10 @@ function priceAlone({ importWh, exportWh, correctedWh, sharing }: SettlementLine
   );
 }
 
-/** A settlement of protocol 5 records no prices, so only its cost is compared. */
+/**
+ * Computes the cost, stand-alone cost and saving that a statement must show. A settlement of protocol 5 records no
+ * prices, so only its cost is compared.
+ */
 function expectOutcome(lines: readonly BookedLine[], readings: readonly SettlementLine[]): object {
   const costNanoEur = -sumBigints(
     lines.filter(({ kind }) => !OUTSIDE_COST.includes(kind)),

@@ -27,7 +27,7 @@ const LEAST_BLOCKS = 3;
 /** Besides one report, an oracle may miss this share: whether a sent one was lost is another check's question. */
 const MISSED_SHARE = 0.1;
 
-/** Null: the source has no price for the step. Undefined: the source cannot be read from here. */
+/** Gives a step's price at its source: null if the source has none, and undefined if it cannot be read from here. */
 type PriceOf = (step: number) => number | null | undefined;
 
 interface Oracle {
@@ -163,7 +163,7 @@ function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
   };
 }
 
-/** `priceFile` is a local copy of the description's file. */
+/** Starts the audit of the oracles' price reports. `priceFile` is a local copy of the description's file. */
 export async function startOracleAudit(
   evidence: MarketEvidence,
   priceFile: string | undefined,

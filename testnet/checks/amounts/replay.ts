@@ -25,7 +25,10 @@ interface Replay {
   readonly refusedHeight: number | null;
 }
 
-/** A wrong state lasts, and hashing it is slow, so only the state at `lastHeight` is compared. */
+/**
+ * Starts replaying the chain in the reference model. A wrong state lasts, and hashing it is slow, so only the state at
+ * `lastHeight` is compared.
+ */
 export function startReplay(genesis: Genesis, lastHeight: number): Replay {
   let state = referenceGenesis(genesis);
   let timestamps = [genesis.timeMs];

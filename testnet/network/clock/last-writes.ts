@@ -1,4 +1,8 @@
-/** Lets the last writes of a test come due, so that the verdict can judge them. */
+/**
+ * Advances a testnet at the end of a test, until the verdict can judge its last writes. A write is a transaction that a
+ * node has accepted. It is decided once the agreed chain, the blocks that every running node has, includes it or has
+ * passed the end of its window.
+ */
 import { orderWindow, readingWindow, revealWindow } from '../../../node/chain/market/windows.ts';
 import { isDecree } from '../../../node/chain/protocol/kinds.ts';
 import type { Genesis, TransactionKind } from '../../../node/chain/protocol/types.ts';
@@ -11,13 +15,13 @@ import { type AgreedBlock, findAgreedBlock, NO_AGREEMENT } from '../agreement.ts
 import { listRunning, readNodeToken } from '../parts.ts';
 import { listSides } from '../sides.ts';
 
-/** Each round stops the clock, so a long wait takes one block more at a time after this many. */
-const ROUNDS_PER_STRIDE = 16;
+/** Every so many rounds, the advance of each round grows by one block, because each round stops the clock. */
+const ROUNDS_PER_EXTRA_BLOCK = 16;
 
 /** What the nodes had accepted when the test ended. */
 export interface LastWrites {
   untilMs: number;
-  /** The test's own, which a node with a skewed clock dates wrongly. */
+  /** The ids of the test's own writes. They count whatever their time, which a node with a skewed clock gets wrong. */
   ids: ReadonlySet<string>;
 }
 
@@ -29,7 +33,7 @@ function findObstacle({ testnet }: WatchedNetwork, { finality }: AfterFaults): s
 }
 
 /** When the window closes for the last reading or price that the test has set, which a node may not have signed yet. */
-function findStatedDueMs({ testnet, genesis }: WatchedNetwork): number {
+function findLastStatedCloseMs({ testnet, genesis }: WatchedNetwork): number {
   const { meters = [], prices = [] } = testnet.manifest.stated ?? {};
 
   return Math.max(
@@ -39,7 +43,7 @@ function findStatedDueMs({ testnet, genesis }: WatchedNetwork): number {
   );
 }
 
-/** Whether the agreed blocks neither hold a write nor have closed its window. `rows` is its node's outbox. */
+/** Whether the agreed chain neither includes a write nor has closed its window. `rows` is its node's outbox. */
 function isUndecided(
   genesis: Genesis,
   row: OutboxRow,
@@ -47,17 +51,17 @@ function isUndecided(
   agreed: AgreedBlock,
 ): boolean {
   const { kind, step, status, closesAtMs } = row;
-  const isHeld = ({ blockHeight }: OutboxRow): boolean => (blockHeight ?? Infinity) <= agreed.height;
+  const isIncluded = ({ blockHeight }: OutboxRow): boolean => (blockHeight ?? Infinity) <= agreed.height;
 
-  // A decree's window may last for days, and the wait for finality was its fair chance.
+  // A decree's window may last for days, and the wait for finality gave it time to reach a block.
   // So it counts only once a block has decided it, which the other nodes may still lack.
   if (isDecree(kind as TransactionKind) && status !== 'included' && status !== 'expired') return false;
-  if (!isHeld(row)) return closesAtMs > agreed.marketClockMs;
+  if (!isIncluded(row)) return closesAtMs > agreed.marketClockMs;
 
   // A sealed order trades only with its reveal, which the node signs much later.
   if (kind !== 'sealedOrder' || revealWindow(genesis, step).untilMs <= agreed.marketClockMs) return false;
   const slot = nameSlot({ ...row, kind: 'reveal' });
-  return !rows.some((each) => nameSlot(each) === slot && isHeld(each));
+  return !rows.some((each) => nameSlot(each) === slot && isIncluded(each));
 }
 
 /** Lists the nodes with a last write that is still undecided. */
@@ -82,12 +86,12 @@ async function listWaiting(
   return (await raceSignal(asked, start.signal)).flat();
 }
 
-async function advanceUntilDue(
+async function advanceUntilDecided(
   network: WatchedNetwork,
   writes: LastWrites,
   tell: (text: string) => void,
 ): Promise<string | null> {
-  const statedDueMs = findStatedDueMs(network);
+  const statedCloseMs = findLastStatedCloseMs(network);
   let waiting = listRunning(network.testnet);
 
   for (let round = 0; ; round++) {
@@ -95,22 +99,22 @@ async function advanceUntilDue(
     if (agreed === null) return NO_AGREEMENT;
 
     waiting = await listWaiting(network, waiting, writes, agreed);
-    if (waiting.length === 0 && agreed.marketClockMs >= statedDueMs) return null;
+    if (waiting.length === 0 && agreed.marketClockMs >= statedCloseMs) return null;
 
     if (round === 0) tell('waiting until the last transactions are mined or expire');
-    const blocks = 1 + Math.floor(round / ROUNDS_PER_STRIDE);
+    const blocks = 1 + Math.floor(round / ROUNDS_PER_EXTRA_BLOCK);
     if (!(await tryAdvance(network, { blocks }))) return 'the chain has stalled';
   }
 }
 
-/** Advances until the last writes can be judged. Returns the remaining fault that makes this impossible, if any. */
+/** Advances until the last writes can be judged. Returns the remaining fault that makes this impossible, or else null. */
 export async function awaitLastWrites(
   network: WatchedNetwork,
   writes: LastWrites,
   after: AfterFaults,
   tell: (text: string) => void,
 ): Promise<string | null> {
-  const obstacle = findObstacle(network, after) ?? (await advanceUntilDue(network, writes, tell));
+  const obstacle = findObstacle(network, after) ?? (await advanceUntilDecided(network, writes, tell));
   if (obstacle !== null) tell(`not waiting for the last writes: ${obstacle}`);
   return obstacle;
 }

@@ -27,7 +27,10 @@ function findDueStep(genesis: Genesis, clockMs: number): number {
   return Math.max(-1, step);
 }
 
-/** Chain time never passes real time, and there the pacer would fall to real speed without a word. Throws USAGE. */
+/**
+ * Refuses a goal beyond the present. Chain time never passes real time, and there the pacer would fall to real speed
+ * without a word. Throws USAGE.
+ */
 export function requireRoom(
   genesis: Genesis,
   goal: FixedGoal,
@@ -78,7 +81,10 @@ async function locateGuide(
   return { tip, position: { ...(await locateTip(genesis, tip)), step: tip.info.step } };
 }
 
-/** Returns false if the request's time limit has ended the advance. Throws TESTNET_STALLED, INTERRUPTED. */
+/**
+ * Advances to the goal, and reports progress to the request. Returns false if the request's time limit has ended the
+ * advance. Throws TESTNET_STALLED, INTERRUPTED.
+ */
 async function pursueGoal(
   parts: NetworkParts,
   request: ClockRequest,
@@ -128,7 +134,7 @@ async function pursueGoal(
   }
 }
 
-/** Ends early once nobody waits for it. Throws USAGE, TESTNET_STALLED. */
+/** Carries out a command's request to advance. Ends early once nobody waits for it. Throws USAGE, TESTNET_STALLED. */
 export async function advanceFor(parts: NetworkParts, request: ClockRequest, asked: Goal): Promise<Advanced> {
   const { testnet, clock } = parts;
   const genesis = buildGenesis(testnet.manifest);

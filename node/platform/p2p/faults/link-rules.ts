@@ -6,7 +6,7 @@ export const EXCEPT = '!';
 
 /** Faults to inject into the links to a set of peers. */
 export interface LinkRule {
-  /** Must be unique among the rules. */
+  /** Identifies the rule, and must be unique. */
   name: string;
   /** Peer ids; `*` matches every peer. See also `EXCEPT`. */
   peers: readonly string[];

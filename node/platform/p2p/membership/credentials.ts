@@ -16,7 +16,7 @@ export type KeyProofs = ValueOf<typeof KeyProofs>;
 
 export const Hello = new ContainerType(
   {
-    /** In the reply: the dialler is not admitted, and all other fields are empty. */
+    /** Set in a reply if the dialler is not admitted. All other fields are then empty. */
     refused: new BooleanType(),
     genesisToken: Bytes32,
     /** Cumulative work of the sender's tip. */
