@@ -357,7 +357,7 @@ describe('an acknowledged write that is in no block', () => {
     ],
     ['was sent just in time', [late], 'recorded nothing'],
     ['was sent after a fault, while finality was still out', restart(35), 'had enough time'],
-    ['had time on a slow line', [expired, disturb(1, 'links', { sizeMs: 500 })], 'had enough time'],
+    ['had time on a slow link', [expired, disturb(1, 'links', { sizeMs: 500 })], 'had enough time'],
     ['expired before its node was stopped', [expired, stop(1, 900)], 'had enough time'],
     ['had time after a cut', cut(38), 'had enough time'],
     ['had time after a black hole', mute(25), 'had enough time'],

@@ -1,4 +1,4 @@
-/** A miner and a home come back after an absence: over a slow line, and after their peers have pruned the blocks. */
+/** A miner and a home come back after an absence: over a slow link, and after their peers have pruned the blocks. */
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';

@@ -52,7 +52,7 @@ it('gives a restarted light node the next sequence number, and includes both ord
   expect(bids).toEqual([{ priceMicroEurPerKwh: 100_000, energyWh: 1000, orders: 2 }]);
 });
 
-it('lets a light node on a dead line refuse, accept and cancel, while the clock stands', async () => {
+it('lets a light node on a dead connection refuse, accept and cancel, while the clock stands', async () => {
   await net.advance({ steps: 1 });
   await net.blackHole(HOME);
   await expect(order(HOME, 4_000_000)).rejects.toMatchObject({ code: 'ORDER_ENERGY' });

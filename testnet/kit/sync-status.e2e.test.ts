@@ -1,4 +1,4 @@
-/** The sync status of running nodes: alone, with a slow clock, on a dead line and in a split. */
+/** The sync status of running nodes: alone, with a slow clock, on a dead connection and in a split. */
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { build, wattmesh } from '../testing/daemon.ts';
 import { startTestnet } from './index.ts';

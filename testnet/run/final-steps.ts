@@ -50,9 +50,10 @@ function adviseAdvance(
 
   const isDefault = resolveLinks(pacedDir!) === resolveLinks(currentTestnet() ?? '');
   const command = `wattmesh testnet advance --to-step ${last}${isDefault ? '' : ` --dir ${shellWord(pacedDir!)}`}`;
-  return [...(obstacle ? [obstacle] : []), `advance the clock, and repeat this command: ${command}`].join(
-    '\n',
-  );
+  return [
+    ...(obstacle ? [obstacle] : []),
+    `before you repeat the report, advance the clock: ${command}`,
+  ].join('\n');
 }
 
 /** Finds the steps that are settled in a block that is final on every running node. Throws TESTNET_NOT_READY for too few. */

@@ -25,7 +25,7 @@ export interface SharedTestnet {
   readonly dir: string;
   /** Starts the testnet, or those of its nodes that are down, and waits until all are ready. */
   up(): Promise<UpNode[]>;
-  /** Moves the time forward, a few blocks at a time, until the condition holds. */
+  /** Advances the clock, a few blocks at a time, until the condition holds. */
   advanceUntil(what: string, holds: () => Promise<boolean>): Promise<void>;
 }
 

@@ -27,7 +27,7 @@ export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
 
-  // On a slow line the headers alone take minutes. The chain's own growth is no progress.
+  // On a slow link the headers alone take minutes. The chain's own growth is no progress.
   const { height } = chain.bestHeader();
   const hasNewHeaders = transfer.target === null && height > transfer.headerHeight;
   if (hasNewHeaders) Object.assign(transfer, { headerHeight: height, giveUpMs: now.monoMs + GIVE_UP_MS });

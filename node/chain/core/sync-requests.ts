@@ -244,8 +244,8 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
 }
 
 /**
- * Requests headers from one peer at a time, because a slow line has no room for duplicates. The peers take turns, in
- * case the slow line is a peer's.
+ * Requests headers from one peer at a time, because a slow link has no room for duplicates. The peers take turns, in
+ * case the slow link is a peer's.
  */
 function requestHeadersInTurn(
   sync: SyncState,

@@ -39,7 +39,7 @@ export interface Claimant {
   isLinkSilent: boolean;
   /** Status requests that have failed since it was last heard. */
   missedStatuses: number;
-  /** Its last status request failed long before the timeout, so not because of a slow line. Set by full nodes. */
+  /** Its last status request failed long before the timeout, so not because of a slow link. Set by full nodes. */
   refusesStatus?: boolean;
 }
 
@@ -87,7 +87,7 @@ export function recordSilence(peer: Claimant | undefined, isSilent: boolean): vo
 }
 
 function isSilent(peer: Claimant, tip: HeaderNode): boolean {
-  // On a slow line, status requests time out behind the blocks that the peer is sending.
+  // On a slow link, status requests time out behind the blocks that the peer is sending.
   const mayBeSending = claimsFarAbove(peer, tip) && !peer.isDoubted;
   return peer.isLinkSilent || (peer.missedStatuses >= SILENT_AFTER_MISSED && !mayBeSending);
 }

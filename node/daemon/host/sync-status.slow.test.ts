@@ -1,4 +1,4 @@
-/** The sync status and the sizes of requests, on slow lines and among pruning, lying and silent peers. */
+/** The sync status and the sizes of requests, on slow links and among pruning, lying and silent peers. */
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../chain/protocol/codec.ts';
 import { Status } from '../../chain/protocol/wire.ts';
@@ -268,7 +268,7 @@ describe.each([
   });
 });
 
-it('asks for no more than a slow line carries in a few seconds', async () => {
+it('asks for no more than a slow link carries in a few seconds', async () => {
   const { line, reach } = await start(openFull, [archive, archive], { kbitPerSecond: 56 });
   await reach(HEIGHT);
 

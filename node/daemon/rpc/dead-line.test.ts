@@ -1,4 +1,4 @@
-/** A subscription notices a dead line, and says why it ended. */
+/** A subscription notices a dead connection, and says why it ended. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createClient } from '../../library/client.ts';
@@ -45,7 +45,7 @@ it('ends after 70 to 80 s of silence', async () => {
   expect(subscription.closeReason).toBe('no-answer');
 });
 
-it("closes on a dead line without the node's confirmation", async () => {
+it("closes on a dead connection without the node's confirmation", async () => {
   const { line, client, subscription } = await subscribe();
   line.silence();
   vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

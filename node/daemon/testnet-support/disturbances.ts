@@ -24,7 +24,7 @@ const ORDINARY_SKEW_MS = 500;
 const CUTTING_DELAY_MS = 5000;
 /** Nodes defer blocks that are further ahead of their clock. */
 export const TOLERATED_SKEW_MS = 10_000;
-/** A narrow line delays a message by the time that it needs for a block and the messages before it. */
+/** A link with little bandwidth delays a message by the time that it needs for a block and the messages before it. */
 const BURST_KBIT = 256;
 
 export interface DisturbanceWatch {

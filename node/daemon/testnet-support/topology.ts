@@ -97,7 +97,7 @@ export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }:
     ...describe('black hole', hasRule('black-hole')),
     ...describe('slow links', hasRule('slow')),
     ...describe('download throttled', hasRule('throttle')),
-    ...(nodes.some(hasRule('topology')) ? ['only chosen links'] : []),
+    ...(nodes.some(hasRule('topology')) ? ['only selected links allowed'] : []),
     ...(skews.length === 0 ? [] : [`clock skewed: ${listNames(skews)}`]),
   ];
 }

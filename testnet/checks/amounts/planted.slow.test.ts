@@ -285,7 +285,7 @@ it.each([
   expect((await judge(forget)).statements.status).toBe(status);
 });
 
-it('proposals that never arrive are inconclusive on slow lines, and skipped in a partition', async () => {
+it('proposals that never arrive are inconclusive on slow links, and skipped in a partition', async () => {
   const judgeBeside = async (disturbance) =>
     (await judge(keepTalks('intent', 'propose'), disturb(0, disturbance))).negotiation.status;
 

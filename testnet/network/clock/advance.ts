@@ -1,4 +1,4 @@
-/** Moves a testnet's time until a goal is reached, and waits until the nodes hold the result. */
+/** Advances a testnet's clock until a goal is reached, and waits until the nodes hold the result. */
 import { readingWindow, stepAt } from '../../../node/chain/market/windows.ts';
 import type { Genesis } from '../../../node/chain/protocol/types.ts';
 import { callOf } from '../../../node/daemon/rpc/client-pool.ts';

@@ -26,7 +26,7 @@ it('prints the tip and the final block', async () => {
     'final 30 cc',
     'finality 12 blocks behind the tip',
     'sync in sync at block 42',
-    'mean spacing 2010 ms',
+    'block interval 2010 ms on average',
     'leading zeros 4',
     'step 3 delivery',
     'reorganisations 6 (deepest 5), stale blocks 2',

@@ -59,7 +59,7 @@ export function infoCommand(y: Argv): Argv {
         ['final', `${info.finalHeight} ${info.finalHash}`],
         ['finality', describeFinality(info)],
         ['sync', sync?.detail ?? null],
-        ['mean spacing', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms`],
+        ['block interval', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms on average`],
         ['leading zeros', info.leadingZeros],
         ['step', `${info.step} ${info.phase}`],
         ['reorganisations', describeLosses(info)],

@@ -23,7 +23,7 @@ export const nodes = {
     down: 'not running',
     paused: 'paused',
     partition: 'partition',
-    topology: 'only chosen links',
+    topology: 'only selected links allowed',
     'black-hole': 'black hole',
     slow: 'slow links',
     throttle: 'download throttled',

@@ -85,7 +85,7 @@ export function connectLive(): void {
     reconnect();
   };
 
-  // On a dead line, a browser takes minutes to report the close.
+  // On a dead connection, a browser takes minutes to report the close.
   const stopWatching = watchLine({
     countReceived: () => received,
     ping() {

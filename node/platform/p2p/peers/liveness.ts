@@ -17,7 +17,7 @@ const DEAD_AFTER_ROUNDS = 6;
 /** Busy connections are pinged this rarely, to keep their round-trip time current. */
 const MEASURE_EVERY_ROUNDS = 30;
 
-/** A home learns of a dead line only by sending. This much quiet, on the whole line or after a request, starts a probe. */
+/** A home learns of a dead connection only by sending. This much quiet, on all connections or after a request, starts a probe. */
 const PROBE_AFTER_SECONDS = 10;
 /** A probe that is unanswered for this long suggests a fault of the node's own line, so other links are probed too. */
 const SPREAD_AFTER_SECONDS = 2;

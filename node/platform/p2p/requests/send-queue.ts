@@ -22,7 +22,7 @@ export function createSendQueue(stream: Stream): SendQueue {
   let stalled: NodeJS.Timeout | null = null;
 
   const giveUp = () => stream.abort(new Error('the peer does not read'));
-  /** Resets the stream once a whole timeout passes without progress. A large frame may take several on a slow line. */
+  /** Resets the stream once a whole timeout passes without progress. A large frame may take several on a slow link. */
   const awaitProgress = (): void => {
     const leftBytes = stream.writeBufferLength;
     stalled = setTimeout(

@@ -24,7 +24,7 @@ async function sellTwice({ client, passTime }: Attempt): Promise<WattmeshError |
     await client.call('market_submitOrder', { ...ask, energyWh: 1, step: first.step });
     return null;
   } catch (error) {
-    // A failure to move the clock is no refusal of the order.
+    // A failure to advance the clock is no refusal of the order.
     if (error instanceof WattmeshError && error.code !== 'TESTNET_STALLED') return error;
     throw error;
   }
