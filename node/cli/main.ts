@@ -1,5 +1,4 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
-import { warnOfRootFiles } from './root-warning.ts';
 import '../platform/util/polyfill.ts';
 import { isLackOfSpace } from '../platform/files/no-space.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
@@ -10,6 +9,7 @@ import { interrupt } from './interrupt.ts';
 import { endWithNpm } from './npm-parent.ts';
 import { printError } from './output.ts';
 import { runCommandLine } from './parser.ts';
+import { warnOfRootFiles } from './root-warning.ts';
 
 /** Once its reader is gone, a long command is interrupted. Any other finishes unheard, so that its exit code is true. */
 function onOutputClosed(): void {
