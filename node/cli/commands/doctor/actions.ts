@@ -60,8 +60,9 @@ export async function checkStart(place: Place, files: FolderCheck): Promise<Find
   const { config, findings } = files;
   if (config === null) return findings;
 
-  const all = [...findings, ...(await checkPriceFile(place, config, files.owner))];
-  if (runningUrl(place.dataDir) !== null) return [...all, finding('ports', 'ok', 'the node is running')];
+  const isRunning = runningUrl(place.dataDir) !== null;
+  const all = [...findings, ...(await checkPriceFile(place, config, { owner: files.owner, isRunning }))];
+  if (isRunning) return [...all, finding('ports', 'ok', 'the node is running')];
 
   const { running } = dataFolder(place.dataDir);
   if (checkNeed({ path: running, kind: 'file', rights: READ }, place.dataDir) !== null) {

@@ -213,7 +213,14 @@ const STOPPING = [
   ['RPC on every address', () => set({ 'rpc.host': '0.0.0.0' }), 'RPC_NOT_LOOPBACK', '127.0.0.1'],
 ];
 
+function linkChainWithRootFile() {
+  fs.renameSync(at('chain'), at('../disk'));
+  fs.symlinkSync(at('../disk'), at('chain'));
+  giveToRoot('chain/data/CURRENT', 0o600)();
+}
+
 const STOPPING_ROOTS = [
+  ["root's file in a linked chain", linkChainWithRootFile, 'STORE_NO_PERMISSION', `chown -R ${USER}`],
   ["root's settings", giveToRoot('node.json', 0o600), 'FILE_ACCESS', `chown -R ${USER}`],
   ["root's genesis", giveToRoot('genesis.json', 0o600), 'GENESIS_MISSING', 'genesis.json (owner root'],
   [
@@ -299,6 +306,17 @@ describe.skipIf(IS_WINDOWS)('start and doctor (needs file modes)', () => {
     set({ keysPasswordFile: 'credentials/wattmesh' });
     set({ ...EXTERNAL, 'metering.passwordFile': '/run/credentials/wattmesh.service/broker' });
     expect(await findBad()).toEqual([]);
+  });
+
+  it("doctor does not fail for a price file in a running oracle's working directory", async () => {
+    onTestFinished((await start(dir)).stop);
+    if (IS_ROOT) execFileSync('chown', ['-R', `${USER}:${USER}`, dir]);
+
+    set({ 'feeds.prices': 'prices.csv' });
+    expect(await findBad()).toEqual([]);
+
+    set({ 'feeds.prices': at('prices.csv') });
+    expect(await findBad()).toHaveLength(1);
   });
 
   it('doctor changes no file, and finds no fault in the ports and keys that its own node holds', async () => {

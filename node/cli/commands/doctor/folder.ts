@@ -1,6 +1,6 @@
 /** The findings of `wattmesh doctor` about the files that `start` opens. Root judges them for the folder's owner. */
 import { existsSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { loadKeysFile } from '../../../daemon/setup/keys/keys-file.ts';
 import {
@@ -130,13 +130,18 @@ export function checkFolder(place: Place, platform = process.platform): FolderCh
 export async function checkPriceFile(
   { dataDir }: Place,
   { feeds, oracle }: NodeConfig,
-  owner: Owner | null,
+  { owner, isRunning }: { owner: Owner | null; isRunning: boolean },
 ): Promise<Finding[]> {
   if (oracle === null || feeds.prices === null || feeds.dayAhead !== undefined) return [];
 
   // A relative path starts at the node's working directory, which for a service is the data folder.
   const path =
     [resolve(feeds.prices), resolve(dataDir, feeds.prices)].find(existsSync) ?? resolve(feeds.prices);
+  if (isRunning && !isAbsolute(feeds.prices) && !existsSync(path)) {
+    const detail = `not checked: ${feeds.prices} is relative to the folder in which the node was started`;
+    return [finding('files', 'note', detail, 'give feeds.prices as an absolute path')];
+  }
+
   const denied = runFor(owner, () => checkNeed({ path, kind: 'file', rights: READ }, dataDir));
   if (denied !== null) return [toBadFinding('files', denied)];
 

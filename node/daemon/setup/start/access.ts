@@ -1,7 +1,7 @@
 /** Finds the path that keeps the effective user from starting a node, and says how to correct it. */
 
 import { lstatSync, realpathSync, type Stats, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
@@ -21,6 +21,17 @@ export function findVisible(path: string): string {
   return statIfReachable(path) !== null || dirname(path) === path ? path : findVisible(dirname(path));
 }
 
+/** The user's own folder to which a link such as `chain` leads, if it holds `path`; otherwise null. */
+function findOwnLinkedFolder(root: string, path: string, uid: number): string | null {
+  if (!isInside(root, path)) return null;
+
+  const entry = join(root, relative(root, path).split(sep)[0]!);
+  const stats = statIfReachable(entry);
+  return stats?.isDirectory() && stats.uid === uid && isInside(realpathSync(entry), realpathSync(path))
+    ? entry
+    : null;
+}
+
 function adviseAccess({ path, rights }: Need, stats: Stats, root: string): string {
   const uid = process.geteuid?.();
   if (uid === undefined) return 'give this user access to it';
@@ -35,8 +46,12 @@ function adviseAccess({ path, rights }: Need, stats: Stats, root: string): strin
   const folder = statIfReachable(root);
   if (folder === null && rights === ENTER)
     return `give user ${user} access to it; if the node runs in a container, run this command there`;
-  if (folder === null || !isInside(realpathSync(root), realpathSync(path)))
-    return `give user ${user} access to it, or choose another place`;
+  if (folder === null || !isInside(realpathSync(root), realpathSync(path))) {
+    const linked = findOwnLinkedFolder(root, path, uid);
+    return linked === null
+      ? `give user ${user} access to it, or choose another place`
+      : `as root, run: ${formatChown(user, linked)}`;
+  }
 
   const chown = `as root, run: ${formatChown(user, root)}`;
   return [0, uid].includes(folder.uid)
