@@ -1,7 +1,7 @@
 /** Commands that root runs in a data folder of another user, who has no account. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createFounders } from '../daemon/setup/founding/testing/founders.ts';
 import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
 import { run } from './testing/served-chain.ts';
@@ -96,6 +96,47 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
     expect(await succeed('init --data-dir closed/node')).toContain(chown);
     expect(listOwners('closed/node')).toEqual(['0:0']);
     expect(await succeed('key list --data-dir closed/node')).toBe('');
+  });
+
+  it('writes as root where it may change its user but not its groups', async () => {
+    const setgroups = vi.spyOn(process, 'setgroups').mockImplementation(() => {
+      throw Object.assign(new Error('EPERM, Operation not permitted'), { code: 'EPERM' });
+    });
+    onTestFinished(() => setgroups.mockRestore());
+
+    expect(await succeed('init --data-dir node')).toContain('chown -R');
+    expect(listOwners('node')).toEqual(['0:0']);
+  });
+
+  it("backs up to a drive of root's that is mounted or linked in the folder", async () => {
+    await succeed('init --data-dir node');
+    for (const dir of ['node/mounted', 'drive']) fs.mkdirSync(dir);
+    plantLink('/drive', 'node/linked');
+
+    for (const out of ['node/mounted/backup.json', 'node/linked/backup.json']) {
+      await succeed(`data backup --data-dir node --out ${out}`);
+      expect(fs.statSync(out)).toMatchObject({ uid: 0, mode: 0o100600 });
+    }
+  });
+
+  it('writes as that user in a write-protected folder, which stays protected', async () => {
+    fs.chmodSync('node', 0o500);
+
+    await succeed('init --data-dir node');
+    await succeed('key rotate --data-dir node');
+    expect(listOwners('node')).toEqual([`${USER}:${USER}`]);
+    expect(fs.statSync('node').mode & 0o777).toBe(0o500);
+  });
+
+  it("changes that user's keys through a link to a folder of root's", async () => {
+    await succeed('init --data-dir node');
+    fs.mkdirSync('etc');
+    fs.renameSync('node/keys.json', 'etc/keys.json');
+    plantLink('/etc/keys.json', 'node/keys.json');
+
+    await succeed('key rotate --data-dir node');
+    expect(fs.readFileSync('etc/keys.json', 'utf8')).toContain('nextAccount');
+    expect(listOwners('etc')).toEqual([`${USER}:${USER}`]);
   });
 
   it('names the chown command after another command has written there', async () => {

@@ -1,6 +1,6 @@
 /** Keeps a command that root runs from leaving files in a data folder that the folder's own user cannot open. */
 
-import { existsSync, realpathSync } from 'node:fs';
+import { chmodSync, existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import {
@@ -10,6 +10,7 @@ import {
   formatChown,
   isDenied,
   nameOwner,
+  type Owner,
 } from '../../platform/files/folder-owner.ts';
 import { readFileLimited } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -19,11 +20,29 @@ const writtenAsRoot: string[] = [];
 /** The other users' folders in which `writeAsOwner` had to write as root since the last call. */
 export const takeWrittenAsRoot = (): string[] => writtenAsRoot.splice(0);
 
+/** Root may write to a write-protected folder, so the owner lifts that protection for the length of the write. */
+function writeUnprotected<T>(dataDir: string, write: () => T): T {
+  const mode = statSync(dataDir).mode & 0o7777;
+  if ((mode & 0o700) === 0o700) return write();
+
+  chmodSync(dataDir, mode | 0o700);
+  try {
+    return write();
+  } finally {
+    chmodSync(dataDir, mode);
+  }
+}
+
 /**
  * Runs a synchronous write into a data folder. For root in another user's folder, it runs with that user's ids, unless
- * the user cannot reach the folder. Throws FILE_ACCESS if that user may not make the write.
+ * the user cannot reach the folder. If that user may not make the write, root runs the one that `findRootWrite` gives.
+ * Throws FILE_ACCESS if there is none.
  */
-export function writeAsOwner<T>(dataDir: string | null, write: () => T): T {
+export function writeAsOwner<T>(
+  dataDir: string | null,
+  write: () => T,
+  findRootWrite?: (owner: Owner) => (() => T) | null,
+): T {
   const owner = dataDir === null ? null : findOtherOwner(dataDir);
   if (dataDir === null || owner === null) return write();
 
@@ -33,9 +52,12 @@ export function writeAsOwner<T>(dataDir: string | null, write: () => T): T {
   }
 
   try {
-    return actAs(owner, write);
+    return actAs(owner, () => writeUnprotected(dataDir, write));
   } catch (cause) {
     if (!isDenied(cause)) throw cause;
+
+    const rootWrite = findRootWrite?.(owner);
+    if (rootWrite) return rootWrite();
 
     const [user, { path = dataDir }] = [nameOwner(owner), cause as NodeJS.ErrnoException];
     throw new WattmeshError({
@@ -48,6 +70,26 @@ export function writeAsOwner<T>(dataDir: string | null, write: () => T): T {
   }
 }
 
+/** Whether the user owns the file but no folder above it, and so cannot turn a part of its path into a link. */
+function ownsOnlyFile({ uid }: Owner, realPath: string): boolean {
+  for (let dir = dirname(realPath); dir !== dirname(dir); dir = dirname(dir)) {
+    if (lstatSync(dir).uid === uid) return false;
+  }
+  return lstatSync(realPath).uid === uid;
+}
+
+/** As `writeAsOwner`, for an existing file. A link may lead to the owner's own file in a folder such as /etc. */
+export function replaceAsOwner(path: string, write: (path: string) => void): void {
+  writeAsOwner(
+    dirname(path),
+    () => write(path),
+    (owner) => {
+      const target = existsSync(path) ? realpathSync(path) : null;
+      return target !== null && ownsOnlyFile(owner, target) ? () => write(target) : null;
+    },
+  );
+}
+
 /** The data folder that is or holds `path`, known by its keys and its settings or request; null if there is none. */
 export function findDataFolder(path: string): string | null {
   for (let dir = resolve(path); dir !== dirname(dir); dir = dirname(dir)) {
@@ -58,13 +100,14 @@ export function findDataFolder(path: string): string | null {
 }
 
 /**
- * As `writeAsOwner`, for a file that the user names and that may lie anywhere. `source` is the data folder whose secrets
- * the file holds: they go to no other folder's owner.
+ * As `writeAsOwner`, for a new file that the user names and that may lie anywhere. It stays root's where the owner may not
+ * write, as on a backup drive that is mounted or linked in the folder. `source` is the data folder whose secrets the file
+ * holds: they go to no other folder's owner.
  */
 export function writeOutput<T>(path: string, write: () => T, source?: string): T {
   const dir = findDataFolder(dirname(path));
   const isOwn = dir !== null && (source === undefined || realpathSync(dir) === realpathSync(source));
-  return writeAsOwner(isOwn ? dir : null, write);
+  return writeAsOwner(isOwn ? dir : null, write, () => write);
 }
 
 /** Reads a data folder's files, and lists those that root could read but the folder's owner cannot. */

@@ -53,14 +53,12 @@ export function findOtherOwner(dir: string): Owner | null {
   // `install -d -o USER` leaves a folder in root's group, whose rights that user lacks.
   const unlisted = { uid: stats.uid, gid: stats.gid || NO_GROUP, login: null };
   try {
-    process.seteuid!(stats.uid);
-    const account = readAccount();
+    // Changing the groups takes another capability than changing the user, so both are tried.
+    const account = actAs({ ...unlisted, canAct: true }, readAccount);
     return { ...unlisted, ...(account && { gid: account.gid, login: account.username }), canAct: true };
   } catch (error) {
     if (!['EPERM', 'EINVAL'].includes(codeOf(error))) throw error;
     return { ...unlisted, canAct: false };
-  } finally {
-    process.seteuid!(0);
   }
 }
 

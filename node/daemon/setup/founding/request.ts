@@ -103,10 +103,15 @@ function saveRequest(
 
   try {
     if (out !== null) {
-      writeAsOwner(isInside(folder.root, resolve(out)) ? folder.root : findDataFolder(out), () => {
+      const write = (): void => {
         mkdirSync(dirname(out), { recursive: true });
         writeFileAtomic(out, text, { exclusive: true });
-      });
+      };
+      writeAsOwner(
+        isInside(folder.root, resolve(out)) ? folder.root : findDataFolder(out),
+        write,
+        () => write,
+      );
     }
   } catch (error) {
     if (newKeys !== null) writeAsOwner(folder.root, () => rmSync(folder.keys));

@@ -1,7 +1,7 @@
 /** A data folder's `keys.json`: plain JSON readable only by its owner, or a password-encrypted keystore. */
 
 import { existsSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
@@ -13,7 +13,7 @@ import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/a
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { writeAsOwner } from '../as-owner.ts';
+import { replaceAsOwner } from '../as-owner.ts';
 import { findPassword, type Password } from './password.ts';
 
 /** Called only if the file is encrypted. */
@@ -130,10 +130,10 @@ function formatKeysFile({ keys, password, kdf }: KeysFile): string {
 export function writeKeysFile(path: string, file: KeysFile): void {
   const text = formatKeysFile(file);
 
-  writeAsOwner(dirname(path), () => {
+  replaceAsOwner(path, (target) => {
     // An interrupted write may have left the keys unencrypted.
-    removeTemporaryFiles(path);
-    writeFileAtomic(path, text, { mode: 0o600 });
+    removeTemporaryFiles(target);
+    writeFileAtomic(target, text, { mode: 0o600 });
   });
 }
 
