@@ -249,12 +249,6 @@ export const labMethods = {
           node: anyName()
             .optional()
             .describe('name, member id or peer id; this or nodes is required, except for partition and heal'),
-          nodes: z
-            .array(anyName())
-            .min(1)
-            .max(MAX_NAMED_NODES)
-            .optional()
-            .describe('several nodes, in place of node; partition splits them from the rest'),
           sets: z
             .array(z.array(anyName()).min(1).max(200))
             .max(8)
@@ -266,6 +260,12 @@ export const labMethods = {
           offsetMs: z.int().min(-86_400_000).max(86_400_000).optional().describe('skew'),
           seed: uint32().optional().describe('corrupt: random seed selecting the bits to flip'),
           wait: z.boolean().default(false).describe('heal: wait for one chain, and report the outcome'),
+          nodes: z
+            .array(anyName())
+            .min(1)
+            .max(MAX_NAMED_NODES)
+            .optional()
+            .describe('several nodes, in place of node; partition splits them from the rest'),
         })
         .refine(
           ({ verb, node, nodes }) => verb === 'partition' || verb === 'heal' || (node ?? nodes) !== undefined,
