@@ -19,7 +19,7 @@ export interface SyncStatus {
   /** Whether a much better chain is known. A node without peers is stuck, but need not be behind. */
   readonly isBehind: boolean;
   readonly targetHeight: number;
-  /** With `pruned`: the first block that the node lacks, and the oldest that a peer has. */
+  /** The first block that the node lacks, and the oldest that a peer has; set only with `pruned`. */
   readonly gap: { readonly neededHeight: number; readonly offeredHeight: number } | null;
 }
 

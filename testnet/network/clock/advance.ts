@@ -90,7 +90,7 @@ function chooseGuide(parts: NetworkParts, tips: readonly Tip[]): Tip | undefined
   return candidates.find((tip) => !isEarly(tip)) ?? candidates[0] ?? tips[0];
 }
 
-/** Throws TESTNET_STALLED. */
+/** Finds the tip that an advance follows; see `chooseGuide`. Throws TESTNET_STALLED. */
 export async function findGuide(parts: NetworkParts): Promise<Tip> {
   return requireTip(parts, chooseGuide(parts, await askFullTips(parts)));
 }
@@ -141,7 +141,10 @@ async function defineTarget(parts: NetworkParts, genesis: Genesis, goal: ChainGo
   };
 }
 
-/** The other limits count chain time. The returned function throws TESTNET_STALLED once that has stood for too long. */
+/**
+ * Returns a function that throws TESTNET_STALLED once chain time has stood still for too long. The other limits count
+ * chain time, and would never be reached.
+ */
 function guardClock(parts: NetworkParts): () => void {
   let last = { chainMs: parts.clock.nowMs(), realMs: performance.now() };
 
@@ -259,7 +262,10 @@ async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number):
   return guide === undefined ? { height: 0, settledStep: -1 } : locateTip(genesis, guide);
 }
 
-/** Leaves a paced clock standing. `onTip` gets the highest tip while the goal is not reached. Throws TESTNET_STALLED. */
+/**
+ * Advances to the goal, and leaves a paced clock standing. `onTip` gets the followed tip while the goal is not reached.
+ * Throws TESTNET_STALLED.
+ */
 export async function advance(parts: NetworkParts, goal: Goal, onTip?: OnTip): Promise<Position> {
   const genesis = buildGenesis(parts.testnet.manifest);
   try {
