@@ -15,6 +15,8 @@ interface HeldFolder {
   readonly path: string;
   /** Keeps a new folder from getting the inode of this one. Null if it cannot be opened: then only its path counts. */
   readonly fd: number | null;
+  /** What its path led to when it was opened. */
+  readonly opened: BigIntStats | null;
 }
 
 interface Watch {
@@ -30,9 +32,10 @@ let isPolling = false;
 
 function holdFolder(path: string): HeldFolder {
   try {
-    return { path, fd: openSync(path, 'r') };
+    const opened = statSync(path, { bigint: true });
+    return { path, opened, fd: openSync(path, 'r') };
   } catch {
-    return { path, fd: null };
+    return { path, opened: null, fd: null };
   }
 }
 
@@ -46,11 +49,15 @@ function isMissing(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
-function isAnother({ fd }: HeldFolder, found: BigIntStats): boolean {
-  if (fd === null) return false;
+const isSame = (a: BigIntStats, b: BigIntStats): boolean => a.dev === b.dev && a.ino === b.ino;
 
-  const held = fstatSync(fd, { bigint: true });
-  return held.dev !== found.dev || held.ino !== found.ino;
+/**
+ * Either comparison alone could stop a healthy process. On Windows, some versions of Node.js give a path and its
+ * descriptor different device numbers. An overlay file system may renumber a folder at the first write.
+ */
+function isAnother({ fd, opened }: HeldFolder, found: BigIntStats): boolean {
+  if (fd === null || opened === null || isSame(opened, found)) return false;
+  return !isSame(fstatSync(fd, { bigint: true }), found);
 }
 
 function isAbsent(folder: HeldFolder): boolean {

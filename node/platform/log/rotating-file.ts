@@ -58,9 +58,7 @@ export function openRotatingFile(
 
   return {
     write(line) {
-      if (checkFolder(path) !== null) return;
-
-      if (uncheckedBytes >= maxBytes / CHECKS_PER_FILE) {
+      if (uncheckedBytes >= maxBytes / CHECKS_PER_FILE && checkFolder(path) === null) {
         uncheckedBytes = 0;
         rotateIfFull(path, maxBytes);
       }
