@@ -2,6 +2,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { checkFolder } from '../../platform/files/folder-watch.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
 export interface Token {
@@ -35,6 +36,9 @@ export function createToken(path: string, kept: string | null = null): Token {
       }
     },
     async withdraw() {
+      // A copy that has replaced the folder holds the same token.
+      if (checkFolder(path) !== null) return;
+
       try {
         if ((await readFile(path, 'utf8')).trim() === text) await rm(path, { force: true });
       } catch (error) {
