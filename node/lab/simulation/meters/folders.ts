@@ -1,4 +1,5 @@
 /** The folders that simulated meters do not outlive. */
+import { existsSync } from 'node:fs';
 import { createFolder, watchFolder } from '../../../platform/files/folder-watch.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import type { SimulateMetersArguments } from './interface.ts';
@@ -9,6 +10,10 @@ export function watchMeterFolders(
   onGone: (error: WattmeshError) => void,
 ): () => void {
   const homes = testnet ?? dataDir;
+
+  // A mistyped folder was never there. Reading the homes then names what is missing.
+  if (homes !== undefined && !existsSync(homes)) return () => {};
+
   const unwatchHomes = homes === undefined ? undefined : watchFolder(homes, onGone);
 
   if (state !== undefined) createFolder(state);
