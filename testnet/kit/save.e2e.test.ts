@@ -1,5 +1,5 @@
 /** A save disturbs neither the market nor a program that holds a token. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { build } from '../testing/daemon.ts';
@@ -54,10 +54,11 @@ it('lets every home trade on after two saves in a row, and counts only a kill as
   expect(listTokens(net)).toEqual(tokens);
   expect(findInFolder(beside('second'), tokens)).toEqual([]);
 
+  mkdirSync(join(beside('second'), '.git'));
   const copy = await start({ from: beside('second'), dir: beside('copy') });
   const listGitFiles = (name) => readdirSync(beside(name)).filter((file) => file.startsWith('.git'));
   expect([listGitFiles('second').sort(), listGitFiles('copy')]).toEqual([
-    ['.gitattributes', '.gitignore'],
+    ['.git', '.gitattributes', '.gitignore'],
     [],
   ]);
   expect(listTokens(copy).filter((token) => tokens.includes(token))).toEqual([]);

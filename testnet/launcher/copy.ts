@@ -127,6 +127,8 @@ export async function copyTestnet(
     const [top, name, file] = relative(source, path).split(sep);
     // With them, Git would also take a running copy's logs and tokens.
     if (Object.hasOwn(GIT_FILES, top!)) return false;
+    // A saved folder may be the root of a repository.
+    if (top === '.git') return false;
     if (top === 'nodes' && file !== undefined && !isWanted(name!) && !ALWAYS_COPIED.test(file)) return false;
     return (
       !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
