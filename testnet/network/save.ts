@@ -42,7 +42,7 @@ function readTokens({ dir, manifest }: Testnet): Map<string, string | null> {
  */
 function handBackTokens(tokens: ReadonlyMap<string, string | null>): void {
   for (const [folder, token] of tokens) {
-    markSaved(folder);
+    markSaved(folder, process.pid);
     if (token !== null) writeFileAtomic(dataFolder(folder).token, `${token}\n`, { mode: 0o600 });
   }
 }
@@ -52,7 +52,9 @@ function handBackTokens(tokens: ReadonlyMap<string, string | null>): void {
  * down.
  */
 function withdrawUnusedTokens(folders: Iterable<string>): void {
-  for (const folder of folders) if (takeSaveMark(folder)) rmSync(dataFolder(folder).token, { force: true });
+  for (const folder of folders) {
+    if (takeSaveMark(folder, process.pid)) rmSync(dataFolder(folder).token, { force: true });
+  }
 }
 
 /** Stops the nodes, copies them, and starts them again. `around` wraps the copying. Throws TESTNET_EXISTS, USAGE. */
@@ -76,10 +78,8 @@ export async function saveNetwork(
 
   const tokens = readTokens(testnet);
   try {
-    return await network.whileHalted(async () => {
-      handBackTokens(tokens);
-      await around(copy);
-    });
+    // Only after the copy, so that no token is on the disk while files are copied.
+    return await network.whileHalted(() => around(copy).finally(() => handBackTokens(tokens)));
   } finally {
     withdrawUnusedTokens(tokens.keys());
   }

@@ -70,18 +70,22 @@ export function clearStopMark(folder: string): void {
   rmSync(locateForWriting(folder, MARK), { force: true });
 }
 
-/** Says that a node's next start follows a save, of which its folder is the original or a copy. */
-export function markSaved(folder: string): void {
-  writeFileSync(locateForWriting(folder, SAVED), '');
+/**
+ * Says that a node's next start follows a save. In the original, the mark holds the pid of the saving process: if that
+ * is killed, the next start is an ordinary one. A copy's mark holds for any start.
+ */
+export function markSaved(folder: string, saverPid?: number): void {
+  writeFileSync(locateForWriting(folder, SAVED), String(saverPid ?? ''));
 }
 
-/** Removes that mark, so that it applies to one start only. Returns whether it was there. */
-export function takeSaveMark(folder: string): boolean {
+/** Removes that mark, so that it applies to one start only. Returns whether it held for a start by `starterPid`. */
+export function takeSaveMark(folder: string, starterPid = process.ppid): boolean {
   const path = locateForWriting(folder, SAVED);
   if (!existsSync(path)) return false;
 
+  const saverPid = readFileSync(path, 'utf8');
   rmSync(path, { force: true });
-  return true;
+  return saverPid === '' || saverPid === String(starterPid);
 }
 
 /** The marked or removed nodes of the testnet in `dir`, and `meters` if they are marked. */

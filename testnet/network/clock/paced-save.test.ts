@@ -1,5 +1,5 @@
 /** What a save that fails leaves behind. */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { scratchFile } from '../../../node/platform/files/testing/scratch.ts';
@@ -15,9 +15,9 @@ function save({ copy, restart }) {
   const { testnet } = scriptTestnet();
   const { dir } = scratchFile();
   markPaced(testnet, { singleProcess: false });
-  vi.spyOn(copying, 'copyTestnet').mockImplementation(async (_, to) => {
+  vi.spyOn(copying, 'copyTestnet').mockImplementation(async (from, to) => {
     writeFileSync(join(to, 'part'), '');
-    copy?.();
+    copy?.(from);
   });
 
   const network = {
@@ -26,7 +26,7 @@ function save({ copy, restart }) {
     faults: { isActive: () => false },
     whileHalted: (work) => work().finally(() => restart(readdirSync(dir))),
   };
-  return { dir, saving: savePaced(network, join(dir, 'saved')) };
+  return { dir, testnet, saving: savePaced(network, join(dir, 'saved')) };
 }
 
 it('removes a copy that failed before the nodes restart', async () => {
@@ -47,4 +47,16 @@ it('keeps the copy, and says so, if the restart fails', async () => {
 
   await expect(saving).rejects.toThrow(/^saved in .*saved, but the restart failed: n01 exited$/);
   expect(readdirSync(dir)).toEqual(['saved']);
+});
+
+it('marks the nodes only after the copy, so that a kill during it leaves nothing to their next start', async () => {
+  const isMarked = (original) => existsSync(join(original, 'nodes/n01/saved'));
+  const seen = [];
+  const { testnet, saving } = save({
+    copy: (original) => seen.push(isMarked(original)),
+    restart: () => seen.push(isMarked(testnet.dir)),
+  });
+
+  await saving;
+  expect([...seen, isMarked(testnet.dir)]).toEqual([false, true, false]);
 });
