@@ -185,6 +185,21 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
       expect(fs.readFileSync('old/keys.json')).toEqual(before);
     });
 
+    it.each([
+      ['etc', '733'],
+      ['etc', '1733'],
+      ['etc/wattmesh', '733'],
+    ])('replaces no keys as root in %s where that user may swap them (mode %s)', async (dir, mode) => {
+      await succeed('init --data-dir node');
+      fs.mkdirSync(dir, { recursive: true });
+      fs.chmodSync('etc', mode);
+      fs.renameSync('node/keys.json', `${dir}/keys.json`);
+      plantLink(`/${dir}/keys.json`, 'node/keys.json');
+
+      expect((await runTyped('key rotate --data-dir node')).err).toContain('FILE_ACCESS');
+      expect(fs.readFileSync(`${dir}/keys.json`, 'utf8')).not.toContain('nextAccount');
+    });
+
     it("keeps a backup that holds a file of root's from that user, and warns of it", async () => {
       await succeed('init --data-dir node');
       plantLink('/outside', 'node/billing');

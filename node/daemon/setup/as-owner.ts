@@ -15,6 +15,10 @@ import {
 import { readFileLimited } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
+const STICKY = 0o1000;
+/** The group's bit also shows a right from an access control list. */
+const WRITABLE_BY_OTHERS = 0o022;
+
 const writtenAsRoot: string[] = [];
 
 /** The other users' folders in which `writeAsOwner` had to write as root since the last call. */
@@ -70,10 +74,14 @@ export function writeAsOwner<T>(
   }
 }
 
-/** Whether the user owns the file but no folder above it, and so cannot turn a part of its path into a link. */
+/** Whether the user owns the file but may change no folder above it, and so cannot turn a part of its path into a link. */
 function ownsOnlyFile({ uid }: Owner, realPath: string): boolean {
   for (let dir = dirname(realPath); dir !== dirname(dir); dir = dirname(dir)) {
-    if (lstatSync(dir).uid === uid) return false;
+    const folder = lstatSync(dir);
+
+    // In a sticky folder such as /tmp, users can replace only their own entries.
+    const protectsEntry = (folder.mode & STICKY) !== 0 && dir !== dirname(realPath);
+    if (folder.uid === uid || ((folder.mode & WRITABLE_BY_OTHERS) !== 0 && !protectsEntry)) return false;
   }
   return lstatSync(realPath).uid === uid;
 }
