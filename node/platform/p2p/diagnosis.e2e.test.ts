@@ -4,8 +4,8 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../util/testing/until.ts';
 import { classifyDialError } from './addresses/dial-results.ts';
 import { isPrivateAddress } from './addresses/private-address.ts';
-import { testMembership } from './testing/membership.ts';
 import { generateIdentity } from './testing/identity.ts';
+import { testMembership } from './testing/membership.ts';
 import { createTestCluster } from './testing/nodes.ts';
 import { withDeadline } from './transport/frames.ts';
 
