@@ -1,33 +1,25 @@
 /** The button that begins an action on a testnet, and the line at the window's foot that shows its outcome. */
-import type { ComponentProps } from 'react';
 import { duration, toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
 import { type Action, dismissAction, useAction } from '../rpc/actions.ts';
+import { Button, type ButtonProps } from './button.tsx';
 import { describeFailure } from './parts.tsx';
 import { TokenNote } from './token.tsx';
 
 const text = messages.app.action;
 
-interface ActionButtonProps extends ComponentProps<'button'> {
+interface ActionButtonProps extends ButtonProps {
   /** The id that `onClick` gives to `runAction`. */
   actionId: string;
-  isAvailable?: boolean;
 }
 
-/** It is marked as unavailable rather than disabled, because a disabled button loses the keyboard's focus. */
-export function ActionButton({ actionId, isAvailable = true, onClick, ...rest }: ActionButtonProps) {
+/** It is unavailable while any action runs. */
+export function ActionButton({ actionId, isAvailable = true, ...rest }: ActionButtonProps) {
   const action = useAction();
   const runningId = action?.state === 'running' ? action.id : null;
-  const isOff = !isAvailable || runningId !== null;
 
   return (
-    <button
-      {...rest}
-      type="button"
-      aria-disabled={isOff}
-      aria-busy={runningId === actionId}
-      onClick={isOff ? undefined : onClick}
-    />
+    <Button {...rest} isAvailable={isAvailable && runningId === null} aria-busy={runningId === actionId} />
   );
 }
 

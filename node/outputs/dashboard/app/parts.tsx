@@ -8,6 +8,7 @@ import { cents, communityFormats, euros, kilowattHours, toSentence } from '../fo
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
 import { useEnding } from '../rpc/ended.ts';
+import { Button } from './button.tsx';
 import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
 import { nameOf, useHomes } from './names.ts';
@@ -168,23 +169,13 @@ function Pager(given: TablePage & { rows: number; onPage: (page: PageChoice) => 
 
   return (
     <p className="steps pager">
-      <button
-        type="button"
-        onClick={() => onPage(page - 1)}
-        disabled={page === 0}
-        aria-label={text.previousRows}
-      >
+      <Button onClick={() => onPage(page - 1)} isAvailable={page > 0} aria-label={text.previousRows}>
         ◀
-      </button>
+      </Button>
       <span>{text.shownRows(first + 1, end, rows)}</span>
-      <button
-        type="button"
-        onClick={() => onPage(page + 1)}
-        disabled={end === rows}
-        aria-label={text.nextRows}
-      >
+      <Button onClick={() => onPage(page + 1)} isAvailable={end < rows} aria-label={text.nextRows}>
         ▶
-      </button>
+      </Button>
       <button type="button" onClick={() => onPage('all')}>
         {text.showAll(rows)}
       </button>
@@ -284,9 +275,9 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
   };
   return (
     <div className="steps">
-      <button type="button" onClick={() => go(step - 1)} disabled={step <= 0} aria-label={text.previous}>
+      <Button onClick={() => go(step - 1)} isAvailable={step > 0} aria-label={text.previous}>
         ◀
-      </button>
+      </Button>
       <label>
         {text.step}{' '}
         <input
@@ -297,12 +288,12 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
           onChange={(event) => go(Number(event.target.value))}
         />
       </label>
-      <button type="button" onClick={() => go(step + 1)} disabled={step >= latest} aria-label={text.next}>
+      <Button onClick={() => go(step + 1)} isAvailable={step < latest} aria-label={text.next}>
         ▶
-      </button>
-      <button type="button" onClick={() => onChange(hasEnded ? latest : null)} disabled={step === latest}>
+      </Button>
+      <Button onClick={() => onChange(hasEnded ? latest : null)} isAvailable={step !== latest}>
         {text.latest}
-      </button>
+      </Button>
     </div>
   );
 }

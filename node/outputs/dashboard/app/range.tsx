@@ -1,10 +1,12 @@
 /** The steps that every time chart and the statement show. The choice is in the address, and follows to the next page. */
+
 import { useSearch } from 'wouter/use-browser-location';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { calendar } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { endAt, MAX_STEPS, parseRange, RANGE_PARAMETER, type Steps } from './addresses.ts';
+import { Button } from './button.tsx';
 import { useDraft } from './draft.ts';
 import { setQuery, usePageQuery } from './urls.ts';
 
@@ -116,22 +118,17 @@ function RangeChoice({ range, choose }: { range: Range; choose(steps: Steps | nu
   return (
     <fieldset className="steps range" aria-label={text.label}>
       <span className="quiet">{text.period(calendar(startOf(fromStep)), calendar(startOf(toStep + 1)))}</span>
-      <button
-        type="button"
-        disabled={fromStep === 0}
-        onClick={() => shift(-length)}
-        aria-label={text.earlier}
-      >
+      <Button isAvailable={fromStep > 0} onClick={() => shift(-length)} aria-label={text.earlier}>
         ◀
-      </button>
+      </Button>
       <StepField label={text.from} step={fromStep} min={0} max={limit} onChange={setFrom} />
       <StepField label={text.to} step={toStep} min={fromStep} max={limit} onChange={setTo} />
-      <button type="button" disabled={toStep >= limit} onClick={() => shift(length)} aria-label={text.later}>
+      <Button isAvailable={toStep < limit} onClick={() => shift(length)} aria-label={text.later}>
         ▶
-      </button>
-      <button type="button" disabled={isDefault} onClick={() => choose(null)}>
+      </Button>
+      <Button isAvailable={!isDefault} onClick={() => choose(null)}>
         {isRun && limit < MAX_STEPS ? text.wholeRun : text.latest}
-      </button>
+      </Button>
     </fieldset>
   );
 }

@@ -7,6 +7,7 @@ import { addMonths } from '../../../../platform/util/time.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
 import { type Bill, readBills } from '../../../billing/statements/bills.ts';
+import { Button } from '../../app/button.tsx';
 import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
@@ -46,23 +47,17 @@ function MonthChoice({ period }: { period: Period }) {
   const move = (months: number) => setQuery({ month: addMonths(period.month, months) });
   return (
     <p className="steps">
-      <button
-        type="button"
-        aria-label={text.previous}
-        disabled={period.fromStep === 0}
-        onClick={() => move(-1)}
-      >
+      <Button aria-label={text.previous} isAvailable={period.fromStep > 0} onClick={() => move(-1)}>
         ◀
-      </button>
+      </Button>
       <strong>{period.month}</strong>
-      <button
-        type="button"
+      <Button
         aria-label={text.next}
-        disabled={period.finalUntilStep < period.untilStep}
+        isAvailable={period.finalUntilStep >= period.untilStep}
         onClick={() => move(1)}
       >
         ▶
-      </button>
+      </Button>
       {!hasEnded && (
         <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
           {text.refresh}

@@ -4,6 +4,7 @@ import { type ReactNode, useEffect } from 'react';
 import { Link } from 'wouter';
 import { ID_DIGITS, parseHeight, parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
 import { LEDGER_SUBJECTS } from '../../app/addresses.ts';
+import { Button } from '../../app/button.tsx';
 import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx';
 import { setTitle } from '../../app/title.ts';
 import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
@@ -144,9 +145,9 @@ function BlockPager(given: { newerFrom: number | null; olderFrom: number | null;
   return (
     <p className="steps pager">
       {buttons.map(([label, from]) => (
-        <button key={label} type="button" disabled={from === null} onClick={() => show(from!)}>
+        <Button key={label} isAvailable={from !== null} onClick={() => show(from!)}>
           {label}
-        </button>
+        </Button>
       ))}
     </p>
   );

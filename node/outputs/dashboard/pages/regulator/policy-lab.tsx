@@ -3,6 +3,7 @@
 import { useState } from 'react';
 import { findFigure } from '../../../../chain/accounting/figures.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Button } from '../../app/button.tsx';
 import { AccountLink, Failure, Figure, Figures, Table } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { count, inWords, money } from '../../format.ts';
@@ -86,15 +87,20 @@ export function PolicyLab() {
             setState({ busy: false, found: null, failure: null });
           }}
         />
-        <button type="button" className="primary" disabled={state.busy} onClick={() => void simulate()}>
+        <Button
+          className="primary"
+          isAvailable={!state.busy}
+          aria-busy={state.busy}
+          onClick={() => void simulate()}
+        >
           {state.busy ? text.replaying : text.simulateNow}
-        </button>
+        </Button>
         {!hasEnded && (
           <>
             <TokenNote />
-            <button type="button" disabled={state.found === null} onClick={() => void propose()}>
+            <Button isAvailable={state.found !== null} onClick={() => void propose()}>
               {text.propose}
-            </button>
+            </Button>
           </>
         )}
       </div>
