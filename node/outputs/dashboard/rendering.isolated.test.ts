@@ -5,6 +5,7 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Router } from 'wouter';
 import { Frame } from './app/frame.tsx';
+import { Await } from './app/parts.tsx';
 import { useHome } from './home/client.ts';
 import { HomePage } from './home/home-page.tsx';
 import { Registration } from './pages/member/registration.tsx';
@@ -131,6 +132,19 @@ it('gives each kind of fault a button that ends it, unless the node refuses acti
 
   expect(draw(['start', 'resume', 'heal', 'skew'])).toContain('Reset the clockResume n9Start 8 nodesHeal');
   expect(draw([])).not.toMatch(/Heal|Start|Resume|Reset/);
+});
+
+it('leads from what a light node lacks to a running full node, and claims nothing about its blocks', () => {
+  const nodes = [
+    { name: 'n1', state: 'down', roles: ['miner'] },
+    { name: 'n2', state: 'up', roles: ['light'] },
+    { name: 'n3', state: 'up', roles: ['miner'] },
+  ].map((node) => ({ ...node, pid: 1, url: `http://${node.name}.invalid` }));
+  const panel = createElement(Await, { query: { error: { code: 'LIGHT_DISABLED' } } });
+
+  expect(render(panel, { lab_getNodes: { self: 'n4', nodes } })).toContain('Open this page on n3');
+  expect(render(panel)).toContain('The dashboard of a full node shows it.');
+  expect(renderFrame('live', {})).not.toContain('No blocks yet');
 });
 
 it('counts the nodes of one branch by their own heights', () => {

@@ -53,7 +53,8 @@ export function BlockStrip({ isShown }: { isShown: boolean }) {
   return (
     <footer className="strip">
       <h2 className="visually-hidden">{text.blocks}</h2>
-      {blocks.length === 0 && <p className="quiet">{text.noBlocks}</p>}
+      {/* A light node cannot list the earlier blocks. */}
+      {blocks.length === 0 && <p className="quiet">{past.isSuccess ? text.noBlocks : text.laterBlocks}</p>}
       <ol>
         {[...blocks].reverse().map((block) => (
           <li key={block.hash}>

@@ -11,6 +11,7 @@ import { useEnding } from '../rpc/ended.ts';
 import { Button } from './button.tsx';
 import { type Column, classifyColumn, dropEmptyColumns, fitsPhone } from './columns.ts';
 import { useDraft } from './draft.ts';
+import { LightNote } from './light-note.tsx';
 import { nameOf, useHomes } from './names.ts';
 import { findPage, type PageChoice, type TablePage, usePageChoice } from './paging.ts';
 import { ledgerHref } from './urls.ts';
@@ -110,6 +111,8 @@ export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children
       </>
     );
   }
+  if (query.error?.code === 'LIGHT_DISABLED') return <LightNote />;
+
   const notYet = query.error === null ? undefined : notYetWords(query.error.code);
   if (notYet !== undefined) return <p className="quiet">{notYet}</p>;
   if (query.error !== null) {

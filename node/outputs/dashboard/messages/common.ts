@@ -14,6 +14,7 @@ export const app = {
   technical: 'Technical pages',
   blocks: 'Latest blocks',
   noBlocks: 'No blocks yet.',
+  laterBlocks: 'New blocks appear here as they arrive.',
   orphaned: 'stale',
   emptyBlock: 'empty',
   transactions: (transactions: string) => `${transactions} tx`,
@@ -64,6 +65,11 @@ export const app = {
     others: 'These nodes were running at that time, and each has a dashboard:',
     show: 'Show the last state',
     old: 'The page below shows the state at that time.',
+  },
+  light: {
+    notKept: 'A light node does not keep this.',
+    askFullNode: 'The dashboard of a full node shows it.',
+    openOn: (node: string) => `Open this page on ${node}`,
   },
   manualClock: 'manual clock',
   clock: {
