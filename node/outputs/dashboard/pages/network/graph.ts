@@ -1,5 +1,5 @@
 /** What the peer graph shows of a testnet. */
-import type { LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
+import type { ActiveFault, LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
 import { type Edge, unique } from './edges.ts';
 import { nameGuests } from './guests.tsx';
 import { type Condition, readCondition } from './marks.tsx';
@@ -7,6 +7,8 @@ import { type Condition, readCondition } from './marks.tsx';
 export interface GraphNode {
   readonly name: string;
   readonly condition: Condition;
+  /** The gravest of its faults that neither its condition nor its links show. */
+  readonly fault?: ActiveFault['kind'] | undefined;
   readonly height: number | null;
   /** Index of the branch that it follows; -1: unknown. */
   readonly branch: number;
@@ -19,6 +21,15 @@ export interface Graph {
   readonly groups: readonly (readonly string[])[];
   /** The newest block of each branch: its miner, and the nodes that have it. */
   readonly blocks: readonly { hash: string; miner: string; holders: ReadonlySet<string> }[];
+}
+
+const MARKED_FAULTS = ['black-hole', 'partition', 'slow', 'throttle', 'skew'] as const;
+
+function findMarkedFault({ activeFaults = [], groups }: LabNetwork, name: string): GraphNode['fault'] {
+  const kinds = activeFaults.filter(({ nodes }) => nodes.includes(name)).map(({ kind }) => kind);
+
+  // A partition is drawn as separate groups, unless it is one-way and keeps its connections.
+  return MARKED_FAULTS.find((kind) => kinds.includes(kind) && (kind !== 'partition' || groups.length < 2));
 }
 
 export function buildGraph(network: LabNetwork): Graph {
@@ -46,6 +57,7 @@ export function buildGraph(network: LabNetwork): Graph {
     (node): GraphNode => ({
       name: node.name,
       condition: readCondition(node),
+      fault: findMarkedFault(network, node.name),
       height: node.height,
       branch: followed.findIndex((branch) => branch.nodes.includes(node.name)),
       isMiner: node.roles.includes('miner'),

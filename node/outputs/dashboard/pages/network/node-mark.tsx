@@ -1,5 +1,6 @@
 /** A node of the peer graph. On a testnet it is a button that selects the node. */
 import type { KeyboardEvent } from 'react';
+import { nodes } from '../../messages/nodes.ts';
 import { messages } from '../../messages.ts';
 import type { GraphNode } from './graph.ts';
 import type { Place } from './graph-layout.ts';
@@ -23,11 +24,21 @@ interface NodeMarkProps {
   isTabStop: boolean;
 }
 
-function makeButton({ name, condition }: GraphNode, selection: Selection, isTabStop: boolean) {
+/** What is wrong with a node; undefined if nothing is. */
+function describeTrouble({ condition, fault }: GraphNode): string | undefined {
+  return condition === 'up' ? fault && nodes.faultKinds[fault] : text.states[condition];
+}
+
+function describeNode({ name, condition, fault }: GraphNode): string {
+  return `${name}: ${text.states[condition]}${fault === undefined ? '' : `, ${nodes.faultKinds[fault]}`}`;
+}
+
+function makeButton(node: GraphNode, selection: Selection, isTabStop: boolean) {
+  const { name } = node;
   return {
     role: 'button',
     tabIndex: isTabStop ? 0 : -1,
-    'aria-label': `${name}: ${text.states[condition]}`,
+    'aria-label': describeNode(node),
     'aria-pressed': selection.names.includes(name),
     onClick: () => selection.toggle(name),
     onKeyDown(event: KeyboardEvent) {
@@ -42,6 +53,7 @@ function makeButton({ name, condition }: GraphNode, selection: Selection, isTabS
 
 export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabStop }: NodeMarkProps) {
   const { name, condition, branch, isMiner } = node;
+  const trouble = describeTrouble(node);
   const isLabelled = radius >= MIN_LABELLED_RADIUS * em;
   const fontSize = Math.min(0.85 * em, (2.7 * radius) / Math.min(FITTED_CHARACTERS, name.length));
 
@@ -51,13 +63,13 @@ export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabSt
       transform={`translate(${x},${y})`}
       {...(selection && makeButton(node, selection, isTabStop))}
     >
-      <title>{`${name}: ${text.states[condition]}`}</title>
+      <title>{describeNode(node)}</title>
       <circle className="halo" r={radius + (isLabelled ? RING_GAP : RING_GAP / 2)} />
       <circle r={radius} />
       {isLabelled && <text style={{ fontSize }}>{name}</text>}
-      {isLabelled && condition !== 'up' && (
+      {isLabelled && trouble !== undefined && (
         <text className="condition" y={radius + 0.75 * em}>
-          {text.states[condition]}
+          {trouble}
         </text>
       )}
     </g>
