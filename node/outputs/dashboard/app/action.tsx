@@ -23,17 +23,32 @@ export function ActionButton({ actionId, isAvailable = true, ...rest }: ActionBu
   );
 }
 
+function Undo({ command }: { command: string }) {
+  return (
+    <>
+      {text.stopsUntil} <code>{command}</code>
+    </>
+  );
+}
+
 function Outcome({ action }: { action: Action }) {
-  if (action.state === 'running') return <p>{text.working(action.label)}</p>;
-
-  if (action.state === 'failed') {
-    const { failure, label } = action;
-    if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote />;
-
+  // A paused node gives no answer, so this is all that its page shows until it resumes.
+  if (action.state === 'running')
     return (
       <p>
-        <strong>{label}:</strong>{' '}
-        {failure.code === 'NODE_UNREACHABLE' ? toSentence(text.unanswered) : describeFailure(failure)}
+        {text.working(action.label)} {action.undo && <Undo command={action.undo} />}
+      </p>
+    );
+
+  if (action.state === 'failed') {
+    const { failure, label, undo } = action;
+    if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote />;
+
+    const isUnanswered = failure.code === 'NODE_UNREACHABLE';
+    return (
+      <p>
+        <strong>{label}:</strong> {isUnanswered ? toSentence(text.unanswered) : describeFailure(failure)}{' '}
+        {isUnanswered && undo && <Undo command={undo} />}
       </p>
     );
   }

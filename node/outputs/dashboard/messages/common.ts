@@ -98,6 +98,7 @@ export const app = {
     took: (time: string) => `(${time})`,
     failed: '(failed)',
     unanswered: 'this node stopped answering before it gave the result',
+    stopsUntil: 'The page stops until you run:',
     dismiss: 'Close',
   },
   heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),

@@ -11,11 +11,17 @@ export type Act = ParamsInput<'lab_act'>;
 export type Advance = { readonly blocks: number } | { readonly steps: number };
 type Answer = Result<'lab_act'>;
 
+interface Unanswered {
+  readonly label: string;
+  /** The command that brings this page's node back, if the action takes it away. */
+  readonly undo: string | undefined;
+}
+
 /** `id` names the button that began the action. */
 export type Action =
-  | { readonly state: 'running'; readonly id: string; readonly label: string }
+  | ({ readonly state: 'running'; readonly id: string } & Unanswered)
   | { readonly state: 'answered'; readonly answer: Answer }
-  | { readonly state: 'failed'; readonly label: string; readonly failure: RpcFailure };
+  | ({ readonly state: 'failed'; readonly failure: RpcFailure } & Unanswered);
 
 let action: Action | null = null;
 const listeners = new Set<() => void>();
@@ -46,16 +52,21 @@ onOutage(() => readOutage() === null && dismissFailure('NODE_UNREACHABLE'));
 onToken(() => readToken() !== null && dismissFailure('RPC_UNAUTHORISED'));
 
 /** Does nothing while another action runs. The action ends once the page shows its effect. */
-export async function runAction(id: string, label: string, send: () => Promise<Answer>): Promise<void> {
+export async function runAction(
+  id: string,
+  label: string,
+  send: () => Promise<Answer>,
+  undo?: string,
+): Promise<void> {
   if (action?.state === 'running') return;
-  setAction({ state: 'running', id, label });
+  setAction({ state: 'running', id, label, undo });
 
   try {
     const answer = await send();
     await queryClient.invalidateQueries();
     setAction({ state: 'answered', answer });
   } catch (error) {
-    setAction({ state: 'failed', label, failure: error as RpcFailure });
+    setAction({ state: 'failed', label, undo, failure: error as RpcFailure });
     void queryClient.invalidateQueries();
   }
 }

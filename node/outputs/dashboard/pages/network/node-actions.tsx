@@ -51,14 +51,26 @@ function listTargets(verb: Verb, names: readonly string[], testnet: Testnet): st
   return targets.map(({ name }) => name);
 }
 
+/** The command that brings the page's own node back after a verb; undefined if none is needed. */
+function buildUndoCommand(verb: Verb, self: string, dataDir: string | undefined): string | undefined {
+  if (verb !== 'kill' && verb !== 'pause') return undefined;
+
+  const dirOption = dataDir ? ` --dir ${shellWord(dataDir.replace(/[\\/]nodes[\\/][^\\/]+$/, ''))}` : '';
+  return `wattmesh testnet ${verb === 'kill' ? 'start' : 'resume'} ${self}${dirOption}`;
+}
+
 export function NodeActions({ testnet, selection }: { testnet: Testnet; selection: Selection }) {
   const [asked, setAsked] = useState<RiskyVerb | null>(null);
   const hasToken = useHasToken();
+  const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
 
   const run = (verb: Verb) => {
     const nodes = listTargets(verb, selection.names, testnet);
     if (hasToken) selection.finish();
-    void runAction(verb, text.verbs[verb].label, () => call('lab_act', { ...OPTIONS[verb], verb, nodes }));
+
+    const undo = nodes.includes(testnet.self) ? buildUndoCommand(verb, testnet.self, dataDir) : undefined;
+    const send = () => call('lab_act', { ...OPTIONS[verb], verb, nodes });
+    void runAction(verb, text.verbs[verb].label, send, undo);
   };
 
   const drawButton = (verb: Verb) => {
@@ -85,6 +97,7 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
       {asked !== null && (
         <OwnNodeWarning
           verb={asked}
+          undo={buildUndoCommand(asked, testnet.self, dataDir)}
           testnet={testnet}
           targets={listTargets(asked, selection.names, testnet)}
           onClose={(isConfirmed) => {
@@ -99,13 +112,14 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
 
 interface WarningProps {
   verb: RiskyVerb;
+  undo: string | undefined;
   testnet: Testnet;
   targets: readonly string[];
   onClose(isConfirmed: boolean): void;
 }
 
 /** Asks before an action takes away the node that serves the page. */
-function OwnNodeWarning({ verb, testnet, targets, onClose }: WarningProps) {
+function OwnNodeWarning({ verb, undo, testnet, targets, onClose }: WarningProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const cancel = useRef<HTMLButtonElement>(null);
   const titleId = useId();
@@ -114,8 +128,6 @@ function OwnNodeWarning({ verb, testnet, targets, onClose }: WarningProps) {
     cancel.current?.focus();
   }, []);
 
-  const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
-  const dirOption = dataDir ? ` --dir ${shellWord(dataDir.replace(/[\\/]nodes[\\/][^\\/]+$/, ''))}` : '';
   const words = text.ownNode;
   const others = listOthers(testnet).filter(({ name }) => !targets.includes(name));
 
@@ -127,9 +139,7 @@ function OwnNodeWarning({ verb, testnet, targets, onClose }: WarningProps) {
     >
       <h2 id={titleId}>{words.title(testnet.self)}</h2>
       <p>{words[verb]}</p>
-      {verb !== 'corrupt' && (
-        <pre>{`wattmesh testnet ${verb === 'kill' ? 'start' : 'resume'} ${testnet.self}${dirOption}`}</pre>
-      )}
+      {undo !== undefined && <pre>{undo}</pre>}
       {others.length > 0 && (
         <p>
           {words.others}
