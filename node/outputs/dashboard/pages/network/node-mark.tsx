@@ -29,9 +29,8 @@ function describeTrouble({ condition, fault }: GraphNode): string | undefined {
   return condition === 'up' ? fault && nodes.faultKinds[fault] : text.states[condition];
 }
 
-function describeNode({ name, condition, fault }: GraphNode): string {
-  return `${name}: ${text.states[condition]}${fault === undefined ? '' : `, ${nodes.faultKinds[fault]}`}`;
-}
+/** It repeats the visible words in their order, as voice control needs. */
+const describeNode = (node: GraphNode): string => `${node.name}: ${describeTrouble(node) ?? text.states.up}`;
 
 function makeButton(node: GraphNode, selection: Selection, isTabStop: boolean) {
   const { name } = node;
@@ -66,7 +65,7 @@ export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabSt
       <title>{describeNode(node)}</title>
       <circle className="halo" r={radius + (isLabelled ? RING_GAP : RING_GAP / 2)} />
       <circle r={radius} />
-      {isLabelled && <text style={{ fontSize }}>{name}</text>}
+      {isLabelled && <text style={{ fontSize }}>{name}</text>}{' '}
       {isLabelled && trouble !== undefined && (
         <text className="condition" y={radius + 0.75 * em}>
           {trouble}
