@@ -25,6 +25,10 @@ it('opens a long table on its first page, and gives a short one no pager', () =>
 
   expect(long.match(/row \d+/g)).toHaveLength(25);
   expect(long).toMatch(/Rows 1 to 25 of 26.*Show all 26/);
-  expect(long.match(/disabled="" aria-label="[^"]*"/g)).toEqual(['disabled="" aria-label="Previous rows"']);
+  expect(long.match(/aria-label="[^"]*"(?=[^>]*aria-disabled="true")/g)).toEqual([
+    'aria-label="Previous rows"',
+  ]);
+  // A disabled button would lose the focus.
+  expect(long).not.toContain(' disabled');
   expect(renderTable(25)).not.toContain('<button');
 });
