@@ -71,9 +71,9 @@ it('sums up a demo in 15 lines of 80 columns, even with unpaid rewards and no cl
 Energy     Their panels made 89.3 kWh, and the grid gave 48.0.
            They used 127.3 and exported 7.0. They shared 26.6.
            Battery levels rose by 0.5 kWh, and battery losses were 2.5.
-Trades     73 agreed on forecasts: 11.6 kWh negotiated and 12.4 by auction.
+Trades     73 trades made in advance: 11.6 kWh negotiated, 12.4 by auction.
 Money      Counting stored energy, they are 2.80 EUR better off than alone.
-           They paid 10.27 EUR. 2 homes lost, at most 0.07 EUR.
+           Their bills total 10.27 EUR. 2 homes are up to 0.07 EUR worse off.
 Regulator  No clear effect on trade: this tariff already rewards sharing.
            It paid 0.10 of 0.25 EUR due in rewards.
 Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.
@@ -182,7 +182,10 @@ it.each([
     '1.01 EUR worse off than at grid prices',
     { outcome: { ...RUN.outcome, basis: 'metered', withUnusedEnergy: undefined } },
   ],
-  ['No home clearly lost.', { outcome: { ...RUN.outcome, withUnusedEnergy: { leastSavingNanoEur: '-5' } } }],
+  [
+    'No home is clearly worse off.',
+    { outcome: { ...RUN.outcome, withUnusedEnergy: { leastSavingNanoEur: '-5' } } },
+  ],
   ['Energy     They got', { overview: { ...RUN.overview, loadWh: null } }],
   ['The nodes disagree', { nodes: [NODE, { ...NODE, stateRoot: 'cc' }] }],
   ['Only 1 of 2 nodes confirmed', { nodes: [NODE, { hash: null, stateRoot: null }] }],

@@ -41,10 +41,10 @@ describe('the outcome of healing', () => {
       'Lost: n1, n2 dropped 4 blocks (41 to 44)',
       'Caught up without dropping a block: n4',
       'The dropped blocks held 2 transactions',
-      '  1 mined again: reading 1',
-      '    bb  reading of p-0000, step 8',
-      '  1 expired: order 1',
-      '    aa  order of n2 (p-0001), step 7',
+      '  1 mined again: 1 x reading',
+      '    bb  reading from p-0000, step 8',
+      '  1 expired: 1 x order',
+      '    aa  order from n2 (p-0001), step 7',
     ]);
   });
 

@@ -111,7 +111,7 @@ function describeFate(
 ): string[] {
   const kinds = [...new Set(transactions.map(({ kind }) => kind))].sort();
   const counts = kinds.map(
-    (kind) => `${formatTerm(kind)} ${transactions.filter((each) => each.kind === kind).length}`,
+    (kind) => `${transactions.filter((each) => each.kind === kind).length} x ${formatTerm(kind)}`,
   );
   const listed = transactions.slice(0, MAX_LISTED);
 
@@ -119,7 +119,7 @@ function describeFate(
     `  ${transactions.length} ${fate}: ${counts.join(', ')}`,
     ...listed.map(
       ({ id, kind, account, step }) =>
-        `    ${id}  ${formatTerm(kind)} of ${displayName(homes, account)}, step ${step}`,
+        `    ${id}  ${formatTerm(kind)} from ${displayName(homes, account)}, step ${step}`,
     ),
     ...(transactions.length > listed.length ? [`    and ${transactions.length - listed.length} more`] : []),
   ];

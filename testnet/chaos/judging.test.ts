@@ -152,7 +152,9 @@ describe('measurements', () => {
       [make(false, 10), make(true, 10), make(false, 11), make(false, 11, false)].map(({ ok }) => ok),
     ).toEqual([true, false, false, true]);
     expect(make(false, 1).figures).toMatchObject({ killsSurvived: 2, staleRate: 0.02, oneTipMs: null });
-    expect(formatSummary(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
+    expect(formatSummary(make(false, 1))).toContainEqual(
+      expect.stringMatching(/killed nodes +2 of 3 came back/),
+    );
     expect(formatSummary(make(false, 1)).join('').replace(/ +/g, ' ')).toContain(
       'transactions 31 sent: 28 in blocks, 2 refused, 1 could not reach a block in time, 0 lost',
     );

@@ -33,6 +33,6 @@ export function describeDuration(scenario: Scenario, { testnet, opened, pacing, 
 
   const seconds = realSeconds + chainSeconds / RATES[options.clock ?? 'real-time'];
   const length = seconds < 105 ? `${10 * Math.round(seconds / 10)} s` : `${Math.round(seconds / 60)} minutes`;
-  const clock = pacing ? 'on a paced clock' : 'in real time';
+  const clock = pacing ? 'with the clock sped up' : 'in real time';
   return `Expected duration: about ${length} ${clock}${faults ? '' : ", plus your scenario's own"}`;
 }

@@ -47,7 +47,9 @@ function listMainFigures(report: ChaosReport): Row[] {
 
   return Object.entries({
     faults: countFaults(report),
-    ...(faults.kill !== undefined && { 'kills survived': `${killsSurvived} of ${faults.kill}` }),
+    ...(faults.kill !== undefined && {
+      'killed nodes': `${killsSurvived} of ${faults.kill} came back and caught up`,
+    }),
     ...(writes && { writes: describeWrites(writes) }),
     transactions:
       outcomes && stillOpen

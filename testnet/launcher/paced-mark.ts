@@ -17,7 +17,7 @@ import { livingSupervisor, type Testnet, writeClock, writeState } from './state.
 export { type PacedMark, readPacedMark };
 
 export const PACED_NOTE =
-  'The clock is simulated and shows a past date, so outside nodes and real meters cannot join.';
+  'Blocks are dated in the past by a simulated clock, so outside nodes and real meters cannot join.';
 
 /** The output of a paced testnet's supervisor. */
 export const supervisorLogPath = (dir: string): string => join(dir, 'supervisor.log');

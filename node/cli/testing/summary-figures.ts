@@ -37,7 +37,7 @@ function expectEnergy(text: string, read: ReadCsv): void {
     negotiated: [wh('# kWh negotiated'), sum(select('P2P'), 'energy_wh')],
     auction: [wh('#(?: kWh)? by auction'), sum(select('AUCTION'), 'energy_wh')],
   });
-  expect(readNumber(text, '# agreed on forecasts')).toBe(select('P2P').length + select('AUCTION').length);
+  expect(readNumber(text, '# trades? made in advance')).toBe(select('P2P').length + select('AUCTION').length);
 
   // This also fixes the stored energy, which has no column of its own.
   expect(wh('made #') + wh('grid gave #') + wh('batteries #')).toBe(
@@ -52,14 +52,14 @@ function expectMoney(text: string, read: ReadCsv): void {
   const isNegative = savings.map((row) => Number(row.saving_with_stores) < 0);
 
   expect(savings.map(({ loss }) => loss !== 'none')).toEqual(isNegative);
-  expect(readNumber(text, '# homes? lost')).toBe(losers.length);
-  expect(text.includes('No home lost')).toBe(!isNegative.includes(true));
+  expect(readNumber(text, '# homes? (?:is|are) up to')).toBe(losers.length);
+  expect(text.includes('No home is worse off')).toBe(!isNegative.includes(true));
 
   const largestLoss = -Math.min(...savings.map((row) => Number(row.saving_with_stores)));
   expectWithin(0.005, {
-    saving: [eur('# EUR better') - eur('# EUR worse'), sum(savings, 'saving_with_stores')],
-    bills: [eur('They paid #') - eur('They earned #'), sum(savings, 'community_cost')],
-    loss: [eur('lost, at most #'), losers.length > 0 ? largestLoss : 0],
+    saving: [eur('# EUR better') - eur('# EUR worse off than'), sum(savings, 'saving_with_stores')],
+    bills: [eur('Their bills total #') - eur('They earned #'), sum(savings, 'community_cost')],
+    loss: [eur('up to # EUR worse off'), losers.length > 0 ? largestLoss : 0],
   });
 
   const paid = sum(stats, 'shared_reward_nano_eur') / 1e9;

@@ -232,17 +232,19 @@ function describeBill({ clearing, settlement }: Trade, formats: TimelineFormats)
 
   const lines = clearing.lines.map(({ kind, energyWh, amountNanoEur, valueNanoEur, final }) => {
     const what = [formats.lineKind(kind), ...(energyWh > 0 ? [formats.energy(energyWh)] : [])].join(', ');
-    const hasFees = energyWh > 0 && amountNanoEur !== valueNanoEur;
-    const notes = `${hasFees ? ', fees and bonuses included' : ''}${final ? '' : ' (not final yet)'}`;
-    return `${what}: ${formats.money(amountNanoEur)}${notes}`;
+    const feesNanoEur = energyWh > 0 ? BigInt(amountNanoEur) - BigInt(valueNanoEur) : 0n;
+    const fees =
+      feesNanoEur === 0n ? '' : `, of which ${formats.money(String(feesNanoEur))} is fees and bonuses`;
+    const finality = final ? '' : ' (billed in a block that is not final yet)';
+    return `${what}: ${formats.money(amountNanoEur)}${fees}${finality}`;
   });
 
-  const total = `all of the home's lines in this step: ${formats.money(settlement.stepNanoEur)}`;
+  const total = `the home's whole bill for this step, not only this order: ${formats.money(settlement.stepNanoEur)}`;
   return {
     name: 'billed',
     state: 'done',
     ...at(settlement.block),
-    lines: [...(lines.length > 0 ? lines : ['no line for this order']), total],
+    lines: [...(lines.length > 0 ? lines : ['nothing billed for this order']), total],
   };
 }
 

@@ -40,7 +40,7 @@ export function homeNotices(config: HomeConfig, periods: Periods): Warning[] {
       remedy:
         config.lab === null
           ? 'to bill real energy, connect a meter under metering in node.json: docs/guides/meters.md'
-          : 'to use a real meter, create the testnet with --meter NODE=PAYLOAD',
+          : 'to use a real meter, create a real-time testnet with --meter, such as --meter n03=tasmota:kitchen',
     },
   ];
 }

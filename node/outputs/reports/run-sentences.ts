@@ -150,11 +150,11 @@ export function describeTrades(preset: string, { P2P, AUCTION }: { P2P?: Traded;
   const trades = (P2P?.trades ?? 0) + AUCTION.trades;
   if (trades === 0) return 'None between homes.';
 
-  const agreed = `${trades} agreed on forecasts`;
+  const agreed = `${countText(trades, 'trade')} made in advance`;
   const total = `${formatKwh((P2P?.energyWh ?? 0) + AUCTION.energyWh)} kWh`;
   if (usesSeedLabels(preset)) return `${agreed}: ${total} between homes.`;
   if (!P2P?.trades) return `${agreed}: ${total} by auction.`;
-  return `${agreed}: ${formatKwh(P2P.energyWh)} kWh negotiated and ${formatKwh(AUCTION.energyWh)} by auction.`;
+  return `${agreed}: ${formatKwh(P2P.energyWh)} kWh negotiated, ${formatKwh(AUCTION.energyWh)} by auction.`;
 }
 
 /** An amount without its sign. */
@@ -164,11 +164,12 @@ const formatSize = (nanoEur: string, { locale }: RunOutcome): string =>
 function describeLosses(outcome: RunOutcome): string {
   const { membersWorseOff, leastSavingNanoEur } = countStores(outcome);
   if (membersWorseOff === 0)
-    return leastSavingNanoEur.startsWith('-') ? 'No home clearly lost.' : 'No home lost.';
+    return leastSavingNanoEur.startsWith('-') ? 'No home is clearly worse off.' : 'No home is worse off.';
 
   // A loss that rounds to nothing still has an upper bound.
   const most = formatSize(leastSavingNanoEur, outcome).replace(/^0\.00 /, '0.0001 ');
-  return `${countText(membersWorseOff, 'home')} lost, at most ${most}.`;
+  const verb = membersWorseOff === 1 ? 'is' : 'are';
+  return `${countText(membersWorseOff, 'home')} ${verb} up to ${most} worse off.`;
 }
 
 /** The saving with its baseline, the bills and the losses. */
@@ -181,13 +182,13 @@ export function describeMoney(result: RunResult): string[] {
   const baseline = basis === 'metered' ? 'at grid prices' : 'alone';
   const opening = outcome.withUnusedEnergy ? 'Counting stored energy,' : 'Together';
 
-  const bills = `${costNanoEur.startsWith('-') ? 'earned' : 'paid'} ${formatSize(costNanoEur, outcome)}`;
+  const bills = `${costNanoEur.startsWith('-') ? 'They earned' : 'Their bills total'} ${formatSize(costNanoEur, outcome)}`;
   const incentive =
-    incentiveNanoEur === '0' ? '' : `, and got an incentive of ${formatSize(incentiveNanoEur, outcome)}`;
+    incentiveNanoEur === '0' ? '' : `, and they got an incentive of ${formatSize(incentiveNanoEur, outcome)}`;
 
   return [
     `${opening} they are ${formatSize(savingsNanoEur, outcome)} ${direction} off than ${baseline}.`,
-    `They ${bills}${incentive}. ${describeLosses(outcome)}`,
+    `${bills}${incentive}. ${describeLosses(outcome)}`,
     ...explainSeedLosses(result),
   ];
 }

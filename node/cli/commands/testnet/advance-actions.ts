@@ -74,7 +74,7 @@ function createProgress(goal: Goal): (progress: Progress) => void {
   let shownMs = performance.now();
 
   return (progress) => {
-    const text = describe(progress, performance.now());
+    const text = `Advancing: ${describe(progress, performance.now())}`;
     if (process.stderr.isTTY) return void process.stderr.write(CLEAR_LINE + text);
     if (performance.now() - shownMs < PROGRESS_LINE_MS) return;
 

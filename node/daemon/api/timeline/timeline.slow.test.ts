@@ -91,7 +91,7 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
       /\[x\] received.*\[x\] mined.*\[x\] final.*\[x\] filled.* kWh from p-000\d at .*\[x\] delivered.*\[x\] billed.*bought in the auction/s,
     );
     expect((await cli('chain', 'tx', low)).out).toMatch(
-      /\[!\] not filled.*the limit of .* was below .*no line for this order/s,
+      /\[!\] not filled.*the limit of .* was below .*nothing billed for this order/s,
     );
   });
 
