@@ -39,9 +39,9 @@ function expectEnergy(text: string, read: ReadCsv): void {
   });
   expect(readNumber(text, '# trades? made in advance')).toBe(select('P2P').length + select('AUCTION').length);
 
-  // This also fixes the stored energy, which has no column of its own.
-  expect(wh('made #') + wh('grid gave #') + wh('batteries #')).toBe(
-    wh('used #') + wh('exported #') + wh('stored #'),
+  // This also fixes what the batteries took, which has no column of its own.
+  expect(wh('made #') + wh('grid gave #') + wh('levels fell by #')).toBe(
+    wh('used #') + wh('exported #') + wh('levels rose by #') + wh('battery losses were #'),
   );
 }
 

@@ -17,7 +17,7 @@ async function simulate(line: string): Promise<string> {
 it.each([
   ['--market-only', /due in rewards/],
   ['--market-only --policy rush-hours', /1 home is up to .*\nRegulator +It cut grid use in rush hours/],
-  ['--policy rush-hours --start-hour 19 --steps 3', /and batteries \d.*covers no rush hour/s],
+  ['--policy rush-hours --start-hour 19 --steps 3', /Battery levels fell by \d.*covers no rush hour/s],
 ])('prints a summary that follows from the CSV files, with %s', async (options, covered) => {
   const out = await simulate(`run --no-optimum ${options}`);
 
