@@ -67,7 +67,9 @@ async function takePictures(url, executablePath) {
     await page.getByText('From neighbours').waitFor();
     await takePicture(page, join(values.out, 'home.png'));
     process.stdout.write('home\n');
-    await page.goto(`${url}/live`);
+    // Without the token, the forms would name its file on this machine.
+    const token = readFileSync(join((await call(url, 'node_info')).dataDir, 'token'), 'utf8').trim();
+    await page.goto(`${url}/live#token=${token}`);
     const links = page.locator('nav a[href]:not([href="/home"])');
     await links.first().waitFor();
     const addresses = await links.evaluateAll((found) => found.map((link) => link.getAttribute('href')));
