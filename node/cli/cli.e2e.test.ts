@@ -280,7 +280,8 @@ describe('the regulator', () => {
     const argv = ['regulator', 'set-policy', '--file', file, '--rpc', url];
     expect(await run(...argv, '--objective', 'none')).toMatchObject({ code: 0 });
     const change = { objective: 'none', tariff: { vatBps: 1000 } };
-    expect(seen).toMatchObject([{ params: { action: { kind: 'policy', change } } }]);
+    const proposals = seen.filter(({ method }) => method === 'regulator_propose');
+    expect(proposals).toMatchObject([{ params: { action: { kind: 'policy', change } } }]);
     writeFileSync(file, '{');
     expect(await run(...argv)).toMatchObject({ code: 2, err: expect.stringContaining('as JSON') });
     const nothing = await run('regulator', 'set-policy', '--rpc', url);

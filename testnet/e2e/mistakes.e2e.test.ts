@@ -153,8 +153,8 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
   [
     'log that cannot be written',
     () => ['start', '--data-dir', at('odd')],
-    'node.log cannot be opened',
-    'name a place',
+    'node.log is not a file',
+    'move it away',
   ],
   ['no password', () => ['start', '--data-dir', at('locked')], 'a password is required', '--password-file'],
   [

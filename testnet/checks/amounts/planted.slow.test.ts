@@ -123,7 +123,7 @@ const PLANTS = [
 const FURTHER_PLANTS = [
   ['replay', 'stateRoot', falsify('stateRoot', (height) => height > 0)],
   ['replay', 'receiptsRoot', falsify('receiptsRoot', (height) => height === 9)],
-  ['replay', 'refuses', { chain_getBlock: ({ transactions }) => transactions.reverse() }],
+  ['replay', 'rejects it', { chain_getBlock: ({ transactions }) => transactions.reverse() }],
   ['statements', 'lacks a line', { prosumer_getStatement: ({ lines }) => lines.pop() }],
   ['statements', 'unexpected line', { prosumer_getStatement: ({ lines }) => lines.push(...lines.slice(-1)) }],
   ['statements', 'step 0 is left out', { prosumer_getStatement: (stated) => stated.fromStep++ }],

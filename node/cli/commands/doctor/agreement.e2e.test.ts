@@ -131,6 +131,10 @@ beforeAll(async () => {
   // The second start turns the first one's log into a table. Both load the code that the other user may not reach.
   await (await start(dir)).stop();
   await (await start(dir)).stop();
+
+  // Some settings load further code.
+  await import('../../../daemon/rpc/home/server.ts');
+  await import('../../../platform/p2p/dialling/relay.ts');
 });
 
 afterAll(() => {

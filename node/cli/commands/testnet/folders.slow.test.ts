@@ -123,6 +123,7 @@ describe('the known testnets', () => {
       writeFileSync(join(locate(name), 'manifest.json'), '{}');
     }
     mkdirSync(locate('notes'));
+    mkdirSync(openedFolder(locate('open')), { recursive: true });
 
     start('running', 'n02');
     start('metered', 'meters');
