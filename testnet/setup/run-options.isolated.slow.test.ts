@@ -51,6 +51,8 @@ vi.mock('../../node/inputs/feeds/wholesale/load.ts', async (load) => {
 });
 
 const home = mkdtempSync(join(tmpdir(), 'wattmesh-options-'));
+// A bare "up" would otherwise resume the developer's own testnet.
+vi.stubEnv('XDG_STATE_HOME', join(home, 'state'));
 afterAll(() => rmSync(home, { recursive: true }));
 
 function writeFile(name: string, text: string): string {
