@@ -56,7 +56,7 @@ it('goes back to a saved order after five miners were killed, and bills it', LIM
   expect(readdirSync(dirname(dir)).filter((name) => name.startsWith('saved'))).toEqual(['saved']);
   const hash = hashFolder(saved);
 
-  expect((await run('testnet kill n01 n02 n03 n04 n05')).out).toMatch(/n06 has one: http/);
+  expect((await run('testnet kill n01 n02 n03 n04 n05')).out).toMatch(/use that of n06: http/);
   expect((await run(`testnet save ${beside('faulty')}`)).err).toContain('testnet start n01 n02 n03 n04 n05');
   await type('testnet advance --blocks 3');
   await run('testnet down');
