@@ -258,7 +258,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       const seen = watch(page, origin);
       await page.emulateMedia({ colorScheme: 'light' });
       await openPage(page, origin, name);
-      expect(await page.locator('nav a[href]:not([href="/home"])').count()).toBe(PAGE_NAMES.length);
+      expect(await page.locator('nav.pages a[href]:not([href="/home"])').count()).toBe(PAGE_NAMES.length);
       expect(await page.locator(`nav a[href="/${name}"]`).getAttribute('aria-current')).toBe('page');
       for (const what of SHOWS[name]) await page.locator(what).first().waitFor({ state: 'attached' });
       expect(await seriousFindings(page)).toEqual([]);

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { findTestnet, runningNodes } from '../launcher/state.ts';
 import { findBrowser, launchBrowser, openPage, seriousFindings, tabTo } from '../testing/browser.ts';
 import { ask, makeTestnetHome, type TestnetHome } from '../testing/testnet.ts';
 
@@ -258,6 +259,9 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
     await button('Kill').click();
     await button('Kill anyway').click();
     await page.locator('.outage').waitFor();
+
+    // The node closes its connections before the kill has ended.
+    await expect.poll(() => runningNodes(home.dir, findTestnet(home.dir).manifest).has('n01')).toBe(false);
     await ask('testnet', 'start', 'n01', '--dir', home.dir);
 
     await page.getByPlaceholder('Token refused').waitFor();
