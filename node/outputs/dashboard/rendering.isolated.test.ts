@@ -116,7 +116,7 @@ it('shows the node, the step and its hour, and the buttons only of a testnet tha
   expect(paced).toMatch(/n07 Block 40.*Step 3Fri 15 Aug, 13:00\s+\+1 block\+10 blocks\+1 step/s);
   expect(paced).not.toContain('/net');
   expect(renderFrame('live', answer(undefined))).not.toContain('+1 block');
-  expect(renderFrame('live', answer(undefined, -1))).toContain('Before step 0Fri 15 Aug, 09:00');
+  expect(renderFrame('live', answer(undefined, -1))).toContain('Step 0 beginsFri 15 Aug, 10:00');
 });
 
 it('gives each kind of fault a button that ends it, unless the node refuses actions', () => {

@@ -29,7 +29,7 @@ export function Clock() {
     <div className="clock">
       <p className={isGone ? 'outdated' : undefined}>
         <strong>{step < 0 ? text.beforeStart : `${messages.app.step} ${step}`}</strong>
-        <small>{calendar(steps.startMs + step * steps.stepMs)}</small>
+        <small>{calendar(steps.startMs + Math.max(0, step) * steps.stepMs)}</small>
       </p>
       {testnet !== undefined &&
         ADVANCES.map(({ label, hint, goal }) => (

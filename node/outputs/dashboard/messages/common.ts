@@ -73,7 +73,7 @@ export const app = {
   },
   manualClock: 'manual clock',
   clock: {
-    beforeStart: 'Before step 0',
+    beforeStart: 'Step 0 begins',
     oneBlock: '+1 block',
     tenBlocks: '+10 blocks',
     oneStep: '+1 step',
