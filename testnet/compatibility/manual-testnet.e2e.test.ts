@@ -44,7 +44,10 @@ it.each([
     expect(await ask('rpc node_info')).toMatchObject({ pacedClock: { nowMs: STOPPED.chainMs } });
 
     const { from, settledStep } = await json(`testnet advance --steps 1 --dir ${dir}`);
-    expect([from, settledStep]).toEqual([{ height: TIP.height, settledStep: 1, step: 3 }, 2]);
+    expect(from).toEqual({ height: TIP.height, settledStep: 1, step: 3 });
+
+    // Two miners can go a whole step without a block, and one block then settles two steps.
+    expect([2, 3]).toContain(settledStep);
     expect((await ask(`rpc tx_get {"id":"${PENDING_ORDER}"}`)).blockHeight).toBeGreaterThan(TIP.height);
   },
 );
