@@ -171,7 +171,7 @@ describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, (
     expect(await page.getByLabel('RPC token').count()).toBe(0);
 
     await follow('market');
-    await page.getByRole('heading', { name: 'Order book', exact: true }).waitFor();
+    await page.getByRole('heading', { name: /^Order book of step \d+$/ }).waitFor();
     expect(await page.getByLabel('RPC token').count()).toBe(0);
   });
 
