@@ -13,6 +13,7 @@ import { prepareApi } from './api.ts';
 import { findDeadLinks } from './links.ts';
 import { keepCodeInHeadings, loadManual } from './manual.ts';
 import { INDEX, listPages, ROOT, SITE } from './pages.ts';
+import { repairSearch } from './repair-search.ts';
 
 /** TypeDoc reads these options as globs. */
 const toGlob = (path: string) => path.replaceAll('\\', '/').replaceAll(/[*?()[\]{}]/g, '\\$&');
@@ -70,6 +71,7 @@ async function renderSite(scratch: string): Promise<boolean> {
   if (project === undefined) return false;
 
   await app.generateDocs(project, SITE);
+  repairSearch(join(SITE, 'assets/main.js'));
   return !app.logger.hasErrors() && !app.logger.hasWarnings();
 }
 
