@@ -1,6 +1,6 @@
 /** Commands that root runs in a data folder of another user, who has no account. */
 import * as fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createFounders } from '../daemon/setup/founding/testing/founders.ts';
 import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
@@ -68,6 +68,25 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
     expect(listOwners('node')).toEqual([`${USER}:${USER}`]);
   });
 
+  it.each(['node/billing', 'node/billing/2026-01'])(
+    "restores into root's folder %s as root, and names the chown command",
+    async (closed) => {
+      await succeed('init --data-dir old');
+      writeFiles({ 'old/billing/2026-01/month.json': { a: 1 }, 'old/billing/2026-01/pdf/a.json': { a: 2 } });
+      await succeed('data backup --data-dir old --out backup.json');
+      createFolder(dirname(closed));
+      fs.mkdirSync(closed);
+
+      expect(await succeed('data restore backup.json --data-dir node')).toContain(
+        `chown -R ${USER} ${fs.realpathSync('node')}\n`,
+      );
+      for (const name of ['billing/2026-01/month.json', 'billing/2026-01/pdf/a.json', 'keys.json'])
+        expect(fs.readFileSync(`node/${name}`)).toEqual(fs.readFileSync(`old/${name}`));
+      expect(listOwners(closed)).toEqual(['0:0']);
+      expect(fs.statSync('node/keys.json').uid).toBe(USER);
+    },
+  );
+
   it('founds a chain for that user', async () => {
     const { community } = await createFounders(process.cwd());
     fs.rmSync('requests/2.json');
@@ -128,16 +147,20 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
     expect(fs.statSync('node').mode & 0o777).toBe(0o500);
   });
 
-  it("changes that user's keys through a link to a folder of root's", async () => {
-    await succeed('init --data-dir node');
-    fs.mkdirSync('etc');
-    fs.renameSync('node/keys.json', 'etc/keys.json');
-    plantLink('/etc/keys.json', 'node/keys.json');
+  it.each(['755', '775'])(
+    "changes that user's keys through a link to a folder of root's (mode %s)",
+    async (mode) => {
+      await succeed('init --data-dir node');
+      fs.mkdirSync('etc');
+      fs.chmodSync('etc', mode);
+      fs.renameSync('node/keys.json', 'etc/keys.json');
+      plantLink('/etc/keys.json', 'node/keys.json');
 
-    await succeed('key rotate --data-dir node');
-    expect(fs.readFileSync('etc/keys.json', 'utf8')).toContain('nextAccount');
-    expect(listOwners('etc')).toEqual([`${USER}:${USER}`]);
-  });
+      await succeed('key rotate --data-dir node');
+      expect(fs.readFileSync('etc/keys.json', 'utf8')).toContain('nextAccount');
+      expect(listOwners('etc')).toEqual([`${USER}:${USER}`]);
+    },
+  );
 
   it('names the chown command after another command has written there', async () => {
     await succeed('init --data-dir node');
@@ -198,6 +221,19 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
 
       expect((await runTyped('key rotate --data-dir node')).err).toContain('FILE_ACCESS');
       expect(fs.readFileSync(`${dir}/keys.json`, 'utf8')).not.toContain('nextAccount');
+    });
+
+    it('replaces no keys as root below a folder that the group of that user may write', async () => {
+      await succeed('init --data-dir node');
+      fs.chownSync('node', USER, USER);
+      fs.mkdirSync('etc/wattmesh', { recursive: true });
+      fs.chownSync('etc', 0, USER);
+      fs.chmodSync('etc', 0o775);
+      fs.renameSync('node/keys.json', 'etc/wattmesh/keys.json');
+      plantLink('/etc/wattmesh/keys.json', 'node/keys.json');
+
+      expect((await runTyped('key rotate --data-dir node')).err).toContain('FILE_ACCESS');
+      expect(fs.readFileSync('etc/wattmesh/keys.json', 'utf8')).not.toContain('nextAccount');
     });
 
     it("keeps a backup that holds a file of root's from that user, and warns of it", async () => {

@@ -1,7 +1,7 @@
 /** Keeps a command that root runs from leaving files in a data folder that the folder's own user cannot open. */
 
 import { chmodSync, existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import {
   actAs,
@@ -12,6 +12,7 @@ import {
   nameOwner,
   type Owner,
 } from '../../platform/files/folder-owner.ts';
+import { ENTER, findRefusal, WRITE } from '../../platform/files/path-access.ts';
 import { readFileLimited } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
@@ -74,16 +75,26 @@ export function writeAsOwner<T>(
   }
 }
 
+/** Whether the user may replace a folder's entries, or could grant itself that right. */
+function mayChange(owner: Owner, dir: string): boolean {
+  const folder = lstatSync(dir);
+  if (folder.uid === owner.uid) return true;
+  if ((folder.mode & WRITABLE_BY_OTHERS) === 0) return false;
+
+  return actAs(owner, () => findRefusal(dir, folder, WRITE | ENTER) === null);
+}
+
 /** Whether the user owns the file but may change no folder above it, and so cannot turn a part of its path into a link. */
-function ownsOnlyFile({ uid }: Owner, realPath: string): boolean {
+function ownsOnlyFile(owner: Owner, realPath: string): boolean {
   for (let dir = dirname(realPath); dir !== dirname(dir); dir = dirname(dir)) {
     const folder = lstatSync(dir);
 
-    // In a sticky folder such as /tmp, users can replace only their own entries.
-    const protectsEntry = (folder.mode & STICKY) !== 0 && dir !== dirname(realPath);
-    if (folder.uid === uid || ((folder.mode & WRITABLE_BY_OTHERS) !== 0 && !protectsEntry)) return false;
+    // In another user's sticky folder such as /tmp, users can replace only their own entries.
+    const protectsEntry =
+      (folder.mode & STICKY) !== 0 && folder.uid !== owner.uid && dir !== dirname(realPath);
+    if (!protectsEntry && mayChange(owner, dir)) return false;
   }
-  return lstatSync(realPath).uid === uid;
+  return lstatSync(realPath).uid === owner.uid;
 }
 
 /** As `writeAsOwner`, for an existing file. A link may lead to the owner's own file in a folder such as /etc. */
@@ -96,6 +107,39 @@ export function replaceAsOwner(path: string, write: (path: string) => void): voi
       return target !== null && ownsOnlyFile(owner, target) ? () => write(target) : null;
     },
   );
+}
+
+/**
+ * Lets root create the files that lie in a subfolder which the data folder's owner may not change, such as a mounted
+ * drive. Returns the other files. A folder that a link reaches outside the data folder does not count.
+ */
+export function createInClosedSubfolders<File extends { path: string }>(
+  dataDir: string,
+  files: readonly File[],
+  create: (file: File) => void,
+): readonly File[] {
+  const owner = findOtherOwner(dataDir);
+  if (owner === null || !canReach(owner, dataDir)) return files;
+
+  const [realDir, startDir] = [realpathSync(dataDir), process.cwd()];
+  const others: File[] = [];
+
+  for (const file of files) {
+    const path = resolve(file.path);
+    let dir = dirname(path);
+    while (!existsSync(dir)) dir = dirname(dir);
+
+    // The working directory stays the checked folder, even if the owner swaps a part of its path for a link.
+    process.chdir(dir);
+    try {
+      const isClosed = process.cwd().startsWith(realDir + sep) && !mayChange(owner, '.');
+      if (isClosed) create({ ...file, path: relative(dir, path) });
+      else others.push(file);
+    } finally {
+      process.chdir(startDir);
+    }
+  }
+  return others;
 }
 
 /** The data folder that is or holds `path`, known by its keys and its settings or request; null if there is none. */

@@ -21,7 +21,7 @@ import { createFiles } from '../../platform/files/atomic-write.ts';
 import { decodeText, MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { closedMonths } from '../store/closed-months.ts';
-import { createOwnerReader, writeAsOwner, writeOutput } from './as-owner.ts';
+import { createInClosedSubfolders, createOwnerReader, writeAsOwner, writeOutput } from './as-owner.ts';
 import { type Digests, digestOf, isInside, listFiles, recordBackup, relativeName } from './backup-record.ts';
 import { writeNewJson } from './folder-data.ts';
 import { isKeystoreFile } from './keys/keys-file.ts';
@@ -269,6 +269,11 @@ const inUse = (message: string): WattmeshError =>
     remedy: 'choose an empty folder with --data-dir',
   });
 
+function createPrivateFiles(files: readonly { path: string; text: Buffer }[]): void {
+  for (const file of files) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
+  createFiles(files.map((file) => ({ ...file, mode: 0o600 })));
+}
+
 /** Never replaces a file. Throws DATA_FOLDER_IN_USE, DATA_FILE. */
 export function restoreBackup(folder: DataFolder, path: string): BackupContents & { isMiner: boolean } {
   const backup = readBackup(path);
@@ -290,10 +295,8 @@ export function restoreBackup(folder: DataFolder, path: string): BackupContents 
     throw inUse(`${target} exists and differs from the backup`);
   });
 
-  writeAsOwner(folder.root, () => {
-    for (const file of missing) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
-    createFiles(missing.map((file) => ({ ...file, mode: 0o600 })));
-  });
+  const others = createInClosedSubfolders(folder.root, missing, (file) => createPrivateFiles([file]));
+  writeAsOwner(folder.root, () => createPrivateFiles(others));
 
   const digests = files.map((file) => [relativeName(folder.root, file.path), digestOf(file.text)]);
   recordBackup(folder, path, Object.fromEntries(digests));

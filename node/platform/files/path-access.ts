@@ -17,7 +17,7 @@ function tryAccess(path: string, stats: Stats, rights: number): void {
     return;
   }
 
-  closeSync(openSync(`${path}/.`, 'r'));
+  if (!isWritten || (rights & READ) !== 0) closeSync(openSync(`${path}/.`, 'r'));
   if (isWritten) rmdirSync(mkdtempSync(join(path, '.probe-')));
 }
 
