@@ -256,7 +256,7 @@ function describeOpen(counts: OpenCounts): string {
   return reasons.map((each) => `${counts[each]} ${OPEN_LABELS[each]}`).join(', ');
 }
 
-/** Sums up the transactions' outcomes, such as "31 sent: 26 in blocks, 3 refused, 2 still open (not yet due), 0 lost". */
+/** Sums up the outcomes, such as "31 sent: 26 in blocks, 3 refused, 2 still pending (not yet due), 0 lost". */
 export function describeOutcomes({ outcomes, stillOpen }: ReturnType<typeof countOutcomes>): string {
   const shown = (Object.keys(LABELS) as Outcome[]).filter((each) => outcomes[each] > 0 || each === 'lost');
   const total = shown.reduce((sum, each) => sum + outcomes[each], 0);

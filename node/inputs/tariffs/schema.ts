@@ -142,7 +142,7 @@ const fields = supplierFields.extend({
     .strictObject(charges)
     .optional()
     .describe(
-      'Charges on energy received from other members, whose VAT applies only to them; default: none.',
+      'Charges on energy received from other members; default: none. VAT applies only to the charges.',
     ),
   incentive: incentiveSchema
     .optional()
