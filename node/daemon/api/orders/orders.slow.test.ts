@@ -1,15 +1,34 @@
 import { expect, it } from 'vitest';
 import { ask, bid, contract } from '../../../chain/market/testing/helpers.ts';
+import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import { createSealedOrders } from '../../roles/member/sealed-orders.ts';
+import { openOutboxStore } from '../../store/outbox/outbox-store.ts';
 import { checkWrites } from '../../warnings/dropped-writes.ts';
 import { createHandlers } from '../index.ts';
 import { startWritingNode } from '../testing/writing-node.ts';
 
 const ORDER = { side: 'buy', energyWh: 1000, limitMicroEurPerKwh: 250_000 };
+const SEALED = { params: { sealedOrders: true, revealWindowMs: 6000, depositNanoEur: 1000n } };
 
 const buy = (node, change = {}) => node.call('market_submitOrder', { ...ORDER, ...change });
 const listStates = async (node) => (await node.call('market_listOrders')).items.map(({ state }) => state);
+
+function keepSealedOrders({ access }) {
+  access.sealed = createSealedOrders({
+    genesis: genesisOf(access),
+    file: { load: () => [], save() {} },
+    salt: (length) => new Uint8Array(length),
+  });
+}
+
+/** Stores the outbox's entries as final, which no block of this chain becomes, and restarts the node. */
+async function restartWhenFinal({ access: { core }, records }, community = {}) {
+  const store = await openOutboxStore(async () => createMemoryStore(records), core.chain.rules.genesisRoot);
+  const entries = core.outbox.list().map((entry) => ({ ...entry, status: 'final', isSettled: true }));
+  await store.save({ entries, removed: [], requests: new Map(), sync: true });
+  return startWritingNode(community, records);
+}
 
 it.each([
   [0, 'pending'],
@@ -49,16 +68,33 @@ it("lists the owner's orders apart from the agent's, also one that took the agen
   expect(await list('agent', 9)).toEqual([[1, 0]]);
 });
 
+it("still lists all the owner's final orders as such after a restart", async () => {
+  const node = await startWritingNode();
+  for (let i = 0; i < 4; i++) await buy(node, { step: 0, energyWh: 10 });
+  await node.mine(1);
+
+  const restarted = await restartWhenFinal(node);
+  const { items } = await restarted.call('market_listOrders', { placedBy: 'owner' });
+  expect(items.map(({ sequence }) => sequence)).toEqual([3, 2, 1, 0]);
+});
+
+it('announces the lost deposit of a sealed order that was final before the node went off', async () => {
+  const node = await startWritingNode(SEALED);
+  keepSealedOrders(node);
+  await buy(node);
+  await node.mine(1);
+
+  const restarted = await restartWhenFinal(node, SEALED);
+  await restarted.mine(21, []);
+  expect(checkWrites(restarted.access)).toMatchObject([
+    { message: expect.stringContaining('was not revealed (the node was off or behind)') },
+  ]);
+});
+
 it('cancels a sealed order with its reveal, keeps the deposit, and hides its terms from readers', async () => {
-  const node = await startWritingNode({
-    params: { sealedOrders: true, revealWindowMs: 6000, depositNanoEur: 1000n },
-  });
+  const node = await startWritingNode(SEALED);
   const { access } = node;
-  access.sealed = createSealedOrders({
-    genesis: genesisOf(access),
-    file: { load: () => [], save() {} },
-    salt: (length) => new Uint8Array(length),
-  });
+  keepSealedOrders(node);
 
   const { id } = await buy(node);
   expect((await node.fail('market_submitOrder', { ...ORDER, side: 'sell', step: 0 })).data.reason).toBe(
