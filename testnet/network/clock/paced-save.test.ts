@@ -1,6 +1,6 @@
 /** What a save that fails leaves behind. */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { scratchFile } from '../../../node/platform/files/testing/scratch.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
@@ -11,13 +11,14 @@ import { savePaced } from './paced-save.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-function save({ copy, restart }) {
+function save({ copy, restart, beside = [] }) {
   const { testnet } = scriptTestnet();
   const { dir } = scratchFile();
+  for (const name of beside) mkdirSync(join(dir, name, 'nodes'), { recursive: true });
   markPaced(testnet, { singleProcess: false });
   vi.spyOn(copying, 'copyTestnet').mockImplementation(async (from, to) => {
     writeFileSync(join(to, 'part'), '');
-    copy?.(from);
+    copy?.(from, to);
   });
 
   const network = {
@@ -47,6 +48,27 @@ it('keeps the copy, and says so, if the restart fails', async () => {
 
   await expect(saving).rejects.toThrow(/^saved in .*saved, but the restart failed: n01 exited$/);
   expect(readdirSync(dir)).toEqual(['saved']);
+});
+
+it('removes what a killed save to the same name has left, and nothing else', async () => {
+  // Above the highest pid that Linux and macOS give.
+  const deadPid = 2 ** 23;
+  const others = [
+    `other.partial-${deadPid}-a1B2c3`,
+    `saved.partial-${deadPid}-a1B2c3-kept`,
+    `saved.partial-${process.ppid}-a1B2c3`,
+    'saved.partial-backup',
+  ];
+  let ownName = '';
+  const { dir, saving } = save({
+    beside: [...[deadPid, process.pid].map((pid) => `saved.partial-${pid}-a1B2c3`), ...others],
+    copy: (_, to) => (ownName = basename(to)),
+    restart() {},
+  });
+
+  await saving;
+  expect(readdirSync(dir).sort()).toEqual(['saved', ...others].sort());
+  expect(ownName).toMatch(new RegExp(`^saved\\.partial-${process.pid}-\\w{6}$`));
 });
 
 it('marks the nodes only after the copy, so that a kill during it leaves nothing to their next start', async () => {

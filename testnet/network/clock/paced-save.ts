@@ -1,6 +1,6 @@
 /** `testnet save` and `testnet up --from`: a saved folder appears whole or not at all, and only its copies run. */
 
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { usageError } from '../../../node/platform/util/usage-error.ts';
@@ -25,6 +25,29 @@ function requireOutside(path: string, dir: string): void {
   throw usageError(`${path} is inside the folder that is to be copied`, `choose a folder outside ${dir}`);
 }
 
+/** Whether a save by this pid is over. Ours has not begun, and in a container it often gets the pid of the last one. */
+function hasEnded(pid: number): boolean {
+  if (pid === process.pid) return true;
+
+  try {
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
+}
+
+/** Removes the unfinished copies of killed saves, which hold keys. Their names go on with the pid of the saving process. */
+function removeLeftovers(prefix: string): void {
+  const [parent, start] = [dirname(prefix), basename(prefix)];
+
+  for (const name of readdirSync(parent).filter((each) => each.startsWith(start))) {
+    const pid = /^(\d+)-[0-9A-Za-z]{6}$/.exec(name.slice(start.length))?.[1];
+    if (pid !== undefined && hasEnded(Number(pid)))
+      rmSync(join(parent, name), { recursive: true, force: true });
+  }
+}
+
 /** Saves the supervisor's testnet into a new folder, and returns the restarted nodes. Throws TESTNET_EXISTS, USAGE. */
 export async function savePaced(network: Network, path: string): Promise<UpNode[]> {
   const { dir } = network.testnet;
@@ -33,7 +56,14 @@ export async function savePaced(network: Network, path: string): Promise<UpNode[
   requireOutside(target, dir);
 
   mkdirSync(dirname(target), { recursive: true });
-  const partial = mkdtempSync(`${target}.partial-`);
+  const prefix = `${target}.partial-`;
+  try {
+    removeLeftovers(prefix);
+  } catch (error) {
+    network.start.onNote?.(`cannot remove what a killed save has left: ${(error as Error).message}`);
+  }
+
+  const partial = mkdtempSync(`${prefix}${process.pid}-`);
   const discard = (): void => rmSync(partial, { recursive: true, force: true });
   let isSaved = false;
 
