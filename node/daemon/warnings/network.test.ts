@@ -58,7 +58,7 @@ describe('a node without peers', () => {
     expect(node.at(60_000)).toEqual([
       {
         code: 'NO_PEERS',
-        message: expect.stringContaining('seed /dns4/hub.test/tcp/4001: name unknown'),
+        message: expect.stringContaining('seed node /dns4/hub.test/tcp/4001: name unknown'),
         remedy: expect.stringContaining('spelling'),
       },
     ]);

@@ -44,9 +44,8 @@ function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): N
 export function explainNoPeers({ seeds }: NetworkHealth): Warning {
   const named = seeds
     .slice(0, MAX_SEEDS_NAMED)
-    .map((seed) => `${withoutPeerId(seed.address)}: ${seed.detail}`);
-  const cause =
-    seeds.length === 0 ? 'it has no seeds, and no node connects to it' : `seed ${named.join('; seed ')}`;
+    .map((seed) => `seed node ${withoutPeerId(seed.address)}: ${seed.detail}`);
+  const cause = seeds.length === 0 ? 'it has no seeds, and no node connects to it' : named.join('; ');
   const fallback =
     seeds.length === 0
       ? "start the other nodes, or add a reachable node's address to p2p.seeds"
