@@ -1,9 +1,12 @@
 /** Each guard of `testnet` stops its command before it acts, and each option reaches the code that acts. */
-import { resolve } from 'node:path';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import * as chaos from '../../../../testnet/chaos/run.ts';
-import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
+import * as inventory from '../../../../testnet/launcher/inventory.ts';
+import { defaultTestnetsFolder, rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import * as logs from '../../../../testnet/launcher/logs.ts';
+import * as opening from '../../../../testnet/launcher/open.ts';
 import * as launcher from '../../../../testnet/launcher/up.ts';
 import * as clock from '../../../../testnet/network/clock/clock-requests.ts';
 import * as saving from '../../../../testnet/network/clock/paced-save.ts';
@@ -22,6 +25,7 @@ const ACTIONS = [
   [chaos, 'runChaos'],
   [logs, 'readLogs'],
   [launcher, 'openTestnet'],
+  [opening, 'serveStopped'],
   [clock, 'requestAdvance'],
   [clock, 'requestSave'],
   [saving, 'restorePaced'],
@@ -65,6 +69,7 @@ const REFUSED = [
   ['up --from saved --miners 3', '--miners'],
   ['up --from saved --meter n01', '--meter'],
   ['up --supervise', '--supervise'],
+  ['save saved', '--paced'],
   ['advance --steps 0', '--steps'],
   ['advance --blocks 0', '--blocks'],
   ['advance --to-step -1', '--to-step'],
@@ -93,6 +98,8 @@ const REFUSED = [
   [`${FOLDER} --all --p2p-port 0`, '--p2p-port'],
   [`${FOLDER} --all --rpc-port 65536`, '--rpc-port'],
   [`${FOLDER} --all --meters-url meters`, '--meters-url'],
+  [`${FOLDER} --all --broker mqtt://b.invalid --meters-url meters`, '--meters-url'],
+  [`${FOLDER} --all --broker mqtt://user:secret@b.invalid`, 'metering.username'],
   ['folder --out made --hosts n{nn}.invalid --all --genesis-time 2026-06-01T10:00', '--genesis-time'],
   ['report --steps 0', '--steps'],
   ['report --wait-seconds -1', '--wait-seconds'],
@@ -119,8 +126,87 @@ it.each([
 
 const ANY = expect.anything();
 
+/** The options that describe a community, and the description that they give. */
+const DESCRIPTION = [
+  '--preset turin-100 --miners 4 --prosumers 2 --seed 9 --steps 3 --date 2025-01-02 --warm-up-days 2 --start-hour 5',
+  '--policy maximise-p2p --no-protect-members --no-agents --nodes-per-process 2',
+  '--prices p.csv --zone NORD --price-column 2 --price-unit ct/kWh --price-time-zone UTC --price-time-format HH:mm',
+  '--price-date-order mdy --price-decimal-mark comma --price-sheet two',
+].join(' ');
+const DESCRIBED = {
+  preset: 'turin-100',
+  miners: 4,
+  prosumers: 2,
+  seed: '9',
+  steps: 3,
+  date: '2025-01-02',
+  warmUpDays: 2,
+  startHour: 5,
+  policy: 'maximise-p2p',
+  protectMembers: false,
+  agents: false,
+  nodesPerProcess: 2,
+  prices: 'p.csv',
+  priceOptions: {
+    price: 'NORD',
+    priceColumn: '2',
+    priceUnit: 'ct/kWh',
+    priceTimeZone: 'UTC',
+    priceTimeFormat: 'HH:mm',
+    priceDateOrder: 'mdy',
+    priceDecimalMark: 'comma',
+    priceSheet: 'two',
+  },
+};
+const PLACE = '--dir net --port-base 21000 --no-size-check';
+const PLACED = { dir: 'net', portBase: 21_000, sizeCheck: false };
+
 /** What is typed, and the action that follows with its first arguments. */
 const ACCEPTED = [
+  [
+    `run ${DESCRIPTION} ${PLACE}`,
+    'runTestnet',
+    { ...DESCRIBED, ...PLACED, fresh: true, keep: false, speed: 8 },
+  ],
+  ['run --speed 2 --verbose', 'runTestnet', { speed: 2 }, { isVerbose: true }],
+  ['run --single-process', 'runTestnet', { speed: 100, singleProcess: true }],
+  ['run --real-time', 'runTestnet', { speed: undefined, keep: false }],
+  ['run --keep', 'runTestnet', { speed: undefined, keep: true }],
+  [`up ${DESCRIPTION} ${PLACE}`, 'openTestnet', { ...DESCRIBED, ...PLACED, fresh: false }],
+  ['up --meter n01=tasmota', 'openTestnet', { meters: ['n01=tasmota'] }],
+  ['up --paced', 'openTestnet', { paced: true, manualClock: false }],
+  ['up --manual-clock', 'openTestnet', { paced: true, manualClock: true }],
+  ['up --single-process', 'openTestnet', { paced: true, singleProcess: true }],
+  [`up --from saved --dir net --port-base 21000`, 'restorePaced', 'saved', { dir: 'net', portBase: 21_000 }],
+  [
+    `${FOLDER} ${DESCRIPTION} --node n02 --keep-calendar --one-oracle-key --protocol 6`,
+    'writeMachineFolder',
+    {
+      ...DESCRIBED,
+      node: 'n02',
+      hosts: 'n{nn}.invalid',
+      timeMs: Date.UTC(2026, 5, 1, 10),
+      dataDir: expect.toSatisfy((dir) => dir === resolve('made')),
+      keepCalendar: true,
+      oneOracleKey: true,
+      protocol: 6,
+    },
+  ],
+  [
+    `${FOLDER} --process 1 --prosumer-hosts p{p}.invalid --allowed-hosts a.invalid,b.invalid`,
+    'writeMachineFolder',
+    { process: 1, prosumerHosts: 'p{p}.invalid', allowedHosts: ['a.invalid', 'b.invalid'] },
+  ],
+  [
+    `${FOLDER} --all --p2p-port 5 --rpc-port 6 --rpc-host rpc.invalid --insecure-rpc`,
+    'writeCommunityFolder',
+    { p2pPort: 5, rpcPort: 6, rpcHost: 'rpc.invalid', insecureRpc: true },
+  ],
+  [
+    `${FOLDER} --all --broker mqtt://b.invalid --meters-url http://m.invalid`,
+    'writeCommunityFolder',
+    { broker: 'mqtt://b.invalid', metersUrl: 'http://m.invalid' },
+  ],
   ['advance --steps 3 --wait-seconds 7', 'requestAdvance', ANY, { steps: 3 }, { limitMs: 7000 }],
   ['advance --blocks 3', 'requestAdvance', ANY, { blocks: 3 }],
   ['advance --to-step 0', 'requestAdvance', ANY, { settledStep: 0 }],
@@ -178,26 +264,75 @@ it.each(ACCEPTED)('passes testnet %s to %s', async (typed, ...action) => {
   expect(acted[0]?.slice(0, action.length)).toMatchObject(action);
 });
 
-/** These commands take their options from the lists that describe a community. */
-const DESCRIBING = ['testnet run', 'testnet up', 'testnet folder'];
+const DESCRIBING = ['run', 'up', `${FOLDER} --all`];
+const FILE_OPTIONS = ['--config missing', '--community missing', '--controller missing.mjs'];
+
+it.each(DESCRIBING.flatMap((command) => FILE_OPTIONS.map((option) => `${command} ${option}`)))(
+  'reads the file of testnet %s',
+  async (typed) => {
+    expect((await runTyped(`testnet ${typed}`)).err).toMatch(/^error: .*missing/);
+    expect(acted).toEqual([]);
+  },
+);
+
+it('opens only a testnet that is stopped, with the chosen node', async () => {
+  await runTyped('testnet open --node n02');
+  expect(acted).toEqual([]);
+
+  vi.spyOn(inventory, 'inspectTestnet').mockReturnValue({ state: 'stopped' });
+  await runTyped('testnet open --node n02');
+  expect(acted[0]?.slice(0, 3)).toMatchObject(['serveStopped', ANY, { node: 'n02' }]);
+});
+
+it('cleans only with consent, and only the stopped testnets of the default directory', async () => {
+  const inDefault = ['stopped', 'running', 'started-meanwhile'].map((name) =>
+    join(defaultTestnetsFolder(), name),
+  );
+  const dirs = [...inDefault, resolve('stopped')];
+  for (const dir of dirs) mkdirSync(dir, { recursive: true });
+
+  const describe = (dir, isRunning) => ({
+    dir,
+    state: isRunning ? 'running' : 'stopped',
+    nodes: 1,
+    nodesRunning: 0,
+  });
+  vi.spyOn(inventory, 'listTestnets').mockReturnValue(
+    dirs.map((dir) => describe(dir, dir.endsWith('running'))),
+  );
+  vi.spyOn(inventory, 'inspectTestnet').mockImplementation((dir) => describe(dir, dir.endsWith('meanwhile')));
+
+  await runTyped('testnet clean');
+  expect(dirs.map(existsSync)).toEqual([true, true, true, true]);
+
+  await runTyped('testnet clean --yes');
+  expect(dirs.map(existsSync)).toEqual([false, true, true, true]);
+});
 
 it('has a case for every option, and a refusal for every number', async () => {
-  const declared = (await listOptions('testnet')).filter(({ command }) => !DESCRIBING.includes(command));
-  const numbers = declared.filter(({ isNumber }) => isNumber);
-  const listLines = (rows) => rows.map(([typed]) => `testnet ${typed}`);
+  const declared = await listOptions('testnet');
+  const listLines = (rows) => rows.map(([typed]) => `testnet ${typed.replaceAll('--no-', '--')}`);
+  const withFiles = DESCRIBING.map((command) => [`${command} ${FILE_OPTIONS.join(' ')}`]);
+
+  // The numbers of a description are checked where the testnet is planned.
+  const isChecked = ({ option }) => !`${DESCRIPTION} ${PLACE} --protocol`.split(' ').includes(`--${option}`);
+  const describes = ({ command }) => DESCRIBING.some((typed) => `testnet ${typed}`.startsWith(command));
+  const numbers = declared.filter((one) => one.isNumber && (!describes(one) || isChecked(one)));
 
   // The commands pass these on unchecked.
   expect(findUntyped(numbers, listLines(REFUSED))).toEqual(['testnet logs --tail', 'testnet chaos --miners']);
 
   // These need a file, or nodes that answer.
-  expect(findUntyped(declared, listLines(ACCEPTED))).toEqual([
+  expect(findUntyped(declared, listLines([...ACCEPTED, ...withFiles, ['clean --yes']]))).toEqual([
+    'testnet run --controller-member',
+    'testnet up --controller-member',
     'testnet heal --wait',
     'testnet add --member',
     'testnet add --miner',
     'testnet add --wait-seconds',
     'testnet chaos --plan',
+    'testnet folder --controller-member',
     'testnet report --community',
     'testnet report --policy',
-    'testnet clean --yes',
   ]);
 });
