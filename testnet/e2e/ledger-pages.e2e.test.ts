@@ -1,5 +1,5 @@
 /** Exploring the chain in a real browser: what a click opens is on the screen, and Back returns. */
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
@@ -222,6 +222,27 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
       await page.getByText(shown).waitFor();
       await poll(() => page.title()).toBe(`${title} · Wattmesh`);
     }
+  });
+
+  it('keeps the verdict of the last check when an earlier one is answered later', async () => {
+    await open('ledger?account=fund');
+    await page.getByText('Proof verified').waitFor();
+
+    let held: Route | undefined;
+    await page.route(`${urlOf('n01')}/`, async (route) => {
+      if (held === undefined && route.request().postData()?.includes('chain_getProof')) held = route;
+      else await route.continue();
+    });
+    await page.getByRole('button', { name: 'Verify in this browser' }).click();
+    await poll(async () => held).toBeDefined();
+    await page.getByRole('button', { name: 'Tamper and verify' }).click();
+    await page.getByText('Proof rejected').waitFor();
+
+    await held!.continue();
+    await (await held!.request().response())!.finished();
+    // Nothing shows when the page has dropped the answer.
+    await page.waitForTimeout(2000);
+    expect(await page.locator('[data-verdict]').getAttribute('data-verdict')).toBe('refused');
   });
 
   it('follows a block of a split from the other side to its deletion', async () => {

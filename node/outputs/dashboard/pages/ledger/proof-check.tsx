@@ -35,14 +35,19 @@ type State =
 export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: boolean }) {
   const [state, setState] = useState<State>({ at: 'idle' });
   const key = JSON.stringify(asked);
+  const lastCheck = useRef(0);
   const verify = async (tamper: boolean) => {
+    // Answers can overtake each other, and only the last check may show its result.
+    const check = ++lastCheck.current;
+    const finish = (result: State) => check === lastCheck.current && setState(result);
+
     setState({ at: 'working' });
     try {
       const row = await proofOf(JSON.parse(key));
       const { verifyProof } = await import('./verify.ts');
-      setState({ at: 'done', verdict: verifyProof(row, { tamper }) });
+      finish({ at: 'done', verdict: verifyProof(row, { tamper }) });
     } catch (error) {
-      setState({ at: 'failed', why: error instanceof Error ? error.message : String(error) });
+      finish({ at: 'failed', why: error instanceof Error ? error.message : String(error) });
     }
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: the key says all about what is asked
