@@ -11,6 +11,7 @@ import { HomePage } from './home/home-page.tsx';
 import { Registration } from './pages/member/registration.tsx';
 import { BlockTree } from './pages/network/block-tree.tsx';
 import { Health } from './pages/network/health.tsx';
+import { dismissAction, runAction } from './rpc/actions.ts';
 import { noteAnswer, noteFailure } from './rpc/outage.ts';
 
 vi.mock('./home/client.ts', () => ({ useHome: vi.fn() }));
@@ -117,6 +118,21 @@ it('shows the node, the step and its hour, and the buttons only of a testnet tha
   expect(paced).not.toContain('/net');
   expect(renderFrame('live', answer(undefined))).not.toContain('+1 block');
   expect(renderFrame('live', answer(undefined, -1))).toContain('Step 0 beginsFri 15 Aug, 10:00');
+});
+
+it('does not say "live" while an action holds the node that serves the page', async () => {
+  onTestFinished(dismissAction);
+  const readHeader = () => renderFrame('live', { node_info: { name: 'n07' } });
+  const answer = { ok: true, command: '', output: '', durationMs: 1 };
+
+  const other = runAction('pause', 'Pause', async () => answer);
+  expect(readHeader()).toMatch(/n07\s+live/);
+  await other;
+
+  const own = runAction('pause', 'Pause', async () => answer, 'wattmesh testnet resume n07');
+  expect(readHeader()).toMatch(/n07\s+disconnected/);
+  await own;
+  expect(readHeader()).toMatch(/n07\s+live/);
 });
 
 it('gives each kind of fault a button that ends it, unless the node refuses actions', () => {

@@ -6,6 +6,7 @@ import { PAGE_NAMES, type PageName } from '../../../daemon/rpc/page-names.ts';
 import icon from '../favicon.svg';
 import { clock, communityFormats, count } from '../format.ts';
 import { messages } from '../messages.ts';
+import { useIsStoppingSelf } from '../rpc/actions.ts';
 import { useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { ActionLine } from './action.tsx';
@@ -83,7 +84,9 @@ function NodeState() {
   const name = useRpc('node_info', {}, { fresh: 'step' }).data?.name;
   const isGone = useOutage() !== null;
   const isManual = usePacedTestnet()?.manualClock === true;
-  const state = isGone ? 'lost' : connection === 'open' && info.data?.ended ? 'ended' : connection;
+  // A paused node keeps its connections, so an outage shows only once a call has timed out.
+  const isLost = useIsStoppingSelf() || isGone;
+  const state = isLost ? 'lost' : connection === 'open' && info.data?.ended ? 'ended' : connection;
   const [nowMs, setNowMs] = useState(Date.now);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), TICK_MS);

@@ -41,6 +41,12 @@ const readAction = (): Action | null => action;
 /** The running action, or the last one until it is dismissed. */
 export const useAction = (): Action | null => useSyncExternalStore(subscribe, readAction, readAction);
 
+/** Whether the running action takes this page's node away. A pause runs until the node is resumed. */
+export function useIsStoppingSelf(): boolean {
+  const current = useAction();
+  return current?.state === 'running' && current.undo !== undefined;
+}
+
 export const dismissAction = (): void => setAction(null);
 
 function dismissFailure(code: string): void {
