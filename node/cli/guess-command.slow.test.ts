@@ -107,6 +107,9 @@ it.each([
   // These take an instant, which is no duration.
   ['evm_setNextBlockTimestamp 1700000000', 'testnet advance'],
   ['setmocktime 1700000000', 'testnet advance'],
+  ['evm_mine 1700000000', 'testnet advance --blocks N'],
+  ['testnet warp 1700000000', 'testnet advance --seconds N'],
+  ['testnet mine 0', 'testnet advance --blocks N'],
   ['testnet snapshot', 'testnet save FOLDER'],
   ['testnet snapshot before', 'testnet save before'],
   ['testnet checkpoint', 'testnet save FOLDER'],
@@ -128,6 +131,13 @@ it.each([
 ])('answers "%s" of another development chain with "%s"', async (typed, meant) => {
   expect(await listSuggestions(typed)).toEqual([meant]);
 });
+
+it.each(['mine n03', 'testnet reset n03', 'testnet restore n03', 'testnet backup n03', 'testnet dump n03'])(
+  'takes the node in "%s" neither for a count nor for a folder',
+  async (typed) => {
+    expect((await listSuggestions(typed)).join()).not.toMatch(/advance --|testnet save|up --from/);
+  },
+);
 
 it.each([
   'testnet cp',
