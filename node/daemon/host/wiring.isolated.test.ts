@@ -15,6 +15,7 @@ import { createNetwork } from '../../platform/p2p/network.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import * as launcherLink from '../../platform/time/launcher-link.ts';
 import { until } from '../../platform/util/testing/until.ts';
+import * as realHome from '../roles/real-home.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import { genesisFileText, writeNodeFolder } from '../setup/node-folder.ts';
 import { markSaved } from '../testnet-support/stop-marks.ts';
@@ -202,7 +203,34 @@ it('refuses every write while it shows a testnet that has ended', async () => {
     expect(() => access[write]({}), write).toThrow(expect.objectContaining({ code: 'TESTNET_ENDED' }));
 });
 
+describe('the start of a node', () => {
+  it.each(['requireRealTime', 'requireRealMeter'])("stops at a founded community's rule %s", async (rule) => {
+    vi.spyOn(realHome, rule).mockImplementation(() => {
+      throw BUG;
+    });
+
+    await expect(start()).rejects.toBe(BUG);
+  });
+
+  it('does not wait for a checkpoint that no seed can send', async () => {
+    const dataDir = createFolder({ chain: { checkpoint: `128:${'ab'.repeat(32)}` } });
+
+    await expect(start(dataDir)).rejects.toMatchObject({ code: 'JOIN_ADDRESS' });
+  });
+});
+
 describe('the end of a node', () => {
+  it.each([
+    [null, false],
+    [new Error('gone'), true],
+  ])("whose folder's check gives %s leaves its running file: %s", async (error, isLeft) => {
+    const { control, dataDir } = await start();
+
+    vi.spyOn(folderWatch, 'checkFolder').mockReturnValue(error);
+    await control.stop();
+    expect(existsSync(dataFolder(dataDir).running)).toBe(isLeft);
+  });
+
   it.each([
     ['a requested stop', true, ignore],
     ['a fatal error of the node', false, ({ fail }) => fail()],
