@@ -144,7 +144,8 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
       bills.add(step);
       stores.add(settled);
       for (const line of step.members) {
-        const initialWh = models[line.member]?.start?.stores.storedWh ?? 0;
+        const model = models[line.member];
+        const initialWh = model?.battery?.initialWh ?? model?.start?.stores.storedWh ?? 0;
         batteryGainsWh.set(line.member, (settled.flows[line.member]?.storedWh ?? initialWh) - initialWh);
         chargedAheadWh += line.loadWh - (settled.flows[line.member]?.standAlone?.loadWh ?? line.loadWh);
         energy.tradedWh += line.boughtContractWh + line.boughtAuctionWh;
