@@ -8,6 +8,7 @@ import { listOf } from '../../inputs/tables/table.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { Register } from './lists.ts';
+import { describeUnclearSeries, listUnclearSeries, UNCLEAR_REMEDY } from './unclear-columns.ts';
 
 export type Official = Partial<Record<Quantity, Series>>;
 
@@ -69,6 +70,16 @@ function addChannels(
   }
 }
 
+function refuseUnclearColumns(owner: string, meters: readonly Meter[]): void {
+  const all = meters.flatMap(({ channels }) =>
+    DIRECTIONS.map((channel) => ({ channel, byFile: channels[channel]?.byFile })),
+  );
+  for (const read of all) {
+    const [series] = listUnclearSeries(read, all);
+    if (series) throw unclear(describeUnclearSeries(`${read.channel} of ${owner}`, series), UNCLEAR_REMEDY);
+  }
+}
+
 /** Throws BILLING_METER. */
 export function assignMeters(
   meters: readonly Meter[],
@@ -76,6 +87,7 @@ export function assignMeters(
   { member, direction, heldDuring }: Choice,
 ) {
   const byMember = new Map<string, Official>();
+  const metersOf = new Map<string, Meter[]>();
   const notices: string[] = [];
   for (const meter of meters) {
     const owners = ownersOf(meter, register);
@@ -89,6 +101,7 @@ export function assignMeters(
           "use the grid operator's export of the connection point",
         );
       }
+      getOrInsert(metersOf, owner, () => []).push(meter);
       addChannels(
         getOrInsert(byMember, owner, () => ({})),
         meter,
@@ -97,6 +110,8 @@ export function assignMeters(
       );
     }
   }
+  for (const [owner, own] of metersOf) refuseUnclearColumns(owner, own);
+
   if (byMember.size > 0) return { byMember, notices };
   throw unclear(
     `no meter of the export (${listOf(meters.map(({ id }) => id || 'unnamed'))}) belongs to ${member ?? 'a member'}`,

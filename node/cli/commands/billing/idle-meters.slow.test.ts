@@ -313,6 +313,83 @@ describe('a register that never moves', () => {
     expect(readFlat(lines, member)).toMatchObject({
       flat: { importWh: 0, exportWh: 720_000 * kw },
       stops: [],
+      warnings: expect.arrayContaining([expect.stringMatching(/"Flat".*flat output.*"cumulative"/)]),
+    });
+  });
+
+  describe('beside a plain column that never falls', () => {
+    const HEADINGS = 'End,Import meter reading (kWh),Export (kWh)';
+    const write = (toKwh, { headings = HEADINGS, perHour = 1 } = {}) => [
+      headings,
+      ...listRows((hour) => `2871.406,${toKwh(hour)}`, { until: 721, perHour }),
+    ];
+    const stopFor = (word: string) => [
+      expect.stringMatching(`"Flat": the ${word} .*never falls.*"cumulative"`),
+    ];
+
+    it.each([
+      ['11.250', 1, {}],
+      ['11.250', 4, {}],
+      ['11.250', 1, { connectionKw: 15 }],
+      ['0.001', 1, {}],
+      ['0.0125', 4, {}],
+      ['20', 1, {}],
+      ['87', 1, {}],
+      ['187.412', 1, {}],
+    ])('stops at an export of %s kWh in %i rows an hour', (kwh, perHour, member) => {
+      expect(
+        readFlat(
+          write(() => kwh, { perHour }),
+          member,
+        ).stops,
+      ).toEqual(stopFor('export'));
+    });
+
+    it.each(['11.250', '30'])('stops at an import of %s kWh', (kwh) => {
+      const headings = 'End,Export meter reading (kWh),Import (kWh)';
+      expect(readFlat(write(() => kwh, { headings })).stops).toEqual(stopFor('import'));
+    });
+
+    it('stops if that column rises once', () => {
+      expect(readFlat(write((hour) => (hour < 300 ? 11.25 : 11.262))).stops).toEqual(stopFor('export'));
+    });
+
+    it.each([
+      ['zeros', () => 0, 0],
+      ['varying values', (hour: number) => sun(hour) / 4000, 60_000],
+      ['a reading beyond any connection', () => 4312.551, 0],
+    ])('does not stop at %s', (_, toKwh, exportWh) => {
+      expect(readFlat(write(toKwh))).toMatchObject({ flat: { importWh: 0, exportWh }, stops: [] });
+    });
+
+    it('issues no invoice, even with an estimate', async () => {
+      const { run } = startJune({ flat: write(() => 11.25) });
+      expect(await run('close', '--estimate=zero')).toMatchObject({ code: 5, err: stopFor('export')[0] });
+    });
+
+    it('counts both as zero once the file is said to hold registers', () => {
+      const fileChoices = [{ files: 'flat.csv', cumulative: true }];
+      expect(
+        readFlat(
+          write(() => 11.25),
+          {},
+          { fileChoices },
+        ),
+      ).toMatchObject(IDLE);
+    });
+
+    it('stops at a file of its own, until that is said to hold energy', () => {
+      const files = {
+        'flat-import': writeFlat('End,Import meter reading (kWh)', 2871.406, { until: 721 }),
+        'flat-export': writeFlat('End,Export (kWh)', 11.25, { until: 721 }),
+      };
+      expect(startJune(files).read().stops).toEqual(stopFor('export'));
+
+      const fileChoices = [{ files: 'flat-export.csv', cumulative: false }];
+      expect(startJune(files, {}, { fileChoices }).read()).toMatchObject({
+        flat: { importWh: 0, exportWh: 8_100_000 },
+        stops: [],
+      });
     });
   });
 

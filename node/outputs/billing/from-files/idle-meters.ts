@@ -16,10 +16,10 @@ import {
 } from '../../../inputs/meter-exports/series.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
+import { describeUnclearSeries, listUnclearSeries, ROUNDING_WH, UNCLEAR_REMEDY } from '../unclear-columns.ts';
 import { type Flow, isDraw, nameFlow } from './meters.ts';
 
-/** Rounding carries its remainders forward, in each of two tariffs that may be added. */
-const ROUNDING_WH = 2;
+const ROUND_FIGURE_WH = 10_000;
 
 const holdsOneValue = ({ wh }: Series): boolean =>
   wh.length > 1 && wh.every((value) => Math.abs(value - wh[0]!) <= ROUNDING_WH);
@@ -52,10 +52,10 @@ const isShownIdle = (file: FileSeries, idle: FileSeries): boolean =>
   sliceSeries(file.series, periodOf(idle.series)) !== undefined;
 
 function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
-  const parts = flow.byFile!.map((file) =>
-    idle.includes(file) ? { ...file.series, wh: file.series.wh.map(() => 0) } : file.series,
+  const byFile = flow.byFile!.map((file) =>
+    idle.includes(file) ? { ...file, series: { ...file.series, wh: file.series.wh.map(() => 0) } } : file,
   );
-  return { ...flow, series: mergeSeries(parts).series };
+  return { ...flow, byFile, series: mergeSeries(byFile.map(({ series }) => series)).series };
 }
 
 /** Whether a register has counted at some time, but not in the month. A home without PV has one that never has. */
@@ -107,4 +107,23 @@ export function zeroIdleMeters(
   for (const flow of flows.filter((own) => standsAllMonth(own, month)))
     warn(`the register for the ${nameFlow(flow)} stood still for the whole month, and counts as zero use`);
   return counted;
+}
+
+/** A plant's flat output is a round figure, at which a register seldom stops. */
+const isFlatOutput = ({ wh }: Series): boolean =>
+  wh[0]! > MIN_REGISTER_WH && wh[0]! % ROUND_FIGURE_WH === 0 && wh.every((value) => value === wh[0]);
+
+/** Returns an error for each flow that `zeroIdleMeters` left unclear. A plant's flat export gets only a warning. */
+export function checkUnclearFlows(flows: readonly Flow[], warn: Warn): string[] {
+  return flows.flatMap((flow) => {
+    const billed = listUnclearSeries(flow, flows).filter((series) => sliceSeries(series, flow.span));
+    const unclear = billed.find((series) => isDraw(flow) || !isFlatOutput(series));
+    if (unclear) return `${describeUnclearSeries(nameFlow(flow), unclear)}; ${UNCLEAR_REMEDY}`;
+
+    if (billed.length > 0)
+      warn(
+        `the ${nameFlow(flow)} is ${withKwh(billed[0]!.wh[0]!)} in every row, and is billed as a plant's flat output; if it is a meter reading, set "cumulative" to true for its file`,
+      );
+    return [];
+  });
 }

@@ -1,0 +1,41 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { ProfileReader } from '../../inputs/meter-exports/reader.ts';
+import { totalWh } from '../../inputs/meter-exports/series.ts';
+import { assignMeters } from './official-meters.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wattmesh-official-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Returns the import and export of two days in which the first column, a named register, stands still. */
+function readBesideStill(headings: string, toKwh: (hour: number) => number, options = {}) {
+  const file = join(folder, 'flat.csv');
+  const rows = Array.from(
+    { length: 48 },
+    (_, hour) => `${new Date(Date.UTC(2026, 5, 1, hour)).toISOString()},2871.406,${toKwh(hour)}`,
+  );
+  writeFileSync(file, [`End,${headings}`, ...rows].join('\n'));
+
+  const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file, ...options });
+  const { byMember } = assignMeters(meters, new Map(), { member: 'p-0001', heldDuring: () => undefined });
+  const official = byMember.get('p-0001');
+  return [totalWh(official.import), totalWh(official.export)];
+}
+
+it.each([
+  ['Import meter reading (kWh),Export (kWh)', 11.25],
+  ['Import meter reading (kWh),Export (kWh)', 4312.551],
+  ['Import meter reading (kWh),Export meter reading (kWh)', 11.25],
+  ['Export meter reading (kWh),Import (kWh)', 11.25],
+])('refuses %s with %d in every row, until both are said to be registers', (headings, kwh) => {
+  expect(() => readBesideStill(headings, () => kwh)).toThrow(/port of p-0001 .*never falls/);
+  expect(readBesideStill(headings, () => kwh, { cumulative: true })).toEqual([0, 0]);
+});
+
+it('reads zeros and varying energy beside a register that stands still', () => {
+  const headings = 'Import meter reading (kWh),Export (kWh)';
+  expect(readBesideStill(headings, () => 0)).toEqual([0, 0]);
+  expect(readBesideStill(headings, (hour) => hour % 2)).toEqual([0, 24_000]);
+});
