@@ -313,7 +313,9 @@ describe('a register that never moves', () => {
     expect(readFlat(lines, member)).toMatchObject({
       flat: { importWh: 0, exportWh: 720_000 * kw },
       stops: [],
-      warnings: expect.arrayContaining([expect.stringMatching(/"Flat".*flat output.*"cumulative"/)]),
+      warnings: expect.arrayContaining([
+        expect.stringMatching(/"Flat".*in every row.*is billed as.*"cumulative"/),
+      ]),
     });
   });
 
@@ -327,31 +329,32 @@ describe('a register that never moves', () => {
       expect.stringMatching(`"Flat": the ${word} .*never falls.*"cumulative"`),
     ];
 
+    const warnFor = (word: string, total: string) =>
+      expect.arrayContaining([
+        expect.stringMatching(`"Flat": the ${word} .*in every row.*billed as ${total} kWh.*"cumulative"`),
+      ]);
+    const riseOnce = (hour: number) => (hour < 300 ? 11.25 : 11.262);
+
     it.each([
-      ['11.250', 1, {}],
-      ['11.250', 4, {}],
-      ['11.250', 1, { connectionKw: 15 }],
-      ['0.001', 1, {}],
-      ['0.0125', 4, {}],
-      ['20', 1, {}],
-      ['87', 1, {}],
-      ['187.412', 1, {}],
-    ])('stops at an export of %s kWh in %i rows an hour', (kwh, perHour, member) => {
-      expect(
-        readFlat(
-          write(() => kwh, { perHour }),
-          member,
-        ).stops,
-      ).toEqual(stopFor('export'));
+      ['11.250', 1, {}, '8.?100'],
+      ['11.250', 4, {}, '32.?400'],
+      ['11.250', 1, { connectionKw: 15 }, '8.?100'],
+      ['0.25', 1, {}, '180'],
+    ])('names the total of an export of %s kWh in each of %i rows an hour', (kwh, perHour, member, total) => {
+      const lines = write(() => kwh, { perHour });
+      expect(readFlat(lines, member)).toMatchObject({
+        stops: [],
+        warnings: warnFor('export', `${total}(\\.0+)?`),
+      });
     });
 
-    it.each(['11.250', '30'])('stops at an import of %s kWh', (kwh) => {
-      const headings = 'End,Export meter reading (kWh),Import (kWh)';
-      expect(readFlat(write(() => kwh, { headings })).stops).toEqual(stopFor('import'));
+    it('names the total of a constant import', () => {
+      const lines = write(() => 0.25, { headings: 'End,Export meter reading (kWh),Import (kWh)' });
+      expect(readFlat(lines)).toMatchObject({ stops: [], warnings: warnFor('import', '180(\\.0+)?') });
     });
 
     it('stops if that column rises once', () => {
-      expect(readFlat(write((hour) => (hour < 300 ? 11.25 : 11.262))).stops).toEqual(stopFor('export'));
+      expect(readFlat(write(riseOnce)).stops).toEqual(stopFor('export'));
     });
 
     it.each([
@@ -363,7 +366,7 @@ describe('a register that never moves', () => {
     });
 
     it('issues no invoice, even with an estimate', async () => {
-      const { run } = startJune({ flat: write(() => 11.25) });
+      const { run } = startJune({ flat: write(riseOnce) });
       expect(await run('close', '--estimate=zero')).toMatchObject({ code: 5, err: stopFor('export')[0] });
     });
 
@@ -378,17 +381,18 @@ describe('a register that never moves', () => {
       ).toMatchObject(IDLE);
     });
 
-    it('stops at a file of its own, until that is said to hold energy', () => {
+    it('warns of a file of its own, until that is said to hold energy', () => {
       const files = {
         'flat-import': writeFlat('End,Import meter reading (kWh)', 2871.406, { until: 721 }),
         'flat-export': writeFlat('End,Export (kWh)', 11.25, { until: 721 }),
       };
-      expect(startJune(files).read().stops).toEqual(stopFor('export'));
+      expect(startJune(files).read().warnings).toEqual(warnFor('export', '.*'));
 
       const fileChoices = [{ files: 'flat-export.csv', cumulative: false }];
       expect(startJune(files, {}, { fileChoices }).read()).toMatchObject({
         flat: { importWh: 0, exportWh: 8_100_000 },
         stops: [],
+        warnings: expect.not.arrayContaining([expect.stringContaining('is billed as')]),
       });
     });
   });

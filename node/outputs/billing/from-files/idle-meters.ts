@@ -19,8 +19,6 @@ import { withKwh } from '../../reports/format.ts';
 import { describeUnclearSeries, listUnclearSeries, ROUNDING_WH, UNCLEAR_REMEDY } from '../unclear-columns.ts';
 import { type Flow, isDraw, nameFlow } from './meters.ts';
 
-const ROUND_FIGURE_WH = 10_000;
-
 const holdsOneValue = ({ wh }: Series): boolean =>
   wh.length > 1 && wh.every((value) => Math.abs(value - wh[0]!) <= ROUNDING_WH);
 
@@ -109,21 +107,23 @@ export function zeroIdleMeters(
   return counted;
 }
 
-/** A plant's flat output is a round figure, at which a register seldom stops. */
-const isFlatOutput = ({ wh }: Series): boolean =>
-  wh[0]! > MIN_REGISTER_WH && wh[0]! % ROUND_FIGURE_WH === 0 && wh.every((value) => value === wh[0]);
-
-/** Returns an error for each flow that `zeroIdleMeters` left unclear. A plant's flat export gets only a warning. */
+/**
+ * Returns an error for each flow that `zeroIdleMeters` left unclear. One value in every row gets only a warning, because a
+ * plant's flat output looks the same.
+ */
 export function checkUnclearFlows(flows: readonly Flow[], warn: Warn): string[] {
   return flows.flatMap((flow) => {
     const billed = listUnclearSeries(flow, flows).filter((series) => sliceSeries(series, flow.span));
-    const unclear = billed.find((series) => isDraw(flow) || !isFlatOutput(series));
-    if (unclear) return `${describeUnclearSeries(nameFlow(flow), unclear)}; ${UNCLEAR_REMEDY}`;
+    const rising = billed.find((series) => !holdsOneValue(series));
+    if (rising) return `${describeUnclearSeries(nameFlow(flow), rising)}; ${UNCLEAR_REMEDY}`;
 
-    if (billed.length > 0)
-      warn(
-        `the ${nameFlow(flow)} is ${withKwh(billed[0]!.wh[0]!)} in every row, and is billed as a plant's flat output; if it is a meter reading, set "cumulative" to true for its file`,
-      );
+    const [flat] = billed;
+    if (flat === undefined) return [];
+
+    const { wh } = measure(flow.series!, flow.span.startMs, flow.span.endMs);
+    warn(
+      `the ${nameFlow(flow)} is ${withKwh(flat.wh[0]!)} in every row, beside a register that stands still, and is billed as ${withKwh(wh)} of energy; if it is a meter reading, set "cumulative" to true for its file in "fileChoices"`,
+    );
     return [];
   });
 }
