@@ -200,6 +200,14 @@ describe.runIf(process.getuid?.() === 0)("root in another user's data folder (ne
       expect(listOwners('outside')).toEqual(['0:0']);
     });
 
+    it("follows no link in a billing folder of root's", async () => {
+      fs.mkdirSync('node/billing');
+      plantLink('/outside', 'node/billing/2026-01');
+
+      expect((await runTyped(RESTORE)).err).toContain('FILE_ACCESS');
+      expect(fs.readdirSync('outside')).toEqual(['secret']);
+    });
+
     it("does not replace another node's keys", async () => {
       const before = fs.readFileSync('old/keys.json');
       plantLink('/old/keys.json', 'node/keys.json');

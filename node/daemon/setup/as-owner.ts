@@ -68,7 +68,7 @@ export function writeAsOwner<T>(
     throw new WattmeshError({
       code: 'FILE_ACCESS',
       message: `${path} cannot be written by user ${user}, who owns ${dataDir}`,
-      remedy: `if a link there leads out of the folder, remove it or let that user write to its target; otherwise run: ${formatChown(user, dataDir)}`,
+      remedy: `if a link there leads out of the folder, remove it or let that user write to its target; otherwise remove any write protection, and run: ${formatChown(user, dataDir)}`,
       details: { path },
       cause,
     });
@@ -81,7 +81,9 @@ function mayChange(owner: Owner, dir: string): boolean {
   if (folder.uid === owner.uid) return true;
   if ((folder.mode & WRITABLE_BY_OTHERS) === 0) return false;
 
-  return actAs(owner, () => findRefusal(dir, folder, WRITE | ENTER) === null);
+  // A probe that fails for another reason, such as a quota, shows nothing about the user's rights.
+  const refusal = actAs(owner, () => findRefusal(dir, folder, WRITE | ENTER));
+  return refusal === null || !['EACCES', 'EPERM', 'EROFS'].includes(refusal);
 }
 
 /** Whether the user owns the file but may change no folder above it, and so cannot turn a part of its path into a link. */
@@ -132,8 +134,12 @@ export function createInClosedSubfolders<File extends { path: string }>(
     // The working directory stays the checked folder, even if the owner swaps a part of its path for a link.
     process.chdir(dir);
     try {
+      const name = relative(dir, path);
       const isClosed = process.cwd().startsWith(realDir + sep) && !mayChange(owner, '.');
-      if (isClosed) create({ ...file, path: relative(dir, path) });
+
+      // An entry that the search missed could be the owner's, or a link.
+      const isNew = lstatSync(name.split(sep)[0]!, { throwIfNoEntry: false }) === undefined;
+      if (isClosed && isNew) create({ ...file, path: name });
       else others.push(file);
     } finally {
       process.chdir(startDir);
