@@ -76,7 +76,10 @@ function refuseUnclearColumns(owner: string, meters: readonly Meter[]): void {
   );
   for (const read of all) {
     const [series] = listUnclearSeries(read, all);
-    if (series) throw unclear(describeUnclearSeries(`${read.channel} of ${owner}`, series), UNCLEAR_REMEDY);
+    if (series === undefined) continue;
+
+    const remedy = `${UNCLEAR_REMEDY}. Name that community file with --community`;
+    throw unclear(describeUnclearSeries(`${read.channel} of ${owner}`, series), remedy);
   }
 }
 

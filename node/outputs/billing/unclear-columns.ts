@@ -1,4 +1,4 @@
-/** Beside a register that stands still, a column that never falls may be a second register or energy per interval. */
+/** Beside a register that stands still, a column that seldom falls may be a second register or energy per interval. */
 import {
   type Channel,
   type FileSeries,
@@ -16,24 +16,34 @@ interface Read {
 /** Rounding carries its remainders forward, in each of two tariffs that may be added. */
 export const ROUNDING_WH = 2;
 
-const neverFalls = ({ wh }: Series): boolean =>
-  wh.every((value, i) => i === 0 || value >= wh[i - 1]! - ROUNDING_WH);
+/** A portal may write 0 for a register now and then, but in fewer rows than one of this many. */
+const ROWS_PER_GLITCH = 200;
+
+const isMostlyPositive = ({ wh }: Series): boolean => 2 * wh.filter((value) => value > 0).length > wh.length;
+
+function seldomFalls(series: Series): boolean {
+  const { wh } = series;
+  const falls = wh.filter((value, i) => i > 0 && value < wh[i - 1]! - ROUNDING_WH).length;
+  return falls === 0 || (ROWS_PER_GLITCH * falls < wh.length && isMostlyPositive(series));
+}
 
 /** `all` is what one member's meters gave. One file whose values fall shows that all files of the flow hold energy. */
 export function listUnclearSeries({ channel, byFile = [] }: Read, all: readonly Read[]): Series[] {
   const assumed = byFile.filter(({ form }) => form === 'assumed').map(({ series }) => series);
-  if (!assumed.every(neverFalls)) return [];
+  if (!assumed.every(seldomFalls)) return [];
 
   const idle = all
     .flatMap((other) => (other.channel === channel ? [] : (other.byFile ?? [])))
     .filter(({ form }) => form === 'idle');
   return assumed.filter(
-    (own) => own.wh.at(-1)! > 0 && idle.some(({ series }) => sliceSeries(own, periodOf(series))),
+    (own) =>
+      (own.wh.at(-1)! > 0 || isMostlyPositive(own)) &&
+      idle.some(({ series }) => sliceSeries(own, periodOf(series))),
   );
 }
 
 export const describeUnclearSeries = (name: string, { wh }: Series): string =>
-  `the ${name} starts at ${withKwh(wh[0]!)} and never falls, beside a register that stands still, so it may be a meter reading or the energy of each interval`;
+  `the ${name} starts at ${withKwh(wh[0]!)} and seldom or never falls, beside a register that stands still, so it may be a meter reading or the energy of each interval`;
 
 /** `cumulative: false` for a file that has both columns would bill the still register as energy. */
 export const UNCLEAR_REMEDY =

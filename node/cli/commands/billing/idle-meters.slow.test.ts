@@ -353,6 +353,10 @@ describe('a register that never moves', () => {
       expect(readFlat(lines)).toMatchObject({ stops: [], warnings: warnFor('import', '180(\\.0+)?') });
     });
 
+    it.each([300, 720])('stops if a portal has written 0 in row %i', (glitch) => {
+      expect(readFlat(write((hour) => (hour === glitch ? 0 : 11.25))).stops).toEqual(stopFor('export'));
+    });
+
     it('stops if that column rises once', () => {
       expect(readFlat(write(riseOnce)).stops).toEqual(stopFor('export'));
     });
@@ -360,6 +364,7 @@ describe('a register that never moves', () => {
     it.each([
       ['zeros', () => 0, 0],
       ['varying values', (hour: number) => sun(hour) / 4000, 60_000],
+      ['a single hour of energy', (hour: number) => (hour === 300 ? 2 : 0), 2000],
       ['a reading beyond any connection', () => 4312.551, 0],
     ])('does not stop at %s', (_, toKwh, exportWh) => {
       expect(readFlat(write(toKwh))).toMatchObject({ flat: { importWh: 0, exportWh }, stops: [] });

@@ -92,6 +92,18 @@ it.each(['zero', 'similar-days'])('states once what two tariffs lack, with --est
   );
 });
 
+it('promises no correction that --recalculate would refuse', async () => {
+  const { write, run } = restoreJune({ isClosed: true });
+  const rows = Array.from({ length: 721 }, (_, hour) =>
+    [new Date(Date.UTC(2026, 5, 1, hour)).toISOString(), 21.5, hour < 300 ? 1.25 : 1.26].join(','),
+  );
+  write('d/flat.csv', ['End,Import meter reading (kWh),Export (kWh)', ...rows].join('\n'));
+
+  const { err } = await run('preview');
+  expect(err).toMatch(/--recalculate would stop: "Flat": the export .*never falls/);
+  expect(err).not.toContain('would correct');
+});
+
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
   const { run } = restoreJune({ isClosed: true });
 
