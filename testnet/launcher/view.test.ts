@@ -89,6 +89,7 @@ describe('the live view', () => {
     const healthy = { ...FRAME, view: { ...FRAME.view, nodes: [{ name: 'n01', up: UP }] } };
 
     expect(plainLine(healthy)).toBe(' 42 %  step 3 of 0-23  13.4 kWh traded  30 final blocks  3:10 left');
+    expect(plainLine({ ...healthy, remainingMs: null })).toMatch(/30 final blocks {2}starting$/);
     expect(plainLine(FRAME)).toContain('nodes 2/3');
   });
 

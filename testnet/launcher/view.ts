@@ -14,7 +14,8 @@ export interface ViewFrame {
   /** 0 to 1. */
   progress: number;
   /** Wall time still expected. */
-  remainingMs: number;
+  /** Null while the clock's speed is unknown. */
+  remainingMs: number | null;
   roles: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -97,10 +98,13 @@ function communityLines(frame: ViewFrame, colors: Colors): string[] {
 /** The last step may become final later than expected, and the checks follow it. */
 const limitProgress = (progress: number): number => Math.min(0.99, Math.max(0, progress));
 
-const formatTimeLeft = (ms: number): string => (ms < 500 ? 'finishing' : `${durationText(ms)} left`);
+function formatTimeLeft(ms: number | null): string {
+  if (ms === null) return 'starting';
+  return ms < 500 ? 'finishing' : `${durationText(ms)} left`;
+}
 
 /** Draws a progress bar, such as `[#####-----] 42 %  3:10 left`. */
-export function progressBar(progress: number, remainingMs: number): string {
+export function progressBar(progress: number, remainingMs: number | null): string {
   const share = limitProgress(progress);
   const done = Math.floor(share * BAR_CELLS);
   const percent = `${Math.floor(100 * share)} %`.padStart(5);

@@ -56,18 +56,22 @@ export interface Watch {
   measureEffect?: ((manifest: Manifest) => Promise<PolicyEffect | null>) | undefined;
 }
 
+/** A paced clock starts at real speed, so its rate in this first chain time says nothing of the run. */
+const RATE_UNKNOWN_MS = 10_000;
+
 function buildFrame(watch: Watch, view: TestnetView): ViewFrame {
   const { testnet, preset, steps } = watch;
   const totalMs = expectedMs(preset, steps);
   const clockMs = view.community?.marketClockMs ?? testnet.manifest.timeMs;
   const doneMs = Math.min(totalMs, Math.max(0, clockMs - testnet.manifest.timeMs));
+  const { pacer } = watch.startOptions;
 
   return {
     title: `Testnet ${preset.name}`,
     view,
     steps,
     progress: doneMs / totalMs,
-    remainingMs: (totalMs - doneMs) / (watch.startOptions.pacer?.meanRate() || 1),
+    remainingMs: pacer && doneMs < RATE_UNKNOWN_MS ? null : (totalMs - doneMs) / (pacer?.meanRate() || 1),
     roles: new Map(testnet.manifest.nodes.map((node) => [node.name, node.roles])),
   };
 }
