@@ -60,7 +60,10 @@ export class Connections {
     // Undocumented, and tested in closing.test.ts: a client that has only finished sending still gets its answers.
     Object.assign(server, { httpAllowHalfOpen: true });
 
-    server.on('connection', (socket) => this.#add(socket));
+    server.on('connection', (socket) => {
+      this.#add(socket);
+      socket.once('end', () => this.#reportCutRequest(server, socket));
+    });
     server.on('request', (request, response) => this.#track(request, response));
     server.on('checkExpectation', (request, response) => {
       this.#track(request, response);
@@ -164,6 +167,15 @@ export class Connections {
       connection.due.delete(response);
       this.#refuseWhenAnswered(connection);
     });
+  }
+
+  /** Reports a request that its client has cut short. Node's parser does not if the request offers an upgrade. */
+  #reportCutRequest(server: Server, socket: Socket): void {
+    const connection = this.#all.get(socket);
+    if (connection === undefined || connection.refuse !== null || socket.destroyed) return;
+    if ([...connection.due].every(({ req }) => req.complete)) return;
+
+    server.emit('clientError', new Error('the request ended before its body'), socket);
   }
 
   #refuseWhenAnswered({ socket, due, refuse }: Connection): void {

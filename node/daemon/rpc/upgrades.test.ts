@@ -57,6 +57,14 @@ describe.each(OFFERS)('an offer of $upgrade', (offer) => {
     ]);
   });
 
+  it('does not keep a connection open whose last body is cut short', async () => {
+    const { port } = await startLedger();
+    const request = formatPost(read(), offer);
+
+    expect(await listStatuses(port, request.slice(0, -5))).toEqual([400]);
+    expect(await listStatuses(port, request, request.slice(0, -5))).toEqual([200, 400]);
+  });
+
   it('is ignored by "My home"', async () => {
     const { port } = await startHome();
     expect(
