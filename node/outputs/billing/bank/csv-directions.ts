@@ -40,6 +40,10 @@ const listValues = (rows: readonly Row[], column: number): string[] => [
   ...new Set(rows.map((row) => textAt(row, column))),
 ];
 
+/** A row without an amount has no direction, whatever its mark says. */
+const selectNonZero = ({ columns }: BankTable, rows: readonly Row[]): Row[] =>
+  rows.filter((row) => /[1-9]/.test(textAt(row, columns.amount)));
+
 function askForMarks(
   { header }: BankTable,
   rows: readonly Row[],
@@ -58,7 +62,7 @@ function askForMarks(
 /** A column that marks unsigned amounts as credit or debit; -1 if there is none. Throws if it marks only some. */
 export function findDirectionColumn(table: BankTable, all: readonly Row[], options: BankOptions): number {
   const { amount, direction } = table.columns;
-  const rows = all.filter((row) => /[1-9]/.test(textAt(row, amount)));
+  const rows = selectNonZero(table, all);
   const isComplete = (column: number) => rows.every((row) => readMark(textAt(row, column), options) !== 0);
   if (direction >= 0 && !isComplete(direction)) throw askForMarks(table, rows, direction, options);
   if (options.directionColumn !== undefined) return direction;
@@ -87,7 +91,8 @@ export function checkUnmarked(
   warnings: string[],
 ): void {
   const columns = listPositions(rows);
-  const isMarked = (column: number) => rows.every((row) => readMark(textAt(row, column), options) > 0);
+  const nonZero = selectNonZero(table, rows);
+  const isMarked = (column: number) => nonZero.every((row) => readMark(textAt(row, column), options) > 0);
   if (columns.some(isMarked)) return;
 
   for (const column of columns) {

@@ -36,6 +36,11 @@ describe('without options', () => {
   it.each([
     ['marks without a heading, and dated balances', BALANCES('26,40'), [4130, -490]],
     ['Debet', 'date,amount,type\n14-04-2025,"18,60",Debet\n15-04-2025,"52,10",Credit', [-1860, 5210]],
+    [
+      'a debit mark only beside a fee of zero',
+      'Datum;Zweck;Umsatz;\n07.04.2025;Strom;41,30;H\n30.04.2025;Entgelt;0,00;S',
+      [4130, 0],
+    ],
     ['balances above the header', ITALIAN('927,50'), [3000, -250]],
     [
       'French headings',
