@@ -34,6 +34,11 @@ it.each([
   expect(readBesideStill(headings, () => kwh, { cumulative: true })).toEqual([0, 0]);
 });
 
+it('refuses a short download in which a portal has once written 0', () => {
+  const headings = 'Import meter reading (kWh),Export (kWh)';
+  expect(() => readBesideStill(headings, (hour) => (hour === 20 ? 0 : 11.25))).toThrow(/never falls/);
+});
+
 it('reads zeros and varying energy beside a register that stands still', () => {
   const headings = 'Import meter reading (kWh),Export (kWh)';
   expect(readBesideStill(headings, () => 0)).toEqual([0, 0]);

@@ -16,7 +16,7 @@ interface Read {
 /** Rounding carries its remainders forward, in each of two tariffs that may be added. */
 export const ROUNDING_WH = 2;
 
-/** A portal may write 0 for a register now and then, but in fewer rows than one of this many. */
+/** A portal may write 0 for a register now and then: once in a file, or less than once in this many rows. */
 const ROWS_PER_GLITCH = 200;
 
 const isMostlyPositive = ({ wh }: Series): boolean => 2 * wh.filter((value) => value > 0).length > wh.length;
@@ -24,7 +24,9 @@ const isMostlyPositive = ({ wh }: Series): boolean => 2 * wh.filter((value) => v
 function seldomFalls(series: Series): boolean {
   const { wh } = series;
   const falls = wh.filter((value, i) => i > 0 && value < wh[i - 1]! - ROUNDING_WH).length;
-  return falls === 0 || (ROWS_PER_GLITCH * falls < wh.length && isMostlyPositive(series));
+  if (falls === 0) return true;
+
+  return (falls === 1 || ROWS_PER_GLITCH * falls < wh.length) && isMostlyPositive(series);
 }
 
 /** `all` is what one member's meters gave. One file whose values fall shows that all files of the flow hold energy. */

@@ -92,7 +92,9 @@ export function checkUnmarked(
 ): void {
   const columns = listPositions(rows);
   const nonZero = selectNonZero(table, rows);
-  const isMarked = (column: number) => nonZero.every((row) => readMark(textAt(row, column), options) > 0);
+  const isMarked = (column: number) =>
+    rows.every((row) => readMark(textAt(row, column), options) !== 0) &&
+    nonZero.every((row) => readMark(textAt(row, column), options) > 0);
   if (columns.some(isMarked)) return;
 
   for (const column of columns) {

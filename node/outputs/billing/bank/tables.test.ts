@@ -33,6 +33,11 @@ const POLISH_MARKS = {
 };
 
 describe('without options', () => {
+  it("does not take a flat's name for a credit mark because a row without one has no amount", () => {
+    const rows = ['2025-04-07,A,41.30,Deposit', '2025-04-09,A,18.60,Withdrawal', '2025-04-30,,0.00,Deposit'];
+    expect(() => read(['Date,Flat,Amount,Type', ...rows].join('\n'))).toThrow(refusal('"Type" does not say'));
+  });
+
   it.each([
     ['marks without a heading, and dated balances', BALANCES('26,40'), [4130, -490]],
     ['Debet', 'date,amount,type\n14-04-2025,"18,60",Debet\n15-04-2025,"52,10",Credit', [-1860, 5210]],
