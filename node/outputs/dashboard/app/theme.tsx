@@ -1,13 +1,14 @@
 /** Theme selector: light, dark or the system preference. */
 import { useEffect, useState } from 'react';
 import { messages } from '../messages.ts';
+import { readStored, store } from '../storage.ts';
 
 const THEMES = ['system', 'light', 'dark'] as const;
 type Theme = (typeof THEMES)[number];
 const KEY = 'wattmesh-theme';
 
 function stored(): Theme {
-  const value = localStorage.getItem(KEY);
+  const value = readStored('localStorage', KEY);
   return THEMES.find((theme) => theme === value) ?? 'system';
 }
 
@@ -16,7 +17,7 @@ export function ThemeChoice() {
   useEffect(() => {
     if (theme === 'system') delete document.documentElement.dataset.theme;
     else document.documentElement.dataset.theme = theme;
-    localStorage.setItem(KEY, theme);
+    store('localStorage', KEY, theme);
   }, [theme]);
   return (
     <label className="theme">

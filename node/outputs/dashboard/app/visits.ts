@@ -1,4 +1,5 @@
 /** Follows the browser's history: when a new page opens, where each entry was left, and the range that pages share. */
+import { readStored, store } from '../storage.ts';
 import { hasOnlyFilters, namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
 import { type Place, readPlace, type Visit } from './arrival.ts';
 import { IN_PLACE } from './urls.ts';
@@ -30,16 +31,12 @@ function rememberPlace(): void {
 /** Keeps the places over a reload, and over a visit to another site or to "My home". */
 function storePlaces(): void {
   rememberPlace();
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify([...places].slice(-MAX_PLACES)));
+  store('sessionStorage', STORAGE_KEY, JSON.stringify([...places].slice(-MAX_PLACES)));
 }
 
 function loadPlaces(): void {
-  try {
-    places = new Map(JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '[]'));
-    addEventListener('pagehide', storePlaces);
-  } catch (error) {
-    console.warn('The browser blocks session storage, so a reload opens a page at its top.', error);
-  }
+  places = new Map(JSON.parse(readStored('sessionStorage', STORAGE_KEY) ?? '[]'));
+  addEventListener('pagehide', storePlaces);
 }
 
 const createEntry = (): string => Math.random().toString(36).slice(2);

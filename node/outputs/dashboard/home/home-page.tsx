@@ -1,6 +1,7 @@
 /** "My home": a household's overview in everyday language. */
 import { useEffect, useState } from 'react';
 import type { HomeDocument, HomeSync } from '../../../daemon/rpc/home/document.ts';
+import { readStored, store } from '../storage.ts';
 import { Card } from './card.tsx';
 import { post, useHome } from './client.ts';
 import { EnergyCard, HoursCard } from './energy-cards.tsx';
@@ -80,7 +81,7 @@ function LanguageChoice({ language, onChange }: { language: Language; onChange: 
       aria-label={LANGUAGES[language].words.language}
       value={language}
       onChange={({ target }) => {
-        localStorage.setItem(LANGUAGE_KEY, target.value);
+        store('localStorage', LANGUAGE_KEY, target.value);
         onChange(languageOf([target.value]));
       }}
     >
@@ -95,7 +96,7 @@ function LanguageChoice({ language, onChange }: { language: Language; onChange: 
 
 export function HomePage() {
   const [language, setLanguage] = useState(() =>
-    languageOf([localStorage.getItem(LANGUAGE_KEY) ?? '', ...navigator.languages]),
+    languageOf([readStored('localStorage', LANGUAGE_KEY) ?? '', ...navigator.languages]),
   );
   const [{ status, home }, reload] = useHome();
   const { words } = LANGUAGES[language];

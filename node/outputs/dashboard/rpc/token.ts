@@ -1,4 +1,5 @@
 /** The node's token, which writes and private reads require. It lasts as long as its browser tab. */
+import { readStored, store } from '../storage.ts';
 
 /** `refused`: the node rejected the last token, for example after a restart. */
 export type TokenState = 'none' | 'given' | 'refused';
@@ -14,8 +15,7 @@ const listeners = new Set<() => void>();
 function replaceToken(next: string | null, wasRefused: boolean): void {
   token = next;
   isRefused = wasRefused;
-  if (next === null) sessionStorage.removeItem(STORAGE_KEY);
-  else sessionStorage.setItem(STORAGE_KEY, next);
+  store('sessionStorage', STORAGE_KEY, next);
 
   for (const listener of listeners) listener();
 }
@@ -47,7 +47,7 @@ export function loadToken(): void {
   const given = new URLSearchParams(location.hash.slice(1)).get('token');
   if (given !== null) history.replaceState(history.state, '', location.pathname + location.search);
 
-  const found = given ?? sessionStorage.getItem(STORAGE_KEY);
+  const found = given ?? readStored('sessionStorage', STORAGE_KEY);
   if (found !== null && found !== token) setToken(found);
 }
 
