@@ -1,17 +1,22 @@
 /** The public part of the JSON-RPC client. */
+import { resolve } from 'node:path';
 import { unescape as decodePercent } from 'node:querystring';
-import { createRpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
+import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { followBlocks } from '../daemon/rpc/client-blocks.ts';
 import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
 import { usageError } from '../platform/util/usage-error.ts';
+import { openFolder, type Purpose } from './folder-client.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
+/** Give `dataDir` or `url`. With both, the client uses that address and the folder's token. */
 export interface ClientOptions {
+  /** The node's data folder. The client reads the address and the token there, and so outlasts a restart. */
+  dataDir?: string | undefined;
   /** `http://HOST:PORT` of the node, or `https://USER:PASSWORD@HOST` of its proxy; the login is optional. */
-  url: string;
+  url?: string | undefined;
   /** PEM certificates to trust in place of the usual authorities. */
   ca?: string | undefined;
-  /** Content of the `token` file in the node's data folder; needed by methods that write. */
+  /** Content of the `token` file in the node's data folder; needed by methods that write, unless you give `dataDir`. */
   token?: string | undefined;
   /** Time limit of each call; default 30 000. */
   timeoutMs?: number | undefined;
@@ -32,8 +37,8 @@ type Arguments<P> = Record<string, never> extends P ? [params?: P] : [params: P]
 
 export interface Client {
   /**
-   * Calls a method of the node. Rejects with a WattmeshError: the node's own, `NODE_UNREACHABLE`, `RPC_TIMEOUT` or
-   * `RPC_BAD_RESPONSE`.
+   * Calls a method of the node. Rejects with a WattmeshError: the node's own, `NODE_UNREACHABLE`, `RPC_TIMEOUT`,
+   * `RPC_BAD_RESPONSE`, or `CHAIN_CHANGED` if `dataDir` now holds another chain.
    */
   call<M extends keyof RpcMethods>(
     method: M,
@@ -77,7 +82,7 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
   if (url === null || !/^(http|ws)s?:$/.test(url.protocol)) {
     throw usageError(
       'invalid node URL: expected http://HOST:PORT or https://HOST',
-      "use the url in running.json in the node's data folder",
+      "pass the node's data folder as dataDir, or use the url in its running.json",
     );
   }
 
@@ -86,6 +91,27 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
     url: `${origin.replace(/^ws/, 'http')}${pathname}${search}`,
     login: username || password ? decodePercent(`${username}:${password}`) : undefined,
   };
+}
+
+/** Returns a function that creates clients of the node that the options select. */
+function selectNode({ dataDir, url, ca, token, timeoutMs }: ClientOptions): (purpose: Purpose) => RpcClient {
+  if (dataDir === undefined) {
+    if (url === undefined)
+      throw usageError(
+        'createClient() needs dataDir or url',
+        "for example: createClient({ dataDir: './node' })",
+      );
+
+    const reading = { ...parseAddress(url), ca, timeoutMs };
+    return (purpose) => createRpcClient(purpose === 'read' ? reading : { ...reading, token });
+  }
+
+  if (typeof dataDir !== 'string' || dataDir === '')
+    throw usageError('invalid dataDir: expected a path', "pass the path of the node's data folder");
+  if (token !== undefined)
+    throw usageError('token cannot be used with dataDir', 'omit token: the client reads it from the folder');
+
+  return openFolder(resolve(dataDir), { ...(url !== undefined && parseAddress(url)), ca, timeoutMs });
 }
 
 /**
@@ -103,14 +129,13 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
  * ```
  */
 export function createClient(target: string | ClientOptions): Client {
-  const { url, ca, token, timeoutMs }: ClientOptions =
-    typeof target === 'string' ? { url: target } : { ...target };
-  checkTimeout(timeoutMs);
+  const given: ClientOptions = typeof target === 'string' ? { url: target } : { ...target };
+  checkTimeout(given.timeoutMs);
 
   // Whatever outlasts a restart of the node reads without the token, which changes at every start.
-  const reading = { ...parseAddress(url), ca, timeoutMs };
-  const reader = createRpcClient(reading);
-  const client = createRpcClient({ ...reading, token });
+  const open = selectNode(given);
+  const reader = open('read');
+  const client = open('write');
   let closing = new AbortController();
 
   // Both sides derive from the same schemas, but the compiler cannot relate them for a generic method or topic.
@@ -127,7 +152,7 @@ export function createClient(target: string | ClientOptions): Client {
 
       let seq = 0;
       const onBlock = (data: unknown): void => onEvent({ seq: seq++, dropped: 0, data: data as never });
-      return followBlocks(createRpcClient(reading), onBlock, {
+      return followBlocks(open('read'), onBlock, {
         fromHeight: options.fromHeight,
         signal: closing.signal,
       });

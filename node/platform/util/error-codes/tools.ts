@@ -9,6 +9,10 @@ export const TOOLS_ERRORS = {
   BYZANTINE_ATTACK: ['failure', 'Unknown attack name.'],
   BYZANTINE_TARGET: ['failure', 'Attacks are only allowed against a testnet on 127.0.0.1.'],
   CHAIN_BLOCK_NOT_FOUND: ['notFound', 'The data folder lacks a block; start the node to fetch it.'],
+  CHAIN_CHANGED: [
+    'failure',
+    'The node has another chain, or has replaced blocks from before a follower began.',
+  ],
   CHAIN_FILE: ['failure', 'The file is not an exported chain.'],
   CHECK_FAILED: ['checkFailed', 'A verification or check failed.'],
   DATE_INVALID: ['usage', 'Invalid date; expected YYYY-MM-DD.'],
