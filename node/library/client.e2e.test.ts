@@ -70,6 +70,19 @@ it('resumes after a restart with a new token, from the fork of a reorganisation 
   await expect.poll(() => second.server.stats().clients).toBe(0);
 });
 
+it('tells the subscriber which blocks a shorter chain has replaced', async () => {
+  const node = await startChain('abcde');
+  const events = [];
+  await openClient(node.url).subscribe('newBlock', (event) => events.push(event), { resume: true });
+  node.change('abCD');
+
+  await expect.poll(() => events).toHaveLength(2);
+  expect(events.map(({ replaced }) => replaced)).toEqual([
+    { depth: 3, forkHeight: 1, forkHash: 'b', oldHeight: 4, oldHash: 'e' },
+    undefined,
+  ]);
+});
+
 it('starts at the tip, and can be ended while the node is down', async () => {
   const node = await startChain('abc');
   const { seen, closed, unsubscribe } = await follow(node);

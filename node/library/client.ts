@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { unescape as decodePercent } from 'node:querystring';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
-import { followBlocks } from '../daemon/rpc/client-blocks.ts';
+import { followBlocks, type Replaced } from '../daemon/rpc/client-blocks.ts';
 import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { openFolder, type Purpose } from './folder-client.ts';
@@ -46,11 +46,17 @@ export interface Client {
   ): Promise<RpcMethods[M]['result']>;
   /**
    * Subscribes to a topic's events. `dropped` counts events that a slow reader missed. For `newBlock` only,
-   * `fromHeight` replays earlier blocks, and `resume` reconnects and misses none.
+   * `fromHeight` replays earlier blocks, and `resume` reconnects and misses none. A block that replaces earlier ones
+   * then has `replaced`, with the fields of a `reorg` event that describe them.
    */
   subscribe<T extends keyof RpcEvents>(
     topic: T,
-    onEvent: (event: { seq: number; dropped: number; data: RpcEvents[T] }) => void,
+    onEvent: (event: {
+      seq: number;
+      dropped: number;
+      data: RpcEvents[T];
+      replaced?: Pick<RpcEvents['reorg'], 'depth' | 'forkHeight' | 'forkHash' | 'oldHeight' | 'oldHash'>;
+    }) => void,
     options?: { fromHeight?: number; resume?: boolean },
   ): Promise<Subscription>;
   /**
@@ -151,7 +157,8 @@ export function createClient(target: string | ClientOptions): Client {
         );
 
       let seq = 0;
-      const onBlock = (data: unknown): void => onEvent({ seq: seq++, dropped: 0, data: data as never });
+      const onBlock = (data: unknown, replaced: Replaced | null): void =>
+        onEvent({ seq: seq++, dropped: 0, data: data as never, ...(replaced && { replaced }) });
       return followBlocks(open('read'), onBlock, {
         fromHeight: options.fromHeight,
         signal: closing.signal,

@@ -1,12 +1,13 @@
 /** A subscription to blocks that outlives connections. Events only prompt it to read the main chain, so none can be lost. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { usageError } from '../../platform/util/usage-error.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import type { RpcClient } from './client.ts';
 import { isOutage } from './client-errors.ts';
 import type { CloseReason, SubscriptionHandle } from './client-socket.ts';
 import type { TopicData } from './schema/rpc.ts';
 
 type Block = TopicData<'newBlock'>;
+type Page = { items: Block[]; nextFrom: number | null };
 
 /** The blocks that were delivered before, and that the next one replaces. */
 export type Replaced = Pick<
@@ -30,24 +31,61 @@ const RETRY_MS = 500;
 /** A connection can die without closing. */
 const SILENCE_MS = 5000;
 
+const explainChange = (message: string, remedy: string): WattmeshError =>
+  new WattmeshError({ code: 'CHAIN_CHANGED', message, remedy });
+
+/**
+ * Finds the highest block up to `from` that the node shares with `hashes`, a run of blocks by height. Throws
+ * CHAIN_CHANGED if the node has replaced them all.
+ */
+async function findCommonHeight(
+  client: RpcClient,
+  hashes: ReadonlyMap<number, string>,
+  from: number,
+): Promise<number> {
+  let next: number | null = from;
+  while (next !== null && hashes.has(next)) {
+    const page: Page = await client.call('chain_getBlocks', {
+      from: next,
+      limit: PAGE_BLOCKS,
+      order: 'desc',
+    });
+
+    // A parent's hash also stands for a block that the node has pruned.
+    for (const { height, hash, parent } of page.items) {
+      if (hashes.get(height) === hash) return height;
+      if (height > 0 && hashes.get(height - 1) === parent) return height - 1;
+    }
+    next = page.nextFrom;
+  }
+
+  const [lowest] = hashes.keys();
+  throw explainChange(
+    `the node's chain went back to before block ${lowest}, the earliest that this follower knows`,
+    'follow it again; to get every block that is new, start at an earlier height',
+  );
+}
+
 /** Returns a function that delivers the main-chain blocks that are new since its last call, from the fork after a reorganisation. */
 function createBlockReader(
   client: RpcClient,
   { firstHeight, known }: { firstHeight: number; known: readonly Block[] },
   deliver: OnBlock,
 ): (signal: AbortSignal) => Promise<void> {
-  const hashes = new Map(known.map(({ height, hash }) => [height, hash]));
-  let lastHeight = known[0]?.height ?? firstHeight;
+  /** The branch that the follower knows, from the parent of its first block to `lastHeight`. */
+  const hashes = new Map<number, string>();
+  let lastHeight = firstHeight;
 
-  const isConnected = ({ height, parent }: Block): boolean => {
-    if (height === firstHeight) return true;
-    if (hashes.has(height - 1)) return hashes.get(height - 1) === parent;
+  const remember = ({ height, hash, parent }: Block): void => {
+    if (hashes.size === 0 && height > 0) hashes.set(height - 1, parent);
+    for (; lastHeight > height; lastHeight--) hashes.delete(lastHeight);
 
-    throw usageError(
-      `the node replaced more than ${REMEMBERED_BLOCKS} blocks`,
-      'subscribe again from an earlier height',
-    );
+    lastHeight = height;
+    hashes.set(height, hash).delete(height - REMEMBERED_BLOCKS);
   };
+  for (const block of known.toReversed()) remember(block);
+
+  const differs = (height: number, hash: string): boolean => (hashes.get(height) ?? hash) !== hash;
 
   const findReplaced = ({ height, parent }: Block): Replaced | null => {
     const oldHash = hashes.get(lastHeight);
@@ -57,26 +95,31 @@ function createBlockReader(
     return { depth: lastHeight - forkHeight, forkHeight, forkHash: parent, oldHeight: lastHeight, oldHash };
   };
 
+  /** The height of a known block that the node has replaced, as far as its page from `from` shows; else null. */
+  const findConflict = async ([first]: readonly Block[], from: number): Promise<number | null> => {
+    if (first !== undefined) return differs(from - 1, first.parent) ? from - 1 : null;
+
+    // A lower tip alone shows nothing: a node that syncs again has one too, and gets the same blocks back.
+    const [tip] = (await client.call('chain_getBlocks', { from, limit: 1, order: 'desc' })).items;
+    return tip !== undefined && differs(tip.height, tip.hash) ? tip.height : null;
+  };
+
   return async (signal) => {
     let from: number | null = lastHeight;
     while (from !== null && !signal.aborted) {
-      const page: { items: Block[]; nextFrom: number | null } = await client.call('chain_getBlocks', {
-        from,
-        limit: PAGE_BLOCKS,
-        order: 'asc',
-      });
-      if (page.items[0] && !isConnected(page.items[0])) {
-        from--;
+      const page: Page = await client.call('chain_getBlocks', { from, limit: PAGE_BLOCKS, order: 'asc' });
+
+      const conflict = await findConflict(page.items, from);
+      if (conflict !== null) {
+        from = (await findCommonHeight(client, hashes, conflict)) + 1;
         continue;
       }
 
       for (const block of page.items) {
-        if (signal.aborted || (block.height <= lastHeight && hashes.get(block.height) === block.hash))
-          continue;
+        if (signal.aborted || hashes.get(block.height) === block.hash) continue;
 
         const replaced = findReplaced(block);
-        lastHeight = block.height;
-        hashes.set(lastHeight, block.hash).delete(lastHeight - REMEMBERED_BLOCKS);
+        remember(block);
         deliver(block, replaced);
       }
 
@@ -144,7 +187,7 @@ export async function followBlocks(
     });
 
     if ((await client.call('node_info')).genesisHash !== genesisHash) {
-      throw usageError('the node now serves another chain', 'subscribe again to follow the new one');
+      throw explainChange('the node now serves another chain', 'subscribe again to follow the new one');
     }
 
     while (isOpen && !signal.aborted) {

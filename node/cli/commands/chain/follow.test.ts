@@ -81,6 +81,38 @@ it('prints each block, reorganisation and final block once, also across an outag
   expect([code, err.trimEnd().split('\n').at(-1)]).toEqual([0, `${NODE_URL} answers again`]);
 });
 
+it('goes back with a saved testnet, whose final blocks follow from the last common one', async () => {
+  const node = fakeNode();
+  const command = runTyped(`chain blocks --follow --json --rpc ${NODE_URL}`);
+  const change = (changed, stream, awaited) => {
+    Object.assign(node, changed).ring();
+    return hasPrinted(stream, awaited);
+  };
+  await hasPrinted(process.stderr, 'following');
+
+  await change({ chain: ['g', 'a1', 'a2', 'a3', 'a4', 'a5'], finalHeight: 4 }, process.stdout, 'final');
+  await change({ isUp: false }, process.stderr, 'does not answer');
+  await change(
+    { isUp: true, chain: ['g', 'a1', 'a2'], finalHeight: 1 },
+    process.stderr,
+    'answers again, at block 2; output continues when it passes or replaces block 5',
+  );
+  await change(
+    { chain: ['g', 'a1', 'a2', 'b3', 'b4'], finalHeight: 3 },
+    process.stdout,
+    '"final","height":3',
+  );
+  interrupt('the test');
+
+  expect((await command).lines.slice(3).map((line) => JSON.parse(line))).toMatchObject([
+    { event: 'final', height: 4, hash: 'a4' },
+    { event: 'reorg', forkHeight: 2, forkHash: 'a2', depth: 3, oldHeight: 5, oldHash: 'a5' },
+    { event: 'block', hash: 'b3' },
+    { event: 'block', hash: 'b4' },
+    { event: 'final', height: 3, hash: 'b3' },
+  ]);
+});
+
 it('starts at --from, and prints JSON lines', async () => {
   fakeNode();
   const command = runTyped(`chain blocks -f --from 1 --json --rpc ${NODE_URL}`);

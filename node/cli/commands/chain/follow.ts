@@ -44,13 +44,13 @@ function describeEvent(event: ChainEvent, homes: readonly HomeNames[]): string {
 }
 
 /** Returns a function that says when the node is lost, and when it is back. */
-function createOutageNotes(url: string): (isAnswering: boolean) => void {
+function createOutageNotes(url: string): (isAnswering: boolean, detail?: string) => void {
   let wasAnswering = true;
 
-  return (isAnswering) => {
+  return (isAnswering, detail = '') => {
     if (isAnswering === wasAnswering) return;
     wasAnswering = isAnswering;
-    printNote(isAnswering ? `${url} answers again` : `${url} does not answer; waiting for it`);
+    printNote(isAnswering ? `${url} answers again${detail}` : `${url} does not answer; waiting for it`);
   };
 }
 
@@ -65,14 +65,20 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
   const noteOutage = createOutageNotes(url);
 
   const onBlock = (block: Block, replaced: Replaced | null): void => {
-    if (replaced !== null) print({ event: 'reorg', ...replaced });
+    if (replaced !== null) {
+      print({ event: 'reorg', ...replaced });
+      // A return to a saved testnet also replaces final blocks.
+      finalHeight = Math.min(finalHeight, replaced.forkHeight);
+    }
+
     print({ event: 'block', ...block, authorName: findHome(homes, block.author)?.node });
     shownHeight = block.height;
   };
 
   const onCaughtUp = async (): Promise<void> => {
     const info = await client.call('chain_getInfo');
-    noteOutage(true);
+    const behind = `, at block ${info.height}; output continues when it passes or replaces block ${shownHeight}`;
+    noteOutage(true, info.height < shownHeight ? behind : '');
 
     // A home that joins a testnet has its name long before it can mine.
     if (homes.length > 0 && info.finalHeight > finalHeight) homes = await listHomeNames(client);
