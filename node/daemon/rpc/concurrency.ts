@@ -18,25 +18,28 @@ export async function mapPool<T, R>(
 }
 
 export interface Semaphore {
-  /** Resolves when a place is free, in the order of the calls. */
-  acquire(): Promise<void>;
-  release(): void;
+  /** Resolves when `count` places are free, in the order of the calls. */
+  acquire(count?: number): Promise<void>;
+  release(count?: number): void;
 }
 
 export function createSemaphore(places: number): Semaphore {
-  const waiting: (() => void)[] = [];
+  const waiting: { count: number; resolve: () => void }[] = [];
   let free = places;
 
   return {
-    async acquire() {
-      if (free > 0) free--;
-      else await new Promise<void>((resolve) => waiting.push(resolve));
+    async acquire(count = 1) {
+      if (waiting.length === 0 && count <= free) free -= count;
+      else await new Promise<void>((resolve) => waiting.push({ count, resolve }));
     },
-    release() {
-      const next = waiting.shift();
-      if (next === undefined) free++;
-      // Otherwise all that wait could run within one turn of the event loop.
-      else setImmediate(next);
+    release(count = 1) {
+      free += count;
+      while (waiting.length > 0 && waiting[0]!.count <= free) {
+        const next = waiting.shift()!;
+        free -= next.count;
+        // Otherwise all that wait could run within one turn of the event loop.
+        setImmediate(next.resolve);
+      }
     },
   };
 }

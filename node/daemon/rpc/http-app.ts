@@ -53,7 +53,11 @@ export function addTurns({ app, connections }: HttpApp, refuseBusy: (reply: Fast
     if (!connections.enqueue(reply.raw, proceed)) refuseBusy(reply);
   });
   app.addHook('preHandler', ({ body }, reply, proceed) =>
-    connections.proceedInTurn(reply.raw, typeof body === 'string' ? body.length : 0, proceed),
+    connections.proceedInTurn(
+      reply.raw,
+      typeof body === 'string' || Buffer.isBuffer(body) ? body.length : 0,
+      proceed,
+    ),
   );
 }
 

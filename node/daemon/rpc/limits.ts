@@ -10,6 +10,9 @@ export interface RpcLimits {
   maxConnections: number;
   /** JSON-RPC requests over HTTP that run at once; further ones wait. */
   maxInFlight: number;
+  /** Bytes of the bodies above `largeBodyBytes` that run at once, once for those with writes and once for the others. */
+  maxParsedBytes: number;
+  largeBodyBytes: number;
   /** Batches that go on at once with more than `largeBatchBytes` of responses; further ones wait. */
   maxLargeBatches: number;
   largeBatchBytes: number;
@@ -22,6 +25,8 @@ export interface RpcLimits {
   /** Reading from a WebSocket client pauses while its queue has reached both. */
   maxQueuedMessages: number;
   maxQueuedBytes: number;
+  /** Bytes in the queues of all WebSocket clients above which none is read ahead. */
+  maxAllQueuedBytes: number;
   /** Bytes buffered for a WebSocket client above which further events are dropped and counted. */
   maxBufferedBytes: number;
   /** Events queued while a subscription replays past blocks. */
@@ -40,6 +45,8 @@ export const DEFAULT_LIMITS: RpcLimits = {
   maxResponseBytes: 8 * 1024 * 1024,
   maxConnections: 256,
   maxInFlight: 128,
+  maxParsedBytes: 1024 * 1024,
+  largeBodyBytes: 8 * 1024,
   maxLargeBatches: 8,
   largeBatchBytes: 256 * 1024,
   maxPipelinedRequests: 4096,
@@ -48,6 +55,7 @@ export const DEFAULT_LIMITS: RpcLimits = {
   maxSubscriptionsPerClient: 16,
   maxQueuedMessages: 16,
   maxQueuedBytes: 1024 * 1024,
+  maxAllQueuedBytes: 16 * 1024 * 1024,
   maxBufferedBytes: 1024 * 1024,
   maxWaitingEvents: 1024,
   headersTimeoutMs: 5000,

@@ -10,6 +10,7 @@ import { createHandlers } from '../../../node/daemon/api/index.ts';
 import { parseBody } from '../../../node/daemon/rpc/body.ts';
 import { createDispatcher, type Dispatcher } from '../../../node/daemon/rpc/dispatch.ts';
 import { RPC_CODES } from '../../../node/daemon/rpc/errors.ts';
+import { createLargeBodies } from '../../../node/daemon/rpc/large-bodies.ts';
 import { DEFAULT_LIMITS } from '../../../node/daemon/rpc/limits.ts';
 import { ACCESS_LEVELS } from '../../../node/daemon/rpc/schema/method.ts';
 import { findMethod, METHOD_NAMES } from '../../../node/daemon/rpc/schema/methods.ts';
@@ -96,7 +97,7 @@ async function checkHandle(
     return 'silent';
   }
   invariant(Buffer.byteLength(answer) <= LIMITS.maxResponseBytes, 'an answer over the limit');
-  const parsed = JSON.parse(answer) as Reply | Reply[];
+  const parsed = JSON.parse(answer.toString()) as Reply | Reply[];
   invariant(Array.isArray(parsed) === batch, 'a batch is answered by one, or one by a batch');
   const replies = Array.isArray(parsed) ? parsed : [parsed];
   invariant(replies.length === due, `${replies.length} answers to ${due} requests`);
@@ -166,8 +167,8 @@ function fakeSocket() {
   const socket = {
     bufferedAmount: 0,
     readyState: 1,
-    send(text: string, done?: () => void) {
-      sent.push(text);
+    send(text: string | Buffer, _options: object, done?: () => void) {
+      sent.push(text.toString());
       done?.();
     },
     ping: () => undefined,
@@ -224,6 +225,7 @@ function openWebSocket(): OpenTarget {
         limits: LIMITS,
         log: strictLog,
         dispatcher,
+        largeBodies: createLargeBodies(LIMITS),
         blocksFrom: async () => page as never,
       });
       try {

@@ -170,7 +170,7 @@ function callers(dispatcher: Dispatcher): Pick<Fixture, 'call' | 'fail'> {
   const ask = async (method: string, params: unknown) => {
     const text = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
     const answer = await dispatcher.handle(text, { access: 'admin', subscriptions: null });
-    return JSON.parse(answer!) as { result: unknown; error?: RpcFailure };
+    return JSON.parse(answer!.toString()) as { result: unknown; error?: RpcFailure };
   };
   return {
     async call(method, params) {
