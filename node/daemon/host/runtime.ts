@@ -12,7 +12,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
-import { isHeightHeld } from '../../platform/time/launcher-link.ts';
+import { type Allowance, readAllowance } from '../../platform/time/launcher-link.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
@@ -86,8 +86,8 @@ interface RuntimeState {
   failure: WattmeshError | null;
   /** The core's latest job, for a miner that had to pause. */
   job: Extract<Effect, { type: 'mine' }> | null;
-  /** That job waits for a testnet's launcher to allow its height. */
-  isJobHeld: boolean;
+  /** What a testnet's launcher allowed for that job. */
+  allowance: Allowance;
   /** Block requests deferred until there is disk space. */
   readonly deferredRequests: Extract<Effect, { type: 'request' | 'askFull' }>[];
 }
@@ -103,14 +103,14 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     isStopped: false,
     failure: null,
     job: null,
-    isJobHeld: false,
+    allowance: undefined,
     deferredRequests: [],
   };
   if (parts.log.isLevelEnabled('debug')) parts.core.reportArrivals();
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   const ignorePaces = chainClock.onPace(() => {
-    const { job, isJobHeld } = runtime;
-    if (job !== null && isHeightHeld(job.body.height) !== isJobHeld) mine(runtime, job);
+    const { job, allowance } = runtime;
+    if (job !== null && readAllowance(job.body) !== allowance) mine(runtime, job);
   });
 
   const stop = async (): Promise<void> => {
@@ -326,8 +326,8 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
   const { store, miner } = runtime.parts;
   const { jobId, body, earliestMs } = effect;
   runtime.job = effect;
-  runtime.isJobHeld = isHeightHeld(body.height);
-  if (runtime.isJobHeld) return miner?.cancel();
+  runtime.allowance = readAllowance(body);
+  if (runtime.allowance === 'held') return miner?.cancel();
   if (store.waiting() !== null) return;
 
   const { chain } = runtime.parts.core;
@@ -335,6 +335,7 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
   miner?.mine({
     id: jobId,
     target: body.target,
+    hashesPerSecond: runtime.allowance,
     earliestMs,
     // A block dated at the end of the author-spacing waiver would be too far ahead for any node, this one included,
     // and a miner signs only once per parent.

@@ -161,8 +161,14 @@ export function presetOf(given: {
   quotas?: Quotas | undefined;
   /** Overrides the number of miners. */
   miners?: number | undefined;
+  /** That of a manifest with less hash power than the preset. */
+  hashUnit?: number | undefined;
 }): Preset {
-  const { preset, config, protocol, community, objective, quotas, miners } = given;
+  const { preset, config, protocol, community, objective, quotas, miners, hashUnit } = given;
+  if (hashUnit !== undefined) {
+    const base = presetOf({ ...given, hashUnit: undefined });
+    return { ...base, params: { ...base.params, hashUnit } };
+  }
   if (quotas !== undefined) {
     const base = presetOf({ ...given, quotas: undefined });
     return { ...base, params: { ...base.params, ...quotas } };

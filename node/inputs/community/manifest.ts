@@ -86,6 +86,8 @@ export const Manifest = z.strictObject({
   stated: Stated.optional(),
   /** Absent: the members fit the preset's quotas. */
   quotas: Quotas.optional(),
+  /** Hashes per second of hash power 1 in the genesis; absent: the preset's. */
+  hashUnit: z.int().min(1).optional(),
   /** Determines keys, homes, weather and hash powers. */
   seed: z.string().regex(/^\d{1,19}$/),
   /** Genesis time, UTC ms. */

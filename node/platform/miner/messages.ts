@@ -20,6 +20,8 @@ export interface WorkerJob {
   readonly bodyRoot: Uint8Array;
   readonly target: Uint8Array;
   readonly nonceStart: Uint8Array;
+  /** Replaces the cap of the settings. */
+  readonly hashesPerSecond?: number | undefined;
 }
 
 export type ToWorker =

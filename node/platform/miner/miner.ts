@@ -24,6 +24,8 @@ export interface MiningJob {
   timestampAt?(nowMs: number): number;
   /** Idle until the clock reaches `earliestMs`, instead of dating the block ahead. */
   readonly waitsForClock?: boolean;
+  /** Replaces the miner's cap for this job. */
+  readonly hashesPerSecond?: number | undefined;
 }
 
 export interface FoundNonce {
@@ -243,7 +245,7 @@ function workerJob(active: ActiveJob, options: MinerOptions): WorkerJob {
   const nonceStart = Uint8Array.from(options.randomBytes(32));
   assert(bodyRoot.length === 32 && nonceStart.length === 32, 'a body root and a nonce have 32 bytes');
   active.postedMs = timestampMs;
-  return { generation, timestampMs, bodyRoot, target, nonceStart };
+  return { generation, timestampMs, bodyRoot, target, nonceStart, hashesPerSecond: job.hashesPerSecond };
 }
 
 function isValid(job: MiningJob, { timestampMs, nonce }: FoundMessage): boolean {

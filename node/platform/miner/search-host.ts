@@ -22,9 +22,10 @@ export async function startSearch(
   const now = chainClock.monoMs;
   const hasher = await loadBatchHasher(settings.hasher ?? undefined);
 
+  const bucket = createTokenBucket(settings.hashesPerSecond, now(), settings.sliceMs);
   const loop = createMiningLoop({
     searcher: createSearcher(hasher.hashInto),
-    bucket: createTokenBucket(settings.hashesPerSecond, now(), settings.sliceMs),
+    bucket,
     now,
     onHashes: (hashes) => void Atomics.add(counter, 0, BigInt(hashes)),
     onFound: send,
@@ -46,6 +47,7 @@ export async function startSearch(
   return {
     ready: { type: 'ready', hasher: hasher.name, passedOver: hasher.passedOver },
     take(order) {
+      if (order.type === 'job') bucket.setRate(order.job.hashesPerSecond ?? settings.hashesPerSecond, now());
       loop.setJob(order.type === 'job' ? order.job : null);
       if (isScheduled || order.type === 'cancel') return;
 

@@ -16,6 +16,8 @@ export interface TokenBucket {
   spend(hashes: number): void;
   /** Milliseconds until a regular slice is allowed (at least one hash); 0 when it is allowed already. */
   waitMs(nowMs: number): number;
+  /** Changes the cap from now on. Another cap begins with an empty bucket. */
+  setRate(hashesPerSecond: number | null, nowMs: number): void;
 }
 
 /**
@@ -24,12 +26,13 @@ export interface TokenBucket {
  * timers, but not for a system sleep. A clock that runs backwards adds nothing.
  */
 export function createTokenBucket(
-  hashesPerSecond: number | null,
+  startRate: number | null,
   startMs: number,
   sliceMs = SLICE_MS,
 ): TokenBucket {
   const capacity = (perSecond: number) =>
     Math.max(1, (perSecond * Math.max(MAX_SLICE_MS, 3 * sliceMs)) / 1000);
+  let hashesPerSecond = startRate;
   let tokens = 0;
   let lastMs = startMs;
 
@@ -52,6 +55,12 @@ export function createTokenBucket(
       if (hashesPerSecond === null) return 0;
       const slice = Math.max(1, (hashesPerSecond * sliceMs) / 1000);
       return Math.max(0, ((slice - tokens) * 1000) / hashesPerSecond);
+    },
+    setRate(rate, nowMs) {
+      if (rate === hashesPerSecond) return;
+      refill(nowMs);
+      hashesPerSecond = rate;
+      tokens = 0;
     },
   };
 }

@@ -1,4 +1,5 @@
 /** Implements `testnet advance`; loaded on demand. */
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import type { Goal } from '../../../../testnet/network/clock/advance.ts';
 import {
@@ -19,6 +20,7 @@ interface AdvanceArguments {
   dir: string | undefined;
   steps: number | undefined;
   blocks: number | undefined;
+  by: string[] | undefined;
   toStep: number | undefined;
   seconds: number | undefined;
   waitSeconds: number | undefined;
@@ -34,7 +36,10 @@ const CLEAR_LINE = '\r\x1b[2K';
 
 /** Throws USAGE. */
 function readGoal(args: AdvanceArguments): Goal {
-  const { seconds } = args;
+  const { seconds, by } = args;
+  if (by !== undefined && args.blocks === undefined)
+    throw usageError('--by needs --blocks', 'for example: wattmesh testnet advance --blocks 3 --by n01');
+
   if (seconds !== undefined) {
     if (Number.isFinite(seconds) && seconds > 0) return { seconds };
     throw usageError(`invalid --seconds ${seconds}`, 'use a number above 0');
@@ -108,9 +113,11 @@ function describeSkew({ skewedNode: name }: Advanced): string[] {
 
 /** Throws USAGE, NODE_NOT_RUNNING, TESTNET_STALLED, ADVANCE_TIMEOUT. */
 async function advanceAndPrint(args: AdvanceArguments): Promise<void> {
-  const goal = readGoal(args);
+  const asked = readGoal(args);
   const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds');
-  const { dir } = findTestnet(args.dir);
+  const testnet = findTestnet(args.dir);
+  const { dir } = testnet;
+  const goal = args.by ? { ...asked, by: args.by.map((name) => requireNode(testnet, name).name) } : asked;
   const asking = { onProgress: createProgress(goal), limitMs: waitSeconds && 1000 * waitSeconds };
 
   const startMs = performance.now();

@@ -14,7 +14,13 @@ export function advanceCommand(y: Argv): Argv {
           ...COUNT,
           describe: 'Advance until this many more steps are settled (default: 1)',
         })
-        .option('blocks', { ...COUNT, conflicts: 'steps', describe: 'Advance by at least this many blocks' })
+        .option('blocks', { ...COUNT, conflicts: 'steps', describe: 'Advance by this many blocks' })
+        .option('by', {
+          type: 'string',
+          array: true,
+          requiresArg: true,
+          describe: 'With --blocks: only these nodes mine, on their own tip',
+        })
         .option('to-step', {
           ...COUNT,
           conflicts: ['steps', 'blocks'],
@@ -34,7 +40,8 @@ export function advanceCommand(y: Argv): Argv {
         })
         .example('$0 testnet advance --steps 12', 'Trade for twelve more steps')
         .example('$0 testnet advance --to-step 3', 'Advance until the orders of step 3 are billed')
-        .example('$0 testnet advance --blocks 20', 'Mine 20 blocks, such as during a partition'),
+        .example('$0 testnet advance --blocks 20', 'Mine 20 blocks, such as during a partition')
+        .example('$0 testnet advance --blocks 3 --by n01', 'Let only n01 mine 3 blocks'),
     async (args) => (await import('./advance-actions.ts')).advance(args),
   );
 }
