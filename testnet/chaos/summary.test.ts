@@ -18,7 +18,9 @@ it.each([0, 1, 2, 30])(
       checks: Array.from({ length: 32 }, (_, i) =>
         checkThat(`check ${i}`, i >= failures, `lost ${'f'.repeat(90)} `.repeat(9)),
       ),
-      bars: [{ name: 'one tip after heal', valueMs: 21_000, limitMs: 20_000, verdict: 'inconclusive' }],
+      bars: [
+        { name: 'convergence after the heal', valueMs: 21_000, limitMs: 20_000, verdict: 'inconclusive' },
+      ],
       figures: {
         faults: Object.fromEntries(FAULTS.map((fault) => [fault, 100])),
         killsSurvived: 100,

@@ -111,21 +111,12 @@ describe('the check of intents', () => {
   });
 
   it.each([
-    ['runs an earlier release', undefined],
+    ['has no record of intents', undefined],
     ['does not negotiate', { steps: [] }],
   ])('leaves out a home that %s', (_, intents) => {
     const evidence = record({ arrives: ({ from, to }) => from.member !== 2 && to.member !== 2 });
     evidence.nodes[2].activity.intents = intents;
     expect(judge(evidence).detail).toContain('(100 %)');
-  });
-
-  it.each([
-    [200_000, 'passed'],
-    [60_000, 'failed'],
-  ])('expects no forwarding from a full node before its upgrade at %i ms', (upgradedMs, status) => {
-    const evidence = mute(2);
-    evidence.nodes[1].activity.intents.upgradedMs = upgradedMs;
-    expect(judge(evidence).status).toBe(status);
   });
 
   describe.each([

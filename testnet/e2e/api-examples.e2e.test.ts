@@ -77,7 +77,9 @@ it('has an example for every exported value, and a checkout exports what the pac
   const exported = await listExports('wattmesh', 'wattmesh/testnet');
 
   expect(exported).toBe(
-    await listExports('wattmesh/dist/library-main.mjs', 'wattmesh/dist/testnet-main.mjs'),
+    await listExports(
+      ...['library', 'testnet'].map((name) => new URL(`../../dist/${name}-main.mjs`, import.meta.url).href),
+    ),
   );
   expect(Object.keys(SOURCES)).toEqual(expect.arrayContaining(exported.trim().split(/[,\n]/)));
 });

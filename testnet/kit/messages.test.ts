@@ -19,16 +19,6 @@ it('sends the content of proxies and inherited options to the other methods', ()
   expect(sent).toEqual([[['n01']], { oneWay: true }]);
 });
 
-it("sends only the options of check, which a runner's hook calls with its own context", () => {
-  const context = { task: {}, skip() {} };
-  context.task = context;
-
-  expect(send('check', context)).toEqual([{}]);
-  expect(send('check', { awaitWrites: true })).toEqual([{ awaitWrites: true }]);
-  expect(send('check', { waitForWrites: true })).toEqual([{ waitForWrites: true }]);
-  expect(send('check', { wait: true })).toEqual([{}]);
-});
-
 it('does not turn an invalid number into null, which means no limit', () => {
   expect(send('slow', 'n01', { kbitPerSecond: Number.NaN })).toEqual(['n01', { kbitPerSecond: Number.NaN }]);
 });

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { IS_WINDOWS } from '../../node/platform/util/testing/platform.ts';
@@ -13,7 +13,7 @@ import { isPortFree, reservePorts } from '../setup/ports.ts';
 import { REPORT_CONNECTED, writeFakeNode } from '../testing/fake-node.ts';
 import { killNode, startStoppedNode, stopTestnet } from './control.ts';
 import type { StartOptions } from './launcher.ts';
-import { birthOf, isRunning, signalProcess } from './processes.ts';
+import { birthOf, signalProcess } from './processes.ts';
 import { readNodeProcess, runningNodes, type Testnet, writeNodeProcess } from './state.ts';
 import { statusLines, testnetStatus } from './status.ts';
 import { bringUp, openTestnet, type UpOptions } from './up.ts';
@@ -156,21 +156,6 @@ describe('the launcher', () => {
       expect(output()).toBe('ready\ndelivered\n');
     },
   );
-
-  it('stops nodes recorded by version 0.1 on macOS, and signals no pid that it cannot verify', async () => {
-    const opened = await open(THREE_NODES);
-    const { dir } = opened.testnet;
-    await bringUp(opened, options);
-    const [node, meters] = ['n01', 'meters'].map((name) => {
-      const record = readNodeProcess(dir, name)!;
-      onTestFinished(() => void signalProcess(record, 'SIGKILL'));
-      writeNodeProcess(dir, name, { ...record, birth: 'Fri Dec 25 05:36:44 2026' });
-      return record;
-    });
-    const result = await stopTestnet(opened.testnet, 20_000);
-    expect(result).toMatchObject({ stopped: 3, killed: 0, left: [{ pid: meters!.pid }], busyPorts: [] });
-    expect([isRunning(node!), isRunning(meters!)]).toEqual([false, true]);
-  });
 
   it.skipIf(IS_WINDOWS)('kills a node that ignores SIGTERM (needs POSIX signals)', async () => {
     const opened = await open(THREE_NODES);

@@ -94,8 +94,7 @@ export async function readCounters(
 
   const traffic = await mapPool(addresses, availableParallelism(), (address) =>
     nodeCall(address)('net_traffic', {}).then(
-      // A node of an earlier release counts no connections.
-      (counters) => [[address.name, { ...NONE, ...counters }] as const],
+      (counters) => [[address.name, counters] as const],
       () => [],
     ),
   );

@@ -127,19 +127,19 @@ async function discoverTestnet(options: RemoteOptions): Promise<{
 
   const unknownTariffs = options.community ? 0 : found.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  return { manifest, addresses, steps: found.steps, stopped: found.stopped ?? [], unknownTariffs };
+  return { manifest, addresses, steps: found.steps, stopped: found.stopped, unknownTariffs };
 }
 
-/** Asks the first full node that answers which processes were stopped on purpose. Earlier releases name none. */
+/** Asks the first full node that answers which processes were stopped on purpose. */
 async function askStopped({ addresses, startOptions: { signal } }: FinishedRun): Promise<string[]> {
   for (const node of addresses.filter(({ isLight }) => !isLight)) {
     const answer = await raceSignal(callOf(node)('lab_getTestnet', {}).catch(ignoreSilence), signal);
-    if (answer !== null) return answer.stopped ?? [];
+    if (answer !== null) return answer.stopped;
   }
   return [];
 }
 
-/** Asks the given node what keeps blocks from becoming final on every node. Earlier releases name no stall. */
+/** Asks the given node what keeps blocks from becoming final on every node. */
 async function askObstacle({
   url,
   signal,

@@ -295,10 +295,10 @@ describe('an option without effect', () => {
     expect([input, err]).toMatchObject([expected, ending(warning)]);
   });
 
-  it('gets a warning from the kit, which accepted a zone without prices', async () => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    await receive(() => launchKit({ zone: 'NORD' }, new AbortController().signal));
-    expect(warn).toHaveBeenCalledWith('startTestnet(): zone has no effect without prices');
+  it('is refused by the kit if it has a zone without prices', async () => {
+    await expect(launchKit({ zone: 'NORD' }, new AbortController().signal)).rejects.toThrow(
+      'zone needs prices',
+    );
   });
 
   it('does not include an empty --dir', async () => {

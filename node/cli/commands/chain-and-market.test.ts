@@ -18,7 +18,7 @@ const REQUESTS = [
   ['chain block 9 --full', 'chain_getBlock', { height: 9, transactions: 'full' }],
   [`chain tx ${ID}`, 'tx_getTimeline', { id: ID }],
   ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
-  ['chain pending --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
+  ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
   ['chain verify --from 2 --to 9', 'chain_verify', { from: 2, to: 9 }],
   [`chain proof ${ID}`, 'chain_getProof', { tradeId: ID }],
   [`chain proof --tx ${ID}`, 'chain_getProof', { transactionId: ID }],
@@ -98,8 +98,6 @@ it.each([
 it.each([
   ['chain verify', 'CHECK_FAILED', { chain_verify: { ok: false, firstFailure: null } }],
   [`chain proof ${ID}`, 'PROOF_INVALID', { chain_getProof: { blockHash: ID } }],
-  ['market orders', 'RPC_METHOD_NOT_FOUND', { market_listOrders: failWith('RPC_METHOD_NOT_FOUND') }],
-  [`market cancel ${ID}`, 'RPC_METHOD_NOT_FOUND', { market_cancelOrder: failWith('RPC_METHOD_NOT_FOUND') }],
 ])('fails %s with %s', async (typed, errorCode, answers) => {
   const { code, err } = await ask(typed, answers);
 

@@ -30,8 +30,8 @@ it.each([
   ['chain blocks', 'chain_getBlocks', { limit: 20 }],
   ['chain blocks --from 0 --limit 5', 'chain_getBlocks', { from: 0, limit: 5 }],
   ['chain mempool', 'tx_getPending', { limit: 20 }],
-  ['chain pending', 'tx_getPending', { limit: 20 }],
-  ['chain pending --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
+  ['chain mempool', 'tx_getPending', { limit: 20 }],
+  ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
   ['chain verify', 'chain_verify', {}],
   ['chain verify --from 0 --to 12', 'chain_verify', { from: 0, to: 12 }],
   ['chain verify --from final --to latest', 'chain_verify', { from: 'final', to: 'latest' }],
@@ -117,7 +117,7 @@ it.each([
   [`chain proof --tx ${ID}`, 'chain_getProof', { transactionId: ID }],
   ['price cheapest', 'price_getForecast', { cheapest: 5 }],
   ['price cheapest --member p-3 --count 2', 'price_getForecast', { member: 'p-3', cheapest: 2 }],
-  [`proof trade ${ID} --headers 2`, 'chain_getProof', { tradeId: ID, headers: 2 }],
+  [`proof trade ${ID} --headers 2`, 'chain_getProof', { tradeId: ID, headers: 2, finality: true }],
   [
     `proof transaction ${ID} --no-finality`,
     'chain_getProof',
@@ -126,20 +126,24 @@ it.each([
   [
     'proof settlement --step 0 --member 3',
     'chain_getProof',
-    { settlement: { step: 0, member: '3' }, headers: 0 },
+    { settlement: { step: 0, member: '3' }, headers: 0, finality: true },
   ],
   [
     'proof balance --member 3 --height 7',
     'chain_getProof',
-    { balance: { account: '3', height: 7 }, headers: 0 },
+    { balance: { account: '3', height: 7 }, headers: 0, finality: true },
   ],
-  [`proof action ${ID}`, 'chain_getProof', { action: { id: ID }, headers: 0 }],
+  [`proof action ${ID}`, 'chain_getProof', { action: { id: ID }, headers: 0, finality: true }],
   [
     'proof action --kind lift --member 3',
     'chain_getProof',
-    { action: { kind: 'lift', member: '3' }, headers: 0 },
+    { action: { kind: 'lift', member: '3' }, headers: 0, finality: true },
   ],
-  ['proof policy --height latest', 'chain_getProof', { policy: { height: 'latest' }, headers: 0 }],
+  [
+    'proof policy --height latest',
+    'chain_getProof',
+    { policy: { height: 'latest' }, headers: 0, finality: true },
+  ],
   ['proof clearing 0', 'market_getCertificate', { step: 0 }],
   ['prosumer statement --to-step 0', 'prosumer_getStatement', { id: 'p-0003', fromStep: 0, toStep: 0 }],
   ['prosumer statement --member 7 --from-step 2', 'prosumer_getStatement', { id: '7', fromStep: 2 }],
@@ -189,11 +193,8 @@ it.each([
   expect((await ask(typed)).targets).toMatchObject([{ timeoutMs }]);
 });
 
-it.each([
-  ['RPC_METHOD_NOT_FOUND', 0],
-  ['RPC_TIMEOUT', 6],
-])("answers %s for the homes' names with exit code %i", async (reason, code) => {
-  expect(await ask('chain info', { prosumer_listNames: failWith(reason) })).toMatchObject({ code });
+it("fails if the node does not tell the homes' names", async () => {
+  expect(await ask('chain info', { prosumer_listNames: failWith('RPC_TIMEOUT') })).toMatchObject({ code: 6 });
 });
 
 it.each([

@@ -58,7 +58,7 @@ export function parseBody(text: string, limits: RpcLimits, { isWebSocket = false
       `the batch has ${value.length} requests, the limit is ${limits.maxBatch}`,
       'send several smaller batches',
     );
-    // Released clients recognise this refusal over HTTP by its being no array.
+    // Clients recognise this refusal over HTTP by its being no array.
     if (!isWebSocket) return { batch: false, entries: [{ id: null, error }] };
     return { batch: true, entries: [refuseFirstCall(value, text, error)] };
   }

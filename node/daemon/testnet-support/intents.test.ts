@@ -21,8 +21,8 @@ it('records each step that the home saw open once, also across a reorganisation'
   ]);
 });
 
-it('tells an earlier release from a home that does not negotiate', () => {
+it('tells a journal without that record from a home that does not negotiate', () => {
   expect(read([OLD])).toBeUndefined();
   expect(read([NEW])).toEqual({ steps: [] });
-  expect(read([OLD, NEW, { ...NEW, atMs: 300 }])).toEqual({ upgradedMs: 200, steps: [] });
+  expect(read([OLD, NEW, { ...NEW, atMs: 300 }])).toEqual({ steps: [] });
 });

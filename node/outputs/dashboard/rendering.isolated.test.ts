@@ -63,7 +63,7 @@ it("lists the members that need attention under their nodes' names, in place of 
 it("says that finality has stopped, in the banner and in the node's health", () => {
   const finalityStall = { message: 'finality has stopped', remedy: 'start n01' };
   const answers = {
-    lab_getNodes: { nodes: [], faults: ['n01 is down'], finalityStall },
+    lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
     node_health: { ready: true, checks: [] },
   };
 

@@ -31,7 +31,7 @@ export function figureFields(
 
 /** The energy that each tier of the market handled, in a step or in a range of steps. */
 export function tierFields(
-  { energy, outcome }: Pick<Result<'community_getKpis'>, 'energy' | 'outcome'>,
+  { energy, outcome }: Pick<Result<'market_getStep'>, 'energy' | 'outcome'>,
   currency: string,
 ) {
   const values = {

@@ -27,8 +27,8 @@ async function killAndReturn(
 
 function killTargets({ bar, figures }: ChaosContext): void {
   const { backAtTipMs: times } = figures;
-  bar({ name: 'back at the tip, p95', valueMs: quantile(times, 0.95), limitMs: BACK_P95_MS });
-  bar({ name: 'back at the tip, worst', valueMs: quantile(times, 1), limitMs: BACK_MAX_MS });
+  bar({ name: 'resync time, 95th percentile', valueMs: quantile(times, 0.95), limitMs: BACK_P95_MS });
+  bar({ name: 'resync time, slowest', valueMs: quantile(times, 1), limitMs: BACK_MAX_MS });
 }
 
 /** Repeated SIGKILL of one to three nodes; --kills sets the total (default 12). */
@@ -74,7 +74,7 @@ export const killNineOfTen: Scenario = {
     for (const ms of times.values()) context.figures.backAtTipMs.push(startedMs + ms);
 
     context.bar({
-      name: 'one tip after the last start',
+      name: 'convergence after the restarts',
       valueMs: quantile([...times.values()], 1),
       limitMs: BACK_MAX_MS,
     });

@@ -77,12 +77,12 @@ async function play(name, plant) {
   return missed;
 }
 
-const BACK = ['back at the tip, p95', 'back at the tip, worst'];
-const HEALED = ['one tip after heal'];
+const BACK = ['resync time, 95th percentile', 'resync time, slowest'];
+const HEALED = ['convergence after the heal'];
 
 const PLANTS = [
   ['kill-minority', 'late', BACK],
-  ['kill-9-of-10', 'late', ['one tip after the last start']],
+  ['kill-9-of-10', 'late', ['convergence after the restarts']],
   ['rolling-restart', 'late', BACK],
   ['split-5-5', 'late', HEALED],
   ['pause-miner', 'late', HEALED],

@@ -152,7 +152,6 @@ export function compareStatement(stated: Statement, account: Account, given: Cir
     residualNanoEur: 0n,
     balanceNanoEur: closingNanoEur + BigInt(stated.laterNanoEur),
     readings: readings.map(expectReading),
-    // Nodes of earlier releases state no outcome.
-    ...(stated.outcome && { outcome: expectOutcome(lines, readings) }),
+    outcome: expectOutcome(lines, readings),
   });
 }

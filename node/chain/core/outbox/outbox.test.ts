@@ -277,19 +277,6 @@ describe('a full node', () => {
     expect(node.core.outbox.list()).toMatchObject([{ status: 'waiting', refusal: violation }]);
   });
 
-  it('offers a cancellation again as soon as a block includes its order', async () => {
-    const node = await startNode();
-    node.step({ type: 'peerUp', peer: 'a' });
-    node.wait(1000);
-    for (const transaction of [cancellation, order(0)]) node.submit(transaction);
-    await node.flush();
-    node.sent.length = 0;
-
-    node.connect(mineBranch(1, { held: [order(0)] }));
-    expect(node.statusOf(order(0))).toBe('included');
-    expect(node.sent).toEqual([transactionIdHex(cancellation)]);
-  });
-
   it('offers its entries again after losing its chain, keeps their slots, and survives a corrupt record', async () => {
     const records = new Map();
     const before = await startNode({ records });

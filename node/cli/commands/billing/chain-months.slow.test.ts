@@ -2,16 +2,7 @@
  * Consecutive months of the winter chain, as two regulators bill them. On official data the flat owes 1.50 for November,
  * which spends 0.30 of the grant. In December it gets 29 kWh from the roof, 64 kWh from the grid and the other 0.20.
  */
-import {
-  appendFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -74,22 +65,6 @@ it('opens a month with the final fund, and deducts settled energy from its late 
   expect(await close('2028-01')).toBe(24.8);
 });
 
-it('tells the proposer when a co-signer of calculation 1 would refuse', async () => {
-  const file = writeNovemberFile(dir);
-  expect((await propose(...file)).err).not.toContain('upgrade');
-  await succeed(1, 'cosign', at('next.tx'), ...file);
-
-  const warning = /2027-12 follows calculation 4.*must upgrade/;
-  expect((await propose('--month=2027-12', '--json')).err).toMatch(warning);
-  await succeed(1, 'cosign', at('next.tx'), '--month=2027-12');
-
-  // A fee needs a clearing.
-  const path = at('home0/community.json');
-  writeFileSync(path, readFileSync(path, 'utf8').replace('"model"', '"feePerMonth":1,"model"'));
-  expect((await succeed(0, 'close', '--month=2027-11', '--estimate=chain')).err).not.toContain('upgrade');
-  expect((await succeed(0, 'close', '--month=2027-12', '--estimate=chain')).err).toMatch(warning);
-});
-
 it('corrects both months when official data arrive after the late reading was billed', async () => {
   // Three estimates of 1 kWh are refunded in December, which has 0.40 of the grant left.
   expect([await close('2027-11'), await close('2027-12')]).toEqual([0.7, 25.8]);
@@ -100,21 +75,6 @@ it('corrects both months when official data arrive after the late reading was bi
 
   await book(...file, '--recalculate');
   expect([await close('2027-11', '--revise'), await close('2027-12', '--revise')]).toEqual([0.8, -1]);
-});
-
-it('warns of no other reading for a later month that the files do not settle', async () => {
-  await close('2027-11');
-  await close('2027-12');
-  const [path, member] = writeNovemberFile(dir);
-  const december = Array.from(
-    { length: 24 },
-    (_, hour) => `2027-12-10 ${String(hour).padStart(2, '0')}:00,1\n`,
-  );
-  appendFileSync(path, december.join(''));
-
-  const { out, err } = await propose(path, member, '--month=2027-11', '--recalculate');
-  expect(out).toContain('2027-12');
-  expect(err).not.toContain('read these files differently');
 });
 
 it("carries a revision's change of the fund past closed months", async () => {
@@ -260,10 +220,9 @@ describe('a file with empty cells that release 0.7.0 settled', () => {
     expect(await expectToBook(['0.00'])).toMatch(NOTICE);
   });
 
-  it('has zeros if the proposal was never signed, which that release cannot co-sign', async () => {
+  it('has zeros if the proposal was never signed', async () => {
     await restoreRelease('9e36450c');
     await expectToBook(['-0.10', '0.50']);
-    expect((await propose(...file())).err).toMatch(/before 0\.8\.0 read these files differently/);
   });
 });
 
@@ -301,10 +260,9 @@ describe('a file with an outage that release 0.8.0 settled', () => {
     expect(await expectToBook(['0.00'])).toContain('keeps calculation 2');
   });
 
-  it('has a gap if the proposal was never signed, which that release cannot co-sign', async () => {
+  it('has a gap if the proposal was never signed', async () => {
     await restoreRelease('f9e100e7');
     await expectToBook(['-0.10', '0.50']);
-    expect((await propose(...file())).err).toMatch(/before 0\.9\.0 read these files differently/);
   });
 
   it('lends its reading to no month that the latest calculation has settled', async () => {

@@ -70,7 +70,7 @@ export function withMonthOptions<T>(y: Argv<T>) {
       'recalculate',
       needsCommunity({
         type: 'boolean',
-        describe: "Revise a month of an earlier release by this release's calculation",
+        describe: 'Revise a month by the latest version of the calculation',
       } as const),
     );
 }

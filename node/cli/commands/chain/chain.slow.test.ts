@@ -88,7 +88,7 @@ it.each([
     { ...order, id: 'bb', kind: 'reading', account: 'p-0002' },
   ];
 
-  const { lines } = await ask('chain pending', { tx_getPending: { items, count, bytes: 242 } });
+  const { lines } = await ask('chain mempool', { tx_getPending: { items, count, bytes: 242 } });
 
   expect(lines.slice(1)).toEqual([
     'aa 1970-01-01 00:00:01 UTC p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',

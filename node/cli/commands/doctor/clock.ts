@@ -22,9 +22,7 @@ export function checkClock(nowMs: number, health: Pick<Result<'node_health'>, 'c
   if (isUnset) return { name, state: 'bad', detail: time, remedy: SET_CLOCK };
   if (clock !== null) return { name, state: 'ok', detail: `${time}, ${offsetText(clock)}`, remedy: null };
   const next =
-    health === null
-      ? 'start the node and run doctor again'
-      : 'it is measured once this node and a connected peer both run release 0.2.0 or newer';
+    health === null ? 'start the node and run doctor again' : 'it is measured once this node has a peer';
   return {
     name,
     state: 'note',

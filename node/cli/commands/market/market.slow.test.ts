@@ -55,7 +55,7 @@ describe('market order', () => {
 
   it('confirms the order, also on a node that cannot name its tariff', async () => {
     const { lines } = await ask('market order sell --kwh 1.5 --min 0.1', {
-      market_getTariff: failWith('RPC_METHOD_NOT_FOUND'),
+      market_getTariff: failWith('LIGHT_DISABLED'),
       market_submitOrder: { id: 'aa', account: 'p-0002', step: 9 },
     });
 

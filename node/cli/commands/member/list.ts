@@ -23,10 +23,8 @@ async function listMembers(client: RpcClient): Promise<Omit<Result<'prosumer_lis
   return { items, asOf: page.asOf };
 }
 
-/** A node of an earlier release sends neither field. */
 function describeLastReading(member: Result<'prosumer_list'>['items'][number], timeZone: string): string {
   const { sendsReadings, lastReadingMs, connectionW } = member;
-  if (lastReadingMs === undefined) return 'unknown';
   if (!sendsReadings) return connectionW === 0 ? 'no home' : 'no node';
   return lastReadingMs === null ? 'none yet' : timeText(lastReadingMs, timeZone);
 }

@@ -1,7 +1,7 @@
 /** The rows and figures that `price` prints. */
 
 import { beforeEach, expect, it } from 'vitest';
-import { ask, failWith } from '../../testing/fake-node.ts';
+import { ask } from '../../testing/fake-node.ts';
 import { enterSandbox } from '../../testing/sandbox.ts';
 
 beforeEach(enterSandbox);
@@ -79,9 +79,6 @@ it('names the levies of the listed steps in one line, and keeps their prices and
     ...plain,
     'these prices and their order leave out the levy on energy from the grid: 0.0700 CHF/kWh in steps 0, 2; 0.0200 CHF/kWh in step 3',
   ]);
-
-  const older = { ...forecast, regulator_listIncentives: failWith('RPC_METHOD_NOT_FOUND') };
-  expect((await ask('price cheapest', older)).lines).toEqual(plain);
 });
 
 it('lists settled prices, and offers a next page that ends at step 0', async () => {

@@ -83,14 +83,13 @@ describe('the experiment', () => {
     seeds: 2,
     firstSeed: '1',
     steps: undefined,
-    patience: 0.5,
     json: true,
   };
   const signal = new AbortController().signal;
 
   it.each([
     [{ seeds: 1 }, '--seeds 1'],
-    [{ patience: 1.1 }, '--patience 1.1'],
+    [{ seeds: 1001 }, '--seeds 1001'],
   ])('refuses %j', async (change, text) => {
     const failed = await objectivesDocument({ ...args, ...change }, signal).catch((error) => error);
     expect(`${failed.message} ${failed.remedy}`).toContain(text);

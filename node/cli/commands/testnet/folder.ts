@@ -123,12 +123,11 @@ function withFolderOptions(y: Argv) {
     .option('keep-calendar', {
       type: 'boolean',
       implies: 'prices',
-      describe: 'Join a testnet made by 0.3.0 or earlier, in which --date selects only the prices',
+      describe: 'Join a stored testnet in which --date selects only the prices',
     })
     .option('one-oracle-key', {
       type: 'boolean',
-      describe:
-        'Join a testnet of one or two miners made by 0.4.0 or earlier, whose nodes hold one oracle key each',
+      describe: 'Join a stored testnet of one or two miners whose nodes hold one oracle key each',
     })
     .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
     .option('process', {

@@ -142,9 +142,9 @@ function describeHealth({ chain, health }: TopData, colors: Colors): string[] {
 
 function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const { chain, kpis, peers } = data;
-  const localShare = kpis.figures?.meteredLocalShare ?? null;
+  const localShare = kpis.figures.meteredLocalShare;
   const share = localShare === null ? '-' : shareText(Number(localShare));
-  const shared = kpis.outcome?.members ? `shared ${kwhText(kpis.outcome.sharedWh)} kWh  ` : '';
+  const shared = kpis.outcome.members ? `shared ${kwhText(kpis.outcome.sharedWh)} kWh  ` : '';
   const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
 

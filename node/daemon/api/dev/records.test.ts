@@ -106,7 +106,6 @@ it('serves the refusal of a transaction of a later step, and says that it does',
 
   expect(await handlers.lab_getActivity({ fromStep: 0, steps: 2 }, context)).toMatchObject({
     refused: [refusal],
-    hasLaterRefusals: true,
   });
 });
 

@@ -226,7 +226,6 @@ function readActivity(
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
     ...(range.steps > 0 && {
-      hasLaterRefusals: true,
       hasOwnPrices: hasOwnPrices(access, range.node),
       hasDevice: hasDevice(readSettings(access, range.node)),
     }),

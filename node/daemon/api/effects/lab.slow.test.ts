@@ -205,7 +205,6 @@ describe('records', () => {
 
     expect(await call('lab_getActivity', { steps: 4 })).toMatchObject({
       refused: [{ id: HASH, step: 7 }],
-      hasLaterRefusals: true,
     });
   });
 

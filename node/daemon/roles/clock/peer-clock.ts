@@ -28,7 +28,7 @@ export interface PeerClock {
   epoch(): number;
   systemMs(): number;
   respond(): Uint8Array;
-  /** Peers without the protocol, such as release 0.1.0, are not asked. */
+  /** Peers without the protocol are not asked. */
   onPeerIntroduced(peerId: string, protocols: readonly string[]): void;
   onPeerDown(peerId: string): void;
   stop(): void;

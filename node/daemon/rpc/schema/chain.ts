@@ -72,8 +72,7 @@ function info() {
     marketClockMs: ms(),
     calendar: z
       .strictObject({ startMs: ms(), stepMs: ms() })
-      .optional()
-      .describe('calendar time of step 0, and the length of a step; absent on older nodes'),
+      .describe('calendar time of step 0, and the length of a step'),
     meanBlockMs: ms().nullable(),
     reorgs: uint32().describe('since this node started; under `testnet open`, while it ran'),
     maxReorgDepth: uint32(),
@@ -171,6 +170,7 @@ export const chainMethods = {
         step: 3,
         phase: 'delivery' as const,
         marketClockMs: 1_723_712_480_000,
+        calendar: { startMs: 1_755_208_800_000, stepMs: 3_600_000 },
         meanBlockMs: 2010,
         reorgs: 1,
         maxReorgDepth: 1,

@@ -15,13 +15,34 @@ function figures() {
   return z.strictObject(Object.fromEntries(fields)) as unknown as z.ZodType<NodeFigures, NodeFigures>;
 }
 
+const SAMPLE_FIGURES: NodeFigures = {
+  meteredSavingNanoEur: SAMPLE_OUTCOME.savingNanoEur,
+  meteredStandAloneNanoEur: SAMPLE_OUTCOME.standAloneNanoEur,
+  settledCostNanoEur: SAMPLE_OUTCOME.costNanoEur,
+  meteredWorseOff: 0,
+  sharedWh: 750,
+  meteredLocalShare: 0.1013,
+  boughtContractWh: 0,
+  boughtAuctionWh: 2300,
+  nettedWh: 0,
+  boughtGridWh: 5100,
+  soldGridWh: 400,
+  feesOnTradesNanoEur: '4137500',
+  sharingChargesNanoEur: '0',
+  leviesNanoEur: '0',
+  penaltiesNanoEur: '0',
+  rewardsNanoEur: '0',
+  bonusesNanoEur: '0',
+  refundsNanoEur: '0',
+};
+
 function kpis() {
   return z.strictObject({
     fromStep: uint32(),
     toStep: uint32().describe('last step counted'),
     settledSteps: uint32(),
-    figures: figures().optional().describe('defined in figures.md; null: unknown; absent on older nodes'),
-    outcome: outcome().optional().describe('over the settled steps of the range'),
+    figures: figures().describe('defined in figures.md; null: unknown'),
+    outcome: outcome().describe('over the settled steps of the range'),
     trades: uint32(),
     energy: tiersWh(),
     importWh: uint().describe("sum of the members' settled imports"),
@@ -32,10 +53,7 @@ function kpis() {
       .describe('(negotiated + auction + netting) / total purchases; null: no purchases'),
     meteredLocalShareBps: bps()
       .nullable()
-      .optional()
-      .describe(
-        'the local share: shared energy / metered net imports; null: no imports; absent on older nodes',
-      ),
+      .describe('the local share: shared energy / metered net imports; null: no imports'),
     communityPriceMicroEurPerKwh: z
       .int()
       .nullable()
@@ -163,6 +181,8 @@ export const communityMethods = {
         fromStep: 0,
         toStep: 3,
         settledSteps: 3,
+        figures: SAMPLE_FIGURES,
+        outcome: SAMPLE_OUTCOME,
         trades: 14,
         energy: { p2pWh: 0, auctionWh: 2300, gridBuyWh: 5100, gridSellWh: 400 },
         importWh: 7400,

@@ -23,7 +23,7 @@ export function ending() {
       })
       .nullable()
       .describe('from summary.json; null: there is none, or the testnet went on after it'),
-    areReorgsKnown: z.boolean().describe('false: release 0.4.0 or older ran the node, and recorded none'),
+    areReorgsKnown: z.boolean().describe('false: the stored journal has no record of them'),
   });
 }
 

@@ -98,16 +98,14 @@ function labNetwork() {
           nodes: z.array(nodeName()).describe('those that it is connected to'),
         }),
       )
-      .optional()
-      .describe('connected peers that the testnet did not start; absent up to release 0.6.0'),
+      .describe('connected peers that the testnet did not start'),
     groups: z.array(z.array(nodeName())).describe('nodes that reach each other; several during a split'),
     branches: z.array(labBranch()).describe('those that nodes follow, then the dropped ones'),
     finalHeight: uint32().describe('the highest of any node'),
     faults: z.array(z.string()).describe('active faults in words'),
     activeFaults: z
       .array(z.strictObject({ kind: z.enum(FAULT_KINDS), nodes: z.array(nodeName()) }))
-      .optional()
-      .describe('each kind of fault in force, with all the nodes that have it; absent up to release 0.9.0'),
+      .describe('each kind of fault in force, with all the nodes that have it'),
     finalityStall: finalityStall()
       .optional()
       .describe('present while too few miners run to make blocks final'),
@@ -124,8 +122,8 @@ function position() {
 
 export type FinalityStall = z.infer<ReturnType<typeof finalityStall>>;
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
-export type LabGuest = NonNullable<LabNetwork['guests']>[number];
-export type ActiveFault = NonNullable<LabNetwork['activeFaults']>[number];
+export type LabGuest = LabNetwork['guests'][number];
+export type ActiveFault = LabNetwork['activeFaults'][number];
 export type LabVerb = (typeof LAB_VERBS)[number];
 export type LabBranch = z.infer<ReturnType<typeof labBranch>>;
 export type LabNetwork = z.infer<ReturnType<typeof labNetwork>>;
@@ -143,10 +141,7 @@ export const labMethods = {
         ...labNetwork().shape,
         verbs: z
           .array(z.enum(LAB_VERBS))
-          .optional()
-          .describe(
-            'those that lab_act can carry out here; none where it is refused; absent up to release 0.9.0',
-          ),
+          .describe('those that lab_act can carry out here; none where it is refused'),
       }),
     example: () => ({
       params: {},
@@ -173,6 +168,7 @@ export const labMethods = {
             peers: [{ peerId: '12D3KooWOther', mesh: true, rttMs: 1 }],
           },
         ],
+        guests: [],
         groups: [['n01']],
         branches: [
           {

@@ -39,9 +39,9 @@ function prosumer() {
     penaltyBps: bps(),
     importWh: uint().describe('last settled register value'),
     exportWh: uint(),
-    sendsReadings: z.boolean().optional().describe('false: the member has no node, or only mines'),
+    sendsReadings: z.boolean().describe('false: the member has no node, or only mines'),
     lastReadingMs: uint()
-      .nullish()
+      .nullable()
       .describe('calendar time at which its last settled reading ends; null: none yet'),
   });
 }

@@ -116,7 +116,7 @@ export function statement() {
     ...localeFields(),
     fromStep: uint32(),
     toStep: uint32(),
-    outcome: outcome().optional().describe('over the settled steps of the range'),
+    outcome: outcome().describe('over the settled steps of the range'),
     openingNanoEur: nanoEur().describe('sum of all lines of earlier steps'),
     closingNanoEur: nanoEur().describe('ledger balance minus all lines of later steps'),
     residualNanoEur: nanoEur().describe(

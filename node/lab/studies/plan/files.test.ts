@@ -48,7 +48,6 @@ it('writes variants.csv, members.csv and sweep.csv', async () => {
   // 1.40 a day, less the running cost, is 500 a year. At 5 %, 1 a year for 20 years is worth 12.46221.
   expect(readRows('variants.csv')[1]).toEqual({
     variant: 'larger',
-    stand_alone_cost: 11.16,
     best_alone_cost: 11.16,
     controlled_alone_cost: 11.16,
     uncontrolled_cost: 11.16,
@@ -79,7 +78,6 @@ it('writes variants.csv, members.csv and sweep.csv', async () => {
     variant: 'larger',
     member: 'Farm',
     role: 'member',
-    stand_alone_cost: 3.96,
     best_alone_cost: 3.96,
     uncontrolled_cost: 3.96,
     netted_cost: 3.52,

@@ -125,7 +125,7 @@ describe('a roof that one of six neighbours pays for', () => {
       },
       pessimistic: { ownersYearlyGain: expect.closeTo(995.14, -0.5) },
     });
-    expect(report.variants[0]).toMatchObject({ uncontrolledCost: 21.6, standAloneCost: 21.6 });
+    expect(report.variants[0]).toMatchObject({ uncontrolledCost: 21.6 });
 
     const [page] = readFileSync(join(out, 'report.html'), 'utf8').split('class="appendix"');
     expect(page).toMatch(/class="headline">[^<]*after 8.8 years/);

@@ -30,7 +30,7 @@ describe("today's community", () => {
     expect(report.variants).toMatchObject([
       {
         name: 'today',
-        standAloneCost: 19.76,
+        uncontrolledCost: 19.76,
         bestAloneCost: 19.76,
         nettedCost: 18,
         optimumCost: 18,
@@ -53,7 +53,7 @@ describe("today's community", () => {
     const members = [{ ...MEMBERS[0], tariff }, ...MEMBERS.slice(1)];
     const [today] = (await plan({ community: fileWith([], {}, members) })).variants;
     expect(today!.losers).toEqual(['Farm']);
-    expect(today!.members[0]).toMatchObject({ standAloneCost: 6 - 2 + 1, saving: -0.48 });
+    expect(today!.members[0]).toMatchObject({ uncontrolledCost: 6 - 2 + 1, saving: -0.48 });
   });
 });
 

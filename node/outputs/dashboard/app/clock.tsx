@@ -21,7 +21,7 @@ export function Clock() {
   const info = useRpc('chain_getInfo', {}).data;
   const testnet = usePacedTestnet();
   const isGone = useOutage() !== null;
-  if (info?.calendar === undefined) return null;
+  if (info === undefined) return null;
 
   const { step, calendar: steps } = info;
 

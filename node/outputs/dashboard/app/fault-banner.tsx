@@ -20,7 +20,7 @@ interface Remedy {
   readonly act: Act;
 }
 
-function listRemedies({ activeFaults = [], verbs = [] }: Testnet): Remedy[] {
+function listRemedies({ activeFaults, verbs }: Testnet): Remedy[] {
   const listNodes = (...kinds: ActiveFault['kind'][]): string[] =>
     activeFaults.flatMap(({ kind, nodes }) => (kinds.includes(kind) ? nodes : []));
 

@@ -42,7 +42,7 @@ export function useRange(): Range | undefined {
 
 function useRangeIn(query: URLSearchParams): Range | undefined {
   const info = useRpc('chain_getInfo', {}).data;
-  if (info?.calendar === undefined) return undefined;
+  if (info === undefined) return undefined;
 
   const { startMs, stepMs } = info.calendar;
   const run = info.ended?.run;

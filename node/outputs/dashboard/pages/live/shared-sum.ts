@@ -6,7 +6,7 @@ type Energies = Pick<Result<'community_getKpis'>, 'energy' | 'outcome'>;
 
 /** An equation in whole watt-hours, so that it holds as printed. `kpis` must cover settled steps only. */
 export function sharedSum({ energy, outcome }: Energies): string | null {
-  if (outcome === undefined || outcome.members === 0) return null;
+  if (outcome.members === 0) return null;
   const kwh = (wh: number): string => `${(wh / 1000).toFixed(3)} kWh`;
   const tradedWh = energy.p2pWh + energy.auctionWh;
   const excessWh = tradedWh + outcome.nettedWh - outcome.sharedWh;

@@ -5,7 +5,7 @@ const names = ['n1', 'n2', 'n3', 'n4'];
 const nodes = names.map((name) => ({ name, peerId: name, state: 'up', roles: [], peers: [] }));
 
 const listMarks = (groups, activeFaults) =>
-  buildGraph({ nodes, branches: [], groups, activeFaults }).nodes.map(({ fault }) => fault);
+  buildGraph({ nodes, branches: [], guests: [], groups, activeFaults }).nodes.map(({ fault }) => fault);
 
 it('marks the gravest fault that the links do not show', () => {
   const faults = [

@@ -25,7 +25,7 @@ export interface Graph {
 
 const MARKED_FAULTS = ['black-hole', 'partition', 'slow', 'throttle', 'skew'] as const;
 
-function findMarkedFault({ activeFaults = [], groups }: LabNetwork, name: string): GraphNode['fault'] {
+function findMarkedFault({ activeFaults, groups }: LabNetwork, name: string): GraphNode['fault'] {
   const kinds = activeFaults.filter(({ nodes }) => nodes.includes(name)).map(({ kind }) => kind);
 
   // A partition is drawn as separate groups, unless it is one-way and keeps its connections.

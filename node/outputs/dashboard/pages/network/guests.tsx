@@ -7,7 +7,7 @@ import { messages } from '../../messages.ts';
 const text = messages.network;
 
 /** A guest tells its peers no name, so the graph and the table number them. */
-export function nameGuests({ guests = [] }: LabNetwork): (LabGuest & { name: string })[] {
+export function nameGuests({ guests }: LabNetwork): (LabGuest & { name: string })[] {
   return guests.map((guest, i) => ({
     ...guest,
     name: guests.length === 1 ? text.guest : `${text.guest} ${i + 1}`,

@@ -25,7 +25,7 @@ const MAX_OTHERS = 4;
 const takesNodeAway = (verb: Verb): verb is RiskyVerb =>
   verb === 'kill' || verb === 'pause' || verb === 'corrupt';
 
-function fits(verb: Verb, node: LabNode, { nodes, activeFaults = [] }: Testnet): boolean {
+function fits(verb: Verb, node: LabNode, { nodes, activeFaults }: Testnet): boolean {
   const runs = node.state !== 'down';
   const hasIt = activeFaults.some((fault) => fault.kind === verb && fault.nodes.includes(node.name));
   const sharesProcess = nodes.some((other) => other !== node && other.pid === node.pid);
@@ -93,7 +93,7 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
 
   return (
     <div className="node-actions">
-      {VERBS.filter((verb) => testnet.verbs?.includes(verb)).map(drawButton)}
+      {VERBS.filter((verb) => testnet.verbs.includes(verb)).map(drawButton)}
       {asked !== null && (
         <OwnNodeWarning
           verb={asked}

@@ -24,7 +24,7 @@ interface NodePanelProps {
 export function NodePanel({ testnet, graph, selection }: NodePanelProps) {
   const { names } = selection;
   const last = names.at(-1);
-  const canAct = (testnet.verbs ?? []).length > 0;
+  const canAct = testnet.verbs.length > 0;
 
   return (
     <section className="node-panel" aria-label={text.selection}>
@@ -79,7 +79,7 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
     );
   }
 
-  const faults = testnet.activeFaults?.filter(({ nodes }) => nodes.includes(name)) ?? [];
+  const faults = testnet.activeFaults.filter(({ nodes }) => nodes.includes(name));
   const isLinked = listOthers(testnet).includes(node);
 
   return (

@@ -47,7 +47,7 @@ export function Toolbar({ testnet, selection }: { testnet: Testnet; selection: S
         ))}
       </datalist>
       <button type="submit">{text.select}</button>
-      {testnet.verbs?.includes('partition') && (
+      {testnet.verbs.includes('partition') && (
         <ActionButton
           actionId="halves"
           title={text.halvesHint}
