@@ -178,14 +178,21 @@ test('the operator sees the three absences until they end, and a change of key i
   await start('off');
   await watchList('an empty list', absent, async () => (await readList()).length === 0);
 
-  // The home with the new key has reported and ordered in every step since its one restart.
+  // The home with the new key has reported in every step since its one restart, and orders again.
   expect(await run('key', 'key', 'rotate')).toContain('the old key was removed');
   expect(await readTasks('key')).toEqual([]);
+  const { items } = await nodes.operator.call('regulator_listActions', { kind: 'rotate-key' });
+  // The order that waits for the new key has only the last blocks of its window, and may expire.
+  const orderingStep = items[0]!.fromStep + 2;
+  await watchList('eight steps with the new key', [], async () => {
+    const { step } = await nodes.operator.call('market_getStep', {});
+    return step > orderingStep + 8;
+  });
+
   const sent = (await finalBlocks(nodes.operator)).flatMap(({ transactions }) => transactions);
   for (const [kind, from] of [
     ['reading', firstStep],
-    // A restart skips the three steps whose negotiation may have begun. The key changes in the last of them, or later.
-    ['order', firstStep + 3],
+    ['order', orderingStep],
   ] as const) {
     const steps = sent.filter((one) => one.kind === kind && one.account === 'p-0005').map(({ step }) => step);
     expect(steps, kind).toEqual(expect.arrayContaining(Array.from({ length: 8 }, (_, i) => from + i)));

@@ -74,6 +74,7 @@ function openMeter(
       firstStep,
       model: options.model,
       mainMeter: options.mainMeter,
+      readsAhead: (step) => options.readsAhead === true && step < (options.steps ?? Infinity),
     });
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }

@@ -85,6 +85,11 @@ export interface MemberServicesOptions {
   findMeterFault?: ((account: number) => string | null) | undefined;
   /** For a simulated household that is read directly; absent: there is no main meter. */
   mainMeter?: SimulatedMainMeter | undefined;
+  /**
+   * Whether a simulated household sends a reading before its window opens. The simulator's do not: any other order of
+   * events would change the results of every seed.
+   */
+  readsAhead?: boolean;
   /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
   recorder?: AgentRecorder | undefined;

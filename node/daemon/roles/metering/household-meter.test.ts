@@ -69,6 +69,34 @@ it('holds a reading back while the disk is full, and sends it once it is saved',
   expect(saved).toEqual([1, 2]);
 });
 
+it('reads a step ahead of its window once it has ended and cleared, and only once', () => {
+  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
+  const meter = createMeter({
+    config: { feeds: { seed: '1' }, household: { seed: '1' } },
+    genesis,
+    account: 0,
+    firstStep: 0,
+    member: { ...genesis.members[0], batteryWh: 0 },
+    model: { series },
+    agent: { guide: () => null, flexibleWh: () => [], step() {} },
+    file: { load: () => null, save() {} },
+    readsAhead: () => true,
+  });
+  const endMs = readingWindow(genesis, 0).fromMs;
+  const read = (clockMs, timestampMs, nextToClear) => {
+    const state = { market: () => ({ nextToClear }) };
+    const chain = { tip: () => ({ timestampMs }), execution: () => ({ state }) };
+    return meter
+      .onTip({ clockMs: () => clockMs, chain })
+      .map((body) => [body.step, payloadOf(body, 'reading').importRegisterWh]);
+  };
+
+  expect(read(endMs - 9, endMs - 1, 1)).toEqual([]);
+  expect(read(endMs - 9, endMs, 0)).toEqual([]);
+  expect(read(endMs - 9, endMs, 1)).toEqual([[0, 100]]);
+  expect(read(endMs, endMs + 9, 1)).toEqual([]);
+});
+
 it('lets the agent price a step by the tariff that is scheduled for it', () => {
   const flat = (energyMicroEurPerKwh: number) => {
     const bands = [{ weekdays: 127, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh }];

@@ -79,7 +79,7 @@ export function householdOf({ config, genesis, member, model }: SimulatedHome) {
 const MAX_CLOCK_JUMP_STEPS = 3;
 
 export interface Meter {
-  /** Reads the household's meter for every step that has ended by the market clock. */
+  /** Reads the household's meter for every step that has ended. */
   onTip(core: Core): TransactionBody[];
   /** Takes the members' settled readings; absent if nothing is checked against them. */
   onSettled?(lines: ChainNews['settled']): void;
@@ -143,6 +143,20 @@ function reportDelivery(
   });
 }
 
+/**
+ * The first step that cannot be read yet. The market clock lags the tip by some blocks, so a step usually ends before
+ * its reading window opens. A reading that is sent then waits in every miner's mempool, and one block in the window is
+ * enough. The step must have cleared, because the battery delivers its trades.
+ */
+function findUnreadStep(genesis: Genesis, core: Core, readsAhead?: (step: number) => boolean): number {
+  const step = stepAt(genesis, core.clockMs());
+  if (!readsAhead?.(step)) return step;
+
+  const tip = core.chain.tip();
+  const hasEnded = stepAt(genesis, tip.timestampMs) > step;
+  return hasEnded && core.chain.execution(tip).state.market().nextToClear > step ? step + 1 : step;
+}
+
 export function createMeter(given: {
   config: NodeConfig;
   genesis: Genesis;
@@ -154,6 +168,8 @@ export function createMeter(given: {
   mainMeter?: SimulatedMainMeter | undefined;
   /** A member that joined later is metered from this step on; its registers are 0 until then. */
   firstStep: number;
+  /** Whether a step may be read before its reading window opens; absent: none. */
+  readsAhead?: (step: number) => boolean;
 }): Meter {
   const { genesis, account, agent, file, firstStep } = given;
   const { options, world } = householdOf(given);
@@ -181,7 +197,7 @@ export function createMeter(given: {
   return {
     onTip(core) {
       const clockMs = core.clockMs();
-      const delivered = stepAt(genesis, clockMs);
+      const delivered = findUnreadStep(genesis, core, given.readsAhead);
       const bodies: TransactionBody[] = [];
 
       if (unsaved !== null && trySave(file, unsaved)) {
