@@ -1,4 +1,5 @@
 /** Restates an error about an address, port or folder that belongs to one of the user's testnets. */
+import { inspectTestnet, listTestnets } from '../../testnet/launcher/inventory.ts';
 import { currentTestnet, listTestnetFolders, resolveLinks } from '../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../testnet/launcher/state.ts';
 import { readProcessState } from '../daemon/testnet-support/listing.ts';
@@ -82,6 +83,19 @@ function explain(
     message: `${message}; ${cause.message}`,
     remedy: wasSent ? `${cause.remedy}\n${remedy}` : cause.remedy,
   };
+}
+
+/** If the most recent testnet is stopped or gone, an error that also names those that run; otherwise null. */
+export function pointToRunning({ code, message, remedy, details }: WattmeshError): WattmeshError | null {
+  const recent = currentTestnet();
+  if (recent !== null && inspectTestnet(recent).state !== 'stopped') return null;
+
+  const lines = listTestnets()
+    .filter(({ state }) => state === 'running')
+    .map(({ dir }) => `another testnet is running; to use it, add: --dir ${shellWord(dir)}`);
+  return lines.length === 0
+    ? null
+    : new WattmeshError({ code, message, details, remedy: [...lines, remedy].join('\n') });
 }
 
 /** The error with the testnet command that helps; null if it concerns no testnet. `dir` is the value of `--dir`. */

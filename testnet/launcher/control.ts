@@ -1,7 +1,6 @@
 /** Starts and stops single nodes, and stops a testnet. */
 
 import { rmSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
@@ -37,6 +36,7 @@ import {
 } from './state.ts';
 import { stopNodes } from './stop-nodes.ts';
 import { stopUnverifiedNodes } from './unverified-stop.ts';
+import { waitUntil } from './wait.ts';
 
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
@@ -90,14 +90,14 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
   if (record === null || running === null) throw notRunningError(name);
 
   await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
-  const endMs = performance.now() + EXIT_LIMIT_MS;
 
   const ports = portsOf(requireNode(testnet, name));
-  const isGone = async () => (await mapPool(ports, ports.length, isPortFree)).every((free) => free);
-  while (!(await isGone())) {
-    if (performance.now() >= endMs) throw stillRunningError(name, record);
-    await delay(POLL_MS);
-  }
+  const arePortsFree = async () => {
+    const free = await mapPool(ports, ports.length, isPortFree);
+    return { awaited: free.includes(false) ? 'its ports' : null };
+  };
+  const { awaited } = await waitUntil(arePortsFree, { pollMs: POLL_MS, limitMs: EXIT_LIMIT_MS });
+  if (awaited !== null) throw stillRunningError(name, record);
 
   forgetNodeProcess(testnet.dir, name);
   return record;
@@ -128,25 +128,32 @@ export async function shutDownNode(testnet: Testnet, name: string, graceMs: numb
   else await stopNodes(testnet.dir, [[name, record]], graceMs);
 }
 
+const limitStart = ({ signal, startLimitMs }: StartOptions) => ({
+  signal,
+  pollMs: POLL_MS,
+  limitMs: startLimitMs,
+});
+
 /** Waits until the supervisor has started the node; the supervisor's pipe ends the node when it exits. */
 async function startBySupervisor(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
   requestStart(testnet.dir, name);
   const root = nodeFolder(testnet.dir, name);
 
-  const endMs = performance.now() + options.startLimitMs;
-  while (performance.now() < endMs) {
-    options.signal.throwIfAborted();
+  const findUrl = async () => {
     const record = readNodeProcess(testnet.dir, name);
     const running = readRunningFile(root);
 
     // A node that was killed in a shared process has left a running file with that process's pid.
     const isStarted = record !== null && isRunning(record) && running?.pid === record.pid;
-    if (isStarted && (await isResponding(running.url))) return running.url;
+    if (isStarted && (await isResponding(running.url))) return { awaited: null, url: running.url };
 
     throwStartFailure(testnet.dir, name);
     requireSupervisorIfPaced(testnet.dir);
-    await delay(POLL_MS);
-  }
+    return { awaited: name };
+  };
+
+  const { url } = await waitUntil(findUrl, limitStart(options));
+  if (url !== undefined) return url;
 
   const ownLog =
     readPacedMark(testnet.dir) === null ? '' : `; the supervisor's is ${supervisorLogPath(testnet.dir)}`;
@@ -192,15 +199,17 @@ async function requestMeters(testnet: Testnet, options: StartOptions): Promise<P
   requestStart(dir, METERS);
   if (readPacedMark(dir) === null || !hasMeters(manifest)) return null;
 
-  const endMs = performance.now() + options.startLimitMs;
-  for (; performance.now() < endMs; await delay(POLL_MS)) {
-    options.signal.throwIfAborted();
+  const findMeters = () => {
     const meters = runningMeters(dir);
-    if (meters !== null) return meters;
+    if (meters !== null) return { awaited: null, meters };
 
     throwStartFailure(dir, METERS);
     requireSupervisorIfPaced(dir);
-  }
+    return { awaited: METERS };
+  };
+
+  const { meters } = await waitUntil(findMeters, limitStart(options));
+  if (meters !== undefined) return meters;
 
   throw new WattmeshError({
     code: 'NODE_START_TIMEOUT',

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
-import { backdate, scheduleGenesis } from './first-start.ts';
+import { backdate, reduceHashUnit, scheduleGenesis } from './first-start.ts';
 
 const NOW_MS = 10_000_000;
 const MANIFEST = createManifest({ preset: 'demo', seed: '7', timeMs: 0, portBase: 1, miners: 1, members: 2 });
@@ -24,4 +25,29 @@ it.each([
   [2, 200_000, 200_000],
 ])('a paced run of %s steps and at least %s ms begins %i ms ago', (steps, leastMs, agoMs) => {
   expect(backdate(MANIFEST, steps, leastMs).timeMs).toBe(NOW_MS - agoMs);
+});
+
+// The demo's hash unit is 22,500, and that of a configuration file 9,000.
+it.each([
+  [{ miners: 1 }, 22_500],
+  [{ miners: 2 }, 11_250],
+  [{ miners: 4 }, 5630],
+  [{ miners: 10 }, 4500],
+  [{ miners: 20 }, 4500],
+  [{ preset: 'polito-2025', config: '{"blockchain":{"difficulty":3}}' }, 1800],
+  [{ preset: 'polito-2025', config: '{"blockchain":{"difficulty":4}}' }, 9000],
+])('a new testnet with %j has the hash unit %i', (options, hashUnit) => {
+  const manifest = createManifest({
+    preset: 'demo',
+    seed: '7',
+    timeMs: 0,
+    portBase: 1,
+    members: 20,
+    ...options,
+  });
+  expect(buildGenesis(reduceHashUnit(manifest)).params.hashUnit).toBe(hashUnit);
+});
+
+it('a manifest without a hash unit keeps that of its preset', () => {
+  expect(buildGenesis({ ...MANIFEST, miners: 2 }).params.hashUnit).toBe(22_500);
 });

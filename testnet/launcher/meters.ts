@@ -2,7 +2,6 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { clearStopMark } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
 import { createFolder } from '../../node/platform/files/folder-watch.ts';
@@ -11,6 +10,7 @@ import type { StartOptions } from './launcher.ts';
 import { readLogTail } from './log-lines.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
+import { waitUntil } from './wait.ts';
 
 const POLL_MS = 50;
 const CRASH_LINES = 5;
@@ -62,26 +62,22 @@ export async function waitForMeters(
   { signal, readyLimitMs }: StartOptions,
 ): Promise<void> {
   const folder = processFolder(dir, METERS);
-  const endMs = performance.now() + readyLimitMs;
+  const { awaited } = await waitUntil(
+    () => ({ awaited: existsSync(join(folder, METERS_CONNECTED_FILE)) ? null : 'the meters' }),
+    { signal, pollMs: POLL_MS, limitMs: readyLimitMs, givesUp: () => !isRunning(meters) },
+  );
+  if (awaited === null) return;
 
-  while (!existsSync(join(folder, METERS_CONNECTED_FILE))) {
-    signal.throwIfAborted();
-    const hasExited = !isRunning(meters);
-    if (hasExited || performance.now() > endMs) {
-      const problem = hasExited
-        ? 'exited during startup'
-        : `did not connect within ${Math.round(readyLimitMs / 1000)} s`;
-      throw new WattmeshError({
-        code: 'TESTNET_NOT_READY',
-        message: `the simulated meters ${problem}`,
-        remedy: `read their log: ${join(folder, 'output.log')}`,
-        details: {
-          laggards: [METERS],
-          logLines: readLogTail(METERS, [join(folder, 'output.log')], CRASH_LINES),
-        },
-      });
-    }
-
-    await delay(POLL_MS);
-  }
+  const problem = isRunning(meters)
+    ? `did not connect within ${Math.round(readyLimitMs / 1000)} s`
+    : 'exited during startup';
+  throw new WattmeshError({
+    code: 'TESTNET_NOT_READY',
+    message: `the simulated meters ${problem}`,
+    remedy: `read their log: ${join(folder, 'output.log')}`,
+    details: {
+      laggards: [METERS],
+      logLines: readLogTail(METERS, [join(folder, 'output.log')], CRASH_LINES),
+    },
+  });
 }

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import * as waiting from '../launcher/wait.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
 import { findAgreedBlock } from './agreement.ts';
-import * as parts from './parts.ts';
 
 it.each([
   [2, { height: 40, marketClockMs: 80_000 }],
@@ -9,10 +9,12 @@ it.each([
 ])('with a node that is silent %i times, the agreed block is %j', async (times, block) => {
   const { testnet, nodes } = scriptTestnet();
   nodes.n04.isSilent = true;
-  const sleep = vi.spyOn(parts, 'sleep').mockImplementation(async () => {
-    nodes.n04.isSilent = sleep.mock.calls.length < times;
+  const pause = vi.fn(async () => {
+    nodes.n04.isSilent = pause.mock.calls.length < times;
   });
-  onTestFinished(() => sleep.mockRestore());
+  const { waitUntil } = waiting;
+  const spy = vi.spyOn(waiting, 'waitUntil').mockImplementation((ask, wait) => waitUntil(ask, { ...wait, pause }));
+  onTestFinished(() => spy.mockRestore());
 
   expect(await findAgreedBlock({ testnet, start: new AbortController() })).toEqual(block);
 });

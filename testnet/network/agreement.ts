@@ -1,9 +1,10 @@
 /** Finds how far the running nodes agree on their chain. */
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
+import { ignoreSilence } from '../checks/patient-call.ts';
+import { waitUntil } from '../launcher/wait.ts';
 import { listLacking } from './conditions.ts';
 import { askTips } from './observer.ts';
-import { listRunning, type NetworkParts, sleep } from './parts.ts';
+import { listRunning, type NetworkParts } from './parts.ts';
 
 const TRIES = 3;
 const RETRY_MS = 1000;
@@ -41,9 +42,12 @@ async function searchAgreedBlock({ testnet }: NetworkParts): Promise<AgreedBlock
 
 /** The highest block that every running node has on its main chain; null if one cannot tell. */
 export async function findAgreedBlock(parts: NetworkParts): Promise<AgreedBlock | null> {
-  for (let tries = 1; ; tries++) {
-    const block = await raceSignal(searchAgreedBlock(parts), parts.start.signal);
-    if (block !== null || tries === TRIES) return block;
-    await sleep(parts, RETRY_MS);
-  }
+  let tries = 0;
+  const search = async () => {
+    const block = await searchAgreedBlock(parts);
+    return { awaited: block === null ? NO_AGREEMENT : null, block };
+  };
+
+  const wait = { signal: parts.start.signal, pollMs: RETRY_MS, givesUp: () => ++tries === TRIES };
+  return (await waitUntil(search, wait)).block;
 }

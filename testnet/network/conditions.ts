@@ -6,8 +6,9 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
+import type { Condition, Finding } from '../launcher/wait.ts';
 import type { BlockRef } from './ledger.ts';
-import { askTips, type Condition, type Finding, ignoreMissingTip, type Tip } from './observer.ts';
+import { askTips, ignoreMissingTip, type Tip } from './observer.ts';
 
 /** A node this far behind the highest counts as synced, because blocks propagate during polling. */
 export const MAX_LAG = 2;

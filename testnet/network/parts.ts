@@ -1,11 +1,9 @@
 /** What the modules of a testnet's owner share. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { formatResume } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { raceSignal } from '../checks/patient-call.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import type { TestnetClock } from './clock/clock.ts';
@@ -60,9 +58,4 @@ export function describeOutage(testnet: Testnet): { message: string; remedy: str
         ? `resume them: wattmesh testnet resume ${paused.join(' ')}`
         : `start them: ${formatResume(dir)}`,
   };
-}
-
-/** Waits in real time; rejects with the reason of an interruption. */
-export function sleep({ start: { signal } }: Pick<NetworkParts, 'start'>, ms: number): Promise<void> {
-  return raceSignal(delay(ms, undefined, { signal }), signal);
 }

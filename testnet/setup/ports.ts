@@ -1,8 +1,8 @@
 /** A contiguous range of TCP ports, held by real listeners until the nodes take them over. */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { waitUntil } from '../launcher/wait.ts';
 
 const HOST = '127.0.0.1';
 /** Below the ephemeral port range. */
@@ -67,11 +67,11 @@ async function tryHoldPorts(ports: readonly number[]): Promise<Map<number, Serve
 
 /** Holds the ports like `tryHoldPorts`, but waits a moment for a busy one. */
 async function waitForPorts(ports: readonly number[]): ReturnType<typeof tryHoldPorts> {
-  const endMs = performance.now() + RELEASE.limitMs;
-  for (; ; await delay(RELEASE.pollMs)) {
+  const hold = async () => {
     const held = await tryHoldPorts(ports);
-    if (typeof held !== 'number' || performance.now() >= endMs) return held;
-  }
+    return { awaited: typeof held === 'number' ? `port ${held}` : null, held };
+  };
+  return (await waitUntil(hold, RELEASE)).held;
 }
 
 function createRange(base: number, held: Map<number, Server>): PortRange {

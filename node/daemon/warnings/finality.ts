@@ -28,6 +28,8 @@ export interface FinalityFacts {
   miners: readonly number[];
   nowMs: number;
   hasPeers: boolean;
+  /** The member that this node mines as, if any. */
+  author?: number | null;
 }
 
 /** Joins names with commas, truncating a long list. */
@@ -38,7 +40,10 @@ export function joinBriefly(names: readonly string[]): string {
 
 export const namesText = (members: readonly number[]): string => joinBriefly(members.map(accountName));
 
-function chooseRemedy(lacksQuorum: boolean, hasPeers: boolean): string {
+function chooseRemedy(lacksQuorum: boolean, { miners, author, hasPeers }: FinalityFacts): string {
+  // The only miner needs no peer.
+  if (miners.length === 1 && miners[0] === author)
+    return 'this node is the only miner: keep it running and mining, and finality resumes by itself';
   if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';
   return lacksQuorum
     ? 'ask the owners of the missing miners to start their nodes and run wattmesh doctor; if those run, the network is split: check the connections to them; if they are lost for good, see "Recovering finality" in docs/guides/membership.md'
@@ -104,9 +109,7 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
   const count = `${activeCount} of ${miners.length} miners are active and ${quorum} are needed`;
   const message = `${stalled}: ${count}${missing.length === 0 ? '' : `; missing: ${namesText(missing)}`}`;
   if (activeCount < quorum || voterCount >= quorum || !facts.hasPeers) {
-    return [
-      { code: 'FINALITY_STALLED', message, remedy: chooseRemedy(activeCount < quorum, facts.hasPeers) },
-    ];
+    return [{ code: 'FINALITY_STALLED', message, remedy: chooseRemedy(activeCount < quorum, facts) }];
   }
 
   const wait = spanText(estimateWaitMs(facts, windowBlocks));
@@ -133,6 +136,7 @@ export function finalityWarnings(access: NodeAccess): Warning[] {
     miners: chain.miners(tip).map(({ member }) => member),
     // A clock that is ahead would make every block look old.
     nowMs: access.nowMs() - Math.max(0, access.clockOffset?.()?.offsetMs ?? 0),
+    author: access.miner === null ? null : access.core.author(),
     // Lists the peers only when there is a stall to explain.
     get hasPeers() {
       return access.network.peers().length > 0;

@@ -8,7 +8,7 @@ describe('stalled finality', () => {
   const SPACING_MS = 30_000;
 
   /** Ten miners take turns for 100 blocks, the last of which is final; then only the first `active` do. */
-  function warningsAfter(blocks: number, active: number, { silentMs = 0, hasPeers = true } = {}) {
+  function warningsAfter(blocks: number, active: number, { silentMs = 0, hasPeers = true, ...facts } = {}) {
     const signed = { header: { body: { version: 7, conflicts: NO_CONFLICTS } } };
     let tip = { height: 0, timestampMs: 0, author: -1, parent: null };
     for (let height = 1; height <= 100 + blocks; height++) {
@@ -22,6 +22,7 @@ describe('stalled finality', () => {
       miners: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9],
       nowMs: tip.timestampMs + silentMs,
       hasPeers,
+      ...facts,
     });
   }
 
@@ -38,6 +39,14 @@ describe('stalled finality', () => {
     expect(warningsAfter(12, 10, { silentMs: 37 * 60_000, hasPeers: false })).toMatchObject([
       { message: expect.stringContaining('0 of 10'), remedy: expect.stringContaining('no peers') },
     ]);
+  });
+
+  it.each([
+    [0, 'the only miner'],
+    [null, 'no peers'],
+  ])('on a chain with one miner, tells the node that mines as %s of %s', (author, cause) => {
+    const facts = { silentMs: 60 * 60_000, hasPeers: false, miners: [0], author };
+    expect(warningsAfter(12, 1, facts)[0].remedy).toContain(cause);
   });
 
   it('is detected even if every miner is active', () => {

@@ -76,7 +76,7 @@ function listCovering(path: string): Watch[] {
   return [...watches].filter(({ root }) => inner.startsWith(root + sep));
 }
 
-function goneError(path: string): WattmeshError {
+export function goneError(path: string): WattmeshError {
   return new WattmeshError({
     code: 'FOLDER_GONE',
     message: `stopped because the folder ${path} was deleted, moved or replaced`,

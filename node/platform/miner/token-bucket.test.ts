@@ -12,6 +12,14 @@ describe('token bucket', () => {
     expect(bucket.available(1050)).toBe(250);
   });
 
+  it('starts empty at another rate, and keeps its allowance at the same one', () => {
+    const bucket = createTokenBucket(10_000, 0);
+    bucket.setRate(10_000, 10);
+    expect(bucket.available(10)).toBe(100);
+    bucket.setRate(50_000, 20);
+    expect(bucket.available(21)).toBe(50);
+  });
+
   it('never bursts more than one slice after a pause', () => {
     const bucket = createTokenBucket(10_000, 0);
     const oneSlice = (10_000 * MAX_SLICE_MS) / 1000;

@@ -16,14 +16,14 @@ import {
   resolveLinks,
 } from '../../../../testnet/launcher/locate.ts';
 import { readPacedMark } from '../../../../testnet/launcher/paced-mark.ts';
-import { findTestnet, livingSupervisor } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, livingSupervisor, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
 import { describeStop } from '../../../../testnet/run/run.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
-import { printLine, printResult } from '../../output.ts';
+import { printLine, printNote, printResult } from '../../output.ts';
 
 interface MeasuredTestnet extends ListedTestnet {
   bytes: number;
@@ -103,6 +103,13 @@ export function describeOthers(dir: string | null): string[] {
       (other) =>
         `Another testnet is still ${other.state}; to stop it: wattmesh testnet down --dir ${shellWord(other.dir)}`,
     );
+}
+
+/** Finds the testnet that a fault is for. If `dir` leaves the choice open and another one runs, it names its choice. */
+export function findFaultTarget(dir: string | undefined): Testnet {
+  const testnet = findTestnet(dir);
+  if (dir === undefined && describeOthers(testnet.dir).length > 0) printNote(`testnet in ${testnet.dir}`);
+  return testnet;
 }
 
 async function stopAndReport(dir: string, isLast: boolean): Promise<void> {

@@ -4,9 +4,9 @@ import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { markPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { writeState } from '../../../../testnet/launcher/state.ts';
+import * as waiting from '../../../../testnet/launcher/wait.ts';
 import * as requests from '../../../../testnet/network/clock/clock-requests.ts';
 import * as injector from '../../../../testnet/network/injector.ts';
-import * as observer from '../../../../testnet/network/observer.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as quorumFacts from '../../../daemon/testnet-support/quorum-facts.ts';
 import * as survey from '../../../daemon/testnet-support/survey.ts';
@@ -42,8 +42,8 @@ beforeEach(() => {
     return { from: { step: 4 }, step: 5 };
   });
 
-  const { waitUntil } = observer;
-  vi.spyOn(observer, 'waitUntil').mockImplementation((condition, wait) => {
+  const { waitUntil } = waiting;
+  vi.spyOn(waiting, 'waitUntil').mockImplementation((condition, wait) => {
     const poll = () => condition().finally(() => passed.real++);
     return waitUntil(poll, { ...wait, pollMs: 0 });
   });

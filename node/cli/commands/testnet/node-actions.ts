@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
-import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
+import type { Testnet } from '../../../../testnet/launcher/state.ts';
 import type { Injector } from '../../../../testnet/network/injector.ts';
 import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
@@ -10,6 +10,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { askEffect } from '../../finality-stall.ts';
 import { printError, printLine, printResult } from '../../output.ts';
 import { withNetwork } from './actions.ts';
+import { findFaultTarget } from './inventory-actions.ts';
 import { awaitCatchUp } from './manual-time.ts';
 import { watchDashboard } from './other-dashboard.ts';
 
@@ -69,7 +70,7 @@ function applyEach(testnet: Testnet, names: readonly string[], fault: NodeFault,
 
 /** The error of a node that refuses, such as one that is already down, ends the command. */
 async function applyToNodes(args: OnNodes, fault: NodeFault): Promise<void> {
-  const testnet = findTestnet(args.dir);
+  const testnet = findFaultTarget(args.dir);
   const typed = splitNames(args);
   const names = resolveNames(testnet, typed, fault);
   const { undo } = fault;

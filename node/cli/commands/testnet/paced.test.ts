@@ -1,5 +1,5 @@
 /** What the commands refuse so that a paced testnet keeps its clock, and what they say about it. */
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
@@ -10,6 +10,7 @@ import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock/cl
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { until } from '../../../platform/util/testing/until.ts';
+import { interrupt } from '../../interrupt.ts';
 import { run } from '../../testing/served-chain.ts';
 import { createProgressText } from './advance-actions.ts';
 import { findResumable } from './inventory-actions.ts';
@@ -41,6 +42,7 @@ it.each([
   ['advance --steps 0', 2, /invalid --steps 0/],
   ['advance --to-step 1.5', 2, /invalid --to-step 1.5/],
   ['advance --steps 1 --blocks 1', 2, /blocks.*steps/],
+  ['advance --by n01', 2, /--by needs --blocks/],
   ['up --paced --meter n01=tasmota', 2, /--paced cannot be used with --meter/],
   ['up --single-process --meter n01=tasmota', 2, /--single-process cannot be used with --meter/],
   ['up --from elsewhere --seed 1', 2, /--seed cannot be used with --from/],
@@ -84,6 +86,7 @@ it.each([
     /^Advanced 2 steps and 13 blocks in .* s: step 4 is settled, and the tip is block 43\.\nfinality has stopped: 0 miners run/,
   ],
   ['advance --blocks 12', { blocks: 12 }, /^Advanced 2 steps and 13 blocks/],
+  ['advance --blocks 2 --by p-0001 n01', { blocks: 2, by: ['n02', 'n01'] }, /^Advanced 2 steps/],
   ['advance --seconds 1.5', { seconds: 1.5 }, /^Advanced 1.5 seconds and 13 blocks/],
   ['advance --to-step 0', { settledStep: 0 }, /^Nothing to do: step 4 is settled/],
 ])('"%s" asks for %o, and says what was reached', async (line, goal, text) => {
@@ -97,6 +100,29 @@ it.each([
   expect(request.goal).toEqual(goal);
   expect((await command).out).toMatch(text);
   expect(readdirSync(join(testnet.dir, 'clock-requests'))).toEqual([]);
+});
+
+it('says that a deleted testnet is gone, and does not advise resuming it', async () => {
+  supervise();
+  const command = type('advance');
+  await until('the request is written', () => sweepRequests(testnet.dir).length > 0);
+
+  rmSync(testnet.dir, { recursive: true });
+  const { err } = await command;
+  mkdirSync(testnet.dir);
+  expect(err).toMatch(/was deleted, moved or replaced \(FOLDER_GONE\)/);
+});
+
+it.each([true, false])('says of an interrupted save whether it goes on: %s', async (hasBegun) => {
+  supervise();
+  const command = type(`save ${testnet.dir}-saved`);
+  await until('the request is written', () => sweepRequests(testnet.dir).length > 0);
+
+  if (hasBegun) writeAnswer(sweepRequests(testnet.dir)[0], { progress: { done: 0, total: 1 } });
+  interrupt('SIGTERM');
+
+  const { code, err } = await command;
+  expect([code, err.includes('but the save goes on')]).toEqual([130, hasBegun]);
 });
 
 it('estimates the time left from the steps after the first', () => {

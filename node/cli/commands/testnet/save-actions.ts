@@ -62,7 +62,10 @@ export async function save(args: { dir: string | undefined; folder: string; json
   await awaitCatchUp(
     testnet,
     nodes.map(({ name }) => name),
-  );
+  ).catch((error: unknown) => {
+    printNote(`Saved in ${saved}`);
+    throw error;
+  });
 
   printResult(args.json, { saved, nodes }, () => [
     `Saved in ${saved}. All ${nodes.length} nodes were restarted, and keep their addresses and tokens.`,

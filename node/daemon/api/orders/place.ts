@@ -145,7 +145,10 @@ function hasOppositeOrder(access: NodeAccess, account: number, step: number, sid
  */
 function tryOpenSteps(access: NodeAccess, account: number, payload: OrderPayload): Placement | Violation {
   const steps = listOpenSteps(access, sendWindow);
-  if (steps.length === 0) return violation('ORDER_WINDOW_CLOSED', 'no step is open for orders');
+  if (steps.length === 0) {
+    const closed = violation('ORDER_WINDOW_CLOSED', 'no step is open for orders');
+    throw rejected(closed, `${adviseWait()} until a step opens, and order again`);
+  }
 
   let refusal: Violation | undefined;
   for (const step of steps) {

@@ -1,0 +1,86 @@
+/** Which blocks an advance allows. `waiting.slow.test.ts` tests where it ends. */
+import { writeFileSync } from 'node:fs';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { faultsPath } from '../../../node/daemon/testnet-support/faults-file.ts';
+import { type ScriptedTestnet, scriptTestnet } from '../../testing/scripted-testnet.ts';
+import type { NetworkParts } from '../parts.ts';
+import { advance } from './advance.ts';
+
+let net: ScriptedTestnet;
+let parts: NetworkParts;
+
+beforeEach(() => {
+  net = scriptTestnet();
+  for (const [i, name] of ['n01', 'n02', 'n03'].entries()) {
+    const node = net.nodes[name];
+    node.answers.mining_getInfo = () => ({ enabled: node.isMining, member: `p-000${i}` });
+  }
+
+  const runTo = vi.fn(async ({ height }) => net.setAll({ height, branch: 'a' }));
+  const clock = { pacer: {}, nowMs: () => 80_000, run: vi.fn(), runTo, stand() {} };
+  parts = { testnet: net.testnet, start: { signal: new AbortController().signal }, clock };
+});
+
+const listGoals = () => parts.clock.runTo.mock.calls.map(([goal, , mining]) => ({ ...goal, ...mining }));
+
+function isolateN03() {
+  writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: {}, skewsMs: { n03: -60_000 } }));
+}
+
+it('mines one more block where rivals tie at the goal', async () => {
+  parts.clock.runTo.mockImplementationOnce(async () => {
+    net.setAll({ height: 42 });
+    net.nodes.n02.branch = 'b';
+  });
+
+  expect((await advance(parts, { blocks: 2 })).height).toBe(43);
+  expect(listGoals()).toEqual([{ height: 42 }, { height: 43 }]);
+});
+
+it.each([
+  [9999, 42],
+  [10_000, undefined],
+])('for a node that has lagged for %i ms, limits the height to %s', async (lagMs, lastHeight) => {
+  let realMs = 0;
+  const realTime = vi.spyOn(performance, 'now').mockImplementation(() => (realMs += 1000));
+  onTestFinished(() => realTime.mockRestore());
+
+  parts.clock.runTo.mockImplementationOnce(async () => {
+    net.setAll({ height: 42 });
+    net.nodes.n04.height = 41;
+  });
+  parts.clock.run
+    .mockImplementationOnce(() => (parts.clock.nowMs = () => 80_000 + lagMs))
+    .mockImplementationOnce(() => net.setAll({ height: 42 }));
+
+  await advance(parts, { blocks: 2 });
+  expect(parts.clock.run.mock.calls.map(([, mining]) => mining.lastHeight)).toEqual([42, lastHeight]);
+});
+
+it("counts from a named miner's lower tip, and gives it the whole network's hash rate", async () => {
+  isolateN03();
+  Object.assign(net.nodes.n03, { height: 30, branch: 'b' });
+  parts.clock.runTo.mockImplementation(async ({ height }) => Object.assign(net.nodes.n03, { height }));
+  parts.testnet.manifest.nodes = parts.testnet.manifest.nodes.map((node) => ({ ...node, hashPower: 0.5 }));
+
+  expect((await advance(parts, { blocks: 2, by: ['n03'] })).height).toBe(32);
+  expect(listGoals()).toEqual([
+    { height: 32, lastHeight: 32, only: { members: [2], hashesPerSecond: 33_750 } },
+  ]);
+});
+
+it.each([
+  ['in real time', ['n01'], () => (parts.clock.pacer = undefined), /in real time/],
+  ['on two sides', ['n01', 'n03'], isolateN03, /n01 and n03 cannot mine together/],
+  ['for a light node', ['n04'], () => {}, /n04 .* no miner's seat/],
+  ['for a node that is down', ['n02'], () => net.exit('n02'), /n02 .* stopped or paused/],
+  ['for an idle miner', ['n02'], () => (net.nodes.n02.isMining = false), /n02 .* mining is stopped/],
+])('refuses named miners %s', async (_, by, prepare, message) => {
+  prepare();
+
+  await expect(advance(parts, { blocks: 1, by })).rejects.toMatchObject({
+    code: 'USAGE',
+    message: expect.stringMatching(message),
+  });
+  expect(listGoals()).toEqual([]);
+});
