@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startTestnet } from 'wattmesh/testnet';
 
 test('two neighbours trade', { timeout: 120_000 }, async () => {
-  const net = await startTestnet({ miners: 1, prosumers: 4, agents: false });
+  const net = await startTestnet({ miners: 1, prosumers: 4, agents: false, singleProcess: true });
   onTestFinished(net.close);
   const [seller, buyer] = [net.node('n02'), net.node('n03')];
 

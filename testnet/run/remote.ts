@@ -20,7 +20,7 @@ import { listNames } from '../../node/platform/util/list-names.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
-import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
+import { type Condition, type Finding, waitUntil } from '../launcher/wait.ts';
 import { findFinalSteps } from './final-steps.ts';
 import { wasDecidedByFile } from './policy.ts';
 import { followRemoteClock } from './remote-clock.ts';

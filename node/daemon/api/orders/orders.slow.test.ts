@@ -186,6 +186,16 @@ it.each([
   expect((await node.fail('market_submitOrder', ORDER)).data.reason).toBe(code);
 });
 
+it('advises waiting, and not cancelling, before the first step opens', async () => {
+  const node = await startWritingNode({ params: { firstStepDelayMs: 600_000 } });
+
+  const { data } = await node.fail('market_submitOrder', ORDER);
+  expect(data).toMatchObject({
+    reason: 'ORDER_WINDOW_CLOSED',
+    hint: expect.stringMatching(/^wait until a step/),
+  });
+});
+
 it("refuses a peer's impossible or late order at once, and names the open steps", async () => {
   const node = await startWritingNode();
   await node.mine(15);

@@ -195,7 +195,7 @@ export const labMethods = {
         .strictObject({
           steps: uint32().min(1).optional().describe('until this many more steps are settled; default: 1'),
           toStep: uint32().optional().describe('until this step is settled'),
-          blocks: uint32().min(1).optional().describe('by at least this many blocks'),
+          blocks: uint32().min(1).optional().describe('by this many blocks'),
           seconds: uint32().min(1).optional().describe('by this much chain time'),
           waitSeconds: uint(MAX_ADVANCE_SECONDS)
             .min(1)
