@@ -1,6 +1,7 @@
 """Copies a node's trades into SQLite. Usage: python3 indexer.py HOST:PORT DATABASE"""
 
 import json
+import os
 import sqlite3
 import sys
 import time
@@ -8,11 +9,15 @@ from contextlib import closing
 from http.client import HTTPConnection, HTTPException
 from typing import Any
 
+HEADERS = {"content-type": "application/json"}
+if key := os.environ.get("WATTMESH_READ_KEY"):
+    HEADERS["authorization"] = f"Bearer {key.strip()}"
+
 
 def call(method: str, params: dict[str, Any]) -> Any:
     body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
     with closing(HTTPConnection(sys.argv[1], timeout=30)) as node:
-        node.request("POST", "/", body, {"content-type": "application/json"})
+        node.request("POST", "/", body, HEADERS)
         answer = json.load(node.getresponse())
     if "error" in answer:
         raise RuntimeError(answer["error"]["message"])

@@ -34,6 +34,8 @@ function nextCommand(error: unknown, argv: readonly string[]): string | null {
   if (error.code === 'FILE_ACCESS' && words[0] === 'doctor') return null;
   if (error.code === 'NODE_NONE' && /^billing (?:preview|close|pay)$/.test(words.slice(0, 2).join(' ')))
     return 'To bill from files instead, give --community FILE and name no node.';
+  if (error.code === 'RPC_UNAUTHORISED' && error.details.access === 'read')
+    return "Next: as the node's user, add --data-dir DIR; otherwise add --read-key-file FILE";
   const next = NEXT[error.code];
   return next === undefined ? null : `Next: ${next}`;
 }

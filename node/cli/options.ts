@@ -37,6 +37,7 @@ export interface NodeOptions {
   node: string | undefined;
   dir: string | undefined;
   'data-dir': string | undefined;
+  'read-key-file'?: string | undefined;
   timeout: number;
   json: boolean;
 }
@@ -51,6 +52,11 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
     .option('node', { type: 'string', describe: 'Testnet node: its name (n03), member id or peer id' })
     .option('dir', TESTNET_DIR_OPTION)
     .option('data-dir', { type: 'string', describe: 'Node data directory' })
+    .option('read-key-file', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Read key of the node at --rpc (or WATTMESH_READ_KEY)',
+    })
     .option('timeout', {
       type: 'number',
       default: 30,

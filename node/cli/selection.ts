@@ -6,7 +6,7 @@ import { shellWord } from '../platform/util/shell-word.ts';
 import { defaultDataDir } from './paths.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 
-const FLAGS = ['rpc', 'url', 'data-dir', 'dir', 'node'] as const;
+const FLAGS = ['rpc', 'url', 'data-dir', 'dir', 'node', 'read-key-file'] as const;
 
 type Selection = { [Flag in (typeof FLAGS)[number]]?: string | undefined };
 
@@ -62,7 +62,7 @@ function select(addressee: Addressee): Selection {
 
   switch (addressee) {
     case 'node':
-      return { rpc: rpc ?? url, 'data-dir': dataDir, dir, node };
+      return { rpc: rpc ?? url, 'read-key-file': typed['read-key-file'], 'data-dir': dataDir, dir, node };
     case 'regulator':
       // Outside a testnet, a member passes the command on to someone whose options we do not know.
       return (folder?.lacksRegulatorKey(isRegulatorCommand) ?? isMemberCommand)

@@ -11,15 +11,17 @@ import {
 } from '../../testnet/launcher/locate.ts';
 import type { RpcClient } from '../daemon/rpc/client.ts';
 import { clientOf } from '../daemon/rpc/client-pool.ts';
+import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
 import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
-import { WattmeshError } from '../platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printNote } from './output.ts';
 import { defaultDataDir } from './paths.ts';
+import { findReadKey } from './read-key.ts';
 import { recordTarget } from './selection.ts';
 
 /** A node that may or may not be reachable. */
@@ -30,6 +32,8 @@ interface Candidate {
 
 export interface Target extends Candidate {
   client: RpcClient;
+  /** For a client that must outlast a restart, which replaces the token. Null if none is known. */
+  readKey: string | null;
 }
 
 const PROBE_MS = 2000;
@@ -77,7 +81,7 @@ function inTestnet(dir: string | undefined): Candidate[] {
 }
 
 function checkedUrl(text: string): string {
-  checkAddress(text, 'remove the credentials; the node uses a token, which is read from --data-dir');
+  checkAddress(text, 'remove the credentials; keys are read from --data-dir or --read-key-file');
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url !== null && (url.protocol === 'http:' || url.protocol === 'https:')) {
     return url.href.replace(/\/$/, '');
@@ -106,11 +110,12 @@ function inOptionalTestnet(dir: string | undefined): Candidate[] {
   }
 }
 
-/** Null if no node answers. */
-async function probe(url: string): Promise<{ peerId: string } | null> {
+/** Null if no node answers. A refusal is an answer, but names no peer id. */
+async function probe(url: string, token: string | null = null): Promise<{ peerId: string | null } | null> {
   try {
-    return await clientOf({ url, timeoutMs: PROBE_MS }).call('node_info');
+    return await clientOf({ url, token, timeoutMs: PROBE_MS }).call('node_info');
   } catch (error) {
+    if (hasCode(error, 'RPC_UNAUTHORISED')) return { peerId: null };
     if (error instanceof WattmeshError) return null;
     throw error;
   }
@@ -122,7 +127,12 @@ async function leadsToFolder(url: string, dataDir: string): Promise<boolean> {
   // A folder without a node only supplies the token.
   if (running === null) return !existsSync(dataFolder(dataDir).config);
 
-  return running.url === url || (await probe(url))?.peerId === running.peerId;
+  if (running.url === url) return true;
+
+  // The address may be a stranger's, so it gets the read key only if it asks for one, and never the token.
+  let answer = await probe(url);
+  if (answer?.peerId === null) answer = await probe(url, loadReadKey(dataFolder(dataDir).readKey));
+  return answer?.peerId === running.peerId;
 }
 
 /** The node of WATTMESH_RPC, unless an option selects another. */
@@ -173,9 +183,10 @@ export async function findNode(options: NodeOptions): Promise<Target> {
   const candidate = await choose(options);
   await recordTarget(candidate.dataDir, options.node);
 
-  const token = candidate.dataDir === null ? null : readToken(candidate.dataDir);
+  const readKey = findReadKey(options, candidate.dataDir);
+  const token = (candidate.dataDir && readToken(candidate.dataDir)) ?? readKey;
   const client = clientOf({ url: candidate.url, token, timeoutMs: Math.round(options.timeout * 1000) });
-  return { ...candidate, client };
+  return { ...candidate, client, readKey };
 }
 
 /** The node that `testnet open` serves for the selected testnet; null if there is none. */

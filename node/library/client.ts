@@ -4,13 +4,15 @@ import { unescape as decodePercent } from 'node:querystring';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { followBlocks, type Replaced } from '../daemon/rpc/client-blocks.ts';
 import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
+import { hasCode } from '../platform/util/errors.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { openFolder, type Purpose } from './folder-client.ts';
+import { createForwardingClient } from './forwarding-client.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
-/** Give `dataDir` or `url`. With both, the client uses that address and the folder's token. */
+/** Give `dataDir` or `url`. With both, the client uses that address and the folder's keys. */
 export interface ClientOptions {
-  /** The node's data folder. The client reads the address and the token there, and so outlasts a restart. */
+  /** The node's data folder. The client reads the address and the keys there, and so outlasts a restart. */
   dataDir?: string | undefined;
   /** `http://HOST:PORT` of the node, or `https://USER:PASSWORD@HOST` of its proxy; the login is optional. */
   url?: string | undefined;
@@ -18,6 +20,8 @@ export interface ClientOptions {
   ca?: string | undefined;
   /** Content of the `token` file in the node's data folder; needed by methods that write, unless you give `dataDir`. */
   token?: string | undefined;
+  /** Content of the folder's `read-key` file, which outlasts restarts; a private node needs it or the token for reads. */
+  readKey?: string | undefined;
   /** Time limit of each call; default 30 000. */
   timeoutMs?: number | undefined;
 }
@@ -99,8 +103,23 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
   };
 }
 
+/** A restart replaces the token, so a reader without the read key sends it only where the node refuses otherwise. */
+function readWithEither(anonymous: RpcClient, owner: RpcClient): RpcClient {
+  const send = <T>(request: (client: RpcClient) => Promise<T>): Promise<T> =>
+    request(anonymous).catch((error: unknown) => {
+      if (hasCode(error, 'RPC_UNAUTHORISED')) return request(owner);
+      throw error;
+    });
+
+  return createForwardingClient(send, () => {
+    anonymous.close();
+    owner.close();
+  });
+}
+
 /** Returns a function that creates clients of the node that the options select. */
-function selectNode({ dataDir, url, ca, token, timeoutMs }: ClientOptions): (purpose: Purpose) => RpcClient {
+function selectNode(options: ClientOptions): (purpose: Purpose) => RpcClient {
+  const { dataDir, url, ca, token, readKey, timeoutMs } = options;
   if (dataDir === undefined) {
     if (url === undefined)
       throw usageError(
@@ -108,14 +127,25 @@ function selectNode({ dataDir, url, ca, token, timeoutMs }: ClientOptions): (pur
         "for example: createClient({ dataDir: './node' })",
       );
 
-    const reading = { ...parseAddress(url), ca, timeoutMs };
-    return (purpose) => createRpcClient(purpose === 'read' ? reading : { ...reading, token });
+    const address = { ...parseAddress(url), ca, timeoutMs };
+    const open = (secret: string | undefined): RpcClient => createRpcClient({ ...address, token: secret });
+    return (purpose) => {
+      if (purpose === 'write') return open(token ?? readKey);
+      return readKey === undefined && token !== undefined
+        ? readWithEither(open(undefined), open(token))
+        : open(readKey);
+    };
   }
 
   if (typeof dataDir !== 'string' || dataDir === '')
     throw usageError('invalid dataDir: expected a path', "pass the path of the node's data folder");
-  if (token !== undefined)
-    throw usageError('token cannot be used with dataDir', 'omit token: the client reads it from the folder');
+  if (token !== undefined || readKey !== undefined) {
+    const name = token === undefined ? 'readKey' : 'token';
+    throw usageError(
+      `${name} cannot be used with dataDir`,
+      `omit ${name}: the client reads it from the folder`,
+    );
+  }
 
   return openFolder(resolve(dataDir), { ...(url !== undefined && parseAddress(url)), ca, timeoutMs });
 }

@@ -3,12 +3,14 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { connectionError } from '../daemon/rpc/client-errors.ts';
+import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
 import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
-import { WattmeshError } from '../platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
+import { createForwardingClient, type Request } from './forwarding-client.ts';
 
-/** Whether a client sends the token. One that only reads is not refused while a restart replaces it. */
+/** Whether a client sends the read key or the token. One that only reads is not refused while a restart replaces it. */
 export type Purpose = 'read' | 'write';
 
 /** What a data folder says of the latest start of its node. */
@@ -26,8 +28,6 @@ interface Folder {
   /** Of the first node that answered. */
   genesisHash?: string;
 }
-
-type Request<T> = (client: RpcClient) => Promise<T>;
 
 /** The connections to one start of the node. */
 interface Session {
@@ -56,19 +56,25 @@ function readContact({ dataDir, options }: Folder): Contact {
   if (running === null) throw explainAbsence(dataDir);
 
   const { url, peerId, startedMs } = running;
-  const credentials = { read: {}, write: { token: readToken(dataDir) ?? undefined } };
+  const credentials = {
+    read: { token: loadReadKey(dataFolder(dataDir).readKey) ?? undefined },
+    write: { token: readToken(dataDir) ?? undefined },
+  };
   return { url: options.url ?? url, peerId, startedMs, credentials };
 }
 
 async function checkNode(folder: Folder, contact: Contact, reader: RpcClient): Promise<void> {
-  const { peerId, startedMs, genesisHash } = await reader.call('node_info');
-
   // A killed node leaves its address behind, and another node may have taken the port.
-  if (peerId !== contact.peerId || startedMs !== contact.startedMs)
-    throw explainAbsence(
-      folder.dataDir,
-      `: the one at ${contact.url} is not the one that last started there`,
-    );
+  const explainStranger = (): WattmeshError =>
+    explainAbsence(folder.dataDir, `: the one at ${contact.url} is not the one that last started there`);
+
+  const { peerId, startedMs, genesisHash } = await reader.call('node_info').catch((error: unknown) => {
+    // The folder's own node never refuses the read key that is in the folder now.
+    const { token: sent } = contact.credentials.read;
+    const isCurrent = sent !== undefined && sent === loadReadKey(dataFolder(folder.dataDir).readKey);
+    throw hasCode(error, 'RPC_UNAUTHORISED') && isCurrent ? explainStranger() : error;
+  });
+  if (peerId !== contact.peerId || startedMs !== contact.startedMs) throw explainStranger();
 
   // A write that was meant for one chain must not be signed on another.
   folder.genesisHash ??= genesisHash;
@@ -129,18 +135,12 @@ function createFolderClient(folder: Folder, purpose: Purpose): RpcClient {
       if (!(error instanceof WattmeshError) || error.code !== 'RPC_UNAUTHORISED') throw error;
 
       const latest = readContact(folder);
-      if (latest.credentials[purpose].token === contact.credentials[purpose].token) throw error;
+      if (isDeepStrictEqual(latest.credentials, contact.credentials)) throw error;
       return connect(latest).send(request);
     }
   };
 
-  return {
-    call: (method, ...params) => send((client) => client.call(method, ...params)),
-    callAny: (method, params) => send((client) => client.callAny(method, params)),
-    batch: (calls) => send((client) => client.batch(calls)),
-    subscribe: (topic, onEvent, options) => send((client) => client.subscribe(topic, onEvent, options)),
-    close: () => session?.close(),
-  };
+  return createForwardingClient(send, () => session?.close());
 }
 
 /**

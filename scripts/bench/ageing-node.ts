@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedsOf } from './ageing-community.ts';
 
@@ -80,7 +80,7 @@ export async function withNode<T>(
     while (child.exitCode === null && child.signalCode === null && elapsedMs() < LIMIT_MS) {
       const running = readRunningFile(root);
       if (running !== null && running.pid === child.pid) {
-        const client = clientOf({ url: running.url, timeoutMs: LIMIT_MS });
+        const client = clientOf({ url: running.url, token: readToken(root), timeoutMs: LIMIT_MS });
         if (await hasReached(client, height)) {
           const { pid, url, p2p: addresses } = running;
           return await use({ pid, url, addresses, client, readyMs: elapsedMs() });

@@ -8,7 +8,7 @@ import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
@@ -71,7 +71,9 @@ async function runTo(
       const running = readRunningFile(root);
       const isUp = running?.pid === child.pid;
       if (isUp) {
-        const info = await clientOf({ url: running!.url, timeoutMs: 60_000 }).call('chain_getInfo');
+        const info = await clientOf({ url: running!.url, token: readToken(root), timeoutMs: 60_000 }).call(
+          'chain_getInfo',
+        );
         const cpuMs = cpuMsOf(child.pid!);
         if (info.height >= height) return { wallMs: performance.now() - fromMs, cpuMs };
         if (info.bestHeaderHeight === 0 && performance.now() > fromMs + FIRST_HEADER_LIMIT_MS)

@@ -154,6 +154,8 @@ async function startServer(dir: string, meters: readonly string[]) {
     host: '127.0.0.1',
     port: 0,
     tokenPath: join(dir, 'token'),
+    readKeyPath: join(dir, 'read-key'),
+    privateReads: 'none',
     handlers: {} as RpcHandlers,
     metrics: async () => '',
     health: () => ({ live: true, ready: true, checks: [] }),

@@ -5,7 +5,7 @@ import { cell, code, page, table } from './markdown.ts';
 export function metricsPage(): string {
   const rows = Object.entries(METRICS).map(([name, { kind, help }]) => [code(name), kind, cell(help)]);
   return page('Metrics', [
-    'Prometheus metrics are served at `GET /metrics` on the JSON-RPC port. Values are read at every scrape; counters reset when the process restarts.',
+    'Prometheus metrics are served at `GET /metrics` on the JSON-RPC port; a members-only node asks for its [read key](../SECURITY.md#the-read-key). Values are read at every scrape; counters reset when the process restarts.',
     table(['Name', 'Kind', 'Meaning'], rows),
     'The `prom-client` process metrics (CPU, memory, event loop, garbage collection) are also exported, with the prefix `wattmesh_`.',
   ]);

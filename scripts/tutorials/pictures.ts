@@ -4,6 +4,8 @@ import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
+import { loadReadKey } from '../../node/daemon/rpc/read-key.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { findBrowser, launchBrowser, openPage } from '../../testnet/testing/browser.ts';
 
@@ -96,7 +98,8 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
 
   'founded.png': ({ dir }, path) =>
     inBrowser(1280, 795, async (page) => {
-      await openPage(page, readRunningFile(join(dir, 'rehearsal/home1'))!.url, 'network');
+      const { root, readKey } = dataFolder(join(dir, 'rehearsal/home1'));
+      await openPage(page, readRunningFile(root)!.url, `network#key=${loadReadKey(readKey)}`);
       await page.getByText(/final \(up to height [1-9]/).waitFor();
       await page.screenshot({ path, animations: 'disabled' });
     }),

@@ -65,6 +65,11 @@ function buildMembership(node: AdmittingNode, peerId: string, offer: Uint8Array 
   };
 }
 
+/** A community that began on protocol 5 has no such field in its genesis, and uses the setting. */
+export function isMembersOnly({ p2p }: NodeConfig, genesis: Genesis): boolean {
+  return genesis.membersOnly === true || p2p.membersOnly === true;
+}
+
 /** Network options for access to the chain and its encoded genesis (`offer`), and for serving or using relays. */
 export function accessOf(
   node: AdmittingNode,
@@ -72,14 +77,14 @@ export function accessOf(
   offer: Uint8Array | null,
 ): Pick<NetworkOptions, 'membership' | 'genesis' | 'servesRelay' | 'usesRelays' | 'maxConnections'> {
   const { config } = node.assembly;
-  const { membersOnly, listen = true, relay, announce } = config.p2p;
-  const isMembersOnly = node.chain.document.genesis.membersOnly === true || membersOnly === true;
-  const servesRelay = listen && (relay ?? (isMembersOnly && !isLight(config)));
+  const { listen = true, relay, announce } = config.p2p;
+  const isClosed = isMembersOnly(config, node.chain.document.genesis);
+  const servesRelay = listen && (relay ?? (isClosed && !isLight(config)));
 
   return {
-    ...(isMembersOnly ? { membership: buildMembership(node, peerId, offer) } : { genesis: offer }),
+    ...(isClosed ? { membership: buildMembership(node, peerId, offer) } : { genesis: offer }),
     servesRelay,
     maxConnections: chooseMaxConnections(node, servesRelay),
-    usesRelays: !listen || (isMembersOnly && announce.length === 0),
+    usesRelays: !listen || (isClosed && announce.length === 0),
   };
 }

@@ -35,6 +35,8 @@ export interface StartOptions {
   strategyFile?: string | undefined;
   /** From the command line, each `NAME=VALUE`; they override the environment and the file. */
   settings?: readonly string[];
+  /** Set by `wattmesh dev`, whose simulated home has no readings to protect. */
+  hasSimulatedMeter?: boolean | undefined;
   /** Progress of a node that waits for its admission, its checkpoint or a long sync. */
   onWaiting?: (message: string) => void;
   /** Receives the node's addresses, and news of its admission, mining and warnings, as text for people. */

@@ -29,6 +29,7 @@ import { createRpcServer, type RpcServerOptions } from '../rpc/server.ts';
 import type { HistoryWatch } from '../testnet-support/history.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 import { createNarrator, describeAddresses } from './narration.ts';
+import { choosePrivateReads, provideReadKey } from './private-reads.ts';
 
 export interface Served {
   url: string;
@@ -46,6 +47,7 @@ interface ServeOptions {
   history?: HistoryWatch | undefined;
   /** The node goes on with the token in its folder, if there is one. */
   keepsToken?: boolean | undefined;
+  hasSimulatedMeter?: boolean | undefined;
   narrate?: ((message: string) => void) | undefined;
 }
 
@@ -108,8 +110,28 @@ async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAcces
   return readHomeModel(dataDir, feeds)?.supplier !== undefined;
 }
 
-function findToken({ folder, keepsToken }: ServeOptions): { tokenPath: string; keptToken: string | null } {
-  return { tokenPath: folder.token, keptToken: keepsToken ? readToken(folder.root) : null };
+/** Says who may read and write. Throws RPC_TOKEN_FILE. */
+function prepareSecrets(
+  given: ServeOptions,
+): Pick<RpcServerOptions, 'tokenPath' | 'keptToken' | 'readKeyPath' | 'privateReads'> {
+  const { access, folder, log, keepsToken, hasSimulatedMeter = false } = given;
+  const { config } = access;
+
+  // A local testnet has no use for a key, and a large one would wait for each to reach the disk.
+  const privateReads = choosePrivateReads({
+    dataDir: folder.root,
+    config,
+    genesis: genesisOf(access),
+    hasSimulatedMeter,
+  });
+  if (privateReads !== 'none' || config.lab === null) provideReadKey(folder.readKey, log);
+
+  return {
+    tokenPath: folder.token,
+    keptToken: keepsToken ? readToken(folder.root) : null,
+    readKeyPath: folder.readKey,
+    privateReads,
+  };
 }
 
 /** What `/evcc/grid` and `/evcc/feedin` serve, and to whom. */
@@ -134,6 +156,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log, narrate } = given;
   const { config } = access;
   const isLight = config.roles.includes('light');
+  const secrets = prepareSecrets(given);
 
   const hostWarnings: Warning[] = [];
   const monitor = await startWarningMonitor(
@@ -153,7 +176,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     allowedHosts: config.rpc.allowedHosts,
     corsOrigins: config.rpc.corsOrigins,
     callsPerMinute: config.rpc.callsPerMinute,
-    ...findToken(given),
+    ...secrets,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => reportHealth(access),

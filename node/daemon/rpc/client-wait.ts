@@ -31,7 +31,8 @@ async function adviseOnTimeout(client: RpcClient): Promise<string> {
     : 'wait longer instead of submitting it again; "wattmesh status" shows whether the chain advances';
 }
 
-/** Give a client without a token, which a restart would invalidate. Throws TX_WAIT_TIMEOUT and the errors of `tx_get`. */
+/** Give a client with the read key, not the token, which a restart replaces.
+ * Throws TX_WAIT_TIMEOUT and the errors of `tx_get`. */
 export async function waitForTransaction(
   client: RpcClient,
   id: string,

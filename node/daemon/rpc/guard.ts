@@ -4,13 +4,19 @@ import { isIP } from 'node:net';
 import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { bindHost, canonicalHost } from '../../platform/util/hosts.ts';
+import { KEY_PROTOCOL } from './key-protocol.ts';
+import type { PrivateReads } from './private-reads.ts';
+import { loadReadKey } from './read-key.ts';
 import type { Access } from './schema/method.ts';
-import type { Token } from './token.ts';
+import { isSameSecret, type Token } from './token.ts';
 
 export interface GuardOptions {
   /** The address the server is bound to. */
   host: string;
   token: Token;
+  /** The file is read at each use, so that replacing the key takes effect at once. */
+  readKeyPath: string;
+  privateReads: PrivateReads;
   /** Accept any IP address in Host: DNS rebinding only affects names. */
   nonLoopback: boolean;
   /** Further names of this node, as in a network of containers. */
@@ -22,17 +28,24 @@ export interface GuardOptions {
 /** Some clients of Java and Python send the second. A web form can send neither. */
 export const JSON_TYPES = ['application/json', 'application/json-rpc'];
 
-type Refusal = { status: number; error: WattmeshError };
-export type AccessDecision = { access: Access } | Refusal;
-type HostOptions = Omit<GuardOptions, 'token'>;
+export interface Caller {
+  readonly access: Access;
+  readonly withheld: PrivateReads;
+  /** Only with the read key: whether it has been replaced since. */
+  readonly isRevoked?: () => boolean;
+}
 
-/** As `checkSource`, and refuses a wrong token. */
+type Refusal = { status: number; error: WattmeshError };
+export type AccessDecision = Caller | Refusal;
+type HostOptions = Omit<GuardOptions, 'token' | 'readKeyPath' | 'privateReads'>;
+
+/** As `checkSource`, and refuses a wrong token or read key. */
 export function checkHeaders(
   method: string,
   headers: IncomingHttpHeaders,
   options: GuardOptions,
 ): AccessDecision {
-  return checkSource(method, headers, options) ?? checkToken(headers, options.token);
+  return checkSource(method, headers, options) ?? identifyCaller(headers, options);
 }
 
 /** Refuses a foreign Host (DNS rebinding), a foreign Origin and a body that is not JSON. */
@@ -105,19 +118,31 @@ function isProxyLogin(authorization: string): boolean {
   return /^(?:(?:Digest|Negotiate|NTLM) +\S|Bearer +[\w-]+\.[\w-]+\.[\w-]+$)/i.test(authorization);
 }
 
-/** `X-Wattmesh-Token` carries the token when a proxy's login occupies `Authorization`. */
-function checkToken(headers: IncomingHttpHeaders, token: Token): AccessDecision {
-  const { authorization, 'x-wattmesh-token': explicit } = headers;
-  const isAnonymous = authorization === undefined || isProxyLogin(authorization);
-  if (explicit === undefined && isAnonymous) return { access: 'read' };
+function findOfferedKey(headers: IncomingHttpHeaders): string | undefined {
+  const offers = headers['sec-websocket-protocol']?.split(',').map((offer) => offer.trim());
+  return offers?.find((offer) => offer.startsWith(KEY_PROTOCOL))?.slice(KEY_PROTOCOL.length);
+}
 
-  const given = explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1];
-  if (typeof given === 'string' && token.matches(given)) return { access: 'admin' };
+/** `X-Wattmesh-Token` and a WebSocket's subprotocol outrank `Authorization`, which a proxy may occupy. */
+function identifyCaller(headers: IncomingHttpHeaders, options: GuardOptions): AccessDecision {
+  const { authorization } = headers;
+  const explicit = headers['x-wattmesh-token'] ?? findOfferedKey(headers);
+  const isAnonymous = authorization === undefined || isProxyLogin(authorization);
+  if (explicit === undefined && isAnonymous) return { access: 'read', withheld: options.privateReads };
+
+  const given = String(explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '');
+  if (options.token.matches(given)) return { access: 'admin', withheld: 'none' };
+
+  const isRevoked = (): boolean => {
+    const key = loadReadKey(options.readKeyPath);
+    return key === null || !isSameSecret(given, key);
+  };
+  if (!isRevoked()) return { access: 'read', withheld: 'none', isRevoked };
 
   return refuse(401, {
     code: 'RPC_UNAUTHORISED',
-    message: 'invalid token',
-    remedy: 'read the token file again: every start writes a new token',
+    message: 'invalid token or read key',
+    remedy: 'read its file again: every start writes a new token, and the read key may have been replaced',
   });
 }
 

@@ -151,8 +151,10 @@ const COMMON_ERRORS: readonly OpenRpcError[] = [
 ];
 
 function errorsOf(method: AnyMethod): OpenRpcError[] {
-  const needsToken = { code: RPC_CODES.unauthorised, message: 'the token is missing' };
-  return method.access === 'read' ? [...COMMON_ERRORS] : [...COMMON_ERRORS, needsToken];
+  if (method.exposes === 'nothing') return [...COMMON_ERRORS];
+
+  const secret = method.access === 'read' ? 'read key' : 'token';
+  return [...COMMON_ERRORS, { code: RPC_CODES.unauthorised, message: `the ${secret} is missing` }];
 }
 
 interface Target {

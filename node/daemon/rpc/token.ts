@@ -19,22 +19,10 @@ const TOKEN_TEXT = /^[0-9a-f]{64}$/;
 /** `kept` is the token to go on with; without a well-formed one, a new token is drawn. */
 export function createToken(path: string, kept: string | null = null): Token {
   const text = kept !== null && TOKEN_TEXT.test(kept) ? kept : randomBytes(32).toString('hex');
-  const digest = sha256(text);
 
   return {
-    matches: (given) => timingSafeEqual(sha256(given), digest),
-    async publish() {
-      try {
-        writeFileAtomic(path, `${text}\n`, { mode: 0o600 });
-      } catch (cause) {
-        throw new WattmeshError({
-          code: 'RPC_TOKEN_FILE',
-          message: `the token file ${path} cannot be written: ${(cause as Error).message}`,
-          remedy: "make the data folder writable by the node's user",
-          cause,
-        });
-      }
-    },
+    matches: (given) => isSameSecret(given, text),
+    publish: async () => writeSecret(path, text),
     async withdraw() {
       // A copy that has replaced the folder holds the same token.
       if (checkFolder(path) !== null) return;
@@ -46,6 +34,25 @@ export function createToken(path: string, kept: string | null = null): Token {
       }
     },
   };
+}
+
+/** Writes the file atomically with mode 0600. Throws `RPC_TOKEN_FILE`. */
+export function writeSecret(path: string, text: string): void {
+  try {
+    writeFileAtomic(path, `${text}\n`, { mode: 0o600 });
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'RPC_TOKEN_FILE',
+      message: `the file ${path} cannot be written: ${(cause as Error).message}`,
+      remedy: "make the data folder writable by the node's user",
+      cause,
+    });
+  }
+}
+
+/** Compares in constant time. */
+export function isSameSecret(given: string, secret: string): boolean {
+  return timingSafeEqual(sha256(given), sha256(secret));
 }
 
 function sha256(text: string): Buffer {

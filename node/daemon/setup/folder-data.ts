@@ -54,6 +54,7 @@ const CONTENT = [
     'each fault until it ends; the last day with pauses',
   ],
   ['application', "request id and transaction id of an applicant's registration", 'until deleted'],
+  ['readKey', 'the key that lets programs and browsers read this node', 'until replaced'],
   ['handover', "a testnet home's decisions and signed trades for the open steps", 'until the next start'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 

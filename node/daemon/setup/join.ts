@@ -1,7 +1,7 @@
 /** The data folder of a household that joins a community through one of its nodes. */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createGenesisBlock, createGenesisState } from '../../chain/consensus/genesis.ts';
 import { blockId } from '../../chain/protocol/codec.ts';
 import { genesisFromJson } from '../../chain/protocol/genesis-file.ts';
@@ -20,7 +20,7 @@ import { developmentChain, readOffer, requireKnownVersion } from '../store/chain
 import { decodeMessage, PublicTerms, Refusal, SharedSeeds } from './admission/messages.ts';
 import { homeDefaults, policyOfTerms, roundLocation } from './admission/terms.ts';
 import { writeAsOwner } from './as-owner.ts';
-import { genesisFileText, writeNodeFolder } from './node-folder.ts';
+import { createDataFolder, genesisFileText, writeNodeFolder } from './node-folder.ts';
 
 /** User-supplied home attributes; the rest get defaults. Coordinates are rounded before they are stored. */
 export interface HomeOptions {
@@ -186,7 +186,7 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   };
 
   if (membersOnly) {
-    mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+    createDataFolder(dataDir);
     writeAsOwner(dataDir, () =>
       createFiles([
         { path: folder.terms, text },

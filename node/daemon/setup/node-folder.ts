@@ -1,6 +1,7 @@
 /** Creates a node's data folder: genesis, configuration and keys. */
 
 import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { hasher as installed, setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { createGenesisBlock, createGenesisState, requireGenesis } from '../../chain/consensus/genesis.ts';
@@ -9,6 +10,7 @@ import type { Genesis } from '../../chain/protocol/types.ts';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
+import { restrictToOwner } from '../../platform/files/private-folder.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { writeAsOwner } from './as-owner.ts';
 
@@ -27,10 +29,18 @@ export interface NodeFiles {
   keys: NodeKeys;
 }
 
+/** Creates an empty data folder that only its owner can enter, or restricts one as a start does. */
+export function createDataFolder(root: string): void {
+  // The parents keep the usual mode, so that the folder can still be given to a service's user.
+  mkdirSync(dirname(root), { recursive: true });
+  mkdirSync(root, { recursive: true, mode: 0o700 });
+  writeAsOwner(root, () => restrictToOwner(root));
+}
+
 /** Creates a data folder. Throws DATA_FOLDER_IN_USE if it already contains a node. */
 export function writeNodeFolder(root: string, files: NodeFiles): void {
   const folder = dataFolder(root);
-  mkdirSync(root, { recursive: true });
+  createDataFolder(root);
 
   const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
   try {

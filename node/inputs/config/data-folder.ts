@@ -21,6 +21,8 @@ export interface DataFolder {
   readonly outbox: string;
   /** Token for writes by RPC, mode 0600, new at every start except that after a testnet's save. */
   readonly token: string;
+  /** Key for private reads by RPC, mode 0600, kept until it is replaced. */
+  readonly readKey: string;
   /** Hash of the password of the page "My home", mode 0600. */
   readonly homePassword: string;
   /** `{url, pid, startedMs}` of the running node, which the CLI uses to find it. */
@@ -93,6 +95,7 @@ export function dataFolder(root: string): DataFolder {
     headers: join(root, 'headers'),
     outbox: join(root, 'outbox'),
     token: join(root, 'token'),
+    readKey: join(root, 'read-key'),
     homePassword: join(root, 'home-password'),
     running: join(root, 'running.json'),
     log: join(root, 'node.log'),

@@ -166,14 +166,14 @@ export const NodeConfig = z.strictObject({
       port: port.meta({ description: 'TCP port for JSON-RPC, metrics and health checks; 0: any free port.' }),
       insecureNonLoopback: z.boolean().default(false).meta({
         description:
-          'Allow a non-loopback host. There is no TLS and reads are unauthenticated; writes still need the token.',
+          'Allow a non-loopback host. There is no TLS, so the token and the read key cross the network unencrypted.',
       }),
       allowedHosts: hostNames
         .default([])
         .meta({ description: 'Additional accepted Host header names, lower case.' }),
       corsOrigins: z.array(webOrigin).optional().meta({
         description:
-          'Origins whose web pages may call the node, such as ["http://localhost:5173"]; writes still need the token. Absent: none.',
+          'Origins whose web pages may call the node, such as ["http://localhost:5173"]; they still need the token or the read key. Absent: none.',
       }),
       callsPerMinute: z
         .record(z.string().regex(/^[a-z]+_[A-Za-z]+$/), z.int().min(0).max(1_000_000))

@@ -15,14 +15,20 @@ import { PAGE_NAMES, type PageName } from '../../daemon/rpc/page-names.ts';
 import { arrive } from './app/arrival.ts';
 import { Boundary } from './app/boundary.tsx';
 import { Frame } from './app/frame.tsx';
+import { UnlessLocked } from './app/locked.tsx';
 import { setTitle } from './app/title.ts';
 import { RenderedSearch } from './app/urls.ts';
 import { onVisit, readVisit } from './app/visits.ts';
 import { setCommunityLocale } from './format.ts';
 import { messages } from './messages.ts';
 import { LivePage } from './pages/live/live-page.tsx';
-import { connectLive } from './rpc/live.ts';
-import { useRpc } from './rpc/queries.ts';
+import { connectLive, reopenLive } from './rpc/live.ts';
+import { refreshAccess, useRpc } from './rpc/queries.ts';
+import { loadSecrets, onSecret } from './rpc/read-key.ts';
+
+loadSecrets();
+onSecret(() => setTimeout(refreshAccess));
+onSecret(reopenLive);
 
 /** All pages but the first are loaded lazily. */
 const PAGE_OF: Record<PageName, ComponentType> = {
@@ -71,9 +77,11 @@ export function App() {
   }, [page]);
   return (
     <RenderedSearch value={search}>
-      <Frame key={localeKey} page={requested}>
-        {content}
-      </Frame>
+      <UnlessLocked>
+        <Frame key={localeKey} page={requested}>
+          {content}
+        </Frame>
+      </UnlessLocked>
     </RenderedSearch>
   );
 }

@@ -24,7 +24,7 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 export const isDenied = (error: unknown): boolean => ['EACCES', 'EPERM'].includes(codeOf(error));
 
 /** The effective user's entry in the user database; null if there is none. */
-function readAccount(): { username: string; gid: number } | null {
+export function readAccount(): { username: string; gid: number; homedir: string } | null {
   try {
     return userInfo();
   } catch (error) {

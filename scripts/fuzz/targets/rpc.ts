@@ -230,7 +230,7 @@ function openWebSocket(): OpenTarget {
       });
       try {
         const { socket, sent, closed, emit } = fakeSocket();
-        sessions.add(socket, 'admin');
+        sessions.add(socket, { access: 'admin', withheld: 'none' });
         for (const message of messagesOf(input)) {
           if (closed.length > 0) break;
           emit('message', Buffer.from(message), message[0] === 0);
@@ -319,6 +319,8 @@ async function openHttp(): Promise<OpenTarget> {
     host: '127.0.0.1',
     port: 0,
     tokenPath: join(folder, 'token'),
+    readKeyPath: join(folder, 'read-key'),
+    privateReads: 'none',
     handlers: exampleHandlers(),
     metrics: async () => 'up 1\n',
     health: () => ({ live: true, ready: true, checks: [] }),

@@ -99,9 +99,15 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
 }
 
 /** Prints the chain's events until the command is interrupted. */
-export function followChain(options: Omit<Following, 'client'> & { timeout: number }): Promise<void> {
-  // Without the token, which reads do not need: a restarted node has a new one, and refuses the old.
-  const client = clientOf({ url: options.url, timeoutMs: Math.round(1000 * options.timeout) });
+export function followChain(
+  options: Omit<Following, 'client'> & { readKey: string | null; timeout: number },
+): Promise<void> {
+  // The read key outlasts a restart of the node, unlike the token.
+  const client = clientOf({
+    url: options.url,
+    token: options.readKey,
+    timeoutMs: Math.round(1000 * options.timeout),
+  });
 
   return withInterrupt(async (signal) => {
     try {

@@ -108,7 +108,7 @@ async function startHome(dataDir: string, url: string): Promise<Part> {
 }
 
 async function run(dataDir: string, args: DevArguments, signal: AbortSignal): Promise<void> {
-  const node = startPart(nodeScriptPath(), ['start', '--data-dir', dataDir]);
+  const node = startPart(nodeScriptPath(), ['start', '--data-dir', dataDir, '--simulated-meter']);
   const parts = [node];
   try {
     const url = await waitForUrl(dataDir, node.child, signal);

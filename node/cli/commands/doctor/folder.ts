@@ -17,6 +17,7 @@ import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { actAs, findOtherOwner, nameOwner, type Owner } from '../../../platform/files/folder-owner.ts';
 import { ENTER, READ, WRITE } from '../../../platform/files/path-access.ts';
+import { isOpenToOthers } from '../../../platform/files/private-folder.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { type Finding, finding, type Place, toBadFinding } from './checks.ts';
 
@@ -68,6 +69,16 @@ function checkKeys({ keys }: DataFolder, platform: NodeJS.Platform): Finding {
   );
 }
 
+/** A start closes the folder by itself, unless another user owns it or it is a home folder. */
+function checkPrivacy({ root }: DataFolder): Finding[] {
+  if (!isOpenToOthers(root)) return [];
+
+  const mode = (statSync(root).mode & 0o777).toString(8).padStart(4, '0');
+  const detail = `other users can read the chain and readings in ${root} (mode ${mode})`;
+  const remedy = `give the node a folder of its own, or as its owner run: chmod 700 ${shellWord(root)}`;
+  return [finding('privacy', 'note', detail, remedy)];
+}
+
 /** A folder without a node is no failure: the check of a new machine comes before `init`. */
 function checkUnusedFolder({ root, request }: DataFolder): Finding {
   const problem = checkNeed({ path: root, kind: 'folder', rights: 0 }, root) ?? findWriteProblem(root);
@@ -111,7 +122,7 @@ function readFolder({ dataDir, env }: Place, platform: NodeJS.Platform): Omit<Fo
     : tryReading('genesis', () => readGenesis(folder.genesis, { development: config.dev }).genesis);
   for (const check of listInputChecks(folder, config, genesis)) tryReading('files', check);
 
-  return { folder: keys, findings: [...settings, ...findings], config, genesis };
+  return { folder: keys, findings: [...checkPrivacy(folder), ...settings, ...findings], config, genesis };
 }
 
 export function checkFolder(place: Place, platform = process.platform): FolderCheck {

@@ -5,6 +5,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { Warning } from '../../../daemon/rpc/schema/warnings.ts';
 import { folderReport } from '../../../daemon/warnings/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readToken } from '../../../inputs/config/running-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Finding, Place } from './checks.ts';
 import { checkClock } from './clock.ts';
@@ -94,7 +95,9 @@ export async function checkWarnings(place: Place, url: string | null, nowMs: num
   if (!existsSync(dataFolder(place.dataDir).genesis)) return [unmeasured];
   try {
     if (url === null) return [unmeasured, ...ofStoppedNode(place)];
-    const health = await clientOf({ url, timeoutMs: TIMEOUT_MS }).call('node_health');
+
+    const token = readToken(place.dataDir);
+    const health = await clientOf({ url, token, timeoutMs: TIMEOUT_MS }).call('node_health');
     return [
       checkClock(nowMs, health),
       ...checkNetwork(health.network),

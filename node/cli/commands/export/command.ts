@@ -22,9 +22,14 @@ function csvCommand(y: Argv): Argv {
         .example('$0 export csv --out results', 'Write to the results directory'),
     async (args) => {
       const { exportCsv } = await import('../../../outputs/reports/chain/export.ts');
-      const { url } = await connectToNode(args);
+      const { url, readKey } = await connectToNode(args);
       const timeoutMs = Math.max(MIN_TIMEOUT_MS, Math.round(args.timeout * 1000));
-      const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null, timeoutMs });
+      const result = await exportCsv(url, {
+        folder: args.out,
+        steps: args.steps ?? null,
+        timeoutMs,
+        readKey,
+      });
 
       if (result.fromStep > 0)
         printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);

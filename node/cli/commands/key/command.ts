@@ -122,6 +122,21 @@ export function keyCommand(y: Argv): Argv {
           withFolder(options).example('$0 key rotate --data-dir ./home', 'Run again to check progress'),
         async (args) => (await import('./actions.ts')).rotateKey(args),
       )
+      .command(
+        'read-key',
+        'Print the key that lets a program or browser read the node',
+        (options) =>
+          options
+            .option('data-dir', dataDirOption())
+            .option('replace', {
+              type: 'boolean',
+              default: false,
+              describe: 'Draw a new key, and revoke the old one',
+            })
+            .option('json', JSON_OPTION)
+            .example('$0 key read-key --replace', 'Takes effect at once, without a restart'),
+        async (args) => (await import('./read-key.ts')).showReadKey(args),
+      )
       .demandCommand();
   });
 }

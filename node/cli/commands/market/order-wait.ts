@@ -60,7 +60,7 @@ export async function waitForOrder(
 
   const options = { until, timeoutMs: seconds && 1000 * seconds };
   const { status, blockHash, blockHeight } = await waitForTransaction(
-    clientOf({ url: target.url }),
+    clientOf({ url: target.url, token: target.readKey }),
     order.id,
     options,
   );

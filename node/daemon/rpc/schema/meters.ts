@@ -69,6 +69,7 @@ export const meterMethods = {
   meters_list: method({
     summary: 'List MQTT meters with their latest readings and message outcomes',
     access: 'read',
+    exposes: 'readings',
     light: true,
     params: () => z.strictObject({}),
     result: () =>
@@ -109,6 +110,7 @@ export const meterMethods = {
   meters_latest: method({
     summary: "Get a meter's latest reading; the `meter` topic streams readings as they are stored",
     access: 'read',
+    exposes: 'readings',
     light: true,
     params: () =>
       z.strictObject({
@@ -120,6 +122,7 @@ export const meterMethods = {
   meters_readings: method({
     summary: "List a meter's readings for the hour up to its latest one, oldest first",
     access: 'read',
+    exposes: 'readings',
     light: true,
     params: () =>
       z.strictObject({

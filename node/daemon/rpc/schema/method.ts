@@ -4,10 +4,15 @@ import * as z from 'zod';
 export const ACCESS_LEVELS = ['read', 'member', 'regulator', 'admin'] as const;
 export type Access = (typeof ACCESS_LEVELS)[number];
 
+/** What a read shows: the community's data, also the home's raw meter readings, or nothing about either. */
+export type Exposure = 'community' | 'readings' | 'nothing';
+
 /** One row of the method table, from which validation, types, documentation and the client derive. */
 export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly summary: string;
   readonly access: Access;
+  /** Decides where a read needs the read key. Default: `community`, so that a new method is private. */
+  readonly exposes?: Exposure;
   /** Whether a light node serves it: all data that it reads must be local or proven. */
   readonly light: boolean;
   /** Default limit, shared by all clients without the token; absent: no limit of its own. */

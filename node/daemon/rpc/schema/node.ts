@@ -165,6 +165,7 @@ export const nodeMethods = {
   web3_clientVersion: method({
     summary: 'Get the client name and version, for generic Ethereum clients',
     access: 'read',
+    exposes: 'nothing',
     light: false,
     params: () => z.strictObject({}),
     result: () => text(80),

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { heightParam, text, uint } from './common.ts';
 import { stepState } from './market.ts';
 import { meterReading } from './meters.ts';
-import { method } from './method.ts';
+import { type Exposure, method } from './method.ts';
 import { blockSummary, reorganisation } from './shared.ts';
 
 /** Subscription topics and the data of their events. */
@@ -18,6 +18,12 @@ export const TOPIC_SUMMARIES: Readonly<Record<Topic, string>> = {
   newStep: 'A step changed its phase',
   reorg: 'The blocks above `forkHeight` left the main chain; their replacements follow as `newBlock`',
   meter: "A reading of one of this node's meters was stored",
+};
+export const TOPIC_EXPOSURE: Readonly<Record<Topic, Exposure>> = {
+  newBlock: 'community',
+  newStep: 'community',
+  reorg: 'community',
+  meter: 'readings',
 };
 export const TOPICS = [
   'newBlock',
@@ -46,6 +52,7 @@ export const rpcMethods = {
   'rpc.discover': method({
     summary: 'Get the API description (OpenRPC 1.2.6)',
     access: 'read',
+    exposes: 'nothing',
     light: true,
     params: () => z.strictObject({}),
     result: () => z.looseObject({ openrpc: z.literal('1.2.6') }),
@@ -54,6 +61,7 @@ export const rpcMethods = {
   rpc_methods: method({
     summary: 'List method names',
     access: 'read',
+    exposes: 'nothing',
     light: true,
     params: () => z.strictObject({}),
     result: () => z.strictObject({ version: text(40), methods: z.array(text(60)) }),

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findMethod, METHOD_NAMES, type RpcHandlers } from '../schema/methods.ts';
 import { createRpcServer, type RpcServer, type RpcServerOptions } from '../server.ts';
@@ -14,6 +14,8 @@ export interface TestServer {
   port: number;
   tokenPath: string;
   token: string;
+  /** Nothing has written this file yet. */
+  readKeyPath: string;
   logs: { level: string; message: string; fields: Record<string, unknown> }[];
 }
 
@@ -40,10 +42,13 @@ export async function temporaryFolder(): Promise<string> {
 /** Starts a server that stops when the test ends. */
 export async function startTestServer(options: Partial<RpcServerOptions> = {}): Promise<TestServer> {
   const tokenPath = options.tokenPath ?? join(await temporaryFolder(), 'token');
+  const readKeyPath = options.readKeyPath ?? join(dirname(tokenPath), 'read-key');
   const logs: TestServer['logs'] = [];
   const server = createRpcServer({
     host: '127.0.0.1',
     port: 0,
+    readKeyPath,
+    privateReads: 'none',
     handlers: exampleHandlers(),
     metrics: async () => 'up 1\n',
     health: () => ({ live: true, ready: true, checks: [] }),
@@ -54,7 +59,15 @@ export async function startTestServer(options: Partial<RpcServerOptions> = {}): 
   });
   const { url, port } = await server.start();
   onTestFinished(() => server.stop());
-  return { server, url, port, tokenPath, token: (await readFile(tokenPath, 'utf8')).trim(), logs };
+  return {
+    server,
+    url,
+    port,
+    tokenPath,
+    readKeyPath,
+    token: (await readFile(tokenPath, 'utf8')).trim(),
+    logs,
+  };
 }
 
 /** Sends one HTTP request with the given headers; the content type defaults to JSON. */
@@ -101,6 +114,8 @@ export const plainOptions = {
   host: '127.0.0.1',
   port: 0,
   tokenPath: '/nowhere/token',
+  readKeyPath: '/nowhere/read-key',
+  privateReads: 'none' as const,
   handlers: exampleHandlers(),
   metrics: async () => '',
   health: () => ({ live: true, ready: true, checks: [] }),

@@ -19,6 +19,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { findDataFolder, writeAsOwner } from '../as-owner.ts';
 import { isInside } from '../backup-record.ts';
 import { type PasswordSource, readKeysFile } from '../keys/keys-file.ts';
+import { createDataFolder } from '../node-folder.ts';
 import { parseAddress } from './address.ts';
 import { digestOf, documentText, Terms } from './documents.ts';
 import { CREDIT_LIMIT_NANO_EUR } from './parameters.ts';
@@ -143,7 +144,7 @@ export async function createRequest(options: RequestOptions) {
   const [terms, home] = [Terms.parse(file), founderHome(file, index)];
   const text = documentText(signRequest({ name, terms, home, mines, address }, keys));
 
-  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+  createDataFolder(dataDir);
   saveRequest(folder, { text, out, newKeys: isNew ? documentText(keys) : null });
 
   const termsHash = digestOf(terms).toString('hex');

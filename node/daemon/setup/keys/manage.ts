@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import type { NodeKeys } from '../../../inputs/config/node-config.ts';
-import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -39,7 +39,9 @@ async function fetchRunningKey(
   if (running === null) return null;
 
   try {
-    return await clientOf({ url: running.url, timeoutMs: 5000 }).call('member_status');
+    return await clientOf({ url: running.url, token: readToken(folder.root), timeoutMs: 5000 }).call(
+      'member_status',
+    );
   } catch (error) {
     if (error instanceof WattmeshError && error.code === 'NODE_UNREACHABLE') return null;
     throw error;

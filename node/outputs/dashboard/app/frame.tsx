@@ -13,6 +13,7 @@ import { ActionLine } from './action.tsx';
 import { BlockStrip } from './block-strip.tsx';
 import { Clock, usePacedTestnet } from './clock.tsx';
 import { FaultBanner } from './fault-banner.tsx';
+import { ForgetReadKey } from './locked.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
 import { describeFailure } from './parts.tsx';
 import { Search } from './search.tsx';
@@ -69,6 +70,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
           {children}
           <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
         </UnlessOutage>
+        <ForgetReadKey />
       </main>
       {/* These two pages draw the chain themselves. */}
       <BlockStrip isShown={page !== 'ledger' && page !== 'network' && isLive} />

@@ -1,6 +1,7 @@
 /** The page's requests to the node that served it. */
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { HomeDocument } from '../../../daemon/rpc/home/document.ts';
+import { fetchWithSecret, onSecret } from '../rpc/read-key.ts';
 
 const REFRESH_MS = 15_000;
 /** The first request after a start reads a month of blocks. */
@@ -12,13 +13,18 @@ type Served = HomeDocument & { readonly isLoggedIn?: boolean };
 export interface HomeState {
   /** Kept while the node is unreachable or fails. */
   readonly home: Served | null;
-  readonly status: 'loading' | 'ready' | 'login' | 'unreachable' | 'failed';
+  /** `login`: the phone's listener asks for its password. `locked`: the RPC port asks for the read key. */
+  readonly status: 'loading' | 'ready' | 'login' | 'locked' | 'unreachable' | 'failed';
 }
 
 async function readHome(): Promise<Partial<HomeState>> {
   try {
-    const response = await fetch('/home.json', { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    if (response.status === 401) return { status: 'login', home: null };
+    const response = await fetchWithSecret('/home.json', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (response.status === 401) {
+      const { refused } = (await response.json()) as { refused?: string };
+      return { status: refused === 'login' ? 'login' : 'locked', home: null };
+    }
+
     return response.ok ? { status: 'ready', home: (await response.json()) as Served } : { status: 'failed' };
   } catch {
     return { status: 'unreachable' };
@@ -42,7 +48,9 @@ export function useHome(): [HomeState, reload: () => Promise<void>] {
     void reload();
     const timer = setInterval(refresh, REFRESH_MS);
     document.addEventListener('visibilitychange', refresh);
+    const stopListening = onSecret(() => void reload());
     return () => {
+      stopListening();
       clearInterval(timer);
       document.removeEventListener('visibilitychange', refresh);
     };

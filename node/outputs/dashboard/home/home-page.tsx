@@ -1,6 +1,7 @@
 /** "My home": a household's overview in everyday language. */
-import { useEffect, useState } from 'react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { HomeDocument, HomeSync } from '../../../daemon/rpc/home/document.ts';
+import { forgetReadKey, hasReadKey, onSecret } from '../rpc/read-key.ts';
 import { readStored, store } from '../storage.ts';
 import { Card } from './card.tsx';
 import { post, useHome } from './client.ts';
@@ -99,6 +100,7 @@ export function HomePage() {
     languageOf([readStored('localStorage', LANGUAGE_KEY) ?? '', ...navigator.languages]),
   );
   const [{ status, home }, reload] = useHome();
+  const hasKey = useSyncExternalStore(onSecret, hasReadKey);
   const { words } = LANGUAGES[language];
   useEffect(() => {
     document.documentElement.lang = language;
@@ -119,6 +121,11 @@ export function HomePage() {
           </p>
         )}
         {status === 'login' && <LoginForm words={words} onLogin={reload} />}
+        {status === 'locked' && (
+          <p className="card">
+            {words.locked} <code>wattmesh status --data-dir {words.folder}</code>
+          </p>
+        )}
         {home !== null && <Cards voice={homeLocaleOf(language, home)} home={home} />}
       </main>
       <footer>
@@ -135,7 +142,12 @@ export function HomePage() {
             {words.logOut}
           </button>
         )}
-        {!needsLogin && status !== 'loading' && <a href="/live">{words.technical}</a>}
+        {hasKey && (
+          <button type="button" onClick={forgetReadKey}>
+            {words.logOut}
+          </button>
+        )}
+        {!needsLogin && status !== 'loading' && status !== 'locked' && <a href="/live">{words.technical}</a>}
       </footer>
     </>
   );

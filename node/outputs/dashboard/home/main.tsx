@@ -1,9 +1,12 @@
 /** Entry of the page "My home". It reads `/home.json` and uses no JSON-RPC. */
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
+import { loadSecrets } from '../rpc/read-key.ts';
 import { HomePage } from './home-page.tsx';
 import '../styles/base.css';
 import '../styles/home.css';
+
+loadSecrets();
 
 const root = document.getElementById('root');
 if (root !== null) {

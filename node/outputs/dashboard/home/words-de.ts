@@ -142,6 +142,9 @@ export const DE: Words = {
 
   password: 'Passwort',
   passwordHint: 'Sie haben es beim Einschalten dieser Seite erhalten, mit dem Befehl:',
+  locked:
+    'Diese Seite ist privat. Führen Sie diesen Befehl auf dem Computer aus, auf dem Wattmesh läuft, und öffnen Sie den angezeigten Link:',
+  folder: 'ORDNER',
   logIn: 'Anmelden',
   logOut: 'Abmelden',
   refused: {

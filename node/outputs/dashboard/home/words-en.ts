@@ -141,6 +141,9 @@ export const EN = {
 
   password: 'Password',
   passwordHint: 'You got it when this page was turned on, from the command:',
+  locked:
+    'This page is private. To open it, run this command on the computer that runs Wattmesh, and follow the link that it shows:',
+  folder: 'FOLDER',
   logIn: 'Log in',
   logOut: 'Log out',
   refused: {

@@ -139,6 +139,9 @@ export const IT: Words = {
 
   password: 'Password',
   passwordHint: 'L’ha ricevuta quando questa pagina è stata attivata, con il comando:',
+  locked:
+    'Questa pagina è privata. Esegua questo comando sul computer su cui gira Wattmesh e apra il link che compare:',
+  folder: 'CARTELLA',
   logIn: 'Accedi',
   logOut: 'Esci',
   refused: {

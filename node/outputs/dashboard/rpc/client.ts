@@ -2,9 +2,10 @@
 
 import type { MethodName, ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { SIGNING_METHODS } from '../../../daemon/rpc/signing-methods.ts';
+import { readKey } from '../messages/read-key.ts';
 import { messages } from '../messages.ts';
 import { noteAnswer, noteFailure } from './outage.ts';
-import { readToken, refuseToken } from './token.ts';
+import { fetchWithSecret } from './read-key.ts';
 
 /** An error returned by the node, or a failure to get a valid response. */
 export class RpcFailure extends Error {
@@ -30,7 +31,7 @@ interface Waiting {
 interface Answer {
   id: number | null;
   result?: unknown;
-  error?: { message: string; data?: { reason?: string; hint?: string } };
+  error?: { message: string; data?: { reason?: string; hint?: string; access?: string } };
 }
 
 /** The server takes up to 100 calls in a batch. */
@@ -111,21 +112,13 @@ async function send(calls: Waiting[]): Promise<void> {
 }
 
 async function post(body: string, timeoutMs: number): Promise<Answer[]> {
-  const sent = readToken();
-  const response = await fetch('/', {
+  const response = await fetchWithSecret('/', {
     method: 'POST',
-    headers: {
-      'content-type': 'application/json',
-      ...(sent === null ? {} : { 'x-wattmesh-token': sent }),
-    },
+    headers: { 'content-type': 'application/json' },
     body,
     signal: AbortSignal.timeout(timeoutMs),
   });
-  if (response.status === 401 && sent !== null) {
-    // Retry without the token: the node executed none of the calls, and reads need no token.
-    refuseToken(sent);
-    return post(body, timeoutMs);
-  }
+
   let given: unknown;
   try {
     given = await response.json();
@@ -138,6 +131,8 @@ async function post(body: string, timeoutMs: number): Promise<Answer[]> {
 function failureOf({ message, data }: NonNullable<Answer['error']>): RpcFailure {
   // The node's own remedy is for programs.
   if (data?.reason === 'RPC_UNAUTHORISED') {
+    if (data.access === 'read') return new RpcFailure(data.reason, readKey.needed, readKey.source);
+
     const { needed, source, paste } = messages.app.token;
     return new RpcFailure(data.reason, needed, `${source()} ${paste}`);
   }

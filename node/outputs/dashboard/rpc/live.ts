@@ -1,9 +1,12 @@
 /** The node's WebSocket events. They trigger refetches; the figures themselves come from RPC calls. */
 import { useSyncExternalStore } from 'react';
+import { KEY_PROTOCOL } from '../../../daemon/rpc/key-protocol.ts';
 import type { SubscriptionEvent, Topic, TopicData } from '../../../daemon/rpc/schema/rpc.ts';
 import { watchLine } from '../../../daemon/rpc/silence.ts';
+import { call } from './client.ts';
 import { takeReading } from './meter.ts';
 import { refresh } from './queries.ts';
+import { readSecret, SENDABLE_KEY } from './read-key.ts';
 import { type StripBlock, withNew, withRead } from './strip.ts';
 
 export interface Live {
@@ -24,7 +27,8 @@ const PING = JSON.stringify({ jsonrpc: '2.0', id: 'ping', method: 'web3_clientVe
 
 let live: Live = { state: 'connecting', heardAtMs: null, blocks: [] };
 const listeners = new Set<() => void>();
-let socket: WebSocket | null = null;
+/** Ends the present connection; null if there is none. */
+let disconnect: (() => void) | null = null;
 let retryMs = FIRST_RETRY_MS;
 const due = new Set<'block' | 'step' | 'all'>();
 
@@ -45,11 +49,13 @@ function refreshSoon(what: 'block' | 'step' | 'all'): void {
 
 /** Opens the connection unless it is open, and reconnects with exponential backoff when it closes. */
 export function connectLive(): void {
-  if (socket !== null) return;
-  const opened = new WebSocket(location.origin.replace(/^http/, 'ws'));
+  if (disconnect !== null) return;
+
+  const secret = readSecret();
+  const protocols = secret !== null && SENDABLE_KEY.test(secret) ? [KEY_PROTOCOL + secret] : [];
+  const opened = new WebSocket(location.origin.replace(/^http/, 'ws'), protocols);
   const topics = new Map<number | string, Topic>();
   let received = 0;
-  socket = opened;
 
   opened.onopen = () => {
     retryMs = FIRST_RETRY_MS;
@@ -65,11 +71,14 @@ export function connectLive(): void {
     const message = JSON.parse(String(data)) as {
       id?: number;
       result?: string;
+      error?: object;
       method?: string;
       params?: SubscriptionEvent;
     };
     if (message.method === 'sub_event' && message.params !== undefined) {
       onEvent(topics.get(message.params.subscription), message.params);
+    } else if (message.error !== undefined && topics.get(message.id!) === 'newBlock') {
+      update({ state: 'lost' });
     } else if (message.id !== undefined && message.result !== undefined) {
       const topic = topics.get(message.id);
       if (topic !== undefined) topics.set(message.result, topic);
@@ -78,10 +87,17 @@ export function connectLive(): void {
     }
   };
 
-  const lose = (): void => {
+  const close = (): void => {
     stopWatching();
     opened.onclose = null;
     opened.close();
+    disconnect = null;
+  };
+
+  const lose = (): void => {
+    close();
+    // A browser does not say why a connection failed. A call finds out whether the secret was refused, and deletes it.
+    if (protocols.length > 0) void Promise.allSettled([call('web3_clientVersion', {})]);
     reconnect();
   };
 
@@ -94,11 +110,16 @@ export function connectLive(): void {
     onDead: lose,
   });
   opened.onclose = lose;
+  disconnect = close;
+}
+
+/** A connection keeps the access that it was opened with, so another token or key needs a new one. */
+export function reopenLive(): void {
+  disconnect?.();
+  connectLive();
 }
 
 function reconnect(): void {
-  socket = null;
-
   // The calls show whether the node is gone, or only this connection.
   if (live.state === 'open') refreshSoon('block');
   update({ state: 'lost' });

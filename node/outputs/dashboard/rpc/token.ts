@@ -1,4 +1,4 @@
-/** The node's token, which writes and private reads require. It lasts as long as its browser tab. */
+/** The node's token, which writes and the most private reads require. It lasts as long as its browser tab. */
 import { readStored, store } from '../storage.ts';
 
 /** `refused`: the node rejected the last token, for example after a restart. */
@@ -39,15 +39,21 @@ export function refuseToken(sent: string): void {
   if (token === sent) replaceToken(null, true);
 }
 
-/**
- * Takes the token from the URL's fragment, or else from before a reload. No server sees the fragment, and it is removed
- * from the address bar and the history entry.
- */
-export function loadToken(): void {
-  const given = new URLSearchParams(location.hash.slice(1)).get('token');
-  if (given !== null) history.replaceState(history.state, '', location.pathname + location.search);
+/** Takes a secret out of the URL's fragment, which no server sees, and so out of the address bar and the history entry. */
+export function takeFromFragment(name: string): string | null {
+  const fragment = new URLSearchParams(location.hash.slice(1));
+  const given = fragment.get(name);
+  if (given === null) return null;
 
-  const found = given ?? readStored('sessionStorage', STORAGE_KEY);
+  fragment.delete(name);
+  const rest = String(fragment);
+  history.replaceState(history.state, '', location.pathname + location.search + (rest && `#${rest}`));
+  return given;
+}
+
+/** Takes the token from the URL's fragment, or else from before a reload. */
+export function loadToken(): void {
+  const found = takeFromFragment('token') ?? readStored('sessionStorage', STORAGE_KEY);
   if (found !== null && found !== token) setToken(found);
 }
 

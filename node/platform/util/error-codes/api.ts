@@ -55,8 +55,11 @@ export const API_ERRORS = {
   RPC_RESPONSE_TOO_LARGE: ['limitExceeded', 'The response is too large; use `limit` and `cursor`.'],
   RPC_SUBSCRIPTION_LIMIT: ['limitExceeded', 'The client has too many subscriptions.'],
   RPC_TIMEOUT: ['timeout', 'The node did not respond in time.'],
-  RPC_TOKEN_FILE: ['failure', "The token file cannot be written; check the folder's permissions."],
-  RPC_UNAUTHORISED: ['unauthorised', "The node's token is missing or wrong."],
+  RPC_TOKEN_FILE: [
+    'failure',
+    "The file of the token or the read key cannot be written; check the folder's permissions.",
+  ],
+  RPC_UNAUTHORISED: ['unauthorised', "The node's token or read key is missing or wrong."],
   RPC_WEBSOCKET_ONLY: ['disabled', 'The method is only available over WebSocket.'],
   SETTLEMENT_NOT_FOUND: ['notFound', 'The step has not been settled for this member.'],
   SIMULATED_NODE: ['failure', 'A simulated node does not support this method.'],

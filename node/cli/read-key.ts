@@ -1,0 +1,25 @@
+/** Finds the read key that a command sends where it has no token, or must outlast a restart of the node. */
+import { loadReadKey, READ_KEY_TEXT } from '../daemon/rpc/read-key.ts';
+import { dataFolder } from '../inputs/config/data-folder.ts';
+import { MAX_BYTES, readTextFile } from '../platform/files/read-file.ts';
+import { usageError } from '../platform/util/usage-error.ts';
+import type { NodeOptions } from './options.ts';
+
+/** The message omits the text, which may be another secret. */
+function checkReadKey(text: string, source: string): string {
+  if (READ_KEY_TEXT.test(text.trim())) return text.trim();
+  throw usageError(
+    `${source} holds no read key`,
+    'copy the file "read-key" from the data folder of the node',
+  );
+}
+
+/** The option outranks the node's folder, and that outranks WATTMESH_READ_KEY, which may be meant for another node. */
+export function findReadKey(options: NodeOptions, dataDir: string | null): string | null {
+  const path = options['read-key-file'];
+  if (path !== undefined) return checkReadKey(readTextFile(path, MAX_BYTES.secret), path);
+  if (dataDir !== null) return loadReadKey(dataFolder(dataDir).readKey);
+
+  const { WATTMESH_READ_KEY: text } = process.env;
+  return text ? checkReadKey(text, 'WATTMESH_READ_KEY') : null;
+}

@@ -1,0 +1,11 @@
+/** Texts about the read key. */
+export const readKey = {
+  title: 'This node is private',
+  howTo:
+    "Run this in a terminal on the node's computer, with its data folder, and open the link that it prints:",
+  elsewhere: 'If you reach the node at another address, add the end of that link, from #key=, to this one.',
+  needed: "This needs the node's read key.",
+  source: 'Open the link that "wattmesh status" prints in a terminal.',
+  kept: "This browser keeps the node's read key.",
+  forget: 'Forget the key',
+};

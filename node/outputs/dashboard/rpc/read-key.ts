@@ -1,0 +1,82 @@
+/** The node's read key, which private reads require. The browser keeps it until it is forgotten or refused. */
+import { readStored, store } from '../storage.ts';
+import { loadToken, onToken, readToken, refuseToken, takeFromFragment } from './token.ts';
+
+const STORAGE_KEY = 'wattmesh-read-key';
+/** Only these characters fit both a header and a WebSocket's subprotocol. */
+export const SENDABLE_KEY = /^[\w-]+$/;
+
+let key: string | null = null;
+const listeners = new Set<() => void>();
+
+function setKey(next: string | null): void {
+  if (next === key) return;
+
+  key = next;
+  for (const listener of listeners) listener();
+}
+
+function keepKey(next: string | null): void {
+  store('localStorage', STORAGE_KEY, next);
+  setKey(next);
+}
+
+export const hasReadKey = (): boolean => key !== null;
+
+export const forgetReadKey = (): void => keepKey(null);
+
+/** Takes the key from the link that `wattmesh status` prints, or else from an earlier visit. */
+function loadReadKey(): void {
+  const given = takeFromFragment('key');
+  if (given !== null && SENDABLE_KEY.test(given)) keepKey(given);
+  else setKey(readStored('localStorage', STORAGE_KEY) ?? key);
+}
+
+/** Follows another tab that has got or forgotten the key. */
+function followStorage({ key: name, newValue }: StorageEvent): void {
+  if (name === STORAGE_KEY || name === null) setKey(newValue);
+}
+
+/** What a request sends: the token permits all that the key does. */
+export const readSecret = (): string | null => readToken() ?? key;
+
+/** Deletes the token or key that the node rejected, unless it has been replaced meanwhile. */
+function refuseSecret(sent: string): void {
+  refuseToken(sent);
+  if (key === sent) keepKey(null);
+}
+
+/** Calls `listener` whenever the token or the key is set or deleted. Returns a function that unsubscribes. */
+export function onSecret(listener: () => void): () => void {
+  const stopToken = onToken(listener);
+  listeners.add(listener);
+
+  return () => {
+    stopToken();
+    listeners.delete(listener);
+  };
+}
+
+/** Loads the token and the key, now and whenever the address or another tab brings new ones. */
+export function loadSecrets(): void {
+  const load = (): void => {
+    loadToken();
+    loadReadKey();
+  };
+
+  load();
+  // Pasting a link into an open page changes only the fragment.
+  addEventListener('hashchange', load);
+  addEventListener('storage', followStorage);
+}
+
+/** Fetches with the token or the key. A refused one is deleted, and the request, which did not run, is sent again. */
+export async function fetchWithSecret(path: string, init: RequestInit): Promise<Response> {
+  const sent = readSecret();
+  const headers = { ...init.headers, ...(sent !== null && { 'x-wattmesh-token': sent }) };
+  const response = await fetch(path, { ...init, headers });
+  if (response.status !== 401 || sent === null) return response;
+
+  refuseSecret(sent);
+  return fetchWithSecret(path, init);
+}
