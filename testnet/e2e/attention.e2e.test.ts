@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { connectAsync } from 'mqtt';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { loadReadKey } from '../../node/daemon/rpc/read-key.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { publicKeyOf } from '../../node/inputs/community/keys.ts';
@@ -104,7 +105,12 @@ async function readList(): Promise<string[]> {
 
 const readHeight = async () => (await nodes.operator.call('chain_getInfo')).height;
 const readMember = (id: string) => nodes.operator.call('prosumer_get', { id });
-const readTasks = async (name: Name) => (await (await fetch(`${nodes[name].url}/home.json`)).json()).tasks;
+function fetchWithKey(name: Name, path: string) {
+  const authorization = `Bearer ${loadReadKey(join(root, name, 'read-key'))}`;
+  return fetch(nodes[name].url + path, { headers: { authorization } });
+}
+
+const readTasks = async (name: Name) => (await (await fetchWithKey(name, '/home.json')).json()).tasks;
 
 const authors: (string | null)[] = [];
 
@@ -170,7 +176,7 @@ test('the operator sees the three absences until they end, and a change of key i
     /3 members need attention\n +p-0002 +no readings since 2025.*\n +p-0003 +no block since 2025.*\n +p-0004 +no readings since 2025/,
   );
   expect(await run('operator', 'doctor')).toMatch(/p-0003 \(no block.*p-0002 \(no readings.*p-0004 \(no/s);
-  expect(await (await fetch(`${nodes.operator.url}/metrics`)).text()).toContain('attention_members 3\n');
+  expect(await (await fetchWithKey('operator', '/metrics')).text()).toContain('attention_members 3\n');
   expect(await run('healthy', 'status')).not.toContain('need attention');
 
   meter.isSilent = false;
