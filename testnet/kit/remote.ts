@@ -122,6 +122,7 @@ function openNode(
     name,
     url,
     member,
+    dataDir: nodeFolder(dir, name),
     get token() {
       return readToken(nodeFolder(dir, name)) ?? undefined;
     },
@@ -206,7 +207,7 @@ export async function startRemote(options: TestnetOptions): Promise<Testnet> {
   return {
     ...(Object.fromEntries(methods) as Pick<Testnet, keyof typeof ARGUMENTS>),
     dir,
-    nodes: nodes.map(({ node, url }) => ({ name: node, url })),
+    nodes: nodes.map(({ node, url }) => ({ name: node, url, dataDir: nodeFolder(dir, node) })),
     node: (name) => openNode(owner, dir, findNode([...nodes, ...listAdded(dir, nodes)], name)),
     close,
     [DISPOSE]: close,
