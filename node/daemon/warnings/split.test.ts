@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createTestGenesis } from '../../chain/market/testing/helpers.ts';
+import * as launcher from '../../platform/time/launcher-link.ts';
 import { priceWarnings } from './prices.ts';
 import { explainSplit, trackSplit } from './split.ts';
 
@@ -56,4 +57,15 @@ it('advises waiting for finality only shortly after a split has healed', () => {
 
   nowMs = 600_000;
   expect(explain([], [stalled])).toEqual([stalled]);
+});
+
+it.each([
+  [300_000, 'only the miners that an advance named'],
+  [300_001, 'start the miners'],
+])('%i ms after an advance by chosen miners, a stall has the remedy "%s"', (nowMs, remedy) => {
+  const chosen = vi.spyOn(launcher, 'readChosenMinersMs').mockReturnValue(0);
+  onTestFinished(() => chosen.mockRestore());
+
+  const stalled = { code: 'FINALITY_STALLED', message: 'not final', remedy: 'start the miners' } as const;
+  expect(trackSplit(() => nowMs)([], [stalled])[0]!.remedy).toContain(remedy);
 });

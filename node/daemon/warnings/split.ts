@@ -1,6 +1,7 @@
-/** A partition that was injected into this node's links, as the cause of other warnings. */
+/** A partition that was injected into this node's links, or a testnet's choice of miners, as the cause of other warnings. */
 
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
+import { readChosenMinersMs } from '../../platform/time/launcher-link.ts';
 import { adviseWait } from '../../platform/time/waiting.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -43,8 +44,16 @@ export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warn
 const RECOVERY_MS = 5 * MINUTE_MS;
 const RECOVERY_NOTE =
   'a split has just healed, and finality resumes once enough miners have mined on the common chain; wattmesh testnet status shows whether they run';
+const CHOSEN_NOTE =
+  'only the miners that an advance named have mined, and the others return with the next advance that names none; wattmesh testnet status shows whether they run';
 
-/** Returns `explainSplit` with a memory, so that it also explains the stall that outlasts a split. */
+/** The other miners look absent after `advance --by`, although nothing is wrong with them. */
+function excuseIdleMiners(warning: Warning): Warning {
+  const isAboutMiners = warning.code === 'FINALITY_STALLED' || warning.code === 'MINERS_SILENT';
+  return isAboutMiners ? { ...warning, remedy: CHOSEN_NOTE } : warning;
+}
+
+/** Returns `explainSplit` with a memory, so that it also explains the stall that outlasts a split or a choice of miners. */
 export function trackSplit(nowMs: () => number): typeof explainSplit {
   let splitMs = Number.NEGATIVE_INFINITY;
 
@@ -52,7 +61,9 @@ export function trackSplit(nowMs: () => number): typeof explainSplit {
     const explained = explainSplit(rules, warnings);
     const isSplit = explained[0]?.code === 'NETWORK_SPLIT';
     if (isSplit) splitMs = nowMs();
-    if (isSplit || nowMs() - splitMs > RECOVERY_MS) return explained;
+    if (isSplit) return explained;
+    if (nowMs() - readChosenMinersMs() <= RECOVERY_MS) return explained.map(excuseIdleMiners);
+    if (nowMs() - splitMs > RECOVERY_MS) return explained;
 
     return explained.map((warning) =>
       warning.code === 'FINALITY_STALLED'
