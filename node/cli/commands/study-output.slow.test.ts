@@ -115,6 +115,8 @@ it('forecast evaluate prints the model and each baseline', async () => {
   vi.spyOn(prices, 'evaluatePrices').mockResolvedValue({
     n: 48,
     model,
+    node: { ...errors, MAE: 9 },
+    nodeFirstWeek: null,
     naive: { week: errors },
     secondsPerRefit: 0,
   });
@@ -123,6 +125,7 @@ it('forecast evaluate prints the model and each baseline', async () => {
 
   expect(lines.slice(1)).toEqual([
     'model 1.000 2.000 3.000 4.00 5.000 6.000 7.000 8.000',
+    'default node 9.000 2.000 3.000 4.00 5.000 - - -',
     'week 1.000 2.000 3.000 4.00 5.000 - - -',
     expect.stringMatching(/^48 .*EUR\/MWh/),
   ]);

@@ -23,6 +23,8 @@ interface Figures {
 interface Report {
   readonly n: number;
   readonly model: Figures;
+  readonly node: Figures | null;
+  readonly nodeFirstWeek: Figures | null;
   readonly naive: Readonly<Record<string, Figures>>;
   readonly secondsPerRefit: number;
 }
@@ -99,9 +101,14 @@ function reportLines(report: Report, market: string): string[] {
     '>WIDTH 80',
     '>PINBALL',
   ];
-  const naive = Object.entries(report.naive).map(([name, figures]) => figureRow(name, figures, digits));
+  const { model, node, nodeFirstWeek, naive } = report;
+  const forecasts = { model, 'default node': node, 'default node, first week': nodeFirstWeek, ...naive };
+  const rows = Object.entries(forecasts).flatMap(([name, figures]) =>
+    figures ? [figureRow(name, figures, digits)] : [],
+  );
+
   return [
-    ...tableLines(titles, [figureRow('model', report.model, digits), ...naive]),
+    ...tableLines(titles, rows),
     `${report.n} periods, errors in ${unit}; ${report.secondsPerRefit.toFixed(3)} s per daily refit and forecast`,
   ];
 }
@@ -109,6 +116,7 @@ function reportLines(report: Report, market: string): string[] {
 const FIGURES = `Each forecast uses only earlier data: --horizon 24 uses values up to the end of the day
 before, --horizon 1 up to the hour before. rMAE: MAE / MAE of the same time last week. COVER 80 is the share of values
 between the 10 % and the 90 % quantile, WIDTH 80 their mean distance, PINBALL the mean loss over the deciles.
+The default node has run since the file's start; "first week" scores nodes in their first seven days.
 pun: any file that "wattmesh inspect prices" reads; days are Italian market days.
 epf: epftoolbox format: date and hour, price, forecasts known the day before. All files may be gzipped.`;
 
@@ -118,7 +126,7 @@ const WEATHER_BOUND =
 function evaluateCommand(y: Argv): Argv {
   return y.command(
     'evaluate',
-    'Backtest the model day by day against actual values and naive baselines',
+    "Backtest the model and a default node's forecaster against naive baselines",
     (options) =>
       withPriceReadOptions(withDetailGroups(options, { 'Price file format': PRICE_FORMAT_FLAGS }))
         .option('market', { choices: MARKETS, demandOption: true, describe: 'Series to forecast' })
@@ -162,8 +170,10 @@ function evaluateCommand(y: Argv): Argv {
       if (!args.json) printNote('forecasting day by day ...');
       if (args.weather !== undefined) printNote(WEATHER_BOUND);
       const report = await evaluateMarket({ ...args, horizon: args.horizon as 1 | 24 });
-      const { n, model, naive, secondsPerRefit } = report;
-      printResult(args.json, { n, model, naive, secondsPerRefit }, () => reportLines(report, args.market));
+      const { n, model, node, nodeFirstWeek, naive, secondsPerRefit } = report;
+      printResult(args.json, { n, model, node, nodeFirstWeek, naive, secondsPerRefit }, () =>
+        reportLines(report, args.market),
+      );
     },
   );
 }

@@ -4,17 +4,21 @@ import { meanBy } from '../../../platform/util/statistics.ts';
 /** Levels at which every forecast states a quantile: the deciles. */
 export const LEVELS: readonly number[] = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9];
 
-/** One period's forecast and price, EUR/MWh; `quantiles` by LEVELS. */
-export interface Scored {
+/** One period's forecast and price, EUR/MWh. */
+export interface PointScored {
   readonly price: number;
   readonly point: number;
-  readonly quantiles: readonly number[];
   /** The price of the same time a week before. */
   readonly lastWeek: number;
 }
 
+export interface Scored extends PointScored {
+  /** By LEVELS. */
+  readonly quantiles: readonly number[];
+}
+
 /** Errors in EUR/MWh; a ratio is null if its denominator is 0. */
-export interface Metrics {
+export interface PointMetrics {
   readonly MAE: number;
   readonly RMSE: number;
   /** 1 - squared errors / squared deviations from the period's own mean. */
@@ -23,6 +27,9 @@ export interface Metrics {
   readonly sMAPE: number;
   /** MAE / MAE of the same time last week (Hyndman and Koehler 2006; Lago et al. 2021). */
   readonly rMAE: number | null;
+}
+
+export interface Metrics extends PointMetrics {
   /** Share of prices between the 10 % and the 90 % quantile, both included, 0 .. 1. */
   readonly coverage80: number;
   /** Mean distance of these two quantiles. */
@@ -42,7 +49,7 @@ function pinballOf({ price, quantiles }: Scored): number {
 }
 
 /** Metrics with all periods weighted equally. `scored` must not be empty. */
-export function metricsOf(scored: readonly Scored[]): Metrics {
+export function scorePoints(scored: readonly PointScored[]): PointMetrics {
   const centre = meanBy(scored, ({ price }) => price);
   const mae = meanBy(scored, ({ price, point }) => Math.abs(price - point));
   const mse = meanBy(scored, ({ price, point }) => (price - point) ** 2);
@@ -50,9 +57,6 @@ export function metricsOf(scored: readonly Scored[]): Metrics {
     mse,
     meanBy(scored, ({ price }) => (price - centre) ** 2),
   );
-
-  const low = (one: Scored) => one.quantiles[0]!;
-  const high = (one: Scored) => one.quantiles.at(-1)!;
 
   return {
     MAE: mae,
@@ -68,6 +72,16 @@ export function metricsOf(scored: readonly Scored[]): Metrics {
       mae,
       meanBy(scored, ({ price, lastWeek }) => Math.abs(price - lastWeek)),
     ),
+  };
+}
+
+/** The same, and the metrics of the quantiles. */
+export function metricsOf(scored: readonly Scored[]): Metrics {
+  const low = (one: Scored) => one.quantiles[0]!;
+  const high = (one: Scored) => one.quantiles.at(-1)!;
+
+  return {
+    ...scorePoints(scored),
     coverage80: meanBy(scored, (one) => (one.price >= low(one) && one.price <= high(one) ? 1 : 0)),
     width80: meanBy(scored, (one) => high(one) - low(one)),
     pinball: meanBy(scored, pinballOf),

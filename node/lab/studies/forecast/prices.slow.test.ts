@@ -59,7 +59,7 @@ describe('wattmesh forecast evaluate', () => {
     const { out, failed } = await run('--market', 'pun', '--prices', punFile, ...period, '--json');
     expect(failed).toBe(false);
     const report = JSON.parse(out);
-    expect(Object.keys(report)).toEqual(['n', 'model', 'naive', 'secondsPerRefit']);
+    expect(Object.keys(report)).toEqual(['n', 'model', 'node', 'nodeFirstWeek', 'naive', 'secondsPerRefit']);
     expect(report.n).toBe(n);
     expect(Object.keys(report.naive)).toEqual(names);
     for (const figures of [report.model, ...Object.values<object>(report.naive)]) {
@@ -75,7 +75,7 @@ describe('wattmesh forecast evaluate', () => {
     const { out, err, failed } = await run('--market', 'epf', '--prices', epfFile, ...period);
     expect(failed).toBe(false);
     expect(out).toMatch(/FORECAST +MAE +RMSE +R2 +sMAPE % +rMAE/);
-    expect(out).toMatch(/\nmodel +\d/);
+    expect(out).toMatch(/\nmodel +\d.*\ndefault node +\d.*\ndefault node, first week +\d/);
     expect(out).toMatch(/\n48 periods, errors in EUR\/MWh/);
     expect(err).toContain('forecasting');
   });

@@ -16,11 +16,14 @@ import {
   FIRST_FORECAST_ROW,
   HOUR_AHEAD_OPTIONS,
 } from '../../../home/forecast/prices/model.ts';
+import { priceBack } from '../../../home/forecast/prices/naive.ts';
 import { loadEpfFile, loadWholesaleFile } from '../../../inputs/feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { centralEuropeanTime } from '../../../platform/util/calendar.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
+import { type NodeScores, type Series, scoreDefaultNode, startPriceForecaster } from './default-node.ts';
 
 export interface EvaluatePricesOptions extends PriceReadOptions {
   readonly market: 'pun' | 'epf';
@@ -82,11 +85,27 @@ function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions):
   return [fromRow, toRow];
 }
 
+/** The prices as a node learns them. It keeps Central European time, which an epf file's local hours are taken for. */
+function toSeries(table: PriceTable, market: 'pun' | 'epf', fromRow: number): Series {
+  const toUtcMs = (ms: number): number =>
+    market === 'pun' ? ms : ms - centralEuropeanTime(ms - HOUR_MS).offsetMs;
+
+  const days = table.periods.map((periods, row) =>
+    periods.map((period) => ({
+      startMs: toUtcMs(period.startUtcMs),
+      lengthMs: period.lengthMs,
+      value: period.eurPerMwh,
+      lastWeek: row < fromRow ? Number.NaN : priceBack(table, row, period, 7),
+    })),
+  );
+  return { days, startNode: startPriceForecaster };
+}
+
 /**
  * Forecasts every period from the data available at the time, and compares with the actual prices. Throws
  * PRICE_FILE_MISSING, PRICE_FILE_FORMAT, DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT.
  */
-export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Evaluation> {
+export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Evaluation & NodeScores> {
   const table = await tableFor(options);
   const [fromRow, toRow] = rowsOf(table, options);
 
@@ -106,7 +125,11 @@ export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Ev
     },
   });
 
-  if (evaluation !== null) return evaluation;
+  if (evaluation !== null) {
+    const period = { firstDay: fromRow, lastDay: toRow, horizon: options.horizon };
+    return { ...evaluation, ...scoreDefaultNode([toSeries(table, options.market, fromRow)], period) };
+  }
+
   throw new WattmeshError({
     code: 'FORECAST_PERIOD',
     message: `${options.prices} has no prices from ${options.from} to ${options.to}`,

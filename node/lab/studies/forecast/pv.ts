@@ -1,7 +1,7 @@
 /** `forecast evaluate --market pv`: backtests PV forecasts against naive ones, without look-ahead. */
 
 import { hourClearness } from '../../../home/forecast/hour-clearness.ts';
-import { LEVELS, type Metrics, metricsOf } from '../../../home/forecast/prices/metrics.ts';
+import { LEVELS, type Metrics, metricsOf, type PointMetrics } from '../../../home/forecast/prices/metrics.ts';
 import { type Backtest, backtestPv, MIN_HISTORY_DAYS } from '../../../home/forecast/pv/backtest.ts';
 import type { WeatherOutlook } from '../../../home/forecast/pv/day-ahead.ts';
 import { DAY_HOURS, type PvHistory } from '../../../home/forecast/pv/history.ts';
@@ -14,6 +14,7 @@ import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { type NodeScores, preparePvForecaster, type Series, scoreDefaultNode } from './default-node.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';
 
 export interface EvaluatePvOptions {
@@ -38,16 +39,13 @@ export interface EvaluatePvOptions {
   readonly nowMs?: (() => number) | undefined;
 }
 
-/** Point forecasts have no quantiles. */
-export type NaiveScores = Pick<Metrics, 'MAE' | 'RMSE' | 'R2' | 'sMAPE' | 'rMAE'>;
-
 /** Errors in kW per kW peak, pooled over all roofs and all hours of the period, night included. */
-export interface PvEvaluation {
+export interface PvEvaluation extends NodeScores {
   /** Hours times roofs that have a value. */
   readonly n: number;
   /** Coverage and width count only daylight hours, as night output is certain; pinball loss counts all hours. */
   readonly model: Metrics;
-  readonly naive: Readonly<Record<string, NaiveScores>>;
+  readonly naive: Readonly<Record<string, PointMetrics>>;
   /** Mean time to add one day, refit, and forecast the next 24 hours of every roof with quantiles. */
   readonly secondsPerRefit: number;
   /** The roofs' names, and the number of daylight samples. */
@@ -193,7 +191,7 @@ function scoresOf(hours: readonly ScoredHour[], naive: readonly NaiveForecasts[]
   const model = score(hours, (hour) => hour.forecast);
   const { coverage80, width80 } = daylight.length > 0 ? score(daylight, (hour) => hour.forecast) : model;
 
-  const ofNaive = (name: string): NaiveScores => {
+  const ofNaive = (name: string): PointMetrics => {
     const { MAE, RMSE, R2, sMAPE, rMAE } = score(hours, ({ roof, index }) => naive[roof]![name]![index]!);
     return { MAE, RMSE, R2, sMAPE, rMAE };
   };
@@ -204,6 +202,22 @@ function scoresOf(hours: readonly ScoredHour[], naive: readonly NaiveForecasts[]
     naive: Object.fromEntries(Object.keys(naive[0]!).map((name) => [name, ofNaive(name)])),
     nDaylight: daylight.length,
   };
+}
+
+/** A roof's hours as a node meters them. A step is centred on a value that was sampled at an instant. */
+function toSeries(history: PvHistory, roof: number, naive: NaiveForecasts, place: Place): Series {
+  const firstMs = history.startMs + (history.stampMs === 0 ? 0 : history.stampMs - HOUR_MS / 2);
+  const samples = Array.from(history.roofs[roof]!, (value, index) => ({
+    startMs: firstMs + index * HOUR_MS,
+    lengthMs: HOUR_MS,
+    value,
+    lastWeek: naive.sameHourLastWeek[index]!,
+  }));
+
+  const days = Array.from({ length: samples.length / DAY_HOURS }, (_, day) =>
+    samples.slice(day * DAY_HOURS, (day + 1) * DAY_HOURS).filter(({ value }) => !Number.isNaN(value)),
+  );
+  return { days, startNode: preparePvForecaster(place) };
 }
 
 /**
@@ -250,6 +264,9 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
     naiveForecasts({ history, clear: backtest.clear, roof, tableEnd }, options.horizon),
   );
 
+  const series = names.map((name, roof) => toSeries(history, roof, naive[roof]!, placeOf(name, options)));
+  const node = scoreDefaultNode(series, { ...period, horizon: options.horizon });
+
   const days = period.lastDay - period.firstDay + 1;
-  return { ...scoresOf(hours, naive), roofs: names, secondsPerRefit: spentMs / 1000 / days };
+  return { ...scoresOf(hours, naive), ...node, roofs: names, secondsPerRefit: spentMs / 1000 / days };
 }
