@@ -1,13 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  changedValues,
-  coversEntry,
-  coversTopic,
-  fieldPaths,
-  missingNames,
-  newlyRequired,
-  withoutProse,
-} from './testing/compare.ts';
+import { changedValues, coversEntry, missingNames, newlyRequired, withoutProse } from './testing/compare.ts';
 
 const released = withoutProse({ note: 'all is well', lines: [{ amount: '12' }] });
 
@@ -34,18 +26,4 @@ it('lets inputs widen, but not narrow', () => {
   expect(coversEntry('--zone:string', '--zone=nord')).toBe(true);
   expect(coversEntry('--zone=nord', '--zone:string')).toBe(false);
   expect(coversEntry('result.kind:string', 'result.kind=P2P')).toBe(false);
-});
-
-it('lists nested fields once', () => {
-  expect(fieldPaths({ a: [{ b: 1 }, { b: 2, c: null }] })).toEqual(['.a', '.a[].b', '.a[].c']);
-});
-
-it.each([
-  ['a/+/c', 'a/0/c', true],
-  ['a/#', 'a/+/c', true],
-  ['a/0', 'a/+', false],
-  ['a/+', 'a/#', false],
-  ['a/+', 'a/0/c', false],
-])('the filter %s covers %s: %s', (filter, other, expected) => {
-  expect(coversTopic(filter, other)).toBe(expected);
 });

@@ -1,4 +1,4 @@
-/** Every public name of every release still exists. */
+/** Every public name of the last release still exists, except for the intended removals. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -7,11 +7,21 @@ import { listBreaks, readSurface } from './testing/surface.ts';
 
 const released = JSON.parse(readFileSync(SURFACE, 'utf8'));
 
+/** Each has a line in the changelog's upgrade steps. */
+const REMOVED = [
+  'commands lack wattmesh simulate objectives: --patience:number',
+  'commands lack wattmesh chain pending',
+  'methods lack lab_getActivity: result.hasLaterRefusals:boolean',
+  'methods lack lab_getActivity: result.intents.upgradedMs:integer',
+  'exports lack paths: ./package',
+  'exports lack paths: ./*',
+];
+
 it('keeps every released name, and requires no new flag, parameter or setting', async () => {
   const current = await readSurface(fileURLToPath(new URL('../..', import.meta.url)));
 
   expect(Object.values(released.names)).not.toContainEqual({});
-  expect(listBreaks(released, current)).toEqual([]);
+  expect(listBreaks(released, current)).toEqual(REMOVED);
 });
 
 it('notices a lost name and a newly required input', () => {

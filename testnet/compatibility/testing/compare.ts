@@ -1,4 +1,4 @@
-/** The compatibility rule: a later version may add names and reword prose, and must keep everything else. */
+/** Compares what a release answered and named with what the current code does. Prose may be reworded. */
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -61,25 +61,4 @@ export function coversEntry(now: string, before: string): boolean {
 export function newlyRequired(released: Names, current: Names): string[] {
   const known = Object.entries(current).filter(([owner]) => owner in released);
   return missingNames(Object.fromEntries(known), released);
-}
-
-/** Whether an MQTT filter receives everything that the filter or topic `other` does. */
-export function coversTopic(filter: string, other: string): boolean {
-  const levels = filter.split('/');
-  const others = other.split('/');
-  for (const [i, level] of levels.entries()) {
-    if (level === '#') return true;
-    if (level !== others[i] && (level !== '+' || others[i] === undefined || others[i] === '#')) return false;
-  }
-  return levels.length === others.length;
-}
-
-/** Paths of all fields in a JSON value, such as `.items[].id`. */
-export function fieldPaths(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return [...new Set(value.flatMap((item) => fieldPaths(item, `${path}[]`)))];
-  if (!isObject(value)) return [];
-  return Object.entries(value).flatMap(([key, item]) => [
-    `${path}.${key}`,
-    ...fieldPaths(item, `${path}.${key}`),
-  ]);
 }

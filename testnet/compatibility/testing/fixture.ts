@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 
 export const FIXTURES = fileURLToPath(new URL('./fixtures', import.meta.url));
-/** The public names of the latest release, which include those of all earlier ones. */
+/** The public names of the last release. */
 export const SURFACE = fileURLToPath(new URL('./surface.json', import.meta.url));
 
 /** Data folders, relative to an unpacked fixture. */

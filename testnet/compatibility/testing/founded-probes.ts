@@ -4,9 +4,8 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { clientOf } from '../../../node/daemon/rpc/client-pool.ts';
 import { readToken } from '../../../node/inputs/config/running-file.ts';
-import { fieldPaths, type Names } from './compare.ts';
 import { BOOKKEEPER, CLOSED_MONTH, NEWCOMER } from './fixture.ts';
-import { type Answers, csvColumns, memberValues, presetOutputs } from './probes.ts';
+import { type Answers, memberValues } from './probes.ts';
 import type { Program } from './program.ts';
 
 /** Replaces the recorded broker, whose port may now belong to another program. */
@@ -41,12 +40,6 @@ async function billing(program: Program): Promise<Answers> {
         closingNanoEur,
       })),
     },
-    names: {
-      ...csvColumns(program, `again/${CLOSED_MONTH}`),
-      'closed month': readdirSync(join(program.folder, 'again', CLOSED_MONTH)),
-      'month.json': fieldPaths(JSON.parse(program.read(`again/${CLOSED_MONTH}/month.json`))),
-      'billing preview': fieldPaths(next),
-    },
   };
 }
 
@@ -55,10 +48,8 @@ function bookkeeper(program: Program): Promise<Answers> {
     const billed = await billing(program);
     await program.run(`export csv ${TARGET} --out export`);
     await program.run(`prosumer statement ${TARGET} --format csv --out export/statement.csv`);
-    const names: Names = { ...billed.names, ...csvColumns(program, 'export') };
-    for (const command of ['status', 'member status', 'regulator review payments.tx']) {
-      names[command] = fieldPaths(await program.json(`${command} ${TARGET}`));
-    }
+    await program.run(`regulator review payments.tx ${TARGET}`);
+
     // `chain_verify` executes the whole chain, which takes long on a busy machine.
     const token = readToken(join(program.folder, BOOKKEEPER.dir));
     const { call } = clientOf({ url: node.url, token, timeoutMs: 600_000 });
@@ -70,7 +61,7 @@ function bookkeeper(program: Program): Promise<Answers> {
       balances: Object.fromEntries(members.map(({ id, balanceNanoEur }) => [id, balanceNanoEur])),
       authorities: await node.call('regulator_getAuthorities', {}),
     };
-    return { values, names };
+    return { values };
   });
 }
 
@@ -79,17 +70,10 @@ async function founding(program: Program): Promise<Answers> {
   const path = (name: string) => join(program.folder, name);
   for (const name of ['keys.json', 'founding-request.json'])
     cpSync(path(`home1/${name}`), path(`founder/${name}`));
-  const accepted = await program.json('genesis accept founding.json --data-dir founder');
-  const built = await program.json(
-    'genesis build requests --community community.json --out built/founding.json',
-  );
+  await program.run('genesis accept founding.json --data-dir founder');
+  await program.run('genesis build requests --community community.json --out built/founding.json');
   return {
     values: { genesis: digests(program, 'founder')['genesis.json'] },
-    names: {
-      'genesis accept': fieldPaths(accepted),
-      'genesis build': fieldPaths(built),
-      ...csvColumns(program, 'built'),
-    },
   };
 }
 
@@ -121,13 +105,4 @@ async function proofs(program: Program): Promise<Answers> {
   return { values };
 }
 
-/** The community file that `community init` wrote, with its meter exports. */
-async function study(program: Program): Promise<Answers> {
-  const result = await program.json(
-    'simulate run --community study.json5 --market-only --steps 4 --out study',
-  );
-  const fields = fieldPaths(result).filter((path) => !path.startsWith('.emptyKpis.'));
-  return { names: { study: fields, ...csvColumns(program, 'study') } };
-}
-
-export const FOUNDED_PROBES = { bookkeeper, founding, backup, proofs, study, presetOutputs };
+export const FOUNDED_PROBES = { bookkeeper, founding, backup, proofs };

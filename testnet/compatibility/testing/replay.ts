@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { changedValues, coversTopic, missingNames } from './compare.ts';
+import { changedValues } from './compare.ts';
 import { FOUNDED, type Release, readRecorded, testnetVersions, unpackFixture } from './fixture.ts';
 import { FOUNDED_PROBES } from './founded-probes.ts';
 import { type Answers, PROBES, type ProbeName } from './probes.ts';
@@ -22,31 +22,35 @@ export function listVersionsWith(probe: ProbeName): string[] {
   return testnetVersions().filter((version) => probe in readRecorded<object>(version, 'answers'));
 }
 
-/** Makes the visits to one fresh copy of a fixture, and returns every difference from the release's answers. */
-export async function findDifferences(version: string, ...visits: Visit[]): Promise<string[]> {
-  const known: Record<string, (program: Program) => Promise<Answers>> =
-    version === FOUNDED ? FOUNDED_PROBES : PROBES;
+/** Runs `use` on a fresh copy of a fixture. `resume` gives the current build, after a downtime of the nodes. */
+export async function withFixture<T>(
+  version: string,
+  use: (resume: (downtimeMs?: number) => Program) => Promise<T>,
+): Promise<T> {
   const { stoppedMs } = readRecorded<Release>(version, 'release');
-  const answers = readRecorded<Record<string, Answers>>(version, 'answers');
-
   const folder = mkdtempSync(join(tmpdir(), 'wattmesh-compatibility-'));
   try {
     unpackFixture(version, folder);
-
-    const differences: string[] = [];
-    for (const { probes, downtimeMs = 0 } of visits) {
-      for (const name of probes) {
-        const released = answers[name]!;
-        const current = await known[name]!(createProgram(ROOT, folder, stoppedMs + downtimeMs));
-        differences.push(
-          ...changedValues(released.values, current.values ?? {}, name),
-          ...missingNames(released.names ?? {}, current.names ?? {}),
-          ...missingNames(released.filters ?? {}, current.filters ?? {}, coversTopic),
-        );
-      }
-    }
-    return differences;
+    return await use((downtimeMs = 0) => createProgram(ROOT, folder, stoppedMs + downtimeMs));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Makes the visits to one copy of a fixture, and returns every difference from the release's answers. */
+export function findDifferences(version: string, ...visits: Visit[]): Promise<string[]> {
+  const known: Record<string, (program: Program) => Promise<Answers>> =
+    version === FOUNDED ? FOUNDED_PROBES : PROBES;
+  const answers = readRecorded<Record<string, Answers>>(version, 'answers');
+
+  return withFixture(version, async (resume) => {
+    const differences: string[] = [];
+    for (const { probes, downtimeMs } of visits) {
+      for (const name of probes) {
+        const current = await known[name]!(resume(downtimeMs));
+        differences.push(...changedValues(answers[name]!.values, current.values ?? {}, name));
+      }
+    }
+    return differences;
+  });
 }

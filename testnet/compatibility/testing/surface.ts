@@ -7,7 +7,15 @@ import { coversEntry, missingNames, type Names, newlyRequired } from './compare.
 
 export interface Surface {
   names: Record<
-    'commands' | 'methods' | 'events' | 'settings' | 'metrics' | 'topics' | 'errors' | 'exports' | 'plugins',
+    | 'commands'
+    | 'methods'
+    | 'events'
+    | 'settings'
+    | 'metrics'
+    | 'topics'
+    | 'errors'
+    | 'exports'
+    | 'interfaces',
     Names
   >;
   /** Mandatory inputs, by command, method or settings object. */
@@ -109,20 +117,35 @@ async function errorNames(checkout: string): Promise<Names> {
   return names;
 }
 
-/** Entry points of the package, and the values and types that the library exports. */
+/** Entry points of the package, and the values and types that the library and the test kit export. */
 function exportNames(checkout: string): Names {
   const { bin, exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
-  const index = readFileSync(join(checkout, 'node/library/index.ts'), 'utf8');
-  const lists = [...index.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].map(([, list]) => list!);
+  const listExports = (path: string): string[] =>
+    [
+      ...readFileSync(join(checkout, path), 'utf8').matchAll(
+        /^export (?:(?:type )?\{([^}]*)\}|function (\w+))/gm,
+      ),
+    ].flatMap(([, list, name]) => name ?? list!.match(/\w+(?=\s*(?:,|$))/g) ?? []);
+
   return {
     bin: Object.keys(bin),
     paths: Object.keys(exports),
-    library: lists.flatMap((list) => list.match(/\w+(?=\s*(?:,|$))/g) ?? []),
+    library: listExports('node/library/index.ts'),
+    testnet: listExports('testnet/kit/index.ts'),
   };
 }
 
-/** The input and output types of plug-ins, by source file. */
-const PLUGIN_INTERFACES: Names = {
+/** The types of the client, the test kit and plug-ins, by source file. */
+const INTERFACES: Names = {
+  'node/library/client.ts': ['ClientOptions', 'Subscription', 'Client'],
+  'testnet/kit/interface.ts': [
+    'TestnetOptions',
+    'TestnetNode',
+    'TestnetCheck',
+    'ScenarioNet',
+    'Testnet',
+    'Scenario',
+  ],
   'node/home/agent/negotiation/interface.ts': [
     'NegotiationStrategy',
     'NegotiationView',
@@ -142,11 +165,11 @@ const PLUGIN_INTERFACES: Names = {
 
 function interfaceFields(checkout: string): Names {
   const fields: Names = {};
-  for (const [path, names] of Object.entries(PLUGIN_INTERFACES)) {
+  for (const [path, names] of Object.entries(INTERFACES)) {
     const source = readFileSync(join(checkout, path), 'utf8');
     for (const [, name, body] of source.matchAll(/^export interface (\w+).*\{\n([\s\S]*?)^\}/gm)) {
       if (!names.includes(name!)) continue;
-      fields[name!] = [...body!.matchAll(/^ {2}(?:readonly )?(\w+)\??[:(]/gm)].map(([, field]) => field!);
+      fields[name!] = [...body!.matchAll(/^ {2}(?:readonly )?(\w+)\??[:(<]/gm)].map(([, field]) => field!);
     }
   }
   return fields;
@@ -182,7 +205,7 @@ export async function readSurface(checkout: string): Promise<Surface> {
     topics: namesOf(topics, (topic) => [topic('ID')]),
     errors: await errorNames(checkout),
     exports: exportNames(checkout),
-    plugins: interfaceFields(checkout),
+    interfaces: interfaceFields(checkout),
   };
   return { names, required };
 }

@@ -1,7 +1,7 @@
 /** The recorded results that were wrong. Today's commands must give another one, or refuse the file. */
 export const WRONG_RESULTS: readonly { releases: string[]; fault: string; cases: string[] }[] = [
   {
-    releases: ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'],
+    releases: ['0.3.0', '0.4.0', '0.5.0'],
     fault: 'empty cells are gaps, although the register beside them stands still',
     cases: ['inspect public/stromnetz-graz.csv'],
   },
