@@ -4,7 +4,18 @@ import { describeNodeRun } from '../outputs/reports/closing.ts';
 import { nameProgram } from './program-name.ts';
 import { printEnding, suggestComparison } from './run-ending.ts';
 
-const FLOWS = { sharedWh: 26_600, gridImportWh: 48_000, tradedWh: 20_000, costNanoEur: 0, members: 12 };
+const FLOWS = {
+  sharedWh: 26_600,
+  gridImportWh: 48_000,
+  tradedWh: 20_000,
+  costNanoEur: 0,
+  members: 12,
+  localShare: 0.36,
+  selfConsumptionShare: null,
+  peakImportWh: null,
+  gridExportWh: null,
+  membersWorseOff: null,
+};
 const NODE = { hash: 'aa', stateRoot: 'bb' };
 
 const regulate = (tradedWh, more = {}) => ({
@@ -37,6 +48,7 @@ const RUN = {
     basis: 'own-home',
     members: 12,
     costNanoEur: '10265000000',
+    incentiveNanoEur: '0',
     savingsNanoEur: '-1005000000',
     membersWorseOff: 0,
     leastSavingNanoEur: '0',
@@ -155,7 +167,7 @@ it.each([
   ],
   ['They shared 26.6. Trades', { gridExportWh: 10_000, netChargedWh: 0, batteryLevelChangeWh: 0 }],
   ['losses were 0.5. Inexact readings or expelled homes leave a gap of 2.0', { netChargedWh: 1000 }],
-  ['They used 127.3 kWh, and their panels made 89.3.', { gridExportWh: undefined, netChargedWh: undefined }],
+  ['They used 127.3 kWh, and their panels made 89.3.', { gridExportWh: null, netChargedWh: null }],
 ])('states the energy as "%s"', (text, changes) => {
   expect(print({ overview: { ...RUN.overview, ...changes } }).replace(/\s+/g, ' ')).toContain(text);
 });
@@ -190,7 +202,10 @@ it.each([
   ['The nodes disagree', { nodes: [NODE, { ...NODE, stateRoot: 'cc' }] }],
   ['Only 1 of 2 nodes confirmed', { nodes: [NODE, { hash: null, stateRoot: null }] }],
   ['FAILED money: 1 missing', { checks: [checkThat('money', false, '1 missing')] }],
-  ['The policy failed in 3 of 24 steps', { regulator: regulate(0, { failure: { steps: 3, ofSteps: 24 } }) }],
+  [
+    'The policy failed in 3 of 24 steps',
+    { regulator: regulate(0, { failure: { steps: 3, ofSteps: 24, first: null } }) },
+  ],
   ['for Mill in step 2 (boom)', { controller: { fallbacks: 1, firstFault: FAULT, effect: null } }],
   [
     'line 1 is overloaded',

@@ -51,23 +51,18 @@ export interface MarketOnlyOptions {
 /** The contents of summary.json; money is decimal nanoEUR. */
 export interface MarketOnlySummary {
   kind: 'market-only';
-  /** Missing in summaries of earlier releases. */
   figures?: RunFigures;
-  /** Missing in summaries of earlier releases. */
   overview?: RunOverview;
   outcome: RunOutcome | null;
-  /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
-  /** Missing in summaries of earlier releases. */
   gridUse?: GridUse;
   preset: string;
   seed: string;
   steps: number;
   members: number;
-  /** Missing in summaries of earlier releases, which had no warm-up. */
-  warmUpDays?: number;
-  /** Local date of step 0; missing in summaries of earlier releases. */
-  date?: string;
+  warmUpDays: number;
+  /** Local date of step 0. */
+  date: string;
   /** Present with `--prices`. */
   priceSource?: PriceReplay['source'];
   forecast: 'own' | 'perfect';

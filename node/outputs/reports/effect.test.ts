@@ -15,6 +15,11 @@ const flows = (importKwh: number, sharedKwh: number, more = {}) => ({
   members: 10,
   selfConsumptionShare: null,
   netImportByHourWh: [],
+  localShare: sharedKwh / (sharedKwh + importKwh),
+  tradedWh: null,
+  peakImportWh: null,
+  gridExportWh: null,
+  expelledImportWh: null,
   ...more,
 });
 
@@ -99,7 +104,7 @@ it.each([
   [24, 'The policy failed in 24 of 24 steps, so no effect is stated.', false],
   [23, 'The policy failed in 23 of 24 steps, which ran without its decisions.', true],
 ])('states a failure in %i of 24 steps instead of the headline effect', (steps, sentence, hasTable) => {
-  const failed = { ...STUDY, failure: { steps, ofSteps: 24 } };
+  const failed = { ...STUDY, failure: { steps, ofSteps: 24, first: null } };
 
   expect(findOwnChange(STUDY)?.change).toBe('-60.0 %');
   expect(findOwnChange(failed)).toBeNull();

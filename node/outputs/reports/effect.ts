@@ -34,8 +34,8 @@ export interface EffectSource {
   effect: PolicyEffect | null;
   /** Present if the run is short and had no warm-up, so that even a placebo can show a large effect. */
   hasColdStart?: boolean;
-  /** Present if a policy file failed: in how many of the run's steps, and why at first. Earlier releases lack `first`. */
-  failure?: { steps: number; ofSteps: number; first?: { step: number; message: string } | undefined };
+  /** Present if a policy file failed: in how many of the run's steps, and why at first. */
+  failure?: { steps: number; ofSteps: number; first: { step: number; message: string } | null };
   /** The own flows of a run on nodes, for which market-only studies are only an estimate. */
   metered?: Pick<CommunityFlows, 'sharedWh' | 'gridImportWh' | 'localShare'>;
 }
@@ -56,17 +56,6 @@ export function signed(value: number, decimals: number): string {
   return Number(text) === 0 ? text : `${value < 0 ? '-' : '+'}${text}`;
 }
 
-/** Shared energy over the members' net imports; null without any. */
-export function computeLocalShare({
-  sharedWh,
-  gridImportWh,
-  localShare,
-}: NonNullable<EffectSource['metered']>): number | null {
-  // The sum below includes estimated readings, which the local share leaves out.
-  if (localShare !== undefined) return localShare;
-  return sharedWh + gridImportWh === 0 ? null : sharedWh / (sharedWh + gridImportWh);
-}
-
 function isSmall({ withPolicy, withoutPolicy }: PolicyEffect): boolean {
   const changeWh = Math.abs(withPolicy.gridImportWh - withoutPolicy.gridImportWh);
   return changeWh <= Math.max(SMALL_EFFECT * withoutPolicy.gridImportWh, LEAST_BASE.wh);
@@ -85,8 +74,8 @@ function findContradiction({ effect, metered }: EffectSource): string | null {
   }
 
   // The run's meters do not cover expelled homes.
-  const gapWh = ({ gridImportWh, expelledImportWh = 0 }: CommunityFlows) =>
-    Math.abs(gridImportWh - expelledImportWh - metered.gridImportWh);
+  const gapWh = ({ gridImportWh, expelledImportWh }: CommunityFlows) =>
+    Math.abs(gridImportWh - (expelledImportWh ?? 0) - metered.gridImportWh);
   if (isSmall(effect) || gapWh(withPolicy) <= gapWh(withoutPolicy)) return null;
   return `this run's grid import of ${kwh(metered.gridImportWh)} is closer to the estimate without the policy than with it`;
 }
@@ -102,7 +91,7 @@ function describeFailure(source: EffectSource): string[] {
   const result = hasAlwaysFailed(source) ? 'so no effect is stated' : 'which ran without its decisions';
   return [
     `The policy failed in ${steps} of ${ofSteps} steps, ${result}.`,
-    ...(first === undefined ? [] : [`The first error, in step ${first.step}: ${first.message}`]),
+    ...(first === null ? [] : [`The first error, in step ${first.step}: ${first.message}`]),
   ];
 }
 
@@ -122,8 +111,8 @@ function energyChangeText(beforeWh: number, afterWh: number, { sharedWh }: Commu
 
 interface Figure {
   name: string;
-  /** Null or undefined where it does not exist, or an earlier release did not record it. */
-  read(flows: CommunityFlows): number | null | undefined;
+  /** Null where the figure does not exist, or is unknown. */
+  read(flows: CommunityFlows): number | null;
   format(value: number): string;
   formatChange(before: number, after: number, withoutPolicy: CommunityFlows): string;
 }
@@ -140,7 +129,7 @@ const withDecimals = (decimals: number) => ({
 
 const FIGURES: Readonly<Record<Measure, Figure>> = {
   'grid-import': { ...ENERGY, name: NAMED.gridImportWh.name, read: (flows) => flows.gridImportWh },
-  'local-share': { ...SHARE, name: NAMED.meteredLocalShare.name, read: computeLocalShare },
+  'local-share': { ...SHARE, name: NAMED.meteredLocalShare.name, read: (flows) => flows.localShare },
   'traded-energy': { ...ENERGY, name: 'traded between members', read: (flows) => flows.tradedWh },
   'peak-import': { ...ENERGY, name: 'peak import per step', read: (flows) => flows.peakImportWh },
   'self-consumption': {
@@ -164,7 +153,7 @@ const WORSE_OFF: Figure = {
 /** A figure without and with the policy, and its change; null if either side lacks it. */
 function compareFigure(figure: Figure, { withoutPolicy, withPolicy }: PolicyEffect): string[] | null {
   const [before, after] = [figure.read(withoutPolicy), figure.read(withPolicy)];
-  if (before == null || after == null) return null;
+  if (before === null || after === null) return null;
   return [figure.format(before), figure.format(after), figure.formatChange(before, after, withoutPolicy)];
 }
 
@@ -271,12 +260,11 @@ export function tabulateEffect(source: EffectSource): Table | null {
 }
 
 function explainExpulsions(source: EffectSource, { withPolicy, withoutPolicy }: PolicyEffect): string[] {
-  const expelled = (withoutPolicy.members ?? 0) - (withPolicy.members ?? 0);
+  const expelled = withoutPolicy.members - withPolicy.members;
   if (expelled <= 0) return [];
 
-  // Earlier releases did not follow a home after its expulsion.
   const counted =
-    withPolicy.expelledImportWh === undefined
+    withPolicy.expelledImportWh === null
       ? `Not like for like: the policy's figures omit expelled members (${expelled}) once they have left.`
       : `The table counts expelled homes (${expelled}) as stand-alone; after leaving they import ${kwh(withPolicy.expelledImportWh)}.`;
   return isEstimate(source)
@@ -285,7 +273,7 @@ function explainExpulsions(source: EffectSource, { withPolicy, withoutPolicy }: 
 }
 
 function explainSurplus({ gridExportWh, gridImportWh }: CommunityFlows): string[] {
-  if (gridExportWh === undefined || gridExportWh >= LITTLE_SURPLUS * gridImportWh) return [];
+  if (gridExportWh === null || gridExportWh >= LITTLE_SURPLUS * gridImportWh) return [];
 
   const amount = kwh(gridExportWh) === kwh(0) ? 'no' : 'little';
   return [

@@ -8,8 +8,8 @@ import { kwhText } from './format.ts';
 export interface FeederTotals {
   /** In lines and transformers' windings. */
   lossWh: number;
-  /** In transformers' cores. Null: unknown. Absent in a summary of 0.5.0. */
-  ironLossWh?: number | null;
+  /** In transformers' cores. Null: unknown. */
+  ironLossWh: number | null;
   lowestVoltagePu: number | null;
   highestVoltagePu: number | null;
   highestLineLoading: number | null;

@@ -15,10 +15,10 @@ export interface RunOutcome {
   savingsNanoEur: string;
   costNanoEur: string;
   standAloneCostNanoEur: string;
-  /** Paid by a public scheme outside the chain. Missing in the results of earlier releases, like the next field. */
-  incentiveNanoEur?: string;
-  /** Uncontrolled cost minus stand-alone cost; null on the metered basis. */
-  ownDevicesGainNanoEur?: string | null;
+  /** Paid by a public scheme outside the chain. */
+  incentiveNanoEur: string;
+  /** Uncontrolled cost minus stand-alone cost; null on the metered basis, and for a baseline without a planner. */
+  ownDevicesGainNanoEur: string | null;
   members: number;
   membersWorseOff: number;
   leastSavingNanoEur: string;
@@ -39,8 +39,8 @@ export interface RunOutcome {
     leastSavingNanoEur: string;
     /** The members with a loss within that uncertainty, and the largest uncertainty among them; absent without any. */
     uncertainLosses?: { members: number; uncertaintyNanoEur: string };
-    /** By member id. Missing in the results of earlier releases. */
-    memberSavingsNanoEur?: Record<string, string>;
+    /** By member id; null: unknown. */
+    memberSavingsNanoEur: Record<string, string> | null;
   };
   locale: Locale;
 }
@@ -53,11 +53,11 @@ export interface RunOverview {
   /** Null unless it is known for every home, like the next field. */
   loadWh: number | null;
   pvWh: number | null;
-  /** What batteries took less what they gave, so with their losses. Earlier releases lack this and the next field. */
-  netChargedWh?: number | null;
+  /** What batteries took less what they gave, so with their losses. Null: unknown, as in the next field. */
+  netChargedWh: number | null;
   /** The community's net export, over the steps in which it exports. */
-  gridExportWh?: number;
-  /** The batteries' level at the end less that at the start. Absent where a level is unknown, and before 0.10.0. */
+  gridExportWh: number | null;
+  /** The batteries' level at the end less that at the start. Absent where a level is unknown. */
   batteryLevelChangeWh?: number;
 }
 
@@ -66,7 +66,7 @@ interface MemberEnd {
   readonly id: string;
   readonly savingNanoEur: string;
   readonly storedDifferenceNanoEur: string;
-  readonly storedUncertaintyNanoEur?: string;
+  readonly storedUncertaintyNanoEur: string;
 }
 
 /** Null if nothing was settled. */
@@ -103,7 +103,7 @@ export function withUnusedEnergy(
   const losers = members.filter((member) => isWorseOff(member.savingNanoEur, member));
   const uncertainties = members
     .filter((member, i) => savings[i]! < 0n && !losers.includes(member))
-    .map((member) => BigInt(member.storedUncertaintyNanoEur!));
+    .map((member) => BigInt(member.storedUncertaintyNanoEur));
   const uncertaintyNanoEur = String(uncertainties.reduce((most, each) => (each > most ? each : most), 0n));
 
   return {
@@ -140,7 +140,7 @@ const MIN_POSTPONED_WH = 100;
 
 function basisSentence({ basis, ownDevicesGainNanoEur }: RunOutcome): string {
   if (basis === 'metered') return "Stand-alone means the same metered flows at the grid's prices.";
-  return ownDevicesGainNanoEur === undefined
+  return ownDevicesGainNanoEur === null
     ? 'Stand-alone means no community, with each battery serving its own home only.'
     : "Stand-alone means no community, with the same planner running each home's devices against its supplier's tariff.";
 }
@@ -175,7 +175,7 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
   }: Pick<RunOutcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
     `${membersWorseOff} of ${outcome.members} members${describeExtreme(membersWorseOff, least)}`;
   const stored = outcome.storedDifferenceWh;
-  const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
+  const { incentiveNanoEur: incentive, ownDevicesGainNanoEur: own } = outcome;
   const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;
   const bills = `they ${bill(outcome.costNanoEur)}${received}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}`;
   const sentences = [

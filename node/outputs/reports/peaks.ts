@@ -20,7 +20,7 @@ const CAUSES: Record<PeakCause, string> = {
 };
 
 export interface PeakSource {
-  /** Missing in summaries of earlier releases. */
+  /** Absent where the flows are unknown. */
   readonly gridUse?: GridUse | undefined;
   readonly regulator?: EffectSource | undefined;
   readonly controller?: { readonly changed: number } | undefined;
@@ -50,7 +50,7 @@ function findRises(
   );
 }
 
-/** Import first. Empty for the results of earlier releases. */
+/** Import first. Empty where the flows are unknown. */
 export function comparePeaks(source: PeakSource): PeakComparison[] {
   const { gridUse, regulator } = source;
   if (gridUse === undefined) return [];
@@ -61,13 +61,13 @@ export function comparePeaks(source: PeakSource): PeakComparison[] {
 
   return (['import', 'export'] as const).map((direction) => {
     const key = direction === 'import' ? 'peakImportWh' : 'peakExportWh';
-    const [withWh, withoutWh] = [effect?.withPolicy[key], effect?.withoutPolicy[key]];
+    const [withWh, withoutWh] = [effect?.withPolicy[key] ?? null, effect?.withoutPolicy[key] ?? null];
     const figures = {
       direction,
       kw: toKw(peaks[`${direction}Wh`]),
       unplannedKw: unplannedPeaks && toKw(unplannedPeaks[`${direction}Wh`]),
       policy:
-        withWh === undefined || withoutWh === undefined
+        withWh === null || withoutWh === null
           ? null
           : { withKw: toKw(withWh), withoutKw: toKw(withoutWh), isEstimate: isEstimate(regulator!) },
     };
@@ -84,7 +84,7 @@ function describeRises({ policy, rises }: PeakComparison, peak: string): string[
   });
 }
 
-/** One row for each case whose peaks are known, and a sentence for each rise. Null for the results of earlier releases. */
+/** One row for each case whose peaks are known, and a sentence for each rise. Null without any. */
 export function tabulatePeaks(source: PeakSource): { table: Table; rises: string[] } | null {
   const peaks = comparePeaks(source);
   if (peaks.length === 0) return null;

@@ -28,11 +28,11 @@ type FundPayment = `${'levies' | 'penalties' | 'rewards' | 'bonuses' | 'refunds'
 export interface RegulatorReport extends EffectSource {
   /** Decimal nanoEUR. */
   payments: Record<FundPayment, string>;
-  /** `payments.rewardsNanoEur` plus the policy's rewards that the fund could not pay. Earlier releases lack it. */
-  rewardsDueNanoEur?: string;
+  /** `payments.rewardsNanoEur` plus the policy's rewards that the fund could not pay. Null: unknown. */
+  rewardsDueNanoEur: string | null;
   /** Steps from a suspension's cause to its start; absent without suspensions. */
   suspensionDelay?: { leastSteps: number; mostSteps: number; isDecreed: boolean };
-  /** With the run's number of steps. Absent without sanctions, and in summaries of earlier releases. */
+  /** With the run's number of steps. Absent without sanctions. */
   sanctions?: { steps: number; items: Sanction[] };
   /** What suspended homes still traded by earlier contracts. Only a run on nodes with a suspension has it. */
   suspendedTrade?: SuspendedTrade;
@@ -139,7 +139,7 @@ export function regulatorReportOf(
       failure: {
         steps: customPolicy.failedSteps,
         ofSteps: customPolicy.steps,
-        first: customPolicy.errors[0],
+        first: customPolicy.errors[0] ?? null,
       },
     }),
     ...(metered && { metered }),
@@ -174,7 +174,7 @@ function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport)
 }
 
 function describeUnpaidRewards({ payments, rewardsDueNanoEur, currency }: RegulatorReport): string[] {
-  if (rewardsDueNanoEur === undefined) return [];
+  if (rewardsDueNanoEur === null) return [];
 
   const [paid, due] = [payments.rewardsNanoEur, rewardsDueNanoEur].map(smallAmountText);
   return paid === due ? [] : [`It paid ${paid} of ${due} ${currency} due in rewards.`];

@@ -40,7 +40,7 @@ function savedText(nanoEur: string, { locale }: RunOutcome): string {
 export function periodText({
   steps,
   date,
-  warmUpDays = 0,
+  warmUpDays,
 }: Pick<Summary, 'steps' | 'date' | 'warmUpDays'>): string {
   const warmUp = warmUpDays === 0 ? '' : `, after ${warmUpDays} warm-up day${warmUpDays === 1 ? '' : 's'}`;
   return `${steps} step${steps === 1 ? '' : 's'}${date ? ` from ${date}` : ''}${warmUp}`;
@@ -131,12 +131,11 @@ export function describeEnergy({ overview, figures, outcome }: RunResult): strin
   const [sharedWh, importWh] = [figures.sharedWh!, figures.gridImportWh!];
   const metered = [
     `They got ${formatKwh(sharedWh)} kWh from each other, and ${formatKwh(importWh)} from the grid.`,
-    ...(exportWh === undefined ? [] : [`They exported ${formatKwh(exportWh)}.`]),
+    ...(exportWh === null ? [] : [`They exported ${formatKwh(exportWh)}.`]),
   ];
   if (loadWh === null || pvWh === null) return metered;
 
-  // The summary of an earlier release cannot be balanced.
-  if (netChargedWh == null || exportWh === undefined)
+  if (netChargedWh === null || exportWh === null)
     return [`They used ${formatKwh(loadWh)} kWh, and their panels made ${formatKwh(pvWh)}.`, ...metered];
 
   const flows = { pvWh, importWh, loadWh, exportWh, netChargedWh, sharedWh, levelChangeWh };
@@ -177,7 +176,7 @@ export function describeMoney(result: RunResult): string[] {
   const { outcome } = result;
   if (!outcome) return [];
 
-  const { savingsNanoEur, costNanoEur, incentiveNanoEur = '0', basis } = countStores(outcome);
+  const { savingsNanoEur, costNanoEur, incentiveNanoEur, basis } = countStores(outcome);
   const direction = savingsNanoEur.startsWith('-') ? 'worse' : 'better';
   const baseline = basis === 'metered' ? 'at grid prices' : 'alone';
   const opening = outcome.withUnusedEnergy ? 'Counting stored energy,' : 'Together';

@@ -3,8 +3,10 @@ import type { StrategyTally } from '../../home/agent/negotiation/guard.ts';
 import { countText } from '../../platform/util/text.ts';
 import { withCurrency } from './format.ts';
 
-/** Summaries of earlier releases lack the tally. */
-export interface StrategyReport extends Partial<StrategyTally> {
+/** Null: not counted. */
+type Tally = { [Key in keyof StrategyTally]: StrategyTally[Key] | null };
+
+export interface StrategyReport extends Tally {
   name: string;
   /** Null: every member used it. */
   member: string | null;
@@ -22,17 +24,17 @@ export interface StrategyReport extends Partial<StrategyTally> {
 type CountedCalls = Pick<StrategyReport, 'name' | keyof StrategyTally>;
 
 /** Such a run measures the absence of negotiation, and not the strategy. */
-const hasNeverWorked = ({ failedCalls = 0, validMoves }: CountedCalls): boolean =>
-  failedCalls > 0 && validMoves === 0;
+const hasNeverWorked = ({ failedCalls, validMoves }: CountedCalls): boolean =>
+  Boolean(failedCalls) && validMoves === 0;
 
 /** Empty if no call failed. */
 export function describeStrategyFailures(report: CountedCalls | undefined): string[] {
   if (!report?.firstFault) return [];
 
-  const { name, calls = 0, failedCalls, firstFault } = report;
+  const { name, calls, failedCalls, firstFault } = report;
   const result = hasNeverWorked(report) ? ' It made no valid offer or response, so no effect is stated.' : '';
   return [
-    `Strategy ${name}: ${failedCalls} of ${countText(calls, 'call')} failed, first for ${firstFault.member} in step ${firstFault.step} (${firstFault.message}).${result}`,
+    `Strategy ${name}: ${failedCalls} of ${countText(calls!, 'call')} failed, first for ${firstFault.member} in step ${firstFault.step} (${firstFault.message}).${result}`,
   ];
 }
 

@@ -9,6 +9,7 @@ const BASE = {
   sharedWh: 990,
   gridImportWh: 10,
   localShare: 0.5,
+  peakImportWh: null,
   rushHoursWh: 5000,
   costNanoEur: 0,
 };

@@ -18,8 +18,8 @@ interface Comparison {
 export type EffectVerdict = 'unclear' | 'intended' | 'adverse';
 
 interface Scale {
-  /** Null or undefined where the figure does not exist, or an earlier release did not record it. */
-  read(flows: CommunityFlows): number | null | undefined;
+  /** Null where the figure does not exist, or is unknown. */
+  read(flows: CommunityFlows): number | null;
   /** What a change is divided by. */
   base(withoutPolicy: CommunityFlows): number;
   /** The sign of an improvement. */
@@ -30,17 +30,17 @@ interface Scale {
 const sumNetImportsWh = ({ sharedWh, gridImportWh }: CommunityFlows): number => sharedWh + gridImportWh;
 
 /** The flow in rush hours can be near zero too, so its change is in Wh per home and day. */
-const countHomeDays = ({ members = SMALL_HOMES, rushHours = 0 }: CommunityFlows): number =>
-  members * Math.max(1, rushHours / RUSH_HOURS_PER_DAY);
+const countHomeDays = ({ members, rushHours }: CommunityFlows): number =>
+  members * Math.max(1, (rushHours ?? 0) / RUSH_HOURS_PER_DAY);
 
 const SCALES: Readonly<Record<Measure, Scale>> = {
-  'traded-energy': { read: (flows) => flows.tradedWh, base: ({ tradedWh = 0 }) => tradedWh, better: 1 },
+  'traded-energy': { read: (flows) => flows.tradedWh, base: ({ tradedWh }) => tradedWh!, better: 1 },
   'grid-import': { read: (flows) => flows.gridImportWh, base: sumNetImportsWh, better: -1 },
   'local-share': { read: (flows) => flows.localShare, base: () => 1, better: 1 },
   'self-consumption': { read: (flows) => flows.selfConsumptionShare, base: () => 1, better: 1 },
   'peak-import': {
     read: (flows) => flows.peakImportWh,
-    base: ({ peakImportWh = 0, peakExportWh = 0 }) => Math.max(peakImportWh, peakExportWh),
+    base: ({ peakImportWh, peakExportWh }) => Math.max(peakImportWh!, peakExportWh ?? 0),
     better: -1,
   },
   // The change is in EUR per kWh.
@@ -78,7 +78,7 @@ export function hasColdStart(genesis: Genesis, models: readonly HomeModel[], ste
 
 /** In Wh, nanoEUR or a share of 1; null if the run lacks the measure. */
 export const readMeasure = (measure: Measure, flows: CommunityFlows): number | null =>
-  SCALES[measure].read(flows) ?? null;
+  SCALES[measure].read(flows);
 
 /** The sign of the change that a policy intends. */
 export const findAim = (policy: string, measure: Measure): number =>
@@ -94,7 +94,7 @@ export function judgeInterval({ ci95Low, ci95High }: Summary, aim: number): Effe
 export function computeChange(measure: Measure, { withPolicy, withoutPolicy }: Comparison): number | null {
   const { read, base } = SCALES[measure];
   const [before, after] = [read(withoutPolicy), read(withPolicy)];
-  if (before == null || after == null) return null;
+  if (before === null || after === null) return null;
 
   return after === before ? 0 : (after - before) / base(withoutPolicy);
 }
@@ -118,8 +118,7 @@ export function judgeEffect(
   const change = computeChange(measure, effect);
   if (change === null) return null;
 
-  // Earlier releases did not record the number of members.
-  const { members = SMALL_HOMES } = effect.withoutPolicy;
+  const { members } = effect.withoutPolicy;
   const threshold = findPlaceboThreshold(measure, members) * (measure === 'cost' ? currencyScale : 1);
   if (Math.abs(change) <= threshold) return 'unclear';
 

@@ -74,7 +74,7 @@ function kebab(key: string): string {
 }
 
 export function drawComparison(document: CompareDocument): ReportChart[] {
-  // A comparison from an earlier release has fewer measures.
+  // A stored comparison may have fewer measures.
   const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
   const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): ReportChart => {
     const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval. ${REUSED_FLOWS_NOTE}`;

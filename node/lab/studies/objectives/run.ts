@@ -116,12 +116,12 @@ export async function runObjective(
   await runUnderPolicy({ ...community, genesis }, { objective, onStep, onReceipts, standAlone }, signal);
 
   const kpis = kpisOfTotals(totals, {});
-  const { sharedWh, tradedWh = 0, gridImportWh, rushHoursWh = 0, costNanoEur, localShare } = tally.flows();
+  const { sharedWh, tradedWh, gridImportWh, rushHoursWh, costNanoEur, localShare } = tally.flows();
   return {
     sharedWh,
-    tradedWh,
+    tradedWh: tradedWh!,
     gridImportWh,
-    rushHoursWh,
+    rushHoursWh: rushHoursWh!,
     membersSavingsNanoEur: Number(kpis.membersSavingsNanoEur),
     localShare: Number(kpis.localShare),
     meteredLocalShare: localShare ?? 0,

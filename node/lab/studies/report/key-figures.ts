@@ -3,9 +3,8 @@
 import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
-import { computeLocalShare, includeExpelled } from '../../../outputs/reports/effect.ts';
 import { kwhText, smallAmountText } from '../../../outputs/reports/format.ts';
-import { type ChartData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import type { ChartData } from '../../../outputs/reports/html/data.ts';
 import { countStores, type RunResult } from '../../../outputs/reports/run-sentences.ts';
 import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
@@ -50,24 +49,16 @@ function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: ChartData, lan
   return `${format.formatRange(steps[0]!.startMs, steps.at(-1)!.startMs + stepMs)} (${locale.timeZone})`;
 }
 
-/** Summaries of earlier releases have no `figures`. */
-function readGridFigures({ figures, regulator }: RunResult, data: ChartData) {
-  if (figures) return figures;
-
-  const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
-  return { gridImportWh: flows.gridImportWh, meteredLocalShare: computeLocalShare(flows) };
-}
-
 /** Empty for a run without an outcome. */
 export function keyFiguresHtml(result: RunResult, data: ChartData, language: Language): string {
-  const { outcome, regulator } = result;
-  if (!outcome || data.steps.length === 0) return '';
+  const { outcome, figures, regulator } = result;
+  if (!outcome || !figures || data.steps.length === 0) return '';
 
   const say = (key: keyof typeof LABELS) => LABELS[key][language];
   const card = (value: string, label: string, isBad = false) =>
     `<p><b${isBad ? ' class="loss"' : ''}>${escapeMarkup(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeMarkup(label)}</p>`;
   const { savingsNanoEur, membersWorseOff, members, locale, basis } = countStores(outcome);
-  const { gridImportWh, meteredLocalShare } = readGridFigures(result, data);
+  const { gridImportWh, meteredLocalShare } = figures;
   const failure = regulator?.failure;
 
   const cards = [

@@ -2,7 +2,7 @@
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import type { ChartData } from '../../../outputs/reports/html/data.ts';
-import type { ReportInput } from './read.ts';
+import type { ReportInput } from './input.ts';
 
 export type NameOf = (id: string) => string;
 
@@ -10,10 +10,10 @@ export type NameOf = (id: string) => string;
 export function createNamer(input: Exclude<ReportInput, { kind: 'compare' }>): NameOf {
   const given = new Map(input.summary.savings?.members.map(({ id, name }) => [id, name]));
 
-  const { nodes = [], coverage = undefined } = input.kind === 'run' ? input.summary : {};
+  const { nodes = null, coverage = undefined } = input.kind === 'run' ? input.summary : {};
 
   // Where a summary records no names, n01 is member 0.
-  const numbered = nodes
+  const numbered = (nodes ?? [])
     .filter(({ name }) => /^n\d+$/.test(name))
     .map(({ name }) => [accountName(Number(name.slice(1)) - 1), name] as const);
   const names = coverage ? Object.entries(coverage.names) : numbered;

@@ -1,12 +1,11 @@
 /** The HTML report: one offline file with a summary, charts and figures. Charts also display without script. */
 
-import { FIGURES, findFigure } from '../../../chain/accounting/figures.ts';
+import { findFigure } from '../../../chain/accounting/figures.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
-import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { labelFigure } from '../../../home/analytics/kpi/seed-labels.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
-import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
+import { countChecks } from '../../../outputs/reports/chain/check.ts';
 import { describeMemberChanges, describeOmissions } from '../../../outputs/reports/chain/coverage.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { describeController, tabulateController } from '../../../outputs/reports/controller.ts';
@@ -45,14 +44,14 @@ import { drawFeeder } from '../feeder/charts.ts';
 import { energyTables } from '../savings/balance.ts';
 import { drawSharedEnergy } from '../savings/charts.ts';
 import { firstPageOf } from '../savings/first-page.ts';
+import type { ShownSavings } from '../savings/shown.ts';
 import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
-import type { SavingsReport } from '../savings/types.ts';
 import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
+import type { ReportInput } from './input.ts';
 import { keyFiguresHtml } from './key-figures.ts';
 import { createNamer, withNames } from './names.ts';
 import { negotiationHtml } from './negotiation.ts';
-import type { KpiRow, ReportInput } from './read.ts';
 import { regulatorHtml, sanctionsHtml } from './regulator.ts';
 import { verdictHtml } from './verdict.ts';
 
@@ -131,7 +130,7 @@ function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument
     const { summary, unit } = measureOf(scheme, key);
     return `${summaryText(summary, unit)} ${unitText(unit, data)}`;
   };
-  // A comparison of release 0.1.0 has only the saving against the metered flows.
+  // A stored comparison may have only the saving against the metered flows.
   const saved = scheme.measures.some(({ key }) => key === 'membersSavingsNanoEur')
     ? `members saved ${text('membersSavingsNanoEur')} against stand-alone, with ${text('sharedWh')} of shared energy`
     : `the community saved ${text('communitySavingsNanoEur')}`;
@@ -153,8 +152,8 @@ function compareSentences(document: CompareDocument, data: ChartData): string[] 
   const { preset, seeds, members, schemes, forecast, sizing, pricing } = document;
   return [
     `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${periodText(document)}; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
-    ...(document.warnings ?? []).map((warning) => `Warning: ${warning}.`),
-    ...(document.policyDifferences ?? []).map(describeDifference).map(({ title, rows }) => {
+    ...document.warnings.map((warning) => `Warning: ${warning}.`),
+    ...document.policyDifferences.map(describeDifference).map(({ title, rows }) => {
       const [name, before, change, interval] = formatPairedRow(rows[0]!, currencyOf(data));
       return `${title}. Paired by seed, ${name} changes from ${before} by ${change} (interval: ${interval}).`;
     }),
@@ -180,50 +179,38 @@ function compareTable(document: CompareDocument, data: ChartData): string {
 
 function checksTable(input: ReportInput): string {
   if (input.kind !== 'run') return '';
-  const rows = input.summary.checks.map((check) => [check.name, readStatus(check), check.detail]);
+  const rows = input.summary.checks.map((check) => [check.name, check.status, check.detail]);
   return `<div class="prose">${tableHtml({ columns: ['check', 'result', 'evidence'], rows })}</div>`;
 }
 
-function kpiRows(input: ReportInput): KpiRow[] {
-  if (input.kind === 'compare') return [];
-  if (input.kind === 'run') return input.kpis;
-  const { kpis } = input.summary;
-  return KPI_KEYS.filter((kpi) => kpi in kpis).map((kpi) => ({
-    kpi,
-    value: String(kpis[kpi] ?? ''),
-    unit: FIGURES[kpi].unit,
-  }));
-}
+function headline({ summary, kpiSaving, figures }: RunInput): string[] {
+  if (kpiSaving === null) return outcomeSentences(summary.outcome);
 
-/** Runs of release 0.1.0 recorded no outcome, but their KPIs give the saving on metered flows. */
-function headline(input: ReportInput): string[] {
-  if (input.kind === 'compare') return [];
-  if (input.summary.outcome !== undefined) return outcomeSentences(input.summary.outcome);
-  const kpis = new Map(kpiRows(input).map(({ kpi, value }) => [kpi, Number(value)]));
-  const members = kpis.get('members');
-  if (members === undefined) return [];
   return [
-    `Members saved ${money(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!, input.figures)} against the same metered flows at the grid's prices.`,
-    `Worse off than stand-alone: ${Math.round(members * (1 - kpis.get('participationShare')!))} of ${members} members.`,
+    `Members saved ${money(kpiSaving.savingNanoEur, figures)} against the same metered flows at the grid's prices.`,
+    `Worse off than stand-alone: ${kpiSaving.membersWorseOff} of ${kpiSaving.members} members.`,
   ];
 }
 
-function kpisTable(input: ReportInput): string {
-  const kpis = kpiRows(input);
+function kpisTable({ kpis, figures }: RunInput): string {
   if (kpis.length === 0) return '';
 
   const rows = kpis.map(({ kpi, value, unit }) => {
     const { divisor } = readable(unit);
     const text = value === '' ? whyEmpty(kpi) : numberText(Number(value) / divisor);
     const definition = findFigure(kpi)?.definition.replaceAll('`', '') ?? '';
-    return [labelKpi(kpi, unit, input.figures), text, `${definition} Key: ${kpi}.`];
+    return [labelKpi(kpi, unit, figures), text, `${definition} Key: ${kpi}.`];
   });
   return `<div class="prose">${tableHtml({ columns: ['metric', 'value', 'definition'], rows })}</div>`;
 }
 
-function energyHtml(savings: SavingsReport): string {
-  if (!('energy' in savings)) return '';
-  const tables = energyTables(savings).map((table) => `<div class="totals">${tableHtml(table)}</div>`);
+function energyHtml(savings: ShownSavings): string {
+  const { energy } = savings;
+  if (energy === null) return '';
+
+  const tables = energyTables(savings, energy).map(
+    (table) => `<div class="totals">${tableHtml(table)}</div>`,
+  );
   const unseen = savings.total.isLoadKnown
     ? ''
     : ' Solar output and consumption omit what homes with only import and export data use of their own.';
@@ -234,7 +221,7 @@ function energyHtml(savings: SavingsReport): string {
 
 type RunInput = Exclude<ReportInput, { kind: 'compare' }>;
 
-function savingsHtml(savings: SavingsReport): string {
+function savingsHtml(savings: ShownSavings): string {
   return `<div class="totals">${tableHtml(savingsTable(savings))}</div>
 <p>Negative costs are income. Self-sufficiency is the share of the load covered from within the community.</p>
 ${paragraphs(savingsSentences(savings))}`;
@@ -287,7 +274,7 @@ ${notesHtml('How the saving is counted', notes)}`;
 /** Gives the charts the savings of the first row of figures. */
 function countStoresInCharts({ summary, figures }: RunInput): ChartData {
   const savings = summary.outcome?.withUnusedEnergy?.memberSavingsNanoEur;
-  if (savings === undefined) return figures;
+  if (!savings) return figures;
 
   const members = figures.members.map((member) => ({
     ...member,

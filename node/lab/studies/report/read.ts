@@ -2,78 +2,16 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
+import { FIGURES } from '../../../chain/accounting/figures.ts';
+import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
-import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
-import type { Coverage } from '../../../outputs/reports/chain/coverage.ts';
-import type { RunFaults } from '../../../outputs/reports/chain/faults.ts';
-import type { ControllerReport } from '../../../outputs/reports/controller.ts';
-import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { parseChartData, parseCsv } from '../../../outputs/reports/html/chain.ts';
-import { type ChartData, damaged, sumFlows } from '../../../outputs/reports/html/data.ts';
-import type { RunOutcome } from '../../../outputs/reports/outcome.ts';
-import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
-import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
+import { type ChartData, damaged } from '../../../outputs/reports/html/data.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import type { CompareDocument } from '../compare/table.ts';
-import type { ShownNegotiation } from '../decisions/negotiation.ts';
 import type { FeederDrawing } from '../feeder/drawing-data.ts';
-import type { SavingsReport } from '../savings/types.ts';
-import type { MarketOnlySummary } from '../summary.ts';
-
-/** The fields of a testnet's summary.json that the report uses. */
-export interface RunSummary {
-  ok: boolean;
-  /** Missing in a summary of release 0.1.0. */
-  outcome?: RunOutcome | null;
-  /** Missing in summaries of earlier releases. */
-  regulator?: RegulatorReport;
-  gridUse?: GridUse;
-  /** Only simulations have it. */
-  savings?: SavingsReport;
-  strategy?: StrategyReport;
-  controller?: ControllerReport;
-  feeder?: FeederReport;
-  /** Missing in summaries of earlier releases. */
-  date?: string;
-  preset: string;
-  seed: string;
-  steps: number;
-  warmUpDays?: number;
-  priceForecasts?: ChartData['forecasts'];
-  blocksPerMiner?: ChartData['blocksPerMiner'];
-  nodes?: { name: string; hash?: string | null; stateRoot?: string | null }[];
-  coverage?: Coverage;
-  faults?: RunFaults;
-  checks: StoredCheck[];
-  tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
-  blocks: number;
-  blocksMined: number;
-  blocksStale: number;
-  meanBlockMs: number | null;
-}
-
-/** A line of kpis.csv; the value is empty if the KPI is undefined or unknown for the run. */
-export type KpiRow = Record<'kpi' | 'value' | 'unit', string>;
-
-export type ReportInput =
-  | {
-      kind: 'run';
-      summary: RunSummary;
-      figures: ChartData;
-      kpis: KpiRow[];
-      /** Absent if nothing was negotiated, and in the results of earlier releases. */
-      negotiation?: ShownNegotiation | undefined;
-      feeder?: FeederDrawing | undefined;
-    }
-  | {
-      kind: 'market-only';
-      summary: MarketOnlySummary;
-      figures: ChartData;
-      feeder?: FeederDrawing | undefined;
-    }
-  | { kind: 'compare'; document: CompareDocument; figures: ChartData };
+import { completeComparison, completeRun, completeStudy, findKpiSaving } from './complete.ts';
+import type { KpiRow, ReportInput, RunSummary, StudySummary } from './input.ts';
 
 function readText(folder: string, name: string): string {
   const path = join(folder, name);
@@ -107,38 +45,55 @@ function readKpis(folder: string): KpiRow[] {
   return parseCsv({ path, text: readText(folder, 'kpis.csv') }, ['kpi', 'value', 'unit']) as KpiRow[];
 }
 
-/** Throws REPORT_NOT_FOUND, REPORT_INPUT. */
-export function readReportInput(path: string): ReportInput {
-  const folder = resolve(path);
-  if (existsSync(join(folder, 'compare.json'))) {
-    const document = readJson<CompareDocument>(folder, 'compare.json');
-    return { kind: 'compare', document, figures: readJson(folder, 'figures.json') };
-  }
-  const summary = readJson<RunSummary | MarketOnlySummary>(folder, 'summary.json');
-  const feeder = summary.feeder && readJson<FeederDrawing>(folder, 'feeder.json');
-  if ('kind' in summary)
-    return { kind: 'market-only', summary, feeder, figures: readJson(folder, 'figures.json') };
-  if (!Array.isArray(summary.checks))
+function readStudy(folder: string, stored: StudySummary, feeder: FeederDrawing | undefined): ReportInput {
+  const figures = readJson<ChartData>(folder, 'figures.json');
+  const kpis = KPI_KEYS.filter((kpi) => kpi in stored.kpis).map((kpi) => ({
+    kpi,
+    value: String(stored.kpis[kpi] ?? ''),
+    unit: FIGURES[kpi].unit,
+  }));
+
+  const summary = completeStudy(stored, figures);
+  return { kind: 'market-only', summary, figures, kpis, kpiSaving: findKpiSaving(stored, kpis), feeder };
+}
+
+function readRun(folder: string, stored: RunSummary, feeder: FeederDrawing | undefined): ReportInput {
+  if (!Array.isArray(stored.checks))
     throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
+
   const figures = parseChartData({
-    title: `${summary.preset}, seed ${summary.seed}`,
+    title: `${stored.preset}, seed ${stored.seed}`,
     prosumers: { path: join(folder, 'prosumer_stats.csv'), text: readText(folder, 'prosumer_stats.csv') },
     blocks: { path: join(folder, 'blockchain_stats.csv'), text: readText(folder, 'blockchain_stats.csv') },
   });
+  const kpis = readKpis(folder);
 
-  // Earlier releases did not record the flows that their estimate must agree with.
-  if (summary.regulator) summary.regulator.metered ??= sumFlows(figures);
-
-  const { outcome, priceForecasts: forecasts, blocksPerMiner } = summary;
+  const summary = completeRun(stored, figures);
+  const { outcome, priceForecasts: forecasts } = summary;
+  const blocksPerMiner = summary.blocksPerMiner ?? undefined;
   const hasSeedLabels = usesSeedLabels(summary.preset);
   return {
     kind: 'run',
     summary,
     figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner, hasSeedLabels },
-    kpis: readKpis(folder),
+    kpis,
+    kpiSaving: findKpiSaving(stored, kpis),
     negotiation: existsSync(join(folder, 'negotiation.json'))
       ? readJson(folder, 'negotiation.json')
       : undefined,
     feeder,
   };
+}
+
+/** Throws REPORT_NOT_FOUND, REPORT_INPUT. */
+export function readReportInput(path: string): ReportInput {
+  const folder = resolve(path);
+  if (existsSync(join(folder, 'compare.json'))) {
+    const document = completeComparison(readJson(folder, 'compare.json'));
+    return { kind: 'compare', document, figures: readJson(folder, 'figures.json') };
+  }
+
+  const stored = readJson<RunSummary | StudySummary>(folder, 'summary.json');
+  const feeder = stored.feeder && readJson<FeederDrawing>(folder, 'feeder.json');
+  return 'kind' in stored ? readStudy(folder, stored, feeder) : readRun(folder, stored, feeder);
 }

@@ -3,10 +3,9 @@ import { countChecks, listUnchecked } from '../../../outputs/reports/chain/check
 import { describeFaults } from '../../../outputs/reports/chain/faults.ts';
 import { describeAgreement } from '../../../outputs/reports/closing.ts';
 import { countText, escapeMarkup } from '../../../platform/util/text.ts';
-import type { RunSummary } from './read.ts';
+import type { RunSummary } from './input.ts';
 
 export function verdictHtml({ nodes, blocks, blocksPerMiner, checks, faults }: RunSummary): string {
-  // Summaries of earlier releases may lack the nodes or the miners.
   const agreement =
     nodes && blocksPerMiner
       ? describeAgreement({ nodes, blocks, blocksPerMiner })

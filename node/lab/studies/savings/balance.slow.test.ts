@@ -2,11 +2,13 @@ import { expect, it } from 'vitest';
 import { energyTables } from './balance.ts';
 
 it('prints sums that hold although every term is rounded', () => {
-  const tables = energyTables({
-    total: { pvWh: 2_215_949, loadWh: 11_394_251 },
-    sharedWh: 718_749,
-    energy: { importWh: 10_292_651, exportWh: 919_851, tradedWh: 476_949, nettedWh: 355_649 },
-  });
+  const tables = energyTables(
+    {
+      total: { pvWh: 2_215_949, loadWh: 11_394_251 },
+      sharedWh: 718_749,
+    },
+    { importWh: 10_292_651, exportWh: 919_851, tradedWh: 476_949, nettedWh: 355_649 },
+  );
   const signed = ([label, kwh]) => (label.startsWith('−') ? -1 : 1) * Math.round(10 * Number(kwh));
   for (const { rows } of tables) {
     expect(rows.slice(0, -1).reduce((sum, row) => sum + signed(row), 0)).toBe(signed(rows.at(-1)));

@@ -1,5 +1,6 @@
 /** A study's energy balances, rounded so that the printed terms add up. */
 import type { Table } from '../../../outputs/charts/spec.ts';
+import type { ShownSavings } from './shown.ts';
 import type { SavingsReport } from './types.ts';
 
 type Term = readonly [label: string, wh: number];
@@ -21,7 +22,7 @@ function sumRows(terms: readonly Term[], rest: string, [label, totalWh]: Term): 
 }
 
 /** The last row of each table is the sum of the others. */
-export function energyTables({ total, sharedWh, energy }: SavingsReport): Table[] {
+export function energyTables({ total, sharedWh }: ShownSavings, energy: SavingsReport['energy']): Table[] {
   const shared: Term = ['shared between members', sharedWh];
   const [boughtWh, soldWh] = [energy.importWh - sharedWh, energy.exportWh - sharedWh];
   // The same rounded figures as in the two tables that derive them.

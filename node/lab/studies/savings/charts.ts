@@ -1,9 +1,9 @@
 /** Charts of the savings report. */
 import { COLOURS } from '../../../outputs/charts/palette.ts';
 import { drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
-import type { SavingsReport } from './types.ts';
+import type { ShownSavings } from './shown.ts';
 
-export function drawSharedEnergy({ sharedEnergy, timeZone }: SavingsReport): ReportChart[] {
+export function drawSharedEnergy({ sharedEnergy, timeZone }: ShownSavings): ReportChart[] {
   const months = sharedEnergy.map(({ month }) => month);
   const values = sharedEnergy.map(({ byHourWh }) => byHourWh.map((wh) => wh / 1000));
   const points = values.map((hours, x) => ({ x, y: hours.reduce((sum, kwh) => sum + kwh, 0) }));

@@ -6,6 +6,8 @@ const member = (name, savingCents, storedDifferenceWh) => ({
   savingNanoEur: String(savingCents * 1e7),
   storedDifferenceWh,
   storedDifferenceNanoEur: String(storedDifferenceWh * 100_000),
+  ownDevicesGainNanoEur: null,
+  nettedCostNanoEur: null,
 });
 
 it('names the members whose result depends on the final charge of their battery', () => {
@@ -15,8 +17,10 @@ it('names the members whose result depends on the final charge of their battery'
     member('C', 5, -1000),
     member('D', 30, -1000),
   ];
-  const total = { incentiveNanoEur: null, isLoadKnown: true };
-  expect(savingsSentences({ members, total, currency: 'EUR', optimum: null })).toEqual([
+  const total = { incentiveNanoEur: null, storedDifferenceNanoEur: null, isLoadKnown: true };
+  expect(
+    savingsSentences({ members, total, currency: 'EUR', optimum: null, nettedCostNanoEur: null }),
+  ).toEqual([
     'Would lose by joining: A (0.30 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
     'Show a loss that the energy gained by their stores can make up for: B (0.05 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
     'Avoid a loss only because their stores lost energy: C (0.05 EUR, but 1.0 kWh less in its stores, worth 0.10 EUR).',

@@ -6,46 +6,47 @@ import { eurText } from '../../../outputs/reports/chain/csv.ts';
 import { formatMoney, kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
-import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
+import type { ShownMember, ShownRow, ShownSavings } from './shown.ts';
+import type { MemberSavings, SavingsReport } from './types.ts';
 
 const money = (nanoEur: string): string => formatMoney(nanoEur, 2);
-const isCent = (nanoEur: string | undefined): boolean => money(nanoEur ?? '0') !== '0.00';
+const isCent = (nanoEur: string | null): nanoEur is string => nanoEur !== null && money(nanoEur) !== '0.00';
 const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
 /** A member who counts as worse off never shows a saving of zero. */
 const formatSaving = (nanoEur: string): string =>
   nanoEur.startsWith('-') && !isCent(nanoEur) ? 'loss < 0.01' : money(nanoEur);
 
-const sumWithStores = (row: SavingsRow): bigint =>
-  BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur);
+const sumWithStores = (row: ShownRow): bigint =>
+  BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur!);
 
 /** One row per member, then the total. */
-export function savingsTable({ members, total, currency }: SavingsReport): Table {
-  const percent = (share: number | null, { isLoadKnown }: SavingsRow) =>
+export function savingsTable({ members, total, currency }: ShownSavings): Table {
+  const percent = (share: number | null, { isLoadKnown }: ShownRow) =>
     share === null ? '-' : `${isLoadKnown ? '' : '≥ '}${Math.round(100 * share)} %`;
 
   // The two savings differ only by the energy in stores.
   const hasStores = isCent(total.storedDifferenceNanoEur);
   const saving = FIGURES.savingsWithStoresNanoEur.name;
 
-  const cells: Record<string, (row: SavingsRow) => string> = {
+  const cells: Record<string, (row: ShownRow) => string> = {
     [`stand-alone ${currency}`]: (row) => money(row.standAloneCostNanoEur),
     [`community ${currency}`]: (row) => money(row.costNanoEur),
     ...(total.incentiveNanoEur !== null && {
-      [`incentive ${currency}`]: (row: SavingsRow) => money(row.incentiveNanoEur!),
+      [`incentive ${currency}`]: (row: ShownRow) => money(row.incentiveNanoEur!),
     }),
     [`${hasStores ? FIGURES.membersSavingsNanoEur.name : saving} ${currency}`]: (row) =>
       formatSaving(row.savingNanoEur),
     ...(hasStores && {
-      [`${saving} ${currency}`]: (row: SavingsRow) => formatSaving(String(sumWithStores(row))),
+      [`${saving} ${currency}`]: (row: ShownRow) => formatSaving(String(sumWithStores(row))),
     }),
     ...(members.some((member) => isCent(member.ownDevicesGainNanoEur)) && {
-      [`own devices ${currency}`]: (row: SavingsRow) => money(row.ownDevicesGainNanoEur),
+      [`own devices ${currency}`]: (row: ShownRow) => money(row.ownDevicesGainNanoEur!),
     }),
     'self-sufficiency': (row) => percent(row.selfSufficiency, row),
     'received kWh': (row) => kwhText(row.receivedWh, { decimals: 1 }),
     'supplied kWh': (row) => kwhText(row.suppliedWh, { decimals: 1 }),
-    ...(total.curtailedWh > 0 && {
-      'curtailed kWh': (row: SavingsRow) => kwhText(row.curtailedWh, { decimals: 1 }),
+    ...(Boolean(total.curtailedWh) && {
+      'curtailed kWh': (row: ShownRow) => kwhText(row.curtailedWh!, { decimals: 1 }),
     }),
   };
   return {
@@ -58,27 +59,27 @@ export function savingsTable({ members, total, currency }: SavingsReport): Table
 }
 
 /** The largest losses first; those that the energy left in a battery makes up for are named apart. */
-function loserSentences({ members, currency }: SavingsReport, most: number): string[] {
+function loserSentences({ members, currency }: ShownSavings, most: number): string[] {
   const losers = members
     .filter(({ savingNanoEur }) => savingNanoEur.startsWith('-'))
     .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur));
 
   const amount = (nanoEur: string) =>
     `${isCent(nanoEur) ? money(nanoEur.replace('-', '')) : 'under 0.01'} ${currency}`;
-  const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: MemberSavings) => {
+  const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: ShownMember) => {
     const stored =
-      Math.abs(storedDifferenceWh) >= 50
-        ? `, ${storedDifferenceWh > 0 === savingNanoEur.startsWith('-') ? 'but' : 'and'} ${kwhText(Math.abs(storedDifferenceWh), { decimals: 1 })} kWh ${storedDifferenceWh > 0 ? 'more' : 'less'} in its stores, worth ${amount(storedDifferenceNanoEur)}`
+      storedDifferenceWh !== null && Math.abs(storedDifferenceWh) >= 50
+        ? `, ${storedDifferenceWh > 0 === savingNanoEur.startsWith('-') ? 'but' : 'and'} ${kwhText(Math.abs(storedDifferenceWh), { decimals: 1 })} kWh ${storedDifferenceWh > 0 ? 'more' : 'less'} in its stores, worth ${amount(storedDifferenceNanoEur!)}`
         : '';
     return `${name} (${amount(savingNanoEur)}${stored})`;
   };
 
-  const sentence = (lead: string, named: readonly MemberSavings[]): string[] => {
+  const sentence = (lead: string, named: readonly ShownMember[]): string[] => {
     const more = named.length > most ? `, and ${named.length - most} more in savings.csv` : '';
     return named.length === 0 ? [] : [`${lead}: ${named.slice(0, most).map(describe).join(', ')}${more}.`];
   };
 
-  const remains = (row: SavingsRow) => isWorseOff(row.savingNanoEur, row);
+  const remains = (row: ShownRow) => isWorseOff(row.savingNanoEur, row);
 
   return [
     ...sentence('Would lose by joining', losers.filter(remains)),
@@ -93,21 +94,21 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
   ];
 }
 
-/** What planning, trading and the policy add to plain sharing; null in the results of earlier releases. */
+/** What planning, trading and the policy add to plain sharing; null: unknown. */
 function computeGainOverNetted({
   nettedCostNanoEur,
   costNanoEur,
   incentiveNanoEur,
-}: MemberSavings): bigint | null {
-  if (nettedCostNanoEur === undefined) return null;
+}: ShownMember): bigint | null {
+  if (nettedCostNanoEur === null) return null;
   return BigInt(nettedCostNanoEur) - BigInt(costNanoEur) + BigInt(incentiveNanoEur ?? 0);
 }
 
 const NAMED_MEMBERS = 3;
 
 /** Who gains and who loses against plain sharing, the largest amounts first. */
-export function describeGainsOverNetted({ members, currency }: SavingsReport): string[] {
-  if (members.some(({ nettedCostNanoEur }) => nettedCostNanoEur === undefined)) return [];
+export function describeGainsOverNetted({ members, currency }: ShownSavings): string[] {
+  if (members.some(({ nettedCostNanoEur }) => nettedCostNanoEur === null)) return [];
 
   const describeSide = (sign: bigint, verb: string): string => {
     const side = members
@@ -127,14 +128,14 @@ export function describeGainsOverNetted({ members, currency }: SavingsReport): s
   ];
 }
 
-function flexibilitySentences(report: SavingsReport): string[] {
+function flexibilitySentences(report: ShownSavings): string[] {
   const { optimum, capture, currency, total, nettedCostNanoEur, actualCostNanoEur } = report;
   const bound = optimum?.isLowerBound ? 'at least ' : '';
   const less = total.incentiveNanoEur === null ? '' : ' less the incentive';
   const best = optimum && `${bound}${money(optimum.costNanoEur)} ${currency}`;
 
-  // Earlier releases recorded no netted cost, and measured capture from the stand-alone cost.
-  if (nettedCostNanoEur === undefined) return best ? [`Optimum: ${best}.`] : [];
+  // Without a netted cost, the stored capture was measured from the stand-alone cost.
+  if (nettedCostNanoEur === null) return best ? [`Optimum: ${best}.`] : [];
 
   const costs = [
     `Netted cost${less}: ${money(nettedCostNanoEur)} ${currency}, with batteries following their own home and devices charging at once.`,
@@ -164,7 +165,7 @@ function flexibilitySentences(report: SavingsReport): string[] {
   ];
 }
 
-export function savingsSentences(report: SavingsReport, mostLosers = Infinity): string[] {
+export function savingsSentences(report: ShownSavings, mostLosers = Infinity): string[] {
   const { total, members, currency, incentiveNotes } = report;
   const sentences = loserSentences(report, mostLosers);
 
@@ -174,7 +175,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
     );
   }
   if (isCent(total.storedDifferenceNanoEur)) {
-    const [sign, value] = total.storedDifferenceWh < 0 ? ['less', 'lower'] : ['more', 'higher'];
+    const [sign, value] = total.storedDifferenceWh! < 0 ? ['less', 'lower'] : ['more', 'higher'];
     const amount = money(total.storedDifferenceNanoEur.replace('-', ''));
     sentences.push(
       `Stores gained ${sign} energy than stand-alone; at the mean pool price that makes the saving ${amount} ${currency} ${value} than on the bills.`,
@@ -183,7 +184,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
 
   sentences.push(...describeGainsOverNetted(report), ...flexibilitySentences(report));
   if (total.incentiveNanoEur !== null) {
-    const counted = 'days' in report ? 'included in' : 'in addition to';
+    const counted = report.days === null ? 'in addition to' : 'included in';
     sentences.push(
       `Incentive: ${money(total.incentiveNanoEur)} ${currency}, ${counted} the saving.`,
       ...incentiveNotes,
@@ -197,7 +198,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
   return sentences;
 }
 
-export const savingsTitle = ({ from, to, timeZone }: SavingsReport): string =>
+export const savingsTitle = ({ from, to, timeZone }: ShownSavings): string =>
   `Savings from ${from} to ${to} (${timeZone})`;
 
 /** Maximum number of losers named in terminal output that omits the member list. */
@@ -265,10 +266,10 @@ export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport)
     kwhText(row.curtailedWh),
     eurText(BigInt(row.storedDifferenceNanoEur)),
     ...[row.nettedCostNanoEur, computeGainOverNetted(row)].map((amount) =>
-      amount == null ? null : eurText(BigInt(amount)),
+      amount === null ? null : eurText(BigInt(amount)),
     ),
     eurText(sumWithStores(row)),
-    eurText(BigInt(row.storedUncertaintyNanoEur ?? 0)),
+    eurText(BigInt(row.storedUncertaintyNanoEur)),
     classifyLoss(row),
   ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>

@@ -20,8 +20,8 @@ export interface SavingsRow {
    */
   storedDifferenceWh: number;
   storedDifferenceNanoEur: string;
-  /** How much higher that value is at the more favourable of the tariff's two prices. Earlier releases lack it. */
-  storedUncertaintyNanoEur?: string;
+  /** How much higher that value is at the more favourable of the tariff's two prices. */
+  storedUncertaintyNanoEur: string;
   loadWh: number;
   /** After curtailment. */
   pvWh: number;
@@ -42,8 +42,8 @@ export interface MemberSavings extends SavingsRow {
   name: string;
   /** Its home has no record of some step, so its load and PV are unknown. */
   hasUnknownFlows?: true;
-  /** The member's part of the report's netted cost, at the pool price. Missing in the results of earlier releases. */
-  nettedCostNanoEur?: string;
+  /** The member's part of the report's netted cost, at the pool price. */
+  nettedCostNanoEur: string;
   equipment: Equipment;
   supplierPrices: SupplierPrices;
   /** Received plus supplied, in the order of `sharedEnergy` and by local hour. */

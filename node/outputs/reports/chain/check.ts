@@ -49,21 +49,14 @@ export function checkThat(name: string, holds: boolean, detail: string): Check {
   return concludeCheck(name, { observed: 1, evidence: detail, failure: !holds && detail });
 }
 
-/** Summaries of earlier releases have no status. */
-export type StoredCheck = Pick<Check, 'name' | 'ok' | 'detail'> & { status?: CheckStatus };
-
-export function readStatus({ ok, status }: StoredCheck): CheckStatus {
-  return status ?? (ok ? 'passed' : 'failed');
-}
-
 export function combineStatuses(checks: readonly Check[]): Exclude<CheckStatus, 'skipped'> {
   if (checks.some(({ status }) => status === 'failed')) return 'failed';
   return checks.every(({ ok }) => ok) ? 'passed' : 'inconclusive';
 }
 
 /** Such as "all 19 passed" or "17 passed, 1 failed, 1 skipped". */
-export function countChecks(checks: readonly StoredCheck[]): string {
-  const statuses = checks.map(readStatus);
+export function countChecks(checks: readonly Check[]): string {
+  const statuses = checks.map(({ status }) => status);
   if (statuses.every((status) => status === 'passed')) return `all ${checks.length} passed`;
 
   const counts = ['passed', 'failed', 'inconclusive', 'skipped'].flatMap((status) => {
@@ -73,7 +66,7 @@ export function countChecks(checks: readonly StoredCheck[]): string {
   return counts.join(', ');
 }
 
-/** The released names that are no sentence, and so cannot follow "whether". */
+/** The names that are no sentence, and so cannot follow "whether". */
 const SENTENCES: readonly (readonly [RegExp, string])[] = [
   [/^same /, 'the nodes have the same '],
   [/^no more stale /, 'there are no more stale '],
@@ -83,7 +76,7 @@ const SENTENCES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** A check's name states what should hold, so by itself it would read as the finding. */
-function formatSkipped({ name, detail }: StoredCheck): string {
+function formatSkipped({ name, detail }: Check): string {
   const sentence = SENTENCES.reduce((text, [pattern, words]) => text.replace(pattern, words), name);
   return `Not checked: whether ${sentence} (${detail})`;
 }
@@ -92,7 +85,7 @@ function formatSkipped({ name, detail }: StoredCheck): string {
 const MAX_ALIKE = 3;
 
 /** One line for each skipped check. */
-export function listUnchecked(checks: readonly StoredCheck[]): string[] {
+export function listUnchecked(checks: readonly Check[]): string[] {
   const skipped = checks.filter(({ status }) => status === 'skipped');
 
   return skipped.flatMap((check) => {

@@ -56,9 +56,9 @@ export interface Summary {
   /** Present with a policy file. */
   customPolicy?: PolicyReport;
   ok: boolean;
-  /** By their keys in the table of figures. Absent without a complete chain, and in summaries of earlier releases. */
+  /** By their keys in the table of figures. Absent without a complete chain. */
   figures?: RunFigures;
-  /** Absent in the same cases. */
+  /** Absent without a complete chain. */
   overview?: RunOverview;
   outcome: RunOutcome | null;
   regulator?: RegulatorReport;
@@ -70,19 +70,18 @@ export interface Summary {
   seed: string;
   steps: number;
   members: number;
-  /** Missing in summaries of earlier releases, which had no warm-up. */
-  warmUpDays?: number;
-  /** Local date of step 0; missing in summaries of earlier releases. */
-  date?: string;
+  warmUpDays: number;
+  /** Local date of step 0; null: unknown. */
+  date: string | null;
   /** Present in a simulation with `--strategy`. */
   strategy?: StrategyReport;
   /** Present with `--controller`; in a simulation, only if it changed a proposal or failed. */
   controller?: ControllerReport;
   /** Present if the community file has a feeder. */
   feeder?: FeederReport | undefined;
-  /** Present for a testnet, after release 0.6.0. */
+  /** Present for a testnet. */
   coverage?: Coverage;
-  /** Present for a testnet, after release 0.8.0. */
+  /** Present for a testnet. */
   faults?: RunFaults;
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];

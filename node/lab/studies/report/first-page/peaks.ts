@@ -2,7 +2,7 @@
 import type { FirstPage } from '../../savings/first-page-types.ts';
 import type { TableView, Writer } from './writer.ts';
 
-/** Empty for a plan, and for the results of earlier releases. */
+/** Empty for a plan, and where the peaks are unknown. */
 export function tabulatePeaks({ say, tenths }: Writer, { peaks = [] }: FirstPage): TableView[] {
   if (peaks.length === 0) return [];
 
