@@ -2,6 +2,7 @@
 
 import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { VERSION } from '../../platform/util/version.ts';
 
 /** The outcome of one call in a batch. */
 export type CallOutcome<T> = { ok: true; result: T } | { ok: false; error: WattmeshError };
@@ -30,6 +31,20 @@ function serverError(error: Record<string, unknown>): WattmeshError {
     message: String(error.message),
     remedy: typeof hint === 'string' ? hint : "check the node's log",
     details: { ...details, rpcCode: error.code },
+  });
+}
+
+/** Names both versions if the node, by its answer to `web3_clientVersion`, is of another release. */
+export function explainMissingMethod(error: WattmeshError, answer: CallOutcome<unknown>): WattmeshError {
+  const nodeVersion = answer.ok ? /^wattmesh\/(\d[\w.-]*)$/.exec(String(answer.result))?.[1] : undefined;
+  if (nodeVersion === undefined || nodeVersion === VERSION) return error;
+
+  const isOlder = nodeVersion.localeCompare(VERSION, 'en', { numeric: true }) < 0;
+  return new WattmeshError({
+    code: error.code,
+    message: `${error.message}: the node runs ${nodeVersion}, and this client ${VERSION}`,
+    remedy: isOlder ? `upgrade the node to ${VERSION} or later, and restart it` : error.remedy,
+    details: { ...error.details, nodeVersion, clientVersion: VERSION },
   });
 }
 

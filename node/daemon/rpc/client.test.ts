@@ -1,6 +1,7 @@
 import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
+import { VERSION } from '../../platform/util/version.ts';
 import { createRpcClient, type RpcClientOptions } from './client.ts';
 import { isOutage } from './client-errors.ts';
 import { notFound } from './errors.ts';
@@ -64,6 +65,21 @@ describe('createRpcClient', () => {
     await expect(rpc.callAny('no_such')).rejects.toMatchObject({ code: 'RPC_METHOD_NOT_FOUND' });
     const wrong = client({ url, token: 'wrong' });
     await expect(wrong.call('chain_getInfo')).rejects.toMatchObject({ code: 'RPC_UNAUTHORISED' });
+  });
+
+  it.each([
+    ['0.9.0', `: the node runs 0.9.0, and this client ${VERSION}`, `upgrade the node to ${VERSION}`],
+    ['99.0.0', `: the node runs 99.0.0, and this client ${VERSION}`, 'rpc_methods'],
+    [VERSION, '', 'rpc_methods'],
+  ])('explains a method that a node of %s lacks', async (version, versions, remedy) => {
+    const handlers = exampleHandlers({ web3_clientVersion: () => `wattmesh/${version}` });
+    const { url } = await startTestServer({ handlers });
+
+    await expect(client({ url }).callAny('no_such')).rejects.toMatchObject({
+      code: 'RPC_METHOD_NOT_FOUND',
+      message: `unknown method "no_such"${versions}`,
+      remedy: expect.stringContaining(remedy),
+    });
   });
 
   it('sends a batch and keeps the order and each outcome', async () => {

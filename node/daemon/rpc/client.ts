@@ -7,6 +7,7 @@ import {
   answerOf,
   type CallOutcome,
   connectionError,
+  explainMissingMethod,
   explainUnknownOutcome,
   foreignResponse,
   RETRY,
@@ -111,11 +112,15 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     );
   };
 
+  const ask = async (method: string, params?: unknown): Promise<CallOutcome<unknown>> =>
+    answerOf(await post({ jsonrpc: '2.0', id: nextId++, method, params }), options.url);
+
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {
-    const id = nextId++;
-    const outcome = answerOf(await post({ jsonrpc: '2.0', id, method, params }), options.url);
+    const outcome = await ask(method, params);
     if (outcome.ok) return outcome.result;
-    throw outcome.error;
+    if (outcome.error.code !== 'RPC_METHOD_NOT_FOUND') throw outcome.error;
+
+    throw explainMissingMethod(outcome.error, await ask('web3_clientVersion'));
   };
 
   const openSocket = (): Promise<ClientSocket> => {

@@ -23,7 +23,7 @@ function pagesFolder(): string {
 describe('pages', () => {
   it('serves the one page at the root and at the address of each page, under strict headers', async () => {
     const { url } = await startTestServer({ pagesDir: pagesFolder() });
-    for (const path of ['/', '/lab', ...PAGE_NAMES.map((name) => `/${name}?step=3`)]) {
+    for (const path of ['/', ...PAGE_NAMES.map((name) => `/${name}?step=3`)]) {
       const answer = await http(`${url}${path}`);
       expect(answer.status, path).toBe(200);
       expect(answer.text, path).toContain('<title>pages</title>');

@@ -26,8 +26,6 @@ async function readInfo(client: RpcClient): Promise<Result<'chain_getInfo'>> {
     if (!(error instanceof WattmeshError) || error.code !== 'LIGHT_DISABLED') throw error;
 
     const { sync } = await client.call('node_health');
-    if (sync === undefined) throw error;
-
     throw new WattmeshError({
       code: error.code,
       message: `this light node has no state yet, and is ${sync.detail}`,

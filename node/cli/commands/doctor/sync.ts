@@ -4,10 +4,7 @@ import type { Finding, State } from './checks.ts';
 
 const STATES: Record<SyncReport['state'], State> = { 'in-sync': 'ok', 'catching-up': 'note', stuck: 'bad' };
 
-/** Nodes of earlier releases report no sync status. */
-export function checkSync(sync: SyncReport | undefined): Finding[] {
-  if (sync === undefined) return [];
-
+export function checkSync(sync: SyncReport): Finding[] {
   // The check of the peers decides whether a node without them has failed.
   const state = sync.cause === 'no-peers' ? 'note' : STATES[sync.state];
   const wait = sync.state === 'catching-up' ? 'wait: wattmesh status shows its progress' : null;

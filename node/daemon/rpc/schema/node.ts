@@ -69,7 +69,7 @@ export function health() {
       .optional()
       .describe('null: not measured'),
     network: networkHealth().optional(),
-    sync: syncReport().optional().describe('absent: the node is of release 0.4.0 or older'),
+    sync: syncReport(),
     ...warningFields(),
   });
 }
@@ -85,7 +85,7 @@ export const nodeMethods = {
         name: text(64),
         version: text(40),
         protocolVersion: uint32(),
-        protocol: protocolStatus().optional().describe('absent: the node only implements protocol 5'),
+        protocol: protocolStatus(),
         chainName: text(64),
         genesisHash: hash(),
         genesisRoot: hash().describe('part of every signed message; see docs/protocol.md'),
@@ -130,6 +130,7 @@ export const nodeMethods = {
         name: 'node-03',
         version: VERSION,
         protocolVersion: 1,
+        protocol: { supportedVersion: 7, activated: [], pending: null },
         chainName: 'demo',
         genesisHash: `000${'0'.repeat(61)}`,
         genesisRoot: '5e'.repeat(32),
@@ -151,7 +152,20 @@ export const nodeMethods = {
     result: health,
     example: () => ({
       params: {},
-      result: { live: true, ready: true, checks: [{ name: 'peers', ok: true, detail: '4 peers' }] },
+      result: {
+        live: true,
+        ready: true,
+        checks: [{ name: 'peers', ok: true, detail: '4 peers' }],
+        sync: {
+          state: 'in-sync' as const,
+          cause: null,
+          height: 42,
+          headerHeight: 42,
+          targetHeight: 42,
+          detail: 'in sync',
+          remedy: null,
+        },
+      },
     }),
   }),
   node_shutdown: method({

@@ -100,7 +100,7 @@ function makeOffer(
     ...terms,
     seller: isSeller ? options.account : dialogue.partner,
     buyer: isSeller ? dialogue.partner : options.account,
-    // Release 0.1.0 proposes an expiry height and rejects a distant one, so a counter-offer keeps it.
+    // A partner may propose an expiry height, and a counter-offer keeps it.
     expiryHeight: terms.round === 1 ? NO_EXPIRY_HEIGHT : dialogue.offer.expiryHeight,
     sequence: dialogue.sequence,
   };

@@ -35,7 +35,7 @@ export function NodeWarnings() {
 
   return (
     <>
-      {data?.sync?.state === 'catching-up' && (
+      {data?.sync.state === 'catching-up' && (
         <p className="notice">
           {toSentence(data.sync.detail)} {data.sync.remedy !== null && formatRemedy(data.sync.remedy)}
         </p>
