@@ -11,7 +11,10 @@ import { readPaymentFile } from './bank/read.ts';
 
 const write = tempFiles();
 const read = (content, currency = 'EUR') => readPaymentFile(write(content), currency);
-const listUnread = (content) => (read(content).unread ?? []).map((text) => text.split(';')[0]);
+function listUnread(content) {
+  const { unreadSheets = [], unread = [] } = read(content);
+  return [...unreadSheets, ...unread].map((text) => text.split(';')[0]);
+}
 
 const HEADER = ['Member', 'Amount', 'Reference'];
 const JULY = [

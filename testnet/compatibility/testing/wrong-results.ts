@@ -90,6 +90,12 @@ export const WRONG_RESULTS: readonly { releases: string[]; fault: string; cases:
     fault: 'cents are read as euros, which the balances contradict',
     cases: ['pay bank/84c8795297'],
   },
+  {
+    releases: ['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0'],
+    fault:
+      'unsigned amounts are guessed to be money in, although their kinds, such as "Transfer", go either way',
+    cases: ['pay bank/2976a2d367', 'pay bank/f66e561d39'],
+  },
 ];
 
 /** The releases disagree, and the file does not show which was right. Today's commands must agree with one of them. */

@@ -167,7 +167,7 @@ function payCommand(y: Argv): Argv {
         const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
         const { currency } = await nodeLocale((await findBillingNode(args)).client);
         const warn = (message: string) => printNote(`warning: ${message}`);
-        const { entries, unread } = readList(args.file, (grid) => parsePayments(grid, currency, warn));
+        const { entries, ...unread } = readList(args.file, (grid) => parsePayments(grid, currency, warn));
 
         await (await import('./confirm-unread.ts')).confirmUnread(args, args.file, unread, 'chain');
         return propose(args, { kind: 'post', entries });

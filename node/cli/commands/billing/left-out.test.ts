@@ -46,11 +46,10 @@ it.each([
       ['Second', [BANK, ['2027-01-04', 'Fee', -4]]],
     ]),
   ],
-])('warns of %s that is not read, and books the rest', async (_, name, content) => {
+])('warns of %s that is not read, and books the rest once confirmed', async (_, name, content) => {
   const { write, pay } = restoreJune();
-  write('file', content);
 
-  expect(await pay('file')).toMatchObject({
+  expect(await pay(`--file ${write('file', content)} --confirm-layout`)).toMatchObject({
     code: 0,
     err: expect.stringMatching(new RegExp(`not (?:read: )?"${name}";.*--undo ID$`, 'm')),
     payments: [{ name: 'Left', cents: 1500 }],

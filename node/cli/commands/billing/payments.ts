@@ -77,14 +77,14 @@ async function bookFile(draft: Draft, path: string, args: PaymentOptions): Promi
   if ('statement' in content) {
     // Only a draft so far, so that a statement of another account is refused before anybody is asked.
     const entries = bookStatement(draft, content.statement, path);
-    await confirmUnread(args, path, content.unread ?? [], 'books');
+    await confirmUnread(args, path, content, 'books');
     await confirmLayouts(args, 'bankChoices', content.guess ? [content.guess] : []);
     return entries;
   }
 
   draft.warnings.push(...(content.warnings ?? []));
   bookList(draft, content.list, args.date);
-  await confirmUnread(args, path, content.unread ?? [], 'books');
+  await confirmUnread(args, path, content, 'books');
   return [];
 }
 

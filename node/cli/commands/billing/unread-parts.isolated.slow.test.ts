@@ -18,6 +18,20 @@ describe('billing pay', () => {
     ['Status', 'Member,Amount,Reference,Date,Status\nLoft,15.00,b1,2027-01-03,paid\nFlat,30.00,b2,,open'],
     ['Paid', 'Member,Reference,Amount due,Paid,Date\nLoft,c1,15.00,5.00,2027-01-03\nFlat,c2,30.00,,'],
     ['Payment date', 'Member,Amount,Reference,Payment date\nLoft,15.00,d1,2027-01-03'],
+  ])('stops a script at the column "%s", until that is confirmed', async (name, content) => {
+    const { write, pay, at } = await startLane('closed');
+    const file = `--file ${write('file', content)}`;
+
+    for (const flags of [file, `${file} --dry-run`])
+      expect(await pay(flags)).toMatchObject({
+        code: 2,
+        err: expect.stringContaining(`not read: "${name}"`),
+      });
+    expect(existsSync(at('billing/journal/000002'))).toBe(false);
+    expect((await pay(`${file} --confirm-layout`)).payments[0]).toMatchObject({ name: 'Loft', cents: 1500 });
+  });
+
+  it.each([
     [
       'August',
       workbook([
@@ -44,7 +58,7 @@ describe('billing pay', () => {
   it('has remedies that work', async () => {
     const { write, pay, at } = await startLane('closed');
     write('list.csv', TYPED);
-    await pay(`--undo ${(await pay('list.csv')).payments[1].shortId}`);
+    await pay(`--undo ${(await pay(`--file ${at('list.csv')} --confirm-layout`)).payments[1].shortId}`);
 
     write('list.csv', TYPED.replace('Type', 'Kind'));
     const { err, open } = await pay('list.csv');
@@ -67,7 +81,7 @@ describe('billing pay', () => {
     vi.spyOn(ask, 'canAsk').mockReturnValue(true);
     const question = vi.spyOn(ask, 'askYesNo').mockResolvedValue(false);
 
-    expect(await pay('--dry-run')).toMatchObject({ code: 0, err: expect.stringContaining('"Type"') });
+    expect(await pay('--dry-run')).toMatchObject({ code: 2, err: expect.stringContaining('"Type"') });
     expect(await pay()).toMatchObject({ code: 2, err: expect.stringMatching(/"Type".*nothing was booked/s) });
     expect([question.mock.calls.length, isBooked()]).toEqual([1, false]);
 

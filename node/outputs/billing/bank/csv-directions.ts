@@ -9,14 +9,20 @@ const IS_DEBIT = /^(?:s|soll|d|dr|d[eé]bito?|debet|dbit|dare|af|belastung|ausga
 const IS_CREDIT = /^(?:h|haben|c|cr|cr[eé]dito?|crdt|a|avere|bij|gutschrift|eingang|accredito|entrata)$/i;
 /** Money out for the payer, but money in for the community that collects it. */
 const IS_UNCLEAR = /^lastschrift$/i;
+/** Kinds of entry that can only be money in. "Transfer" and "credit transfer" go either way. */
+const IS_INCOMING =
+  /^(?:(?:payment|money|paid|transfer) (?:in|received)|in|incoming(?: payment| transfer)?|deposit|income|einnahme|(?:geld|zahlungs)eingang|(?:sepa )?(?:uberweisungs?)? ?gutschrift)$/;
+/** The initials that mark directions under any heading, if a column holds no others. */
+const INITIALS = ['dc', 'sh', 'da'];
 /** Signs, initials and words that seem to mean money out, but not surely enough to book it so. */
 const SEEMS_DEBIT =
-  /^(?:\p{L}|[+-]|db|wn|out(?:going|flow)?|u[dt]|uit\p{L}*|sent|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
+  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|sent|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
 
 /** Headings as `wordsOf` gives them. */
 const DIRECTION_HEADING =
-  /^(?:[dc] ?[dck]|s ?h|soll haben|af bij|in out|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|direction|richtung)$/;
-const KIND_HEADING = /^$|\b(?:typ\w?|tipo|art|kind|soort)\b/;
+  /^(?:[dc] ?[dck]|s ?h|soll haben|af bij|bij af|in (?:out|uit)|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|direction|richtung)$/;
+const KIND_HEADING = /\b(?:\w*typ\w?|tipo|(?:\w+ungs|\w+ions|umsatz)?art|kind|\w*soort)\b/;
+const OTHER_KIND = /account|konto|conto|rekening|currency/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 
@@ -40,6 +46,29 @@ const listValues = (rows: readonly Row[], column: number): string[] => [
   ...new Set(rows.map((row) => textAt(row, column))),
 ];
 
+const readHeading = ({ header }: BankTable, column: number): string =>
+  header.line > 0 ? wordsOf(textAt(header, column)) : '';
+
+/** A letter may also name a staircase or a category. */
+function areMarks(
+  table: BankTable,
+  values: readonly string[],
+  column: number,
+  options: BankOptions,
+): boolean {
+  const isGiven = (text: string) => isListed(options.debitMarks, text) || isListed(options.creditMarks, text);
+  const letters = values
+    .filter((text) => text.length === 1 && !isGiven(text))
+    .map((text) => text.toLowerCase());
+
+  // "A" is Italian for money in, and Dutch or German for money out. Only a "D" beside it decides.
+  if (letters.includes('a') && !letters.includes('d')) return false;
+  return (
+    DIRECTION_HEADING.test(readHeading(table, column)) ||
+    INITIALS.some((pair) => letters.every((letter) => pair.includes(letter)))
+  );
+}
+
 /** A row without an amount has no direction, whatever its mark says. */
 const selectNonZero = ({ columns }: BankTable, rows: readonly Row[]): Row[] =>
   rows.filter((row) => /[1-9]/.test(textAt(row, columns.amount)));
@@ -51,10 +80,11 @@ function askForMarks(
   options: BankOptions,
 ): TableError {
   const unknown = rows.filter((row) => readMark(textAt(row, column), options) === 0);
+  const shown = unknown.length > 0 ? unknown : rows;
   const name = nameColumn(header, column);
   return new TableError(
-    unknown[0]!.line,
-    `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(unknown, column).map((text) => text || 'empty'))}`,
+    shown[0]!.line,
+    `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(shown, column).map((text) => text || 'empty'))}`,
     `give --direction-column ${shellWord(name)} with --debit-marks and --credit-marks. If all of it is money in, give --credit-sign positive`,
   );
 }
@@ -70,7 +100,9 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
 
   const columns = listPositions(rows);
   const hasDebit = (column: number) => rows.some((row) => readMark(textAt(row, column), options) < 0);
-  const complete = columns.filter(isComplete);
+  const complete = columns.filter(
+    (column) => isComplete(column) && areMarks(table, listValues(rows, column), column, options),
+  );
   const decided = complete.find(hasDebit);
   if (decided !== undefined || options.creditSign !== undefined) return decided ?? -1;
 
@@ -81,37 +113,47 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
 }
 
 /**
- * For amounts without a sign or a known mark, which are read as money in. Throws TableError if a column's heading or
- * words name a direction. Two other words may as well be two kinds of payment, and give a warning.
+ * For amounts without a sign or a mark of money out, which are read as money in. Throws TableError if a column of kind or
+ * direction is not understood. Two words under another heading may as well be two categories, and give a warning.
  */
 export function checkUnmarked(
   table: BankTable,
-  rows: readonly Row[],
+  all: readonly Row[],
   options: BankOptions,
   warnings: string[],
 ): void {
-  const columns = listPositions(rows);
-  const nonZero = selectNonZero(table, rows);
-  const isMarked = (column: number) =>
-    rows.every((row) => readMark(textAt(row, column), options) !== 0) &&
-    nonZero.every((row) => readMark(textAt(row, column), options) > 0);
-  if (columns.some(isMarked)) return;
+  const rows = selectNonZero(table, all);
+  if (rows.length === 0) return;
 
-  for (const column of columns) {
-    const heading = table.header.line > 0 ? wordsOf(textAt(table.header, column)) : '';
-    const values = listValues(rows, column);
-    const isStated = DIRECTION_HEADING.test(heading) || values.toSorted().join() === ',CR';
+  const columns = listPositions(rows).map((column) => {
+    const [heading, values] = [readHeading(table, column), listValues(rows, column)];
+    const isIncoming =
+      values.every((text) => readMark(text, options) > 0 || IS_INCOMING.test(wordsOf(text))) &&
+      areMarks(table, values, column, options);
+    return { column, heading, values, isIncoming, isDirection: DIRECTION_HEADING.test(heading) };
+  });
 
-    const areMarks =
-      values.length === 2 && values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text));
-    const areLikely =
-      KIND_HEADING.test(heading) || rows.length > 3 || values.every(({ length }) => length <= 3);
-    if (!isStated && !(areMarks && areLikely && !TEXT_HEADING.test(heading))) continue;
-    if (isStated || values.some((text) => SEEMS_DEBIT.test(text.normalize())))
+  // A direction that is stated for every row settles what its kind leaves open.
+  const isSettled = columns.some(({ isDirection, isIncoming }) => isDirection && isIncoming);
+
+  for (const { column, heading, values, isIncoming, isDirection } of columns) {
+    if (isIncoming || values.join('') === '' || (isSettled && !isDirection)) continue;
+
+    const isKind = KIND_HEADING.test(heading) && !OTHER_KIND.test(heading);
+    if (isDirection || isKind || values.toSorted().join() === ',CR')
+      throw askForMarks(table, rows, column, options);
+    if (TEXT_HEADING.test(heading)) continue;
+
+    const isPair =
+      values.length === 2 &&
+      values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text)) &&
+      (heading === '' || rows.length > 3 || values.every(({ length }) => length <= 3));
+    if (values.some((text) => (isPair || text.length > 2) && SEEMS_DEBIT.test(text.normalize())))
       throw askForMarks(table, rows, column, options);
 
-    warnings.push(
-      `${listOf(values)} are both read as money in. Confirm that with --credit-sign positive, or give --direction-column ${column + 1} with --debit-marks and --credit-marks`,
-    );
+    if (isPair && !columns.some((other) => other.isIncoming))
+      warnings.push(
+        `${listOf(values)} are both read as money in. Confirm that with --credit-sign positive, or give --direction-column ${column + 1} with --debit-marks and --credit-marks`,
+      );
   }
 }

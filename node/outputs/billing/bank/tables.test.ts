@@ -237,9 +237,38 @@ Kontostand;31.05.2026;;;126,00;EUR`;
   it.each([
     ['Überweisung', 'Dauerauftrag'],
     ['Transfer', 'Cash'],
-  ])('take %s and %s for money in, with a warning', (one, other) => {
-    const { cents, warning } = read(`Date,Type,Amount\n2026-05-07,${one},30\n2026-05-08,${other},9`);
-    expect([cents, warning]).toEqual([[3000, 900], expect.stringContaining('both read as money in')]);
+  ])('stop at the kinds %s and %s, until they are said to be money in', (one, other) => {
+    const table = `Date,Type,Amount\n2026-05-07,${one},30\n2026-05-08,${other},9`;
+    expect(() => read(table)).toThrow('"Type" does not say whether');
+    expect(read(table, { creditSign: 'positive' }).cents).toEqual([3000, 900]);
+  });
+
+  /** A table of unsigned amounts of 10.00, with these cells before each. */
+  const readUnsigned = (headings: string, ...rows: string[]) =>
+    read([`Date,${headings},Amount`, ...rows.map((cells) => `2026-05-07,${cells},10.00`)].join('\n')).cents;
+
+  it.each([
+    ['Af Bij', ['A']],
+    ['Rubriek,In/Uit', ['A,Uit', 'A,Uit', 'A,In']],
+    ['Type', ['Payment out', 'Card', 'Payment in']],
+    ['Type', ['Refund']],
+    ['Buchungsart', ['Erstattung']],
+    ['Movement', ['Out', 'Fee', 'In']],
+    ['Block', ['D', 'A', 'C']],
+  ])('stop at "%s" with %j', (headings, rows) => {
+    expect(() => readUnsigned(headings, ...rows)).toThrow('does not say whether');
+  });
+
+  it.each([
+    ['Segno', ['A', 'D'], [1000, -1000]],
+    ['Mark', ['H', 'S'], [1000, -1000]],
+    ['Type', ['Payment in', 'Credit'], [1000, 1000]],
+    ['Buchungsart,Soll/Haben', ['Dauerauftrag,H', 'Überweisung,H'], [1000, 1000]],
+    ['Account type', ['Current'], [1000]],
+    ['Block', ['A'], [1000]],
+    ['Category', ['Member'], [1000]],
+  ])('read "%s" with %j', (headings, rows, cents) => {
+    expect(readUnsigned(headings, ...rows)).toEqual(cents);
   });
 });
 
