@@ -8,8 +8,16 @@ import { isCumulative, trendOf } from './cumulative.ts';
 import { listPeriods } from './empty-zeros.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { spreadReadings } from './merged-readings.ts';
-import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
-import { type Interval, isoTime, type Period, periodText, type Series, seriesOf } from './series.ts';
+import { isIrregular, rebin, registerIntervals } from './registers.ts';
+import {
+  type Interval,
+  isoTime,
+  type Period,
+  periodText,
+  type RegisterReading,
+  type Series,
+  seriesOf,
+} from './series.ts';
 import { findSign, type SignRequest } from './signs.ts';
 import type { ProfileSource } from './source.ts';
 import { usualDistance } from './timeline.ts';
@@ -250,7 +258,11 @@ export function convert(
     notify(`"${column.name}" is read as a cumulative register`);
   if (!file.layout.states) checkOneRegister(column);
   const readings = continuedReadings(file, column, scale, sequels);
-  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify);
+  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify, {
+    keepsCorrected: file.acceptsGuesses,
+    // Billing may still count a jump, and names those that it does not.
+    namesResets: file.acceptsGuesses || !isQuiet,
+  });
   if (intervals.length === 0)
     throw refusal('has fewer than two usable register readings', 'export a longer period');
   return { series: seriesOf(intervals, interpolated), unit, cumulative };

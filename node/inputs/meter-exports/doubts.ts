@@ -2,15 +2,13 @@
 import { listOf } from '../tables/table.ts';
 import { readAllocation } from './allocation.ts';
 import { ChoiceError } from './choices.ts';
-import { trendOf } from './cumulative.ts';
 import { namesOf } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { namesOwnUse, namesRegister, namesRest, namesSharing } from './headings.ts';
+import { namesOwnUse, namesRest, namesSharing } from './headings.ts';
 import { formOf, isSumOf, isZero } from './relations.ts';
 import { judgeWhole, listTariffs, repeats } from './repetitions.ts';
 import type { Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
-import { isPower, scaleOf } from './units.ts';
 
 interface Doubt {
   readonly error: ChoiceError;
@@ -20,9 +18,6 @@ interface Doubt {
 
 /** Comparing every pair of chosen columns is affordable up to here. */
 const MAX_CHOSEN = 12;
-/** A day of equal values above this energy is no home's use. */
-const MIN_STILL_READINGS = 24;
-export const MIN_REGISTER_WH = 20_000;
 
 /** Whether the column and the home's own use add up to its generation or consumption. */
 function followsOwnUse(file: ProfileFile, column: Column, others: readonly Column[]): boolean {
@@ -50,24 +45,6 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt |
       `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
   );
   return { error, isProven: shared.length > 0 };
-}
-
-export const findFirstReadingWh = (column: Column): number | undefined =>
-  namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
-
-/** A register that never moves does not look like one, and would be billed as the energy of every interval. */
-export function isIdleRegister(
-  file: ProfileFile,
-  options: ProfileSource,
-  columns: readonly Column[],
-): boolean {
-  const [column, second] = columns as [Column, Column?];
-  const isChosen = (options.column ?? options.cumulative) !== undefined || column.statedBy === 'user';
-  if (second || isChosen || isPower(options.unit) || file.finerSheet || file.skipsColumnChecks) return false;
-
-  const { known, rises, falls } = trendOf(column);
-  const isStill = known.length >= MIN_STILL_READINGS && rises.length + falls === 0;
-  return isStill && (findFirstReadingWh(column) ?? 0) > MIN_REGISTER_WH && formOf(file, column) === 'energy';
 }
 
 function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {

@@ -100,7 +100,7 @@ it.each([
 it.each([
   ['a unit column', csv('Montant,Unit', '1,kWh'), {}, false],
   ['a unit in the cells', csv('Importo', '1 kWh'), {}, false],
-  ['an accent', csv('Importé', 1), {}, false],
+  ['an accent', csv('Importé', 1).replace(/1$/m, '0.5').replace(/1$/, '1.5'), {}, false],
   ['the opposite direction', csv('Importe,Exporte,Unit', '1,0,kWh'), {}, false],
   ['a title', `Values in kWh\n${csv('Importe', 1)}`, {}, true],
   ['an option', csv('Betrag', 1), { unit: 'kWh' }, true],

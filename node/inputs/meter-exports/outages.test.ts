@@ -143,7 +143,7 @@ describe('a still register', () => {
   it.each([
     [24, 21, true],
     [23, 21, false],
-    [24, 20, false],
+    [24, 0.5, true],
   ])('is seen in %i equal values of %i kWh: %s', (count, kwh, isIdle) => {
     const { series, notices } = read(Array(count).fill([kwh]), 'Meter reading (kWh)');
 

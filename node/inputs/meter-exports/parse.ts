@@ -55,6 +55,8 @@ export interface QualityRule {
   readonly overlooksGas?: boolean | undefined;
   /** Counts a column whose heading starts with #, as did calculations 1 to 4. */
   readonly countsMarked?: boolean | undefined;
+  /** Guesses units and codes, and counts a corrected or a still register's reading as energy, as did calculations 1 to 5. */
+  readonly acceptsGuesses?: boolean | undefined;
   /** Ids in use, which count even if they only name the quantity. */
   readonly knownIds?: readonly string[] | undefined;
 }
@@ -354,6 +356,7 @@ function buildProfile(content: Content, options: ParseOptions & QualityRule, usu
     columns,
     ignored: content.rows.ignored,
     skipsColumnChecks: options.overlooksGas === true,
+    acceptsGuesses: options.acceptsGuesses === true,
     notices: [...noticesOf(table, columns), ...describeUnheaded(table, layout), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);

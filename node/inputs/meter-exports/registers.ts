@@ -2,13 +2,8 @@
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../platform/util/time.ts';
-import { type Interval, isoTime, type Period } from './series.ts';
+import { type Interval, isoTime, type Period, type RegisterReading } from './series.ts';
 import { usualDistance } from './timeline.ts';
-
-export interface RegisterReading {
-  readonly atMs: number;
-  readonly wh: number;
-}
 
 /** Readings that are closer together are regrouped into quarter hours. */
 const FINEST_GRID_MS = 5 * MINUTE_MS;
@@ -52,7 +47,7 @@ export function rebin(intervals: readonly Interval[], stepMs: number, originMs =
   return bins;
 }
 
-const MIN_JUMP_WH = 100_000;
+export const MIN_JUMP_WH = 100_000;
 const JUMP_PER_MEDIAN_RISE = 100;
 
 /** An increase that is far above the usual ones. */
@@ -64,8 +59,36 @@ function jumpLimitWh(readings: readonly RegisterReading[]): number {
   return Math.max(MIN_JUMP_WH, rises.length < 2 ? 0 : JUMP_PER_MEDIAN_RISE * nearestRankQuantile(rises, 0.5));
 }
 
-/** Drops spikes, dips after which the register continues where it was, and zeros before the first true reading. */
-function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[] {
+/** Whether a lower reading is that of a reset or another meter, and no correction. */
+export const isReplaced = (beforeWh: number, afterWh: number): boolean =>
+  afterWh < beforeWh / 2 || beforeWh - afterWh > MIN_JUMP_WH;
+
+/** Adds a reading that is lower than the last. If it corrects those that ran ahead of it, they are dropped. */
+function addLower(kept: RegisterReading[], reading: RegisterReading): void {
+  let last = kept.length - 1;
+  while (last > 0 && kept[last]!.wh > reading.wh && kept[last - 1]!.wh <= kept[last]!.wh) last--;
+
+  const [soundWh, highestWh] = [kept[last]!.wh, kept.at(-1)!.wh];
+  const undoesJump =
+    soundWh > 0 && soundWh <= reading.wh && kept[last + 1]!.wh - soundWh > (highestWh - reading.wh) / 2;
+  if (isReplaced(highestWh, reading.wh) && !undoesJump) {
+    kept.push(reading);
+    return;
+  }
+
+  // The energy up to a file's first reading has been counted before, so the register must pass that one again.
+  kept.length = last + 1;
+  if (soundWh <= reading.wh) kept.push(reading);
+}
+
+/**
+ * Drops spikes, dips after which the register continues where it was, zeros before the first true reading, and readings
+ * that a later one corrects downwards.
+ */
+export function withoutGlitches(
+  readings: readonly RegisterReading[],
+  keepsCorrected = false,
+): RegisterReading[] {
   const limitWh = jumpLimitWh(readings);
   const kept: RegisterReading[] = [];
   let nextChange = 0;
@@ -80,7 +103,9 @@ function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[
       before === undefined
         ? wh === 0 && after > limitWh
         : after >= before && (wh < before || (wh > after && before > 0));
-    if (!isGlitch) kept.push(reading);
+    if (isGlitch) continue;
+    if (keepsCorrected || before === undefined || wh >= before) kept.push(reading);
+    else addLower(kept, reading);
   }
   return kept;
 }
@@ -102,9 +127,10 @@ export function registerIntervals(
   all: readonly RegisterReading[],
   reportsChangesOnly: boolean,
   notify: (notice: string) => void,
+  { keepsCorrected = false, namesResets = true } = {},
 ) {
   const distinct = all.filter(({ atMs }, i) => atMs !== all[i + 1]?.atMs);
-  const readings = withoutGlitches(distinct);
+  const readings = withoutGlitches(distinct, keepsCorrected);
   if (readings.length < distinct.length)
     notify(`register readings ignored as spikes or dips: ${distinct.length - readings.length}`);
 
@@ -126,7 +152,7 @@ export function registerIntervals(
 
   const resets = steps.filter(isReset);
   const jumps = steps.filter((step, i) => isReset(step) && step.wh > 0 && readings[i + 1]!.wh > largestWh);
-  if (resets.length > 0) notify(describeResets(resets, jumps));
+  if (resets.length > 0 && namesResets) notify(describeResets(resets, jumps));
 
   const isRegular = !isIrregular(times) && usualMs >= FINEST_GRID_MS;
   const binMs = usualMs < 2 * QUARTER_MS ? QUARTER_MS : HOUR_MS;

@@ -24,7 +24,7 @@ export const FILL_RULE =
   "A gap is filled with the mean of the same time of day on the nearest measured days before and after it, or with the meter's mean power if there is no such day.";
 
 /** Returns the estimated energy of the step that starts at a time. */
-function estimator(series: Series, stepMs: number): (fromMs: number) => number {
+export function createEstimator(series: Series, stepMs: number): (fromMs: number) => number {
   const { startMs, endMs } = periodOf(series);
   const meanWh = (totalWh(series) * stepMs) / measure(series, startMs, endMs).coveredMs;
   const nearest = (fromMs: number, strideMs: number): number[] => {
@@ -51,7 +51,7 @@ function estimator(series: Series, stepMs: number): (fromMs: number) => number {
 export function resample(series: Series, { startMs, stepMs, steps }: StepGrid): Resampled {
   const wh = new Float64Array(steps);
   const filled = new Uint8Array(steps);
-  const estimate = estimator(series, stepMs);
+  const estimate = createEstimator(series, stepMs);
   let filledWh = 0;
   for (let step = 0; step < steps; step++) {
     const fromMs = startMs + step * stepMs;

@@ -28,6 +28,21 @@ export interface Series {
   readonly versions?: readonly Series[];
 }
 
+export interface RegisterReading {
+  readonly atMs: number;
+  readonly wh: number;
+}
+
+/** A cumulative register of one file, or the sum of its tariffs. */
+export interface Register {
+  /** The same for the same columns in another file. */
+  readonly key: string;
+  /** The series was computed from its `own` register. Of the others, the headings show only a `named` one to count it. */
+  readonly kind: 'own' | 'named' | 'other';
+  /** In order of time. Without a unit, they are taken for kWh. */
+  readonly readings: readonly RegisterReading[];
+}
+
 /** One file's part of a merged series. */
 export interface FileSeries {
   readonly series: Series;
@@ -35,6 +50,8 @@ export interface FileSeries {
   readonly form: 'register' | 'idle' | 'stated' | 'assumed';
   /** The column's first value, if its heading names a register. */
   readonly readingWh?: number | undefined;
+  /** The registers that may count this series. */
+  readonly registers?: readonly Register[];
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
@@ -60,6 +77,27 @@ export function seriesOf(intervals: readonly Interval[], interpolated: readonly 
     return Math.round((microWh - carryMicroWh) / MICRO);
   });
   return { startMs: column(({ startMs }) => startMs), endMs: column(({ endMs }) => endMs), wh, interpolated };
+}
+
+/** Leaves gaps in place of all intervals that overlap the sorted periods. At least one must remain. */
+export function withoutIntervals(series: Series, periods: readonly Period[]): Series {
+  if (periods.length === 0) return series;
+  return { ...series, ...seriesOf(listOutside(series, periods), series.interpolated) };
+}
+
+/** Puts sorted intervals in place of those that they overlap. */
+export function replaceIntervals(series: Series, intervals: readonly Interval[]): Series {
+  if (intervals.length === 0) return series;
+
+  const all = [...listOutside(series, intervals), ...intervals].sort((a, b) => a.startMs - b.startMs);
+  return { ...series, ...seriesOf(all, series.interpolated) };
+}
+
+function listOutside(series: Series, periods: readonly Period[]): Interval[] {
+  return intervalsOf(series).filter(({ startMs, endMs }) => {
+    const next = periods[partitionPoint(0, periods.length, (i) => periods[i]!.endMs <= startMs)];
+    return next === undefined || next.startMs >= endMs;
+  });
 }
 
 export function gapsOf({ startMs, endMs }: Series): Period[] {

@@ -27,7 +27,7 @@ export const profileSourceSchema = z.strictObject({
   checkTotals: z
     .boolean()
     .optional()
-    .describe('False bills a file whose totals or allocation do not add up; default true'),
+    .describe('False bills a file whose totals, register or allocation do not add up; default true'),
   importSign: z
     .enum(['positive', 'negative'])
     .optional()

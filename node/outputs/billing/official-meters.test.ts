@@ -27,11 +27,16 @@ function readBesideStill(headings: string, toKwh: (hour: number) => number, opti
 it.each([
   ['Import meter reading (kWh),Export (kWh)', 11.25],
   ['Import meter reading (kWh),Export (kWh)', 4312.551],
-  ['Import meter reading (kWh),Export meter reading (kWh)', 11.25],
   ['Export meter reading (kWh),Import (kWh)', 11.25],
 ])('refuses %s with %d in every row, until both are said to be registers', (headings, kwh) => {
   expect(() => readBesideStill(headings, () => kwh)).toThrow(/port of p-0001 .*never falls/);
   expect(readBesideStill(headings, () => kwh, { cumulative: true })).toEqual([0, 0]);
+});
+
+it('reads two named registers that stand still as zero, whatever their readings', () => {
+  expect(readBesideStill('Import meter reading (kWh),Export meter reading (kWh)', () => 11.25)).toEqual([
+    0, 0,
+  ]);
 });
 
 it('refuses a short download in which a portal has once written 0', () => {

@@ -284,6 +284,51 @@ describe('a file with an outage that release 0.8.0 settled', () => {
   });
 });
 
+describe('official files that cannot be right', () => {
+  /** 10 to 12 January by the hour. The flat's own readings have 3 kWh a day. */
+  function writeJanuary(headings: string, toCells: (hour: number) => string | number): void {
+    const rows = Array.from({ length: 72 }, (_, hour) => {
+      return `${new Date(Date.UTC(2028, 0, 9, 24 + hour)).toISOString()},${toCells(hour)}`;
+    });
+    writeFileSync(at('january.csv'), [`End,${headings}`, ...rows].join('\n'));
+  }
+  const use = (hour: number) => [100, 150, 110, 140][hour % 4];
+  const tryBooking = (...more: string[]) =>
+    billing(0, 'reconcile', ...file(), '--book', '--supersede', ...more);
+
+  it('are not booked with more power than any home draws', async () => {
+    writeJanuary('Import (kWh)', (hour) => (hour === 30 ? 300 : use(hour) / 1000));
+    expect((await tryBooking()).err).toMatch(
+      /error: the import of p-0001 reaches 300\.0 kW at 2028-01-11 06:00/,
+    );
+  });
+
+  it('get the energy that their register counted', async () => {
+    const sumUse = (end: number) =>
+      Array.from({ length: end }, (_, hour) => use(hour)).reduce((a, b) => a + b, 0);
+    const isLost = (hour: number) => hour >= 24 && hour < 48;
+    writeJanuary(
+      'Meter reading (kWh),Import (kWh)',
+      (hour) =>
+        `${5000 + sumUse(isLost(hour) ? 24 : hour + 1) / 1000},${isLost(hour) ? 0 : use(hour) / 1000}`,
+    );
+
+    // The register agrees with the chain, so nothing is corrected. The zeros would refund a day.
+    await expectToBook(['0.00']);
+    await expectToBook(['-0.10', '0.80'], '--no-check-totals');
+  });
+
+  it('are not booked with a constant column, which does not block a proposal that was made with it', async () => {
+    writeJanuary('Import (kWh)', () => 1);
+    expect((await tryBooking()).err).toMatch(/error: the import of p-0001 is 1\.000 kWh in nearly every row/);
+
+    // An earlier release proposes the same postings without this option.
+    await propose(...file(), '--supersede', '--no-cumulative');
+    await succeed(1, 'cosign', at('next.tx'), ...file(), '--supersede');
+    expect((await billing(1, 'reconcile', ...file(), '--book')).code).toBe(0);
+  });
+});
+
 it('says on an invoice whether a gap was estimated or read late, and that it was not shared', async () => {
   const readInvoice = (month: string, number: string) =>
     readFileSync(at(`home0/billing/${month}/${number}.html`), 'utf8');
@@ -326,7 +371,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 4, fundCarriedNanoEur: '-200000000' },
+      { calculation: 5, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 

@@ -270,7 +270,7 @@ describe("Italy's incentive", () => {
     const { close, download, isSunny } = italy({ communityPercent: 0, paid }, { ...meters, Shop: 'shop' });
     download('roof', (time) => (isSunny(time) ? 4 : 0), 'export_kwh');
     download('school', () => 2);
-    download('both', (time) => `2,${isSunny(time) ? 4 : 0}`, 'import_kwh,export_kwh');
+    download('both', (time) => `2,${isSunny(time) ? 4 : 0}`, 'import_kw,export_kw');
     expect(totals(await close('2026-11'))).toEqual({ ...expected, Shop: -17.03 });
   });
 
@@ -293,10 +293,10 @@ describe("Italy's incentive", () => {
 
 it('bills the downloads of a member whose meter is a word for the quantity', async () => {
   const { close, download, edit } = hourlyLane(member(1, { meter: 'Vorschub' }));
-  download('flat', () => 'Vorschub,1.5', 'Name,import_kwh');
+  download('flat', () => 'Vorschub,1.5', 'Name,import_kw');
   download('panels', () => 'Vorschub,0.5', 'Name,export_kwh');
   for (const [name, kwh] of Object.entries({ shop: 2, loft: 0.5 }))
-    download(name, () => `Energy,${kwh}`, 'Name,import_kwh');
+    download(name, () => `Energy,${kwh}`, 'Name,import_kw');
   expect(totals(await close('2026-11'))).toEqual({ Roof: -84, Flat: 30, Shop: 60, Loft: 15 });
 
   edit(member(1, { meter: 'X1001' }));

@@ -119,14 +119,13 @@ describe('a standstill at the end of a file', () => {
     expect([warnings.length, stops.length]).toEqual([warned, stopped]);
   });
 
-  it('is weighed together with one at the start, and names the days of both', () => {
-    const between = (end: number) => writeEmptyZeros((hour) => (hour >= 6 && hour < end ? use(hour) : 0));
+  it('names its days, and is not weighed with one at the start, after which the register has gone on', () => {
+    const between = (end: number) => writeEmptyZeros((hour) => (hour >= 240 && hour < end ? use(hour) : 0));
 
-    // 3 kWh lie in the first six hours.
-    expect(readFlat(between(684)).warnings).toEqual([
-      expect.stringMatching(/"Flat".* 2026-06-01 and 2026-06-29 to 2026-06-30\..* 21\.000 kWh/),
+    expect(readFlat(between(720))).toMatchObject({ flat: { importWh: 240_000 }, stops: [], warnings: [] });
+    expect(readFlat(between(672)).warnings).toEqual([
+      expect.stringMatching(/"Flat".* on 2026-06-29 to 2026-06-30\./),
     ]);
-    expect(readFlat(between(672)).stops).toEqual(STOPPED);
   });
 
   it('stops if the download also ends two days early', () => {
@@ -150,7 +149,7 @@ describe('a standstill at the end of a file', () => {
 
   it('stops beside another gap of that meter, but not of another', () => {
     const lines = writeEmptyZeros(stopAt(719));
-    expect(readFlat(lines.toSpliced(100, 1)).stops).toEqual([expect.stringContaining('06-05'), ...STOPPED]);
+    expect(readFlat(lines.toSpliced(100, 1)).stops).toEqual([...STOPPED, expect.stringContaining('06-05')]);
 
     const roof = writeEmptyZeros((hour) => sun(hour) && use(hour), { word: 'Export' }).toSpliced(12, 1);
     expect(startJune({ flat: lines, roof }).read().stops).toEqual([expect.stringContaining('"Roof"')]);
@@ -254,6 +253,7 @@ describe('an estimate that changes only the amounts of other members', () => {
     const { totals } = monthFromFiles(request, '2026-06', { estimate: 'similar-days' });
     await appendEntry(request.books, {
       ...prepareIssue(request, totals).issue,
+      calculation: 5,
       estimatedAccounts: undefined,
     });
 
@@ -306,7 +306,7 @@ describe('a register that never moves', () => {
   });
 
   it.each([
-    [30, {}],
+    [30, { connectionKw: 40 }],
     [320, { connectionKw: 400 }],
   ])('leaves a plant that never imports its flat export of %i kW', (kw, member) => {
     const lines = writeFlat('End,Import meter reading (kWh),Export (kWh)', `5000,${kw}`, { until: 721 });
@@ -336,8 +336,7 @@ describe('a register that never moves', () => {
     const riseOnce = (hour: number) => (hour < 300 ? 11.25 : 11.262);
 
     it.each([
-      ['11.250', 1, {}, '8.?100'],
-      ['11.250', 4, {}, '32.?400'],
+      ['11.250', 4, { connectionKw: 40 }, '32.?400'],
       ['11.250', 1, { connectionKw: 15 }, '8.?100'],
       ['0.25', 1, {}, '180'],
     ])('names the total of an export of %s kWh in each of %i rows an hour', (kwh, perHour, member, total) => {
@@ -354,7 +353,7 @@ describe('a register that never moves', () => {
     });
 
     it.each([300, 720])('stops if a portal has written 0 in row %i', (glitch) => {
-      expect(readFlat(write((hour) => (hour === glitch ? 0 : 11.25))).stops).toEqual(stopFor('export'));
+      expect(readFlat(write((hour) => (hour === glitch ? 0 : 0.25))).stops).toEqual(stopFor('export'));
     });
 
     it('stops if that column rises once', () => {
@@ -386,12 +385,12 @@ describe('a register that never moves', () => {
       ).toMatchObject(IDLE);
     });
 
-    it('warns of a file of its own, until that is said to hold energy', () => {
+    it('stops at a file of its own, until that is said to hold energy', () => {
       const files = {
         'flat-import': writeFlat('End,Import meter reading (kWh)', 2871.406, { until: 721 }),
         'flat-export': writeFlat('End,Export (kWh)', 11.25, { until: 721 }),
       };
-      expect(startJune(files).read().warnings).toEqual(warnFor('export', '.*'));
+      expect(startJune(files).read().stops).toEqual([expect.stringContaining('in nearly every row')]);
 
       const fileChoices = [{ files: 'flat-export.csv', cumulative: false }];
       expect(startJune(files, {}, { fileChoices }).read()).toMatchObject({
@@ -450,9 +449,7 @@ describe('a register that never moves', () => {
   });
 
   it.each([
-    ['25 kWh a day', writeFlat('Start,Import (kWh)', 25, { perHour: 1 / 24 }), 750, {}, {}],
-    ['30 kWh an hour', writeFlat('Start,Import (kWh)', 30), 21_600, {}, {}],
-    ['250 kW', writeFlat('Start,Import (kWh)', 250), 180_000, {}, {}],
+    ['25 kWh a day', writeFlat('Start,Import (kWh)', 25, { perHour: 1 / 24 }), 750, { connectionKw: 15 }, {}],
     [
       '320 kW of a stated connection',
       writeFlat('Start,Import (kWh)', 320),
@@ -460,11 +457,11 @@ describe('a register that never moves', () => {
       { connectionKw: 400 },
       {},
     ],
-    ['320 kW as power', writeFlat('Start,Import (kW)', 320), 230_400, {}, {}],
+    ['250 kW as power', writeFlat('Start,Import (kW)', 250), 180_000, {}, {}],
     [
-      '320 kW with cumulative: false',
-      writeFlat('Start,Import total (kWh)', 320),
-      230_400,
+      '250 kW with cumulative: false',
+      writeFlat('Start,Import total (kWh)', 250),
+      180_000,
       {},
       { fileChoices: [{ files: 'flat.csv', cumulative: false }] },
     ],
@@ -472,7 +469,7 @@ describe('a register that never moves', () => {
       'a register that rises by 320 kW',
       ['Time,Import meter reading (kWh)', ...listRows((hour) => 9e4 + 320 * hour, { until: 721 })],
       230_400,
-      {},
+      { connectionKw: 400 },
       {},
     ],
   ])('is not seen in %s', (_, lines, kwh, member, settings) => {
@@ -481,8 +478,12 @@ describe('a register that never moves', () => {
 
   it('is corrected by the next revision of a month that billed it as energy', async () => {
     const fileChoices = [{ files: 'flat.csv', cumulative: false }];
-    const { run, at, write } = startJune({ flat: writeFlat(PLAIN, '4312.551,0') }, {}, { fileChoices });
-    expect((await run('close')).bills[1]).toMatchObject({ importKwh: 3_105_036.72, total: 60 });
+    const { run, at, write } = startJune(
+      { flat: writeFlat('Start,Import reading (kWh)', 143.25, { until: 721 }) },
+      {},
+      { fileChoices },
+    );
+    expect((await run('close')).bills[1]).toMatchObject({ importKwh: 103_140, total: 60 });
 
     write(
       'community.json5',

@@ -9,6 +9,7 @@ function laneWith(headings, cellsAt = () => '1') {
   const lane = testLane();
   const times = readFileSync(lane.at('downloads/flat.csv'), 'utf8').match(/^\d[^,]+/gm);
   lane.write('downloads/flat.csv', [headings, ...times.map((time) => `${time},${cellsAt(time)}`)].join('\n'));
+  lane.edit((file) => Object.assign(file.members[1], { connectionKw: 15 }));
   return lane;
 }
 

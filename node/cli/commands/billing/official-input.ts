@@ -8,23 +8,38 @@ import {
   LATEST_CALCULATION,
 } from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { findMeterDates } from '../../../inputs/community/file/billing-schema.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
 import { priceSeries } from '../../../inputs/feeds/wholesale/series.ts';
-import { findingText } from '../../../inputs/meter-exports/plausibility.ts';
+import { type Finding, findingText } from '../../../inputs/meter-exports/plausibility.ts';
 import { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import { periodOf } from '../../../inputs/meter-exports/series.ts';
 import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
-import { checkMeters, listMonths } from '../../../outputs/billing/final/official-files.ts';
+import {
+  checkMeters,
+  listGuessedAmounts,
+  listMonths,
+} from '../../../outputs/billing/final/official-files.ts';
 import { ifReadable, isRefusal, type ReadFiles } from '../../../outputs/billing/final/official-steps.ts';
-import { type SettleOptions, settlePeriods } from '../../../outputs/billing/final/settlement.ts';
+import {
+  type MonthSettlement,
+  type SettleOptions,
+  settlePeriods,
+  wasSettledElsewhere,
+} from '../../../outputs/billing/final/settlement.ts';
 import { clipToDays } from '../../../outputs/billing/from-files/members.ts';
 import type { Register } from '../../../outputs/billing/lists.ts';
-import { assignMeters, type Official } from '../../../outputs/billing/official-meters.ts';
+import {
+  assignMeters,
+  type Official,
+  type OfficialSources,
+} from '../../../outputs/billing/official-meters.ts';
 import type { Period } from '../../../outputs/billing/period.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
@@ -78,18 +93,38 @@ function registerOf(args: OfficialOptions, { dataDir }: Target): Register {
 
 interface MeterReading {
   readonly meters: ReadonlyMap<string, Official>;
+  readonly sources: OfficialSources;
   readonly notices: readonly string[];
   readonly guesses: ReturnType<ReadingLog['listGuesses']>;
 }
 
+interface Membership {
+  readonly period: Period;
+  readonly register: Register;
+  /** By member id, in W. */
+  readonly connections: ReadonlyMap<string, number>;
+}
+
+async function readConnections({ client }: Target): Promise<Map<string, number>> {
+  const connections = new Map<string, number>();
+  for (let cursor: string | null | undefined; cursor !== null; ) {
+    const page: Result<'prosumer_list'> = await client.call('prosumer_list', { cursor });
+    for (const { id, connectionW } of page.items) connections.set(id, connectionW);
+    cursor = page.nextCursor;
+  }
+  return connections;
+}
+
+const findEntry = (file: CommunityFile | null, register: Register, id: string) =>
+  file?.members.find(({ name }) => name.normalize() === register.get(id)?.name.normalize());
+
 /** `args.member` is the member's id. */
 function readMeters(
   args: OfficialOptions,
-  period: Period,
-  register: Register,
+  { period, register, connections }: Membership,
   reading: number,
 ): MeterReading {
-  if (!args.files?.length) return { meters: new Map(), notices: [], guesses: [] };
+  if (!args.files?.length) return { meters: new Map(), sources: new Map(), notices: [], guesses: [] };
   const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const log = new ReadingLog();
   const reader = new ProfileReader({
@@ -100,6 +135,7 @@ function readMeters(
     trustsStillRegisters: reading < 3,
     overlooksGas: reading < 3,
     countsMarked: reading < 3,
+    acceptsGuesses: reading < 4,
     // An option of this run is no stale choice.
     isStrict:
       file !== null && args.timeZone === undefined && Object.keys(profileReadOptions(args)).length === 0,
@@ -112,36 +148,37 @@ function readMeters(
   const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
 
   const heldDuring = (id: string, meter: string) => {
-    const entry = file?.members.find(({ name }) => name.normalize() === register.get(id)?.name.normalize());
+    const entry = findEntry(file, register, id);
     const dates = entry && findMeterDates(entry, meter);
     return dates && clipToDays({ startMs: 0, endMs: Number.POSITIVE_INFINITY }, dates, period.timeZone);
   };
-  const { byMember, notices } = assignMeters(read.meters, register, {
+  const { byMember, sources, notices } = assignMeters(read.meters, register, {
     member: args.member,
     direction: args.direction,
     heldDuring,
+    connections: reading < 4 ? undefined : connections,
   });
-  return { meters: byMember, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
+  return { meters: byMember, sources, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
 }
 
 function readPrices(args: OfficialOptions, reading: number) {
-  if (args.prices === undefined) return { prices: undefined, doubts: [] };
+  if (args.prices === undefined) return { prices: undefined, unitDoubt: undefined, doubts: [] };
 
   const doubts: string[] = [];
   const warn = (text: string) => doubts.push(`${args.prices}: ${text}`);
-  const { prices } = readPriceFile(args.prices, priceReadOptions(args), warn, reading < 3);
-  return { prices: priceSeries(prices), doubts };
+  const { prices, unitDoubt } = readPriceFile(args.prices, priceReadOptions(args), warn, reading < 3);
+  return { prices: priceSeries(prices), unitDoubt: unitDoubt && `${args.prices}: ${unitDoubt}`, doubts };
 }
 
 /** Returns a function that reads the files by a calculation's rules, once for each set of rules. */
-function createFileReader(args: OfficialOptions, period: Period, register: Register) {
+function createFileReader(args: OfficialOptions, membership: Membership) {
   const readings = new Map<number, MeterReading & ReturnType<typeof readPrices>>();
 
   return (calculation: Calculation) => {
     const { reading } = CALCULATIONS[calculation];
     try {
       return getOrInsert(readings, reading, () => ({
-        ...readMeters(args, period, register, reading),
+        ...readMeters(args, membership, reading),
         ...readPrices(args, reading),
       }));
     } catch (error) {
@@ -154,6 +191,32 @@ function createFileReader(args: OfficialOptions, period: Period, register: Regis
       });
     }
   };
+}
+
+/** Each month is held to the checks of its own calculation, so that none blocks what an earlier release has settled. */
+function checkMonth(
+  args: OfficialOptions,
+  { register, connections }: Membership,
+  { entry, ...reading }: ReturnType<ReturnType<typeof createFileReader>> & { entry: MonthSettlement },
+  { recalculate }: SettleOptions,
+): { text: string; isError: boolean }[] {
+  const { settled } = entry;
+  const findings = checkMeters(reading.meters, settled);
+  const toLine = (finding: Finding) => ({
+    text: findingText(finding),
+    isError: finding.severity === 'error',
+  });
+
+  const isAsBooked = wasSettledElsewhere(entry) && !settled.hasUnknownBooking && !recalculate;
+  if (CALCULATIONS[settled.basis.calculation].reading < 4 || isAsBooked) return findings.map(toLine);
+
+  const file = args.community === undefined ? null : readCommunityFile(args.community).file;
+  const isStated = (id: string) => findEntry(file, register, id)?.connectionKw !== undefined;
+  const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
+  return [
+    ...guessed.map((text) => ({ text, isError: true })),
+    ...findings.filter(({ kind }) => kind !== 'beyond-connection').map(toLine),
+  ];
 }
 
 /**
@@ -179,7 +242,8 @@ export async function readOfficialFiles(
     args.files?.length && args.member
       ? (await client.call('prosumer_get', { id: args.member })).id
       : undefined;
-  const read = createFileReader({ ...args, member }, asked, register);
+  const membership = { period: asked, register, connections: await readConnections(node) };
+  const read = createFileReader({ ...args, member }, membership);
 
   // A month that keeps an earlier reading may have files that only this reading accepts.
   const accepting = [LATEST_CALCULATION, ...EARLIER_READINGS].find((own) => ifReadable(() => read(own)));
@@ -204,9 +268,9 @@ export async function readOfficialFiles(
     });
     const given = months
       .slice(0, periods.length)
-      .map(({ settled }) => ({ settled, ...read(settled.basis.calculation) }));
-    const findings = given.flatMap((entry) => checkMeters(entry.meters, entry.settled));
-    const errors = findings.filter(({ severity }) => severity === 'error').map(findingText);
+      .map((entry) => ({ entry, ...read(entry.settled.basis.calculation) }));
+    const findings = given.flatMap((own) => checkMonth(args, membership, own, options));
+    const errors = findings.filter(({ isError }) => isError).map(({ text }) => text);
     const unprinted = new Set(
       given.flatMap((entry) => entry.notices).filter((text) => !notices.includes(text)),
     );
@@ -217,7 +281,7 @@ export async function readOfficialFiles(
       register,
       billingDir,
       errors,
-      findings: [...unprinted, ...findings.map(findingText)],
+      findings: [...unprinted, ...findings.map(({ text }) => text)],
     };
   };
 }

@@ -226,6 +226,7 @@ describe('an allocation', () => {
         RECEIVED,
         { ...RECEIVED, files: 'shop-*.csv' },
         { files: 'roof-*.csv', suppliedColumn: 'Shared (kWh)' },
+        { files: '*.csv', cumulative: false },
       ],
     });
 

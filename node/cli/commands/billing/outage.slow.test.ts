@@ -49,7 +49,7 @@ it('does not call an outage elsewhere in that file a standstill', async () => {
   write('d/flat.csv', readFileSync(at('d/flat.csv'), 'utf8').replace(/^(2026-06-10T12:00Z,.*,).*/m, '$1'));
 
   expect((await run('close')).err).toMatch(
-    /from 2026-06-10 11:00 to 2026-06-10 12:00\n.*stood still\).*also applies to the other gaps/s,
+    /07-01 00:00 \(the register stood still\)\n.*from 2026-06-10 11:00 to 2026-06-10 12:00 \(the register counted 1\.100 kWh\)/,
   );
 });
 

@@ -122,6 +122,10 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
 
   it('gets the zeros and both tariffs with --recalculate', async () => {
     const lane = restoreEdited('"meter": "tarief"', '"meter": "right"');
+
+    // Left's and Right's values are constant.
+    const community = readFileSync(lane.at('community.json5'), 'utf8');
+    lane.write('community.json5', community.replace(/"name": "(?:Left|Right)"/g, '$&, "connectionKw": 15'));
     const { bills } = await closeJune(lane, '--revise', '--recalculate', '--update=Right');
 
     // The roof covers 120 hours. Left uses 1 kWh in 108 of them, and Right 18 kWh a day.
@@ -130,6 +134,6 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
       { name: 'Left', receivedKwh: 108, estimatedSteps: 0 },
       { name: 'Right', receivedKwh: 90 },
     ]);
-    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?5/);
+    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?6/);
   });
 });

@@ -131,7 +131,7 @@ it('asks nothing with --yes, and saves no layout', async () => {
   useShopIban(lane);
   lane.write(
     'downloads/flat.csv',
-    readFileSync(lane.at('downloads/flat.csv'), 'utf8').replace('import_kwh', 'Bezug (kWh)'),
+    readFileSync(lane.at('downloads/flat.csv'), 'utf8').replace('import_kw', 'Bezug (kW)'),
   );
 
   const { code, err } = await lane.billing(

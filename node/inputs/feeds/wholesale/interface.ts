@@ -20,6 +20,8 @@ export interface PriceFileContent {
   readonly zone: string | null;
   /** The file's unit; `prices` are converted. */
   readonly unit: string;
+  /** Set if the unit is assumed and another fits too. No invoice may rest on such prices. */
+  readonly unitDoubt?: string;
   /** The zone of its local times; null if every timestamp has a UTC offset. */
   readonly timeZone: string | null;
   /** Assumptions made and content skipped. */

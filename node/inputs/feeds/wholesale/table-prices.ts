@@ -10,7 +10,14 @@ import { describeUnreadColumns } from '../../tables/unread.ts';
 import { choosePriceColumn, listOtherColumns, selectRows } from './columns.ts';
 import { ordered, type PriceFileContent, priceOf, type Warn } from './interface.ts';
 import { optionName, type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
-import { checkAssumedUnit, checkCurrency, currencyIn, EUR_PER_MWH, statedUnit } from './units.ts';
+import {
+  checkAssumedUnit,
+  checkCurrency,
+  currencyIn,
+  describeUnitDoubt,
+  EUR_PER_MWH,
+  statedUnit,
+} from './units.ts';
 import { zoneNamedIn } from './zones.ts';
 
 /** Implicit conventions of a publisher's files. */
@@ -145,6 +152,10 @@ export function tablePrices(
   // A publisher's other columns are other zones, and a user who chose one has seen them.
   const isOpen = format.name === 'table' && (options.priceColumn ?? wantedZone(options)) === undefined;
 
+  // GME quotes only in EUR/MWh, and does not say so.
+  const unitDoubt = format === GME ? undefined : describeUnitDoubt(unitless);
+  if (unitDoubt !== undefined) warn(unitDoubt);
+
   const padding = new Set(entries.filter(({ index, value }) => value === 0 && !axis.exists(index)));
   const prices = entries
     .filter((entry) => !padding.has(entry))
@@ -163,6 +174,7 @@ export function tablePrices(
     column: name,
     zone: zone ?? zoneNamedIn(name) ?? table.names.find((heading) => heading.startsWith('BZN|')) ?? null,
     unit: [...new Set(entries.map(({ unit = 'EUR/MWh' }) => unit))].join(', '),
+    ...(unitDoubt !== undefined && { unitDoubt }),
     timeZone: axis.timeZone,
     notes: [
       ...notesOn(table, unitless.length > 0),

@@ -1,4 +1,5 @@
 /** Reads the currency and the energy unit of prices from labels. */
+import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
 import { TableError, wordsOf } from '../../tables/table.ts';
 import { optionName, PRICE_UNITS, type PriceUnit } from './options.ts';
 
@@ -14,7 +15,9 @@ const EURO = /\beur(?:os?)?\b/;
 const FOREIGN =
   /\b(?:dkk|sek|nok|isk|gbp|chf|pln|czk|huf|ron|bgn|hrk|rsd|uah|usd|cad|aud|nzd|jpy|try|rub|inr|cny|brl|zar|mkd|bam|mdl|kr|kron[eo]r|pence|rappen|kc|lei)\b|zł|øre|\b(?:ore|p|rp|ft|tl|zl|gr(?= kwh))(?= (?:per )?[km]wh)/;
 const ISO_CURRENCIES = new Set(Intl.supportedValuesOf('currency'));
-const CHOOSE = `choose among ${PRICE_UNITS.join(', ')} with ${optionName('priceUnit')}`;
+const CHOOSE = `choose among ${PRICE_UNITS.join(', ')} with ${optionName('priceUnit')}, or with prices.unit in a community file`;
+/** A median below this may be in EUR/MWh or in ct/kWh. */
+const MIN_CLEAR_MEDIAN = 50;
 
 /** The currency that a label names: `EUR`, another, or undefined. */
 export function currencyIn(label: string): string | undefined {
@@ -78,4 +81,11 @@ export function checkAssumedUnit(values: readonly number[], line: number): void 
       `if they are in euros, ${CHOOSE}; other currencies are not supported`,
     );
   }
+}
+
+/** For prices without a unit: why they may not be in EUR/MWh, with the remedy. Undefined if they are too high for cents. */
+export function describeUnitDoubt(values: readonly number[]): string | undefined {
+  const median = values.some(Boolean) ? nearestRankQuantile(values, 0.5) : MIN_CLEAR_MEDIAN;
+  if (median >= MIN_CLEAR_MEDIAN) return undefined;
+  return `the file states no unit, and its median price of ${median} may be in EUR/MWh or in ct/kWh; ${CHOOSE}`;
 }

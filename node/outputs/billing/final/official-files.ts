@@ -1,12 +1,24 @@
 /** Finds the months that the grid operator's files cover, and checks the files against them. */
 
+import { DIRECTIONS } from '../../../chain/accounting/official-readings.ts';
+import { followsWholesale } from '../../../chain/market/tariff.ts';
+import {
+  computePowerW,
+  findChainLimitW,
+  findHighest,
+  formatKw,
+  listOverloads,
+} from '../../../inputs/meter-exports/connection.ts';
 import { checkPlausibility } from '../../../inputs/meter-exports/plausibility.ts';
-import type { Period as Interval } from '../../../inputs/meter-exports/series.ts';
+import { type Period as Interval, type Series, sliceSeries } from '../../../inputs/meter-exports/series.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import type { Official } from '../official-meters.ts';
+import { minuteText } from '../../reports/statement/rows.ts';
+import { describeConstant } from '../constant-columns.ts';
+import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
+import type { ChainMonth } from './chain-month.ts';
 import type { SettledMonth } from './settle-month.ts';
 
 /** The months with final steps that the data overlap; only `period` if it was requested explicitly. */
@@ -51,9 +63,63 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
     seen.add(series);
     return [{ name, hasBattery: true, flows: { import: official.import, export: official.export } }];
   });
-  const [startMs, endMs] = [
-    stepStartMs(month.period, month.fromStep),
-    stepStartMs(month.period, month.untilStep),
-  ];
-  return checkPlausibility(members, month.period.timeZone, { startMs, endMs });
+  return checkPlausibility(members, month.period.timeZone, findBilledTime(month));
+}
+
+const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({
+  startMs: stepStartMs(period, fromStep),
+  endMs: stepStartMs(period, untilStep),
+});
+
+interface OfficialReading {
+  readonly meters: ReadonlyMap<string, Official>;
+  readonly sources: OfficialSources;
+  /** Set if the price file's unit is a guess. */
+  readonly unitDoubt: string | undefined;
+}
+
+interface Connections {
+  /** By member id, in W. */
+  readonly onChain: ReadonlyMap<string, number>;
+  /** Whether the community file states a member's connection. */
+  isStated(member: string): boolean;
+}
+
+function describeOverload(
+  member: string,
+  name: string,
+  series: Series,
+  connectionW: number,
+  timeZone: string,
+) {
+  const limitW = findChainLimitW(series, connectionW);
+  const overloads = listOverloads(series, limitW);
+  if (overloads.length === 0) return undefined;
+
+  const highest = findHighest(overloads);
+  return `the ${name} reaches ${formatKw(computePowerW(highest))} at ${minuteText(highest.startMs, timeZone)}, more than its limit of ${formatKw(limitW)}; check --unit and --cumulative, and empty a false cell, so that the member's own reading counts. Only if the power is real, raise the connection with "regulator update-member ${member} --connection-w WATTS"`;
+}
+
+/** The amounts that cannot be, or that would rest on a guess. */
+export function listGuessedAmounts(
+  { meters, sources, unitDoubt }: OfficialReading,
+  { month }: SettledMonth,
+  { onChain, isStated }: Connections,
+): string[] {
+  const time = findBilledTime(month);
+  const problems = [...meters].flatMap(([member, official]) =>
+    DIRECTIONS.flatMap((direction) => {
+      const series = official[direction] && sliceSeries(official[direction], time);
+      if (series === undefined) return [];
+
+      const name = `${direction} of ${member}`;
+      const files = sources.get(member)!.flatMap(({ channels }) => channels[direction]?.byFile ?? []);
+      const constant = isStated(member) ? undefined : describeConstant(name, files, time);
+      if (constant !== undefined) return `${constant}. Name that community file with --community`;
+      return describeOverload(member, name, series, onChain.get(member) ?? 0, month.period.timeZone) ?? [];
+    }),
+  );
+
+  const needsPrices = month.recorded.steps.some(({ policy }) => followsWholesale(policy.tariff));
+  return needsPrices && unitDoubt !== undefined ? [...problems, unitDoubt] : problems;
 }

@@ -61,6 +61,10 @@ export const hasBooked = (month: ChainMonth, ...purposes: ('settlement' | 'clear
     ),
   );
 
+/** Whether an earlier release may have settled the month without this node, so that its calculation is not on record. */
+export const wasSettledElsewhere = ({ settled, isFixed, records }: MonthSettlement): boolean =>
+  !isFixed && records.length === 0 && hasBooked(settled.month, 'settlement', 'clearing');
+
 /** The basis of a month that was booked in full or closed; null for an open month. */
 function findFixedBasis(
   billingDir: string | null,

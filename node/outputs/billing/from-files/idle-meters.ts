@@ -2,8 +2,8 @@
 import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
 import type { Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
-import { MIN_REGISTER_WH } from '../../../inputs/meter-exports/doubts.ts';
-import { LARGE_CONNECTION_W } from '../../../inputs/meter-exports/plausibility.ts';
+import { LARGE_CONNECTION_W } from '../../../inputs/meter-exports/connection.ts';
+import { MIN_REGISTER_WH } from '../../../inputs/meter-exports/idle-registers.ts';
 import {
   type FileSeries,
   measure,
@@ -14,7 +14,7 @@ import {
   sliceSeries,
   totalWh,
 } from '../../../inputs/meter-exports/series.ts';
-import { HOUR_MS } from '../../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { describeUnclearSeries, listUnclearSeries, ROUNDING_WH, UNCLEAR_REMEDY } from '../unclear-columns.ts';
 import { type Flow, isDraw, nameFlow } from './meters.ts';
@@ -50,9 +50,14 @@ const isShownIdle = (file: FileSeries, idle: FileSeries): boolean =>
   sliceSeries(file.series, periodOf(idle.series)) !== undefined;
 
 function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
-  const byFile = flow.byFile!.map((file) =>
-    idle.includes(file) ? { ...file, series: { ...file.series, wh: file.series.wh.map(() => 0) } } : file,
-  );
+  const byFile = flow.byFile!.map((file): FileSeries => {
+    if (!idle.includes(file)) return file;
+
+    const { startMs, wh } = file.series;
+    const readings = Array.from(startMs, (atMs) => ({ atMs, wh: wh[0]! }));
+    const series = { ...file.series, wh: wh.map(() => 0) };
+    return { ...file, series, registers: [{ key: '', kind: 'own', readings }] };
+  });
   return { ...flow, byFile, series: mergeSeries(byFile.map(({ series }) => series)).series };
 }
 
@@ -63,6 +68,30 @@ function standsAllMonth({ series, span, byFile = [] }: Flow, month: Period): boo
 
   const hasCounted = totalWh(series!) > 0 || billed.some(({ readingWh = 0 }) => readingWh > MIN_REGISTER_WH);
   return hasCounted && measure(series!, month.startMs, month.endMs).wh === 0;
+}
+
+function isStill({ form, series, registers = [] }: FileSeries): boolean {
+  const { readings = [] } = registers.find(({ kind }) => kind === 'named') ?? {};
+  const isStuck =
+    readings.length > 0 && readings.every(({ wh }) => wh === readings[0]!.wh && wh > MIN_REGISTER_WH);
+  return form === 'idle' || (isStuck && totalWh(series) === 0);
+}
+
+/** Only this warning reveals a dead meter. A file that hardly reaches into the month gives none. */
+export function warnOfIdleFiles(flows: readonly Flow[], warn: Warn): void {
+  for (const flow of flows) {
+    const { byFile = [], span } = flow;
+    const idle = byFile.find(
+      (file) => isStill(file) && measure(file.series, span.startMs, span.endMs).coveredMs >= DAY_MS - HOUR_MS,
+    );
+    if (idle === undefined) continue;
+
+    const remedy =
+      '; only if every column of that file holds energy per interval, set "cumulative" to false for it in "fileChoices"';
+    warn(
+      `the register for the ${nameFlow(flow)} stood still in the whole file, and counts as zero use${idle.form === 'idle' ? remedy : ''}`,
+    );
+  }
 }
 
 /** Returns a member's flows with zero in place of its idle meters' readings. Warns once for all that the month bills. */
@@ -108,8 +137,8 @@ export function zeroIdleMeters(
 }
 
 /**
- * Returns an error for each flow that `zeroIdleMeters` left unclear. One value in every row gets only a warning, because a
- * plant's flat output looks the same.
+ * Returns an error for each flow that `zeroIdleMeters` left unclear. One value in every row is small here, or
+ * was confirmed by `connectionKw`, and gets a warning.
  */
 export function checkUnclearFlows(flows: readonly Flow[], warn: Warn): string[] {
   return flows.flatMap((flow) => {

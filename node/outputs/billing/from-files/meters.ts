@@ -20,6 +20,7 @@ import {
   periodOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
+import type { Witness } from '../../../inputs/meter-exports/witness.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
@@ -29,6 +30,9 @@ export interface Flow {
   readonly series: Series | undefined;
   /** What each file gave for `series`. */
   readonly byFile?: readonly FileSeries[];
+  /** Its register, and the gaps whose total that gave to `series`. */
+  readonly witness?: Witness | undefined;
+  readonly counted?: readonly Period[] | undefined;
   readonly allocation: Allocation | undefined;
   /** The meter's id, or ''. */
   readonly meter: string;

@@ -9,6 +9,7 @@ import { needsWholesalePrices } from '../../../inputs/tariffs/schema.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import type { BillingTerms } from '../model/terms.ts';
+import type { Calculation } from './calculation.ts';
 
 /**
  * MicroEUR/kWh for each step start; zeros if nothing depends on them. Null if only the saving does and there is no price
@@ -19,22 +20,26 @@ export function wholesalePrices(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
-  countsMarked: boolean,
+  { countsMarked, acceptsGuesses }: Calculation,
 ): number[] | null {
   const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
   const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
   const needsZonal = incentiveKeptBps !== null && tariff.incentive?.zonalPricePerMwh === undefined;
   if (!isIndexed && !needsZonal) return startsMs.map(() => 0);
-  const { prices } = source.file;
-  if (prices === undefined) {
-    if (!needsZonal && model === 'own-suppliers' && (fixed !== null || isVirtual)) return null;
+
+  const isOnlySaving = !needsZonal && model === 'own-suppliers' && (fixed !== null || isVirtual);
+  if (source.file.prices === undefined) {
+    if (isOnlySaving) return null;
     throw source.fail(
       ['tariff'],
       'the amounts depend on wholesale prices',
       'add prices: {file: "prices.csv"}',
     );
   }
-  return readWholesale(source, terms, startsMs, warn, countsMarked);
+  return readWholesale(source, terms, startsMs, warn, {
+    countsMarked,
+    needsUnit: !isOnlySaving && !acceptsGuesses,
+  });
 }
 
 /** From the file's `prices`, which must be set. Throws CONFIG_INVALID, PRICE_FILE_*. */
@@ -43,7 +48,7 @@ export function readWholesale(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
-  countsMarked: boolean,
+  { countsMarked, needsUnit }: { countsMarked: boolean; needsUnit: boolean },
 ): number[] {
   const prices = source.file.prices!;
   const path = resolve(dirname(source.path), prices.file);
@@ -56,7 +61,15 @@ export function readWholesale(
       (text) => doubts.push(`${prices.file}: ${text}`),
       countsMarked,
     );
-  const series = priceSeries(readAt(source, ['prices'], read).prices);
+  const content = readAt(source, ['prices'], read);
+  if (needsUnit && content.unitDoubt !== undefined)
+    throw source.fail(
+      ['prices'],
+      `${prices.file} states no unit, and its prices may be in EUR/MWh or in ct/kWh`,
+      'set prices.unit to "EUR/MWh" or "ct/kWh"',
+    );
+
+  const series = priceSeries(content.prices);
   for (const doubt of doubts) warn(doubt);
 
   return startsMs.map((startMs) => {

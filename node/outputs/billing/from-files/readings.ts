@@ -36,6 +36,8 @@ export interface Gap {
   readonly isAtEdge: boolean;
   /** A file begins or ends with a register that stands still, so the meter may have been idle. */
   readonly hasStandstill: boolean;
+  /** What the register counted in these times, if the values lacked it. */
+  readonly countedWh?: number;
 }
 
 /** Wh per step of the membership at one metering point. */
@@ -111,20 +113,30 @@ export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
   return [...points.values()];
 }
 
-/** The times of a standstill have another remedy than the series' other gaps. */
-function splitGap(gap: Omit<Gap, 'hasStandstill'>, series: Series | undefined, span: Period): Gap[] {
+/** A standstill, and a gap whose total the register gave, each have another remedy than the series' other gaps. */
+function splitGap(
+  gap: Omit<Gap, 'hasStandstill'>,
+  series: Series | undefined,
+  span: Period,
+  counted: readonly Period[] = [],
+): Gap[] {
   const standstills = series === undefined ? [] : listStandstills(series, span);
   const isStill = ({ startMs, endMs }: Period) =>
     standstills.some((own) => own.startMs < endMs && startMs < own.endMs);
+  const isCounted = ({ startMs, endMs }: Period) =>
+    counted.some((own) => own.startMs <= startMs && endMs <= own.endMs);
 
-  return [false, true]
-    .map((hasStandstill) => ({
-      ...gap,
-      periods: gap.periods.filter((period) => isStill(period) === hasStandstill),
-      isAtEdge: gap.isAtEdge && standstills.length === 0,
-      hasStandstill,
-    }))
-    .filter(({ periods }) => periods.length > 0);
+  const known = gap.periods.filter(isCounted);
+  const countedWh = sumBy(known, ({ startMs, endMs }) => measure(series!, startMs, endMs).wh);
+  const unknown = [false, true].map((hasStandstill) => ({
+    ...gap,
+    periods: gap.periods.filter((period) => !isCounted(period) && isStill(period) === hasStandstill),
+    isAtEdge: gap.isAtEdge && standstills.length === 0,
+    hasStandstill,
+  }));
+  return [...unknown, { ...gap, periods: known, isAtEdge: false, hasStandstill: false, countedWh }].filter(
+    ({ periods }) => periods.length > 0,
+  );
 }
 
 /** A step that lacks a value is estimated by `rule`; the caller decides whether that is acceptable. */
@@ -142,7 +154,12 @@ export function memberReadings(
   let lastPeriods: readonly Period[] = [];
   let estimatedWh = 0;
 
-  const read = (what: string, series: Series | undefined, span: Period): Stepped => {
+  const read = (
+    what: string,
+    series: Series | undefined,
+    span: Period,
+    counted?: readonly Period[],
+  ): Stepped => {
     const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
     const stepped = onSteps(series, { ...span, stepMs, steps }, rule);
     if (stepped.periods.length === 0) return stepped;
@@ -157,6 +174,7 @@ export function memberReadings(
           { what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge },
           series,
           span,
+          counted,
         ),
       );
       lastPeriods = stepped.periods;
@@ -168,7 +186,7 @@ export function memberReadings(
   const addFlow = (point: PointReadings, flow: Flow): void => {
     const { series, allocation, span } = flow;
     const [isImport, what] = [isDraw(flow), nameFlow(flow)];
-    const metered = read(what, series, span);
+    const metered = read(what, series, span, flow.counted);
     const meteredWh = point[isImport ? 'importWh' : 'exportWh'].subarray(stepAt(span.startMs));
     for (let step = 0; step < metered.wh.length; step++) meteredWh[step]! += metered.wh[step]!;
     estimatedWh += metered.estimatedWh;

@@ -101,7 +101,7 @@ export function settleDays(
   const { countsMarked } = calculation;
   const doubts: string[] = [];
   const warn = (doubt: string) => void doubts.push(doubt);
-  const wholesale = wholesalePrices(source, terms, startsMs, warn, countsMarked);
+  const wholesale = wholesalePrices(source, terms, startsMs, warn, calculation);
   const tariff = toChainTariff(terms.tariff, { timeZone, currency, startMs: days.startMs });
   const calendar = { params: { calendarStartMs: days.startMs, stepNominalMs: stepMs } };
   const suppliers = memberSuppliers(

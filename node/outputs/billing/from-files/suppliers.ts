@@ -28,7 +28,10 @@ export function memberSuppliers(
   const hasPrices = source.file.prices !== undefined;
   const wholesale =
     hasPrices && members.some(isIndexed)
-      ? readWholesale(source, terms, month.startsMs, warn, month.countsMarked)
+      ? readWholesale(source, terms, month.startsMs, warn, {
+          countsMarked: month.countsMarked,
+          needsUnit: false,
+        })
       : month.wholesale;
   return members.map((member) => {
     const tariff = member.entry.tariff ?? (offChainKeyOf(terms.tariff) && terms.tariff);

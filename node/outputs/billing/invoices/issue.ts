@@ -110,7 +110,8 @@ export const findLatestInvoices = (books: Books, month: string): Map<string, Inv
   );
 
 /** Builds an issue without invoices: its dates, issuer and terms. */
-function buildHead(request: IssueRequest, { month, root, calculation, members }: PeriodTotals): Issue {
+function buildHead(request: IssueRequest, totals: PeriodTotals): Issue {
+  const { month, root, calculation, closingReadings, members } = totals;
   const { source, books, nowMs } = request;
   const { name, timeZone, currency, billing: { dueDays = 14, note = '' } = {} } = source.file;
   const issueDate = localDateAt(nowMs, timeZone);
@@ -127,6 +128,7 @@ function buildHead(request: IssueRequest, { month, root, calculation, members }:
     revision,
     root,
     ...(calculation !== undefined && { calculation, ...(revision > 1 && { estimatedAccounts }) }),
+    ...(closingReadings && { closingReadings }),
     separatesVat: true,
     ...(request.rebuild && { isRebuilt: true }),
     community: name,

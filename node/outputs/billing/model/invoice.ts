@@ -2,7 +2,7 @@
 import type { Language, MeterDates } from '../../../inputs/community/file/billing-schema.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { BillingTerms } from './terms.ts';
-import type { Energy, ItemKind, MemberTotals, Payment } from './totals.ts';
+import type { ClosingReading, Energy, ItemKind, MemberTotals, Payment } from './totals.ts';
 
 export interface InvoiceLine {
   readonly kind: ItemKind | 'fee' | 'incentive' | 'charge' | 'invoiced';
@@ -140,6 +140,8 @@ export interface Issue {
    * to release 0.9.0.
    */
   readonly estimatedAccounts?: readonly string[];
+  /** From calculation 6. The next close compares them with its own readings. */
+  readonly closingReadings?: readonly ClosingReading[];
   /** Absent in books of format 1, whose documents net the VAT of purchases and sales and are restored that way. */
   readonly separatesVat?: true;
   /** Issued again after a loss of the books. The bank already has its orders, so it has no SEPA files. */

@@ -105,6 +105,17 @@ export interface MemberTotals extends Energy {
   readonly payments?: readonly Payment[];
 }
 
+/** Where a meter's register stood at the end of a month, as far as that month billed it. Tariffs are added. */
+export interface ClosingReading {
+  /** Such as "import of meter 123". */
+  readonly register: string;
+  /** The reading after its last movement, before any factor, and the time of that. */
+  readonly readingWh: number;
+  readonly atMs: number;
+  /** The energy that was billed from then to the month's end. */
+  readonly laterWh: number;
+}
+
 export interface PeriodTotals {
   /** YYYY-MM. */
   readonly month: string;
@@ -112,6 +123,7 @@ export interface PeriodTotals {
   readonly root: string;
   /** The version of the calculation from files. */
   readonly calculation?: number;
+  readonly closingReadings?: readonly ClosingReading[];
   readonly members: readonly MemberTotals[];
 }
 

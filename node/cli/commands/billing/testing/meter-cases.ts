@@ -41,11 +41,7 @@ export function hourlyLane(change: Change = () => {}) {
   });
 
   /** November 2026 to January 2027. `kwhAt` omits a row by returning null. */
-  const download = (
-    name: string,
-    kwhAt: (time: string) => number | string | null,
-    columns = 'import_kwh',
-  ) => {
+  const download = (name: string, kwhAt: (time: string) => number | string | null, columns = 'import_kw') => {
     const rows = listTimes('2026-11-01', 92, 60).flatMap((time) =>
       kwhAt(time) === null ? [] : `${time},${kwhAt(time)}\n`,
     );

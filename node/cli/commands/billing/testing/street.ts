@@ -47,7 +47,9 @@ export function street(change: (file: CommunityFile) => void = () => {}) {
       const kwh = kwhAt(hour % 24, time);
       return kwh === null ? '' : `${time},${kwh}\n`;
     });
-    write(`downloads/${meter}.csv`, `start,${METERS[meter]![0]} kWh\n${rows.join('')}`);
+
+    // Mean power, because a constant column of energy may be a register.
+    write(`downloads/${meter}.csv`, `start,${METERS[meter]![0]}_kw\n${rows.join('')}`);
   };
   mkdirSync(at('downloads'));
   for (const meter of Object.keys(METERS)) download(meter);

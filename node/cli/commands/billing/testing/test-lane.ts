@@ -26,7 +26,7 @@ function meterFile(meter: string, kwh: number): string {
     const isIdle = meter === 'roof' && (hour % 24 < 10 || hour % 24 >= 14);
     return `${new Date(Date.UTC(2026, 10, 1, hour)).toISOString().slice(0, 16)},${isIdle ? 0 : kwh}\n`;
   });
-  return `start,${meter === 'roof' ? 'export' : 'import'}_kwh\n${rows.join('')}`;
+  return `start,${meter === 'roof' ? 'export_kwh' : 'import_kw'}\n${rows.join('')}`;
 }
 
 export const setDay = (day: string) => vi.setSystemTime(`${day}T10:00Z`);

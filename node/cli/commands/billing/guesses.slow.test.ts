@@ -1,0 +1,313 @@
+/** No guess becomes an amount, in June 2026. All values are invented: the flat uses 287.72 kWh, and 297.68 in July. */
+import { rmSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { appendEntry, listIssues } from '../../../outputs/billing/books/journal.ts';
+import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
+import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
+import { openBooks } from './books.ts';
+import { testLane } from './testing/test-lane.ts';
+
+const [JUNE, BOTH, TRUE_WH] = [720, 1464, 287_720];
+const range = (from: number, until: number) => Array.from({ length: until - from }, (_, i) => from + i);
+const time = (hour: number) => new Date(Date.UTC(2026, 5, 1, hour)).toISOString();
+const kwh = (wh: number) => (wh / 1000).toFixed(3);
+const use = (hour: number) => 200 + ((hour * 37) % 11) * 40;
+const isIn = (hour: number, [from, until]: number[]) => hour >= from && hour < until;
+
+const writeRows = (headings: string, toCells, [from, until] = [0, JUNE]) =>
+  [`Start,${headings}`, ...range(from, until).map((hour) => `${time(hour)},${toCells(hour)}`)].join('\n');
+const writeImport = (toWh) => writeRows('Import (kWh)', (hour) => kwh(toWh(hour)));
+
+/** The readings at the start of each hour. During the outage the portal repeats the last one. */
+function listReadings(flow = use, outage = [0, 0]) {
+  const readings = [5_000_000];
+  for (const hour of range(0, BOTH)) readings.push(readings[hour] + flow(hour));
+  return readings.map((wh, hour) => (isIn(hour - 1, outage) ? readings[outage[0]] : wh));
+}
+
+/** Rows with the reading at their end, and their value. */
+function writeBoth({
+  outage = [0, 0],
+  blank = '0.000',
+  flow = use,
+  show = kwh,
+  unit = ' (kWh)',
+  hours = [0, JUNE],
+}) {
+  const readings = listReadings(flow, outage);
+  const rows = range(...hours).map((hour) =>
+    [time(hour + 1), show(readings[hour + 1], hour), isIn(hour, outage) ? blank : kwh(flow(hour))].join(),
+  );
+  return [`End,Meter reading${unit},Import (kWh)`, ...rows].join('\n');
+}
+
+function startJune(flat: string, member = {}, settings = {}) {
+  const lane = testLane();
+  lane.write('d/flat-2026-06.csv', flat);
+  const community = lane.write(
+    'community.json5',
+    JSON.stringify({
+      name: 'One',
+      timeZone: 'UTC',
+      stepMinutes: 60,
+      readings: 'd',
+      tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.05 },
+      billing: { model: 'community', issuer: { address: '1 Main Street' } },
+      members: [{ name: 'Flat', meter: 'flat', ...member }],
+      ...settings,
+    }),
+  );
+  const open = () => openBooks({ community, json: false });
+
+  function read(estimate?: string, month = '2026-06') {
+    const { totals, errors, missing, warnings } = monthFromFiles(open(), month, { estimate });
+    return { wh: totals.members[0].importWh, stop: [...errors, ...missing].join('\n'), warnings, totals };
+  }
+
+  async function book(estimate?: string, month = '2026-06') {
+    const { totals, stop, wh } = read(estimate, month);
+    expect(stop).toBe('');
+    await appendEntry(open().books, prepareIssue(open(), totals).issue);
+    return wh;
+  }
+  return { ...lane, open, read, book };
+}
+
+const read = (flat: string, ...rest) => startJune(flat, ...rest).read();
+const closesWith = (wh: number) => ({ wh, stop: '' });
+const withPeak = (wh: number, hours = [300, 301]) =>
+  writeImport((hour) => (isIn(hour, hours) ? wh : use(hour)));
+
+describe('the connection', () => {
+  it.each([
+    [45_000, {}],
+    [18_750, { connectionKw: 15 }],
+  ])('carries %i Wh in an hour with %j, and no more', (wh, member) => {
+    expect(read(withPeak(wh), member).stop).toBe('');
+    expect(read(withPeak(wh + 1), member).stop).toMatch(
+      /"Flat": the import of meter flat .* at 2026-06-13 12:00/,
+    );
+  });
+
+  it.each([
+    [20_000, 100_000],
+    [80_000, 250_000],
+  ])('of a site whose usual peak is %i W carries %i W', (usualWh, limitWh) => {
+    const write = (wh) => writeImport((hour) => (hour === 300 ? wh : hour % 24 === 9 ? usualWh : use(hour)));
+    expect([read(write(limitWh)).stop, read(write(limitWh + 1)).stop]).toEqual([
+      '',
+      expect.stringContaining('kW'),
+    ]);
+  });
+
+  it('lets an estimate replace a spike, but not a long excess', () => {
+    const estimatedWh = (use(276) + use(324)) / 2;
+    const estimate = (hours) => startJune(withPeak(4_294_967, hours)).read('similar-days');
+
+    expect(estimate([300, 301])).toMatchObject(closesWith(TRUE_WH - use(300) + estimatedWh));
+    expect(estimate([300, 303]).stop).toContain('check "unit" and "cumulative"');
+  });
+});
+
+describe('one value in every row', () => {
+  it.each([
+    ['Import meter reading (kWh)', (hour) => (hour === 300 ? 0 : 4312.551)],
+    ['Import meter reading (kWh)', (hour) => (hour < 3 ? 0 : 12.4)],
+    ['Import meter reading (kWh)', (hour) => (isIn(hour, [200, 500]) ? 0 : 12.4)],
+    ['Import meter reading (kWh)', () => 0.4],
+    ['Import HT reading (kWh),Import NT reading (kWh)', () => '14.2,8.3'],
+    ['Meter reading (kWh),Import (kWh)', () => '5000,0.000'],
+  ])('is zero use under %s', (headings, toCells) => {
+    expect(read(writeRows(headings, toCells, [0, JUNE + 1]))).toMatchObject({
+      ...closesWith(0),
+      warnings: [expect.stringContaining('stood still')],
+    });
+  });
+
+  it('stops from 1 kWh under another heading, until an option says what it is', () => {
+    const write = (wh) => writeRows('Import (kWh)', (hour) => (hour === 300 ? 0 : kwh(wh)), [0, JUNE + 1]);
+    const choose = (cumulative) => ({ fileChoices: [{ files: '*.csv', cumulative }] });
+
+    expect(read(write(999))).toMatchObject(closesWith(719 * 999));
+    expect(read(write(1000)).stop).toMatch(/1\.000 kWh in nearly every row.*"cumulative".*"connectionKw"/);
+    expect(read(write(1000), { connectionKw: 15 })).toMatchObject(closesWith(719_000));
+    expect(read(write(1000), {}, choose(false))).toMatchObject(closesWith(719_000));
+    expect(read(write(1000), {}, choose(true))).toMatchObject(closesWith(0));
+  });
+});
+
+describe('a register beside the values', () => {
+  const outage = [240, 384];
+
+  it.each([
+    ['in kWh', {}, 0],
+    ['in Wh without saying so', { show: String, unit: '' }, 0],
+    ['behind a current transformer', { show: (wh) => (wh / 40_000).toFixed(3) }, 40],
+    ['in whole kWh', { show: (wh) => Math.floor(wh / 1000) }, 1000],
+  ])('gives the total of written zeros, and no stop without them: %s', (_, layout, roundingWh) => {
+    expect(read(writeBoth(layout))).toMatchObject(closesWith(TRUE_WH));
+
+    const june = startJune(writeBoth({ ...layout, outage }));
+    expect(june.read().stop).toContain('from 2026-06-11 00:00 to 2026-06-17 00:00 (the register counted');
+    for (const method of ['similar-days', 'zero'])
+      expect(Math.abs(june.read(method).wh - TRUE_WH)).toBeLessThanOrEqual(roundingWh);
+  });
+
+  it('gives the total of two tariffs', () => {
+    const [high, low] = [0, 1].map((odd) =>
+      listReadings((hour) => (hour % 24 < 8 === !odd ? 0 : use(hour)), outage),
+    );
+    const toCells = (hour) => [high[hour], low[hour], isIn(hour, outage) ? 0 : use(hour)].map(kwh);
+    const flat = writeRows('Import HT reading (kWh),Import NT reading (kWh),Import (kWh)', toCells);
+
+    expect(startJune(flat).read('similar-days')).toMatchObject(closesWith(TRUE_WH));
+  });
+
+  it('gives the total of a month of zeros', () => {
+    const toCells = (hour) => `${hour < JUNE ? 5000 : 5287.72},0.000`;
+    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells, [0, JUNE + 1]));
+    expect(june.read().stop).toContain('the register counted');
+    expect(june.read('similar-days')).toMatchObject(closesWith(TRUE_WH));
+  });
+
+  it('adds nothing for a new meter among the zeros', () => {
+    const flow = (hour) => (isIn(hour, outage) ? 0 : use(hour));
+    for (const changeWh of [4_000_000, -5_000_000]) {
+      const show = (wh, hour) => kwh(wh + (hour > 300 ? changeWh : 0));
+      expect(read(writeBoth({ flow, show }))).toMatchObject(closesWith(230_200));
+    }
+  });
+
+  it('adds nothing if only the register was late', () => {
+    const late = listReadings(use, outage);
+    expect(read(writeBoth({ show: (_, hour) => kwh(late[hour + 1]) }))).toMatchObject(closesWith(TRUE_WH));
+  });
+
+  it('is not consulted with checkTotals: false', () => {
+    const fileChoices = [{ files: '*.csv', checkTotals: false }];
+    expect(read(writeBoth({ outage }), {}, { fileChoices })).toMatchObject(closesWith(230_200));
+  });
+});
+
+describe('a lone register', () => {
+  const write = (readings) =>
+    writeRows('Import meter reading (kWh)', (hour) => kwh(readings[hour]), [0, JUNE + 1]);
+
+  it.each([
+    [395, '2026-06-17 12:00'],
+    [527, '2026-06-23 00:00'],
+  ])('that catches up beyond the limit after hour %i has a gap for its whole standstill', (until, end) => {
+    const june = startJune(write(listReadings(use, [240, until])));
+    expect(june.read().stop).toContain(`from 2026-06-11 00:00 to ${end}`);
+    expect(june.read('similar-days')).toMatchObject(closesWith(TRUE_WH));
+  });
+
+  it('has no gap where a wallbox starts after a sunny day', () => {
+    const flow = (hour) => (isIn(hour % 24, [8, 18]) ? 0 : hour % 168 === 18 ? 7400 : use(hour));
+    const readings = listReadings(flow);
+    expect(read(write(readings))).toMatchObject(closesWith(readings[JUNE] - readings[0]));
+  });
+
+  it('does not count a reading twice that is corrected downwards', () => {
+    const readings = listReadings().map((wh, hour) => wh + (isIn(hour, [300, 310]) ? 6000 : 0));
+    expect(startJune(write(readings)).read('zero')).toMatchObject(closesWith(TRUE_WH));
+  });
+});
+
+describe('the next close', () => {
+  const layout = { outage: [672, JUNE], blank: '' };
+  const july = writeBoth({ ...layout, hours: [JUNE, BOTH] });
+
+  it('names the revision that bills what June counted as zero, even without its file', async () => {
+    const lane = startJune(writeBoth(layout));
+    expect(await lane.book()).toBe(268_600);
+
+    rmSync(lane.at('d/flat-2026-06.csv'));
+    lane.write('d/flat-2026-07.csv', july);
+    const { code, err } = await lane.billing('close', '--month=2026-07', '--estimate=zero');
+    expect([code, err]).toEqual([5, expect.stringMatching(/19\.120 kWh more.*--month 2026-06 --revise/)]);
+
+    lane.write('d/flat-2026-06.csv', writeBoth(layout));
+    expect((await lane.billing('close', '--month=2026-06', '--revise', '--estimate=similar-days')).code).toBe(
+      0,
+    );
+    expect(listIssues(lane.open().books).at(-1).invoices[0].importWh).toBe(TRUE_WH);
+    expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
+  });
+
+  it.each([-5_200_000, 4_000_000])(
+    'does not compare a new meter, whose reading differs by %i Wh',
+    async (wh) => {
+      const lane = startJune(writeBoth(layout));
+      await lane.book();
+
+      lane.write('d/flat-2026-07.csv', writeBoth({ hours: [JUNE, BOTH], show: (own) => kwh(own + wh) }));
+      expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
+    },
+  );
+
+  it('demands no revision that would change no amount', async () => {
+    const lane = startJune(writeBoth(layout), {}, { tariff: { buyPerKwh: 0, feedInPerKwh: 0 } });
+    await lane.book();
+
+    lane.write('d/flat-2026-07.csv', july);
+    expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
+  });
+
+  it('only warns after a month of calculation 5, which keeps its amounts', async () => {
+    const lane = startJune(writeBoth(layout));
+    const totals = { ...lane.read().totals, calculation: 5, closingReadings: undefined };
+    await appendEntry(lane.open().books, prepareIssue(lane.open(), totals).issue);
+    lane.write('d/flat-2026-07.csv', july);
+
+    expect(lane.read()).toMatchObject(closesWith(268_600));
+    expect(lane.read('zero').warnings.join()).toContain('--recalculate would correct "Flat"');
+    expect(lane.read(undefined, '2026-07')).toMatchObject({
+      ...closesWith(297_680),
+      warnings: expect.arrayContaining([expect.stringMatching(/19\.120 kWh.*--revise --recalculate/)]),
+    });
+  });
+});
+
+describe('a unit or a code', () => {
+  it('is not guessed for whole numbers, unless all are zero', () => {
+    const flat = writeRows('Import', (hour) => 8 + (hour % 7));
+    expect(() => read(flat)).toThrow('may be in Wh or in kWh');
+    expect(read(flat, {}, { fileChoices: [{ files: '*.csv', unit: 'Wh' }] })).toMatchObject(closesWith(7917));
+    expect(read(writeRows('Import (kWh),Export', (hour) => `${kwh(use(hour))},0`))).toMatchObject(
+      closesWith(TRUE_WH),
+    );
+  });
+
+  it('is not guessed for one negative whole number among kWh, but is a net flow among Wh', () => {
+    const toCell = (show) => (hour) => (isIn(hour, [240, 384]) ? -1 : show(use(hour)));
+    expect(() => read(writeRows('Import (kWh)', toCell(kwh)))).toThrow('may be a code');
+    expect(read(writeRows('Import (Wh)', toCell(String)))).toMatchObject(closesWith(230_200));
+  });
+
+  it('is needed for low prices only if an invoiced amount depends on them', () => {
+    const readPrices = (median: number, prices = {}, billing = {}) => {
+      const lane = startJune(
+        writeImport(use),
+        {},
+        {
+          tariff: { wholesale: { buyFactor: 1, feedInFactor: 0.5 } },
+          prices: { file: 'prices.csv', ...prices },
+          billing: { model: 'community', issuer: { address: '1 Main Street' }, ...billing },
+        },
+      );
+      lane.write(
+        'prices.csv',
+        writeRows('Price', (hour) => median + (hour % 3) - 1),
+      );
+      return lane.read();
+    };
+
+    expect(() => readPrices(49.99)).toThrow('may be in EUR/MWh or in ct/kWh');
+    expect(readPrices(50).stop).toBe('');
+    expect(readPrices(10, { unit: 'ct/kWh' })).toMatchObject({ stop: '', warnings: [] });
+    expect(readPrices(10, {}, { model: 'own-suppliers', buyPerKwh: 0.2, sellPerKwh: 0.2 }).warnings).toEqual([
+      expect.stringContaining('prices.unit'),
+    ]);
+  });
+});

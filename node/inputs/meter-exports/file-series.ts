@@ -1,0 +1,82 @@
+/** Adds up the columns that one file has for a channel, and says what is notable about the files' merged series. */
+import { sumBy } from '../../platform/util/sums.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { listOf } from '../tables/table.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { findFirstReadingWh } from './idle-registers.ts';
+import { listOwnRegister, listRegistersBeside } from './register-columns.ts';
+import { isZero } from './relations.ts';
+import {
+  type Channel,
+  type FileSeries,
+  isoTime,
+  measure,
+  resolutionsOf,
+  type Series,
+  sumSeries,
+} from './series.ts';
+import type { ProfileUnit } from './units.ts';
+
+interface Summand extends Pick<FileSeries, 'series' | 'form'> {
+  readonly column: Column;
+  readonly unit: ProfileUnit;
+  readonly cumulative: boolean;
+}
+
+/** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
+function addColumns(file: ProfileFile, parts: readonly Summand[], notices: Set<string>): Series {
+  const summands = parts.map(({ series }) => series);
+  const sum = sumSeries(summands);
+  const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
+  const layers = sumBy(summands, coveredMs) / coveredMs(sum);
+  if (layers > 1 && layers < summands.length) {
+    notices.add(
+      `${file.path}: ${listOf(parts.map(({ column }) => column.name))} are added; at times only some have a reading, and only those count`,
+    );
+  }
+  return sum;
+}
+
+function listRegisters(file: ProfileFile, summands: readonly Summand[], series: Series) {
+  const columns = summands.map(({ column }) => column);
+
+  // Zeros beside a register look like one themselves.
+  if (!summands.some(({ cumulative, column }) => cumulative && !isZero(column)))
+    return listRegistersBeside(file, columns);
+  return summands.every(({ cumulative }) => cumulative)
+    ? listOwnRegister(columns, summands[0]!.unit, series)
+    : [];
+}
+
+/** `usesRegisters` is false if no register may overrule the values. */
+export function sumFile(
+  file: ProfileFile,
+  summands: readonly Summand[],
+  usesRegisters: boolean,
+  notices: Set<string>,
+): FileSeries {
+  const series = addColumns(file, summands, notices);
+  const [{ form, column }] = summands as [Summand];
+  const isUniform = summands.every((own) => own.form === form);
+  const isAssumed = !file.acceptsGuesses && summands.some((own) => own.form === 'assumed');
+
+  return {
+    series,
+    form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
+    readingWh: findFirstReadingWh(column),
+    registers: usesRegisters && !file.acceptsGuesses ? listRegisters(file, summands, series) : [],
+  };
+}
+
+export function describeMerged(series: Series, conflicts: number, channel: Channel): string[] {
+  const { estimated = [] } = series;
+  const hours = sumBy(estimated, ({ startMs, endMs }) => (endMs - startMs) / HOUR_MS);
+
+  return [
+    conflicts > 0 && `the files disagree in ${conflicts} intervals; the file that ends later counts`,
+    resolutionsOf(series)[0]!.lengthMs > HOUR_MS &&
+      'intervals longer than an hour are spread evenly, which distorts shared energy',
+    estimated.length > 0 &&
+      `${channel} that the operator marks as estimated is used as given: ${Number(hours.toFixed(2))} h, from ${isoTime(estimated[0]!.startMs)}`,
+  ].filter((notice) => notice !== false);
+}

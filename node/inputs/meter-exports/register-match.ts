@@ -1,0 +1,141 @@
+/** Finds the register that counts a channel's energy, and joins its readings over all of the meter's files. */
+import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { sumBy } from '../../platform/util/sums.ts';
+import { withoutGlitches } from './registers.ts';
+import {
+  type FileSeries,
+  measure,
+  type Period,
+  type Register,
+  type RegisterReading,
+  type Series,
+} from './series.ts';
+
+export interface MatchedRegister {
+  /** In order of time, without glitches, and before `factor`. */
+  readonly readings: readonly RegisterReading[];
+  /** Of a current transformer, or of a unit that the file does not state. */
+  readonly factor: number;
+  /** The last digit of the readings, after `factor`. */
+  readonly digitWh: number;
+  /** The times whose series was computed from these readings. */
+  readonly ownPeriods: readonly Period[];
+}
+
+/** Values may differ from their register by this share, as through losses or a reading that is taken a moment late. */
+export const AGREEING_SHARE = 0.03;
+/** A rise of this many digits is hardly distorted by rounding. */
+const BLOCK_DIGITS = 20;
+/** Fewer comparisons prove only a factor that a unit explains. */
+const MIN_BLOCKS = 3;
+const MIN_AGREEING_BLOCKS = 0.75;
+
+/** The largest power of ten that divides all values. */
+export function findDigit(values: readonly number[] | Float64Array): number {
+  const divides = (digit: number) =>
+    values.every((value) => Math.abs(value / digit - Math.round(value / digit)) < 1e-4);
+  return [1000, 100, 10].find(divides) ?? 1;
+}
+
+/** The register's rise and the values' energy, in consecutive times that have both. */
+function listBlocks(readings: readonly RegisterReading[], series: Series, digit: number) {
+  const blocks: { rise: number; wh: number }[] = [];
+  let from = readings[0]!;
+  for (const to of readings) {
+    const rise = to.wh - from.wh;
+    if (rise >= 0 && rise < BLOCK_DIGITS * digit) continue;
+
+    const { wh } = measure(series, from.atMs, to.atMs);
+    if (rise > 0 && wh > 0) blocks.push({ rise, wh });
+    from = to;
+  }
+  return blocks;
+}
+
+/** Transformers and units have round factors. */
+function roundFactor(factor: number): number {
+  const [coarse, fine] = [1, 2].map((digits) => Number(factor.toPrecision(digits)));
+  if (Math.abs(coarse! / factor - 1) < 0.02) return coarse!;
+  return Math.abs(fine! / factor - 1) < 0.005 ? fine! : factor;
+}
+
+/** Null if the values contradict the register, and undefined if they are too few to tell. */
+function compare(readings: readonly RegisterReading[], series: Series) {
+  const digit = findDigit(readings.map(({ wh }) => wh));
+  const blocks = listBlocks(readings, series, digit);
+  if (blocks.length === 0) return undefined;
+
+  const median = nearestRankQuantile(
+    blocks.map(({ rise, wh }) => wh / rise),
+    0.5,
+  );
+  const roundingWh = 2 * (median * digit + findDigit(series.wh));
+  const listErrors = (some: typeof blocks, factor: number) =>
+    some.map(({ rise, wh }) => Math.abs(wh - factor * rise));
+  const errors = listErrors(blocks, median);
+  const agreeing = blocks.filter(({ wh }, i) => errors[i]! <= AGREEING_SHARE * wh + roundingWh);
+  const factor = roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
+
+  const isAgreeing = agreeing.length >= MIN_AGREEING_BLOCKS * blocks.length;
+  if (blocks.length < MIN_BLOCKS && !(isAgreeing && [1e-3, 1, 1e3].includes(factor))) return undefined;
+  if (!isAgreeing) return null;
+
+  const shares = listErrors(blocks, factor).map((error, i) => Math.min(1, error / blocks[i]!.wh));
+  return { factor, error: sumBy(shares, (share) => share) / blocks.length };
+}
+
+/** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */
+function chooseRegisters(files: readonly FileSeries[]) {
+  const judged = files.map(({ registers = [], series }) =>
+    registers
+      .filter(({ readings }) => readings.length > 1)
+      .map((register) => ({
+        register,
+        match: register.kind === 'own' ? undefined : compare(register.readings, series),
+      })),
+  );
+  const proven = judged.map(
+    (all) => all.filter(({ match }) => match).sort((a, b) => a.match!.error - b.match!.error)[0],
+  );
+  const provenKeys = new Set(proven.map((own) => own?.register.key));
+
+  const registers = judged.flatMap((all, i) => {
+    const open = all.filter(({ match }) => match === undefined).map(({ register }) => register);
+    const assumed = open.find(({ key }) => provenKeys.has(key)) ?? open.find(({ kind }) => kind !== 'other');
+    return proven[i]?.register ?? assumed ?? [];
+  });
+  const factors = proven.flatMap((own) => own?.match?.factor ?? []);
+  return { registers, factor: factors.length === 0 ? 1 : nearestRankQuantile(factors, 0.5) };
+}
+
+const findPeriod = ({ readings }: Register): Period => ({
+  startMs: readings[0]!.atMs,
+  endMs: readings.at(-1)!.atMs,
+});
+
+/** As with their values, the file that ends later counts where two overlap. */
+function joinReadings(registers: readonly Register[]): RegisterReading[] {
+  let joined: RegisterReading[] = [];
+  for (const register of registers.toSorted((a, b) => findPeriod(a).endMs - findPeriod(b).endMs)) {
+    const { startMs } = findPeriod(register);
+    joined = joined.filter(({ atMs }) => atMs < startMs).concat(register.readings);
+  }
+
+  // A portal may write 0 during an outage that has not ended yet.
+  const known = joined.slice(0, joined.findLastIndex(({ wh }) => wh > 0) + 1);
+  return withoutGlitches(known);
+}
+
+/** Undefined if no file has a register that counts its series. */
+export function matchRegister(files: readonly FileSeries[]): MatchedRegister | undefined {
+  const { registers, factor } = chooseRegisters(files);
+  const readings = joinReadings(registers);
+  if (readings.length < 2) return undefined;
+
+  return {
+    readings,
+    factor,
+    digitWh: factor * findDigit(readings.map(({ wh }) => wh)),
+    ownPeriods: registers.filter(({ kind }) => kind === 'own').map(findPeriod),
+  };
+}

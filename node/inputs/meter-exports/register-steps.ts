@@ -1,0 +1,128 @@
+/** Compares a series with its register, from each movement of the register to the next. */
+import { partitionPoint } from '../../platform/util/binary-search.ts';
+import { sumBy } from '../../platform/util/sums.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { AGREEING_SHARE, findDigit, type MatchedRegister } from './register-match.ts';
+import { MIN_JUMP_WH } from './registers.ts';
+import { measure, type Period, type Series } from './series.ts';
+
+/** A standstill, if any, and the movement that ends it. */
+export interface RegisterStep extends Period {
+  /** At its end, before the factor. */
+  readonly readingWh: number;
+  readonly riseWh: number;
+  readonly valuesWh: number;
+  /** What the values' own rounding can explain. The register's last digit comes on top. */
+  readonly roundingWh: number;
+  readonly hasGap: boolean;
+  /** Whether the series was computed from the register here. */
+  readonly isOwn: boolean;
+  /** Whether the meter was reset or replaced, so that the rise is no energy. */
+  readonly isChange: boolean;
+}
+
+export interface PowerBounds {
+  readonly limitW: number;
+  readonly usualPeakW: number;
+}
+
+/** A home that was vacant so far may begin to heat with this much. */
+const MIN_LASTING_W = 3000;
+
+/** The most energy that a meter can have counted in a time: a car's charge, and its usual peak throughout. */
+export function computeCapacityWh({ limitW, usualPeakW }: PowerBounds, lengthMs: number): number {
+  const hours = lengthMs / HOUR_MS;
+  return Math.min(limitW * hours, MIN_JUMP_WH + Math.max(MIN_LASTING_W, usualPeakW) * hours);
+}
+
+/** The start of the first interval with energy from an instant on, or else the end of the series. */
+export function findNextEnergyMs({ startMs, endMs, wh }: Series, fromMs: number): number {
+  let i = partitionPoint(0, wh.length, (k) => startMs[k]! < fromMs);
+  while (i < wh.length && wh[i] === 0) i++;
+  return startMs[i] ?? Math.max(fromMs, endMs.at(-1)!);
+}
+
+function countValues({ startMs, endMs, wh }: Series, period: Period): number {
+  let count = 0;
+  let i = partitionPoint(0, wh.length, (k) => endMs[k]! <= period.startMs);
+  for (; i < wh.length && startMs[i]! < period.endMs; i++) if (wh[i]! > 0) count++;
+  return count;
+}
+
+/** The time after the register's last movement has no step, because nothing can be said of it yet. */
+export function listSteps(series: Series, register: MatchedRegister, bounds: PowerBounds): RegisterStep[] {
+  const { readings, factor, digitWh, ownPeriods } = register;
+  const valueDigitWh = findDigit(series.wh);
+  const moves = readings.filter(({ wh }, i) => i === 0 || Math.abs(wh - readings[i - 1]!.wh) > 1e-3);
+
+  return moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
+    const startMs = moves[i]!.atMs;
+    const riseWh = factor * (readingWh - moves[i]!.wh);
+    const { wh: valuesWh, coveredMs } = measure(series, startMs, endMs);
+    const isOwn = ownPeriods.some((own) => own.startMs < endMs && startMs < own.endMs);
+    const roundingWh = isOwn
+      ? 2
+      : valueDigitWh * Math.max(1, countValues(series, { startMs, endMs })) + AGREEING_SHARE * valuesWh;
+
+    // A portal may also fill an outage with the reading that follows it.
+    const lackingWh = riseWh - valuesWh - digitWh - roundingWh;
+    const untilMs = isOwn || lackingWh <= 0 ? endMs : findNextEnergyMs(series, endMs);
+    const isChange = riseWh < 0 || lackingWh > computeCapacityWh(bounds, untilMs - startMs);
+
+    const hasGap = coveredMs < endMs - startMs;
+    return { startMs, endMs, readingWh, riseWh, valuesWh, roundingWh, hasGap, isOwn, isChange };
+  });
+}
+
+/** Consecutive steps whose values may be wrong or incomplete. */
+export interface Episode extends Period {
+  /** The register's rise less the values; 0 within rounding. */
+  readonly lackingWh: number;
+  readonly riseWh: number;
+  readonly valuesWh: number;
+  readonly isOwn: boolean;
+  readonly followsChange: boolean;
+}
+
+function sumSteps(steps: readonly RegisterStep[], before: RegisterStep | undefined, digitWh: number) {
+  const [riseWh, valuesWh] = [sumBy(steps, (step) => step.riseWh), sumBy(steps, (step) => step.valuesWh)];
+  const roundingWh = digitWh + sumBy(steps, (step) => step.roundingWh);
+  return {
+    startMs: steps[0]!.startMs,
+    endMs: steps.at(-1)!.endMs,
+    lackingWh: Math.abs(riseWh - valuesWh) > roundingWh ? riseWh - valuesWh : 0,
+    riseWh,
+    valuesWh,
+    roundingWh,
+    isOwn: steps.every(({ isOwn }) => isOwn),
+    followsChange: before?.isChange === true,
+  };
+}
+
+export function listEpisodes(steps: readonly RegisterStep[], digitWh: number): Episode[] {
+  const isSuspect = ({ riseWh, valuesWh, roundingWh, hasGap, isChange }: RegisterStep) =>
+    !isChange && (hasGap || valuesWh === 0 || Math.abs(riseWh - valuesWh) > digitWh + roundingWh);
+
+  const episodes: ReturnType<typeof sumSteps>[] = [];
+  for (let first = 0; first < steps.length; first++) {
+    if (!isSuspect(steps[first]!)) continue;
+
+    let end = first + 1;
+    while (end < steps.length && isSuspect(steps[end]!)) end++;
+    episodes.push(sumSteps(steps.slice(first, end), steps[first - 1], digitWh));
+    first = end;
+  }
+
+  // A register that was off by some amount for a while, and was put right, has counted nothing more.
+  const open: typeof episodes = [];
+  for (const episode of episodes.filter(({ lackingWh, isOwn }) => lackingWh !== 0 && !isOwn)) {
+    const undone = open.findLastIndex(
+      (other) =>
+        other.lackingWh * episode.lackingWh < 0 &&
+        Math.abs(other.lackingWh + episode.lackingWh) <= other.roundingWh + episode.roundingWh,
+    );
+    if (undone < 0) open.push(episode);
+    else for (const own of [episode, ...open.splice(undone, 1)]) own.lackingWh = 0;
+  }
+  return episodes;
+}

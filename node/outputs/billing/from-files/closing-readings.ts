@@ -1,0 +1,122 @@
+/** The books keep where each register stood at a month's end, so that the next close can check what was billed on trust. */
+import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { computeCapacityWh } from '../../../inputs/meter-exports/register-steps.ts';
+import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
+import { resample } from '../../../inputs/meter-exports/resample.ts';
+import { measure, type Period } from '../../../inputs/meter-exports/series.ts';
+import type { Witness } from '../../../inputs/meter-exports/witness.ts';
+import type { ClosingReading } from '../model/totals.ts';
+import type { BilledMember } from './checks.ts';
+import { type Flow, nameFlow } from './meters.ts';
+import type { Estimate } from './readings.ts';
+
+export interface BilledMonth {
+  readonly period: Period;
+  readonly stepMs: number;
+  readonly estimate: Estimate | undefined;
+  readonly members: readonly BilledMember[];
+  /** The closing readings of the month before. */
+  readonly previous: readonly ClosingReading[];
+}
+
+/** A register whose energy between two months is not what they bill. */
+export interface Mismatch {
+  /** Such as `"Flat": the register for the import`. */
+  readonly subject: string;
+  /** Negative if too much is billed. */
+  readonly unbilledWh: number;
+}
+
+/** A meter passes from one member to the next. One without an id is known only by its member. */
+function listWitnessed({ members }: BilledMonth) {
+  return members.flatMap(({ entry, flows, meters }) =>
+    flows.flatMap((flow) => {
+      const { channel, witness } = flow;
+      const meter = flow.meter || (meters?.length === 1 ? meters[0]!.meter : '');
+      const owner = meter === '' ? `account ${accountKey(entry)}` : `meter ${meterKey(meter)}`;
+      const subject = `"${entry.name}": the register for the ${nameFlow(flow)}`;
+      return witness === undefined ? [] : { flow, witness, register: `${channel} of ${owner}`, subject };
+    }),
+  );
+}
+
+/** The energy between two instants, with what the month estimates for its own gaps among them. */
+function sumBilledWh(
+  { stepMs, estimate }: BilledMonth,
+  { series, span }: Flow,
+  fromMs: number,
+  toMs: number,
+) {
+  const { wh } = measure(series!, fromMs, toMs);
+  const first = Math.max(0, Math.floor((fromMs - span.startMs) / stepMs));
+  const steps = Math.ceil((Math.min(toMs, span.endMs) - span.startMs) / stepMs) - first;
+  if (estimate !== 'similar-days' || steps <= 0) return wh;
+
+  return wh + resample(series!, { startMs: span.startMs + first * stepMs, stepMs, steps }).filledWh;
+}
+
+/** A register that repeats its reading may be out of date, so only a movement shows where it stands. */
+function findLastMovement({ steps, readings }: Witness, untilMs: number) {
+  const step = steps.findLast(({ endMs }) => endMs <= untilMs);
+  return step === undefined ? readings[0]! : { atMs: step.endMs, wh: step.readingWh };
+}
+
+const isSame = (a: number, b: number): boolean => Math.abs(a - b) < 1;
+
+export function listClosingReadings(month: BilledMonth): ClosingReading[] {
+  const { startMs, endMs } = month.period;
+
+  return listWitnessed(month).flatMap(({ flow, witness, register }) => {
+    const { atMs, wh } = findLastMovement(witness, endMs);
+    if (flow.span.endMs < endMs || atMs > endMs) return [];
+
+    // What earlier months billed since that reading is still unconfirmed.
+    const earlier = month.previous.find((own) => own.register === register && isSame(own.readingWh, wh));
+    const laterWh = earlier
+      ? earlier.laterWh + sumBilledWh(month, flow, startMs, endMs)
+      : sumBilledWh(month, flow, atMs, endMs);
+    return { register, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
+  });
+}
+
+/** The energy that the register counted between a closing reading and this month, and that neither month bills. */
+function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closing: ClosingReading): number {
+  const { startMs } = month.period;
+  const step = witness.steps.find(({ endMs }) => endMs > startMs);
+  const opening =
+    step === undefined || step.isChange
+      ? witness.readings.find(({ atMs }) => atMs >= startMs)
+      : { atMs: step.endMs, wh: step.readingWh };
+
+  // A register that has not moved yet confirms nothing.
+  if (opening === undefined || isSame(opening.wh, closing.readingWh)) return 0;
+  if (isReplaced(closing.readingWh, opening.wh)) return 0;
+
+  const billedWh = closing.laterWh + sumBilledWh(month, flow, startMs, opening.atMs);
+  const unbilledWh = witness.factor * (opening.wh - closing.readingWh) - billedWh;
+  const roundingWh = witness.digitWh + 2 * (step?.roundingWh ?? 1);
+  const isNewMeter = unbilledWh > computeCapacityWh(witness, opening.atMs - closing.atMs);
+  return isNewMeter || Math.abs(unbilledWh) <= roundingWh ? 0 : Math.round(unbilledWh);
+}
+
+/** Compares each register's opening reading with the closing one of the month before. */
+export function listMismatches(month: BilledMonth): Mismatch[] {
+  return listWitnessed(month).flatMap(({ flow, witness, register, subject }) => {
+    const closing = month.previous.find((own) => own.register === register);
+    if (closing === undefined || flow.span.startMs > month.period.startMs) return [];
+
+    const unbilledWh = findUnbilledWh(month, flow, witness, closing);
+    return unbilledWh === 0 ? [] : { subject, unbilledWh };
+  });
+}
+
+/** Without a closing reading, only the files of both months show energy that the earlier one left unbilled. */
+export function listEarlierGaps(month: BilledMonth): Mismatch[] {
+  const edgeMs = month.period.startMs;
+
+  return listWitnessed(month).flatMap(({ flow, subject }) => {
+    const last = flow.counted?.findLast(({ startMs }) => startMs < edgeMs);
+    if (last === undefined || last.endMs < edgeMs) return [];
+    return { subject, unbilledWh: measure(flow.series!, last.startMs, edgeMs).wh };
+  });
+}

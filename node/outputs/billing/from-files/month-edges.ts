@@ -1,0 +1,107 @@
+/** Checks a month against the closed months beside it, so that a register's energy is billed once. */
+import { isDeepStrictEqual } from 'node:util';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { addMonths } from '../../../platform/util/time.ts';
+import { withKwh } from '../../reports/format.ts';
+import { listIssues } from '../books/journal.ts';
+import { type IssueRequest, prepareIssue } from '../invoices/issue.ts';
+import type { ClosingReading, MonthData } from '../model/totals.ts';
+import {
+  type BilledMonth,
+  listClosingReadings,
+  listEarlierGaps,
+  listMismatches,
+  type Mismatch,
+} from './closing-readings.ts';
+import type { Estimate } from './readings.ts';
+
+export interface MonthEdges {
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Calculates a closed month again, from the files that are at hand now. */
+type Recalculate = (
+  request: IssueRequest,
+  month: string,
+  estimate: Estimate,
+) => MonthData & { edges: MonthEdges };
+
+const findClosingReadings = ({ books }: IssueRequest, month: string): readonly ClosingReading[] | undefined =>
+  listIssues(books, month).at(-1)?.closingReadings;
+
+const formatRevision = (month: string, flag = ''): string =>
+  `billing close --month ${month} --revise${flag} --estimate similar-days`;
+
+function describeMismatch({ subject, unbilledWh }: Mismatch, previous: string): string {
+  const difference = `${withKwh(Math.abs(unbilledWh))} ${unbilledWh > 0 ? 'more' : 'less'}`;
+  return `${subject} counted ${difference} than was billed up to the end of ${previous}; with the downloads of both months in one folder (--readings), run "${formatRevision(previous)}" first`;
+}
+
+/** A revision that changes no amount is not recorded, so it cannot be demanded. */
+function demandRevision(
+  given: IssueRequest,
+  previous: string,
+  mismatches: readonly Mismatch[],
+  recalculate: Recalculate,
+): readonly string[] {
+  const { source, books, nowMs } = given;
+  const request = { source, books, nowMs };
+  const demands = mismatches.map((mismatch) => describeMismatch(mismatch, previous));
+
+  try {
+    for (const estimate of ['similar-days', 'zero'] as const) {
+      const { edges, errors, totals } = recalculate(request, previous, estimate);
+
+      // A long outage began in a month before that one, which must be revised first.
+      if (edges.errors.length > 0) return edges.errors;
+      if (errors.length === 0 && prepareIssue(request, totals).issue.invoices.length === 0) return [];
+    }
+  } catch (error) {
+    // The revision itself will say what is wrong with that month's files.
+    if (!(error instanceof WattmeshError)) throw error;
+  }
+  return demands;
+}
+
+function warnOfNextMonth(request: IssueRequest, month: string, closing: readonly ClosingReading[]): string[] {
+  const next = addMonths(month, 1);
+  const recorded = findClosingReadings(request, month);
+  if (recorded === undefined || listIssues(request.books, next).length === 0) return [];
+
+  const hasMoved = closing.some((own) =>
+    recorded.some((other) => other.register === own.register && !isDeepStrictEqual(other, own)),
+  );
+  return hasMoved
+    ? [`a register now ends ${month} at another reading, from which ${next} was billed; revise ${next} too`]
+    : [];
+}
+
+export function checkEdges(
+  request: IssueRequest,
+  month: string,
+  own: Omit<BilledMonth, 'previous'>,
+  recalculate: Recalculate,
+): MonthEdges & { closingReadings: ClosingReading[] } {
+  const previous = addMonths(month, -1);
+  const billed = { ...own, previous: findClosingReadings(request, previous) ?? [] };
+  const closingReadings = listClosingReadings(billed);
+  const mismatches = listMismatches(billed);
+
+  // Earlier releases kept no readings, and their months change only on request.
+  const closed = listIssues(request.books, previous).at(-1);
+  const isUnrecorded = closed !== undefined && closed.closingReadings === undefined;
+  const unbilled = isUnrecorded ? listEarlierGaps(billed) : [];
+
+  return {
+    closingReadings,
+    errors: mismatches.length === 0 ? [] : demandRevision(request, previous, mismatches, recalculate),
+    warnings: [
+      ...unbilled.map(
+        ({ subject, unbilledWh }) =>
+          `${subject} counted ${withKwh(unbilledWh)} in a gap at the end of ${previous}, which an earlier release closed; "${formatRevision(previous, ' --recalculate')}" bills that total`,
+      ),
+      ...warnOfNextMonth(request, month, closingReadings),
+    ],
+  };
+}
