@@ -1,5 +1,6 @@
 /** Handlers of `market_getOrders` and `market_compareRules`. */
 
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import type { Auction, AuctionRule, AuctionTerms } from '../../chain/market/clearing/auction.ts';
 import { AUCTION_RULES } from '../../chain/market/clearing/auction-rules.ts';
 import { BID, type Book } from '../../chain/market/clearing/interface.ts';
@@ -7,11 +8,10 @@ import { type BookOrder, buildAuctionTerms, buildBook, callAuction } from '../..
 import { readOrderTerms } from '../../chain/market/rules/orders.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
-import { kindOf, payloadOf, transactionId } from '../../chain/protocol/codec.ts';
+import { kindOf, payloadOf, prepareIds, transactionIdHex } from '../../chain/protocol/codec.ts';
 import type { ClearingReceipt } from '../../chain/protocol/receipts.ts';
-import type { Policy, TransactionBody } from '../../chain/protocol/types.ts';
+import type { Policy, Transaction, TransactionBody } from '../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../chain/protocol/units.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
@@ -42,6 +42,8 @@ export interface StepBook {
   readonly clearing: ClearingReceipt | null;
 }
 
+type BookEntries = Pick<StepBook, 'orders' | 'cancelled' | 'contracts'>;
+
 function extractOrder(body: TransactionBody, transaction: string): StepOrder | null {
   const { account, sequence } = body;
   const terms = readOrderTerms(body);
@@ -55,39 +57,70 @@ function extractContract(body: TransactionBody, transaction: string): Contract |
   return { ...parties, energyWh, priceMicroEurPerKwh, transaction };
 }
 
-/** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
-export async function readStepBook(queries: Queries, step: number): Promise<StepBook> {
-  const { access, walk } = queries;
+/** Sorts a step's mined transactions, oldest first, into its book. */
+export function collectBook(mined: readonly { id: string; body: TransactionBody }[]): BookEntries {
   const orders = new Map<string, StepOrder>();
   const cancelled = new Set<string>();
   const contracts: Contract[] = [];
 
-  const { base, tip } = await openView(queries);
-  if (base.node.height > 0) {
-    requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
-  }
-
-  const [cleared] = await findStepBlocks(queries, step, tip);
-  const clearing = cleared === undefined ? null : (await walk.digest(cleared)).steps.get(step)!.clearing;
-  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
-    for (const { body, signatures } of (await readBlock(access, node)).transactions) {
-      if (body.step !== step) continue;
-
-      const id = toHex(transactionId({ body, signatures }));
-      const order = extractOrder(body, id);
-      const contract = extractContract(body, id);
-      if (contract !== null) contracts.push(contract);
-      if (order !== null) orders.set(`${order.account}/${order.sequence}`, order);
-      else if (kindOf(body) === 'cancel')
-        cancelled.add(`${body.account}/${payloadOf(body, 'cancel').orderSequence}`);
-    }
+  for (const { id, body } of mined) {
+    const order = extractOrder(body, id);
+    const contract = extractContract(body, id);
+    if (contract !== null) contracts.push(contract);
+    if (order !== null) orders.set(`${order.account}/${order.sequence}`, order);
+    else if (kindOf(body) === 'cancel')
+      cancelled.add(`${body.account}/${payloadOf(body, 'cancel').orderSequence}`);
   }
 
   const isCancelled = ({ account, sequence }: StepOrder) => cancelled.has(`${account}/${sequence}`);
   const all = [...orders.values()];
   const listed = all.filter((order) => order.energyWh > 0 && !isCancelled(order));
   listed.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
-  return { step, orders: listed, cancelled: all.filter(isCancelled), contracts, clearing };
+  return { orders: listed, cancelled: all.filter(isCancelled), contracts };
+}
+
+/** The order that a transaction placed or revealed; undefined if it is still sealed. */
+export function findOrder(book: BookEntries, { account, sequence }: TransactionBody): StepOrder | undefined {
+  return [...book.orders, ...book.cancelled].find(
+    (held) => held.account === account && held.sequence === sequence,
+  );
+}
+
+/**
+ * Finds the last block of a step's book: the one that cleared it, or else the tip. Throws HISTORY_NOT_KEPT unless the
+ * node has the whole book.
+ */
+export async function findBookEnd(
+  queries: Queries,
+  step: number,
+): Promise<{ node: HeaderNode; clearing: ClearingReceipt | null }> {
+  const { base, tip } = await openView(queries);
+  if (base.node.height > 0) {
+    requireStep({ ...base, firstStep: openSteps(genesisOf(queries.access), clockOf(base.node)).end }, step);
+  }
+
+  const [cleared] = await findStepBlocks(queries, step, tip, 1);
+  if (cleared === undefined) return { node: tip, clearing: null };
+  return { node: cleared, clearing: (await queries.walk.digest(cleared)).steps.get(step)!.clearing };
+}
+
+/** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
+export async function readStepBook(queries: Queries, step: number): Promise<StepBook> {
+  const { access } = queries;
+  const { node: end, clearing } = await findBookEnd(queries, step);
+
+  const transactions: Transaction[] = [];
+  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step), end))
+    transactions.push(
+      ...(await readBlock(access, node)).transactions.filter(({ body }) => body.step === step),
+    );
+
+  prepareIds(transactions);
+  const mined = transactions.map((transaction) => ({
+    id: transactionIdHex(transaction),
+    body: transaction.body,
+  }));
+  return { step, ...collectBook(mined), clearing };
 }
 
 async function readClearingPolicy(queries: Queries, step: number): Promise<Policy> {

@@ -36,17 +36,21 @@ async function findClearingBlock(
   return (await among(blocksFrom(chain, first, settled))) ?? settled;
 }
 
-/** Reads the outcomes of the steps that a block settled, ascending. Only some steps of protocol 5 call `policies`. */
+/**
+ * Reads the outcomes of the steps that a block settled, ascending. Only some steps of protocol 5 call `policies`. A
+ * caller that has passed the blocks that cleared them saves a search with `clearedIn`.
+ */
 export async function readOutcomes(
   queries: Queries,
   node: HeaderNode,
   policies: (node: HeaderNode) => PolicyHistory | Promise<PolicyHistory>,
+  clearedIn?: ReadonlyMap<number, HeaderNode>,
 ): Promise<StepOutcome[]> {
   const { walk, outcomes } = queries;
   const genesis = genesisOf(queries.access);
 
   const read = async (step: number): Promise<StepOutcome> => {
-    const cleared = await findClearingBlock(queries, step, node);
+    const cleared = clearedIn?.get(step) ?? (await findClearingBlock(queries, step, node));
     const blocks = await Promise.all(
       (cleared.height === node.height ? [node] : [cleared, node]).map(walk.receipts),
     );

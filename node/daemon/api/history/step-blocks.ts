@@ -13,17 +13,19 @@ export async function findFirstListedStep(access: NodeAccess): Promise<number> {
   return Math.min(firstStep, uncleared);
 }
 
-/** The blocks that cleared and settled a step, oldest first. Throws HISTORY_NOT_KEPT. */
+/** The blocks that cleared and settled a step, oldest first and at most `limit`. Throws HISTORY_NOT_KEPT. */
 export async function findStepBlocks(
   { access, walk }: Queries,
   step: number,
   tip?: HeaderNode,
+  limit = Number.POSITIVE_INFINITY,
 ): Promise<HeaderNode[]> {
   if (step < (await findFirstListedStep(access))) requireStep(await loadBase(access), step);
 
   const nodes: HeaderNode[] = [];
   for (const node of await lookUpBlocks(access, TERMS.step(step), tip)) {
     if ((await walk.digest(node)).steps.has(step)) nodes.push(node);
+    if (nodes.length === limit) break;
   }
 
   return nodes;

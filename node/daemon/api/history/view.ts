@@ -1,7 +1,7 @@
 /** The chain's history as of one tip. The number of blocks an operation reads does not grow with the chain. */
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
-import { concernsBilling, hasResults, TERMS } from '../../store/chain/index/terms.ts';
+import { concernsBilling, TERMS } from '../../store/chain/index/terms.ts';
 import { limitToRun, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import { type Base, loadBase, requireStep } from './base.ts';
@@ -9,6 +9,7 @@ import { blockAt, blocksFrom, findBlocks, findFirstHeightOfStep } from './branch
 import {
   type Accumulator,
   createAccumulator,
+  hasNoReceipts,
   loadPolicyHistory,
   type RunningTotals,
   sumBlock,
@@ -83,21 +84,24 @@ async function findBoundary(accumulator: Accumulator, view: View, step: number):
 }
 
 async function* readIndexedBlocks(
-  { access, walk }: Queries,
+  accumulator: Accumulator,
   view: View,
   term: keyof RunningTotals['indexed'],
   from: number,
   to: number,
 ): AsyncIterable<HeaderNode> {
   if (from > to) return;
+  const { access, walk } = accumulator.queries;
 
   // The totals count these blocks without the index, so they reveal an entry that it has lost.
   const expected = (await view.totals(to)).indexed[term] - (await view.totals(from - 1)).indexed[term];
   let found = 0;
   for await (const node of findBlocks(access, TERMS[term], { from, to }, view.tip)) {
     // An entry names no branch, so this branch's block at its height may lack the term.
-    const { receipts } = await walk.receipts(node);
-    const hasTerm = term === 'results' ? hasResults(receipts) : receipts.actions.some(concernsBilling);
+    const hasTerm =
+      term === 'results'
+        ? !hasNoReceipts(accumulator, node)
+        : (await walk.receipts(node)).receipts.actions.some(concernsBilling);
     if (!hasTerm) continue;
 
     found++;
@@ -129,7 +133,7 @@ export async function openView(queries: Queries): Promise<View> {
       sumTotalsUpTo(accumulator, blockAt(chain, tip, height), onRecord),
     policies: async (node) => loadPolicyHistory(accumulator, node, (await view.totals()).policyHeights),
     boundary: (step) => findBoundary(accumulator, view, step),
-    blocks: (term, from, to) => readIndexedBlocks(queries, view, term, from, to),
+    blocks: (term, from, to) => readIndexedBlocks(accumulator, view, term, from, to),
   };
   return view;
 }

@@ -4,12 +4,11 @@ import { notStoredError } from '../../../chain/core/light/proven-state.ts';
 import { explainDrop, type OutboxStatus } from '../../../chain/core/outbox/entry.ts';
 import { BID } from '../../../chain/market/clearing/interface.ts';
 import { readOrderTerms } from '../../../chain/market/rules/orders.ts';
-import { openSteps, orderWindow } from '../../../chain/market/windows.ts';
+import { openSteps, orderWindow, revealWindow } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { KINDS } from '../../../chain/protocol/kinds.ts';
 import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
-import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { AGENT_SEQUENCE } from '../../../home/agent/interface.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
@@ -18,12 +17,11 @@ import type { Params, Result, RpcContext } from '../../rpc/schema/methods.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import { readBlock } from '../blocks.ts';
 import { readStepBook } from '../book.ts';
-import { lookUpBlocks } from '../history/branch.ts';
+import { clockOf, lookUpBlocks } from '../history/branch.ts';
 import { asOf, type Queries, requireAccount } from '../queries.ts';
-import { followTrade } from '../timeline/trade.ts';
+import { createFillReader, type FillReader, type Outcome } from './fills.ts';
 
 type Row = Result<'market_listOrders'>['items'][number];
-type Outcome = Pick<Row, 'state'> & Partial<Pick<Row, 'filledWh' | 'priceMicroEurPerKwh' | 'note'>>;
 
 /** An order, commitment, reveal or cancellation, and where it is. */
 interface Sighting {
@@ -76,8 +74,12 @@ function listHeld({ core: { mempool, outbox } }: NodeAccess, account: number): S
 }
 
 async function listMined(access: NodeAccess, account: number, step: number): Promise<Sighting[]> {
+  const { untilMs } = revealWindow(genesisOf(access), step);
   const mined: Sighting[] = [];
   for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step))) {
+    // Reveals are the last that an order needs; later blocks hold the step's readings.
+    if (clockOf(node) >= untilMs) break;
+
     for (const transaction of (await readBlock(access, node)).transactions) {
       const { body } = transaction;
       if (body.step !== step || !concernsOrders(body, account)) continue;
@@ -87,36 +89,13 @@ async function listMined(access: NodeAccess, account: number, step: number): Pro
   return mined;
 }
 
-async function readFill(queries: Queries, { id, body }: Sighting): Promise<Outcome> {
-  const clearing = (await readIfKept(followTrade(queries, body, id)))?.clearing;
-  if (!clearing) return { state: 'closed' };
-
-  const { lines, unfilled, combined } = clearing;
-  if (unfilled?.reason === 'not-revealed')
-    return { state: 'unfilled', filledWh: 0, note: 'it was not revealed' };
-
-  const filledWh = lines.reduce((sum, { energyWh }) => sum + energyWh, 0);
-  if (filledWh === 0) return { state: 'unfilled', filledWh };
-
-  const nanoEur = lines.reduce(
-    (sum, line) => sum + valueNanoEur(line.energyWh, line.priceMicroEurPerKwh!),
-    0n,
-  );
-  const priceMicroEurPerKwh = Number(nanoEur / BigInt(filledWh));
-  if (!combined)
-    return { state: unfilled === null ? 'filled' : 'partly-filled', filledWh, priceMicroEurPerKwh };
-
-  const note = `the member's orders of this step traded ${filledWh} Wh together; a full node tells them apart`;
-  return { state: 'closed', priceMicroEurPerKwh, note };
-}
-
 /** Determines what became of an order. `related` are the transactions with its step and number. */
 async function determineOutcome(
-  queries: Queries,
+  access: NodeAccess,
   order: Sighting,
   related: readonly Sighting[],
+  readFill: FillReader,
 ): Promise<Outcome> {
-  const { access } = queries;
   const { body, status, reason = null } = order;
   if (status === 'expired') return { state: 'expired', note: reason };
   if (status === 'invalid') return { state: 'dropped', note: reason };
@@ -125,7 +104,7 @@ async function determineOutcome(
   if (cancel !== undefined && isMined(cancel)) return { state: 'cancelled' };
 
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
-    const fill = isMined(order) ? await readFill(queries, order) : { state: 'closed' as const };
+    const fill = (isMined(order) ? await readIfKept(readFill(body)) : null) ?? { state: 'closed' as const };
     return cancel?.status === 'expired' ? { ...fill, note: 'its cancel came too late' } : fill;
   }
 
@@ -155,13 +134,13 @@ function findTerms(
 async function describeOrder(
   queries: Queries,
   order: Sighting,
-  ofStep: readonly Sighting[],
+  { ofStep, readFill }: { ofStep: readonly Sighting[]; readFill: FillReader },
   context: RpcContext,
 ): Promise<Row> {
   const { step, sequence, account } = order.body;
   const related = ofStep.filter(({ body }) => body.sequence === sequence);
   const terms = findTerms(queries.access, order, related, context);
-  const outcome = await determineOutcome(queries, order, related);
+  const outcome = await determineOutcome(queries.access, order, related, readFill);
 
   return {
     id: order.id,
@@ -206,18 +185,17 @@ export async function listOrders(
   for (const step of given.step === undefined ? listSteps(access, held) : [given.step]) {
     if (items.length === given.limit) break;
 
-    const seen = [
-      ...held.filter(({ body }) => body.step === step),
-      ...((await readIfKept(listMined(access, account, step))) ?? []),
-    ];
+    const mined = (await readIfKept(listMined(access, account, step))) ?? [];
+    const seen = [...held.filter(({ body }) => body.step === step), ...mined];
     const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
     const orders = ofStep
       .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
       .filter((order) => given.placedBy === undefined || findPlacer(access, order) === given.placedBy)
       .sort((a, b) => b.body.sequence - a.body.sequence);
 
+    const readFill = createFillReader(queries, step, mined);
     for (const order of orders.slice(0, given.limit - items.length))
-      items.push(await describeOrder(queries, order, ofStep, context));
+      items.push(await describeOrder(queries, order, { ofStep, readFill }, context));
   }
 
   // A named step that was pruned throws here, rather than seem empty.

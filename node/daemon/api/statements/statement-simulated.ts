@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
+import { mapPool } from '../../rpc/concurrency.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import {
@@ -15,9 +16,13 @@ import {
 } from '../../warnings/simulated-home.ts';
 import { readBlock } from '../blocks.ts';
 import { lookUpBlocks } from '../history/branch.ts';
+import { queriesOf } from '../queries.ts';
 
 type Statement = Result<'prosumer_getStatement'>;
 type Reading = Statement['readings'][number];
+
+/** Reads that overlap share the cost of waking the database's threads. */
+const PARALLEL_READS = 16;
 
 const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })) });
 
@@ -36,7 +41,7 @@ function readPeriods({ config, dataDir }: NodeAccess, member: number): Periods {
 }
 
 /** Whether a reading was attested without telemetry, as those of a home simulated inside its node are. */
-async function lacksTelemetry(
+async function isAttestedWithoutTelemetry(
   access: NodeAccess,
   member: number,
   { step, blockHeight }: Reading,
@@ -52,6 +57,16 @@ async function lacksTelemetry(
   return false;
 }
 
+/** Remembers each answer, because it costs a block with every member's reading. */
+async function lacksTelemetry(access: NodeAccess, member: number, reading: Reading): Promise<boolean> {
+  const { readingLabels } = queriesOf(access);
+  const key = `${reading.blockHash}/${reading.step}/${member}`;
+
+  const isLacking = readingLabels.get(key) ?? (await isAttestedWithoutTelemetry(access, member, reading));
+  readingLabels.set(key, isLacking);
+  return isLacking;
+}
+
 /** Labels each reading, and the statement as a whole. One without any actual reading takes the home's current label. */
 export async function labelSimulated(
   access: NodeAccess,
@@ -59,8 +74,7 @@ export async function labelSimulated(
   settled: readonly Reading[],
 ): Promise<Pick<Statement, 'simulated' | 'readings'>> {
   const periods = readPeriods(access, member);
-  const readings: Reading[] = [];
-  for (const reading of settled) {
+  const readings = await mapPool(settled, PARALLEL_READS, async (reading) => {
     const { step, substituted } = reading;
     // The reading of a pruned step was labelled while its transaction was stored.
     const simulated =
@@ -69,8 +83,8 @@ export async function labelSimulated(
         ({ fromStep, untilStep }) => fromStep <= step && (untilStep === null || step < untilStep),
       ) ||
       (!substituted && (await lacksTelemetry(access, member, reading)));
-    readings.push({ ...reading, simulated });
-  }
+    return { ...reading, simulated };
+  });
 
   const isSimulatedNow =
     isOpen(periods) || (member === access.config.member && isSimulatedInNode(access.config));

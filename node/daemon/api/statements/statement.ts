@@ -7,14 +7,14 @@ import { declaredLocale } from '../../access/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { findMemberBlocks } from '../history/member-blocks.ts';
-import { narrowToMember, readOutcomes, sumOutcomes } from '../history/outcomes.ts';
-import { readEntries, requireMemberAccount } from '../history/statement-entries.ts';
+import { sumOutcomes } from '../history/outcomes.ts';
+import { requireMemberAccount } from '../history/statement-entries.ts';
 import type { View } from '../history/view.ts';
 import { clampToStoredSteps, openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import type { Queries } from '../queries.ts';
 import { findFirstStatementStep, readKeptStep, splitBalance } from './kept-steps.ts';
+import { readMemberParts } from './member-parts.ts';
 import { describeLine, describeReading, describeTotals, type Posted } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 
@@ -101,20 +101,12 @@ async function collectEntries(
   const isAsked = ({ step }: { step: number }) => step >= fromStep && step <= toStep && !isPruned(step);
   const from = (await view.boundary(Math.max(fromStep, view.base.firstStep))).startHeight;
   const to = (await view.boundary(toStep + 1)).endHeight;
-  for await (const node of findMemberBlocks(queries.access.core.chain.rules.genesis, view, member, {
-    from,
-    to,
-  })) {
-    const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
-    for (const line of linesOf(member).filter(isAsked)) lines.push({ node, line });
+  for await (const [node, part] of readMemberParts(queries, view, member, { from, to })) {
+    for (const line of part.lines.filter(isAsked)) lines.push({ node, line });
     checkLineLimit(lines, maxLines);
 
-    const own = receipts.settlements.filter((line) => line.member === member && isAsked(line));
-    if (own.length === 0) continue;
-    readings.push(...own.map((line) => describeReading(queries, node, line)));
-    settled.push(
-      ...narrowToMember((await readOutcomes(queries, node, view.policies)).filter(isAsked), member),
-    );
+    readings.push(...part.settlements.filter(isAsked).map((line) => describeReading(queries, node, line)));
+    settled.push(...part.outcomes.filter(isAsked));
   }
 
   return { lines, readings, settled };

@@ -115,7 +115,7 @@ export async function startWritingNode(given: TestCommunity = {}, records = new 
       const candidates = bodies?.map(sign) ?? mempool.list().map(({ transaction }) => transaction);
       const { block, node } = mineBlock(
         rules,
-        { parent, state: tipState(access), author: parent.height % MINERS },
+        { parent, state: tipState(access), author: parent.height % (given.miners ?? MINERS) },
         candidates,
       );
 

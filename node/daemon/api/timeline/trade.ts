@@ -10,7 +10,7 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { readStepBook, runAuction, type StepBook, type StepOrder } from '../book.ts';
+import { findOrder, readStepBook, runAuction, type StepBook, type StepOrder } from '../book.ts';
 import { findStepBlocks } from '../history/step-blocks.ts';
 import { nameOf, type Queries } from '../queries.ts';
 import { statementHandlers } from '../statements/statement.ts';
@@ -19,6 +19,9 @@ import { readStepState } from '../steps.ts';
 type Trade = NonNullable<Result<'tx_getTimeline'>['trade']>;
 type TradeClearing = Omit<NonNullable<Trade['clearing']>, 'block'>;
 type Lines = TradeClearing['lines'];
+type Fill = Pick<Lines[number], 'kind' | 'energyWh'>;
+/** What became of an order, with lines of any form. */
+type OrderClearing<L> = Omit<TradeClearing, 'lines'> & { lines: L[] };
 type Unfilled = NonNullable<TradeClearing['unfilled']>;
 type Cause = Omit<Unfilled, 'energyWh'>;
 
@@ -30,7 +33,7 @@ export function describeBlock({ height, idHex, author, timestampMs }: HeaderNode
   return { height, hash: idHex, author: nameOf(author), timestampMs };
 }
 
-function makeOutcome(energyWh: number, lines: Lines, cause: Cause): TradeClearing {
+function makeOutcome<L extends Fill>(energyWh: number, lines: L[], cause: Cause): OrderClearing<L> {
   const leftWh = lines.reduce((left, line) => left - line.energyWh, energyWh);
   return { lines, combined: false, unfilled: leftWh > 0 ? { energyWh: leftWh, ...cause } : null };
 }
@@ -92,12 +95,12 @@ async function explainByPrices({ access }: Queries, step: number, order: StepOrd
  * Finds an order's share of its member's `lines` by running the auction again, because receipts name members, not
  * orders. Null if that run differs from the receipts.
  */
-async function replayAuction(
+async function replayAuction<L extends Fill>(
   queries: Queries,
   book: StepBook,
   order: StepOrder,
-  lines: Lines,
-): Promise<TradeClearing | null> {
+  lines: L[],
+): Promise<OrderClearing<L> | null> {
   // The auction left out members who were suspended after ordering. Only the latest suspensions are in the state.
   const state = tipState(queries.access);
   const orders =
@@ -129,12 +132,13 @@ async function replayAuction(
   );
 }
 
-async function followOrder(
+/** Finds an order's share of `all`, its member's lines of the step, and why the rest was not filled. */
+export async function followOrder<L extends Fill>(
   queries: Queries,
   book: StepBook,
   order: StepOrder,
-  all: Lines,
-): Promise<TradeClearing> {
+  all: readonly L[],
+): Promise<OrderClearing<L>> {
   if (book.cancelled.includes(order)) return makeOutcome(order.energyWh, [], createCause('cancelled'));
 
   // A light node holds only its own member's orders, so it cannot run the auction.
@@ -171,15 +175,13 @@ export async function followTrade(
   const kind = kindOf(body);
   if (!TRADING_KINDS.includes(kind)) return null;
 
-  const { step, account, sequence } = body;
+  const { step, account } = body;
   const genesis = genesisOf(queries.access);
   const isSettled = step < tipState(queries.access).market().nextToSettle;
   const blocks = await findStepBlocks(queries, step);
   const book = await readStepBook(queries, step);
 
-  const order = [...book.orders, ...book.cancelled].find(
-    (held) => held.account === account && held.sequence === sequence,
-  );
+  const order = findOrder(book, body);
   const side = kind === 'contract' ? ASK : order?.side;
   const open: Trade = {
     side: side === undefined ? null : side === BID ? 'buy' : 'sell',

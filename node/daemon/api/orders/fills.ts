@@ -1,0 +1,79 @@
+/** What the auction made of a member's orders. */
+
+import { BID } from '../../../chain/market/clearing/interface.ts';
+import { type Receipts, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
+import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+import { collectBook, findBookEnd, findOrder, readStepBook, type StepBook, type StepOrder } from '../book.ts';
+import type { Queries } from '../queries.ts';
+import { followOrder } from '../timeline/trade.ts';
+
+type Row = Result<'market_listOrders'>['items'][number];
+export type Outcome = Pick<Row, 'state'> & Partial<Pick<Row, 'filledWh' | 'priceMicroEurPerKwh' | 'note'>>;
+
+/** Null until the step is cleared. Throws HISTORY_NOT_KEPT. */
+export type FillReader = (order: TransactionBody) => Promise<Outcome | null>;
+
+interface Fill {
+  kind: 'auction-purchase' | 'auction-sale';
+  energyWh: number;
+  priceMicroEurPerKwh: number;
+}
+
+/** The auction's trades on the order's side of its member. Receipts name members, not orders. */
+function listFills({ trades }: Receipts, step: number, { side, account }: StepOrder): Fill[] {
+  const kind = side === BID ? 'auction-purchase' : 'auction-sale';
+  return trades
+    .filter((trade) => (side === BID ? trade.buyer : trade.seller) === account)
+    .filter((trade) => trade.step === step && TRADE_KINDS[trade.kind] === 'AUCTION')
+    .map(({ energyWh, priceMicroEurPerKwh }) => ({ kind, energyWh, priceMicroEurPerKwh }));
+}
+
+/** `isCombined`: the fills are those of several orders together. */
+function describeFills(order: StepOrder, fills: readonly Fill[], isCombined = false): Outcome {
+  const filledWh = fills.reduce((sum, { energyWh }) => sum + energyWh, 0);
+  if (filledWh === 0) return { state: 'unfilled', filledWh };
+
+  const nanoEur = fills.reduce(
+    (sum, fill) => sum + valueNanoEur(fill.energyWh, fill.priceMicroEurPerKwh),
+    0n,
+  );
+  const priceMicroEurPerKwh = Number(nanoEur / BigInt(filledWh));
+  if (!isCombined)
+    return { state: filledWh < order.energyWh ? 'partly-filled' : 'filled', filledWh, priceMicroEurPerKwh };
+
+  const note = `the member's orders of this step traded ${filledWh} Wh together; a full node tells them apart`;
+  return { state: 'closed', priceMicroEurPerKwh, note };
+}
+
+/** `mined` are one member's orders, reveals and cancellations of the step. */
+export function createFillReader(
+  queries: Queries,
+  step: number,
+  mined: readonly { id: string; body: TransactionBody }[],
+): FillReader {
+  const own = collectBook(mined);
+  let whole: StepBook | undefined;
+
+  return async (body) => {
+    const { node, clearing } = await findBookEnd(queries, step);
+    if (clearing === null) return null;
+
+    const order = findOrder(own, body);
+    if (order === undefined) return { state: 'unfilled', filledWh: 0, note: 'it was not revealed' };
+
+    // Only fills that several orders share need the other members' orders, to run the auction again.
+    const fills = listFills((await queries.walk.receipts(node)).receipts, step, order);
+    const isOnlyOrder = own.orders.length === 1 && own.orders[0] === order;
+    if (isOnlyOrder || fills.length === 0) return describeFills(order, fills);
+
+    whole ??= await readStepBook(queries, step);
+    const listed = findOrder(whole, body);
+    // A reorganisation has removed it since `mined` was read.
+    if (listed === undefined || whole.clearing === null) return null;
+
+    const { lines, combined } = await followOrder(queries, whole, listed, fills);
+    return describeFills(order, lines, combined);
+  };
+}
