@@ -66,8 +66,22 @@ it.each([1, 4, 9])('replaces its first block, but no earlier one, by a branch of
   expect(await change(rival)).toEqual(['back to a3', ...rival.slice(4)]);
   await expect(change(branch(A, 2, 'c', count))).rejects.toMatchObject({
     code: 'CHAIN_CHANGED',
-    message: expect.stringContaining('before block 3'),
+    message: expect.stringContaining('went back to before'),
   });
+});
+
+it('fails as soon as the node replaces an ancestor of its first block', async () => {
+  const { change } = await follow(A, 8);
+
+  expect(await change(A.slice(0, 3))).toEqual([]);
+  await expect(change(branch(A, 2, 'b', 1))).rejects.toMatchObject({ code: 'CHAIN_CHANGED' });
+});
+
+it('ignores reorganisations until a first block that lies ahead', async () => {
+  const { change } = await follow(A, 10);
+
+  expect(await change(branch(A, 2, 'b', 7))).toEqual([]);
+  expect(await change(branch(A, 1, 'c', 10))).toEqual(['c10', 'c11']);
 });
 
 it('goes back as far as the genesis', async () => {

@@ -34,15 +34,18 @@ const SILENCE_MS = 5000;
 const explainChange = (message: string, remedy: string): WattmeshError =>
   new WattmeshError({ code: 'CHAIN_CHANGED', message, remedy });
 
-/**
- * Finds the highest block up to `from` that the node shares with `hashes`, a run of blocks by height. Throws
- * CHAIN_CHANGED if the node has replaced them all.
- */
+const explainDeepFork = (): WattmeshError =>
+  explainChange(
+    "the node's chain went back to before the blocks that were followed",
+    'follow it again; to get every block that is new, start at an earlier height',
+  );
+
+/** Finds the highest block up to `from` that the node shares with `hashes`, a run of blocks by height; null if none. */
 async function findCommonHeight(
   client: RpcClient,
   hashes: ReadonlyMap<number, string>,
   from: number,
-): Promise<number> {
+): Promise<number | null> {
   let next: number | null = from;
   while (next !== null && hashes.has(next)) {
     const page: Page = await client.call('chain_getBlocks', {
@@ -59,31 +62,37 @@ async function findCommonHeight(
     next = page.nextFrom;
   }
 
-  const [lowest] = hashes.keys();
-  throw explainChange(
-    `the node's chain went back to before block ${lowest}, the earliest that this follower knows`,
-    'follow it again; to get every block that is new, start at an earlier height',
-  );
+  return null;
 }
 
-/** Returns a function that delivers the main-chain blocks that are new since its last call, from the fork after a reorganisation. */
+/**
+ * Returns a function that delivers the main-chain blocks that are new since its last call, from the fork after a
+ * reorganisation. `recent` are the blocks up to `fromHeight` or the tip, newest first.
+ */
 function createBlockReader(
   client: RpcClient,
-  { firstHeight, known }: { firstHeight: number; known: readonly Block[] },
+  { fromHeight, recent }: { fromHeight: number | undefined; recent: readonly Block[] },
   deliver: OnBlock,
 ): (signal: AbortSignal) => Promise<void> {
-  /** The branch that the follower knows, from the parent of its first block to `lastHeight`. */
+  /** The branch that the follower knows, up to `lastHeight`. */
   const hashes = new Map<number, string>();
+  const firstHeight = fromHeight ?? recent.at(-1)?.height ?? 0;
   let lastHeight = firstHeight;
 
-  const remember = ({ height, hash, parent }: Block): void => {
-    if (hashes.size === 0 && height > 0) hashes.set(height - 1, parent);
-    for (; lastHeight > height; lastHeight--) hashes.delete(lastHeight);
+  const remember = (block: Block): void => {
+    // The first block's ancestors show that it was replaced before the node is back at its height.
+    if (hashes.size === 0) {
+      for (const { height, parent } of recent[0]?.hash === block.hash ? recent : [block])
+        hashes.set(height - 1, parent);
+    }
+    for (; lastHeight > block.height; lastHeight--) hashes.delete(lastHeight);
 
-    lastHeight = height;
-    hashes.set(height, hash).delete(height - REMEMBERED_BLOCKS);
+    lastHeight = block.height;
+    hashes.set(lastHeight, block.hash).delete(lastHeight - REMEMBERED_BLOCKS);
   };
-  for (const block of known.toReversed()) remember(block);
+
+  // A subscription from the tip also delivers what replaces the latest blocks.
+  if (fromHeight === undefined && recent[0] !== undefined) remember(recent[0]);
 
   const differs = (height: number, hash: string): boolean => (hashes.get(height) ?? hash) !== hash;
 
@@ -111,7 +120,9 @@ function createBlockReader(
 
       const conflict = await findConflict(page.items, from);
       if (conflict !== null) {
-        from = (await findCommonHeight(client, hashes, conflict)) + 1;
+        const common = await findCommonHeight(client, hashes, conflict);
+        if (common === null || common < firstHeight - 1) throw explainDeepFork();
+        from = common + 1;
         continue;
       }
 
@@ -162,13 +173,7 @@ export async function followBlocks(
     order: 'desc',
   });
 
-  // A subscription from the tip also delivers what replaces the latest blocks.
-  const known = fromHeight === undefined ? items : [];
-  const readBlocks = createBlockReader(
-    client,
-    { firstHeight: fromHeight ?? items.at(-1)?.height ?? 0, known },
-    onBlock,
-  );
+  const readBlocks = createBlockReader(client, { fromHeight, recent: items }, onBlock);
 
   // Without this, a proxy that passes no WebSocket would look like an endless outage.
   await (await client.subscribe('newBlock', () => undefined)).unsubscribe();
