@@ -5,8 +5,8 @@ export const LEAK: Mutant = {
   name: 'string-retained-per-block',
   class: 'storage',
   file: 'node/chain/core/machine.ts',
-  find: '  updatePool(machine, connected, disconnected);\n',
-  replace: `  updatePool(machine, connected, disconnected);
+  find: '  updatePool(machine, connected, orphans);\n',
+  replace: `  updatePool(machine, connected, orphans);
   for (const { idHex } of connected) (globalThis.leaked ??= []).push(Buffer.alloc(10_000, idHex).toString());
 `,
   why: 'memory grows by 10 kB per block, in strings, which no count of objects sees',

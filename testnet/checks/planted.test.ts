@@ -406,6 +406,10 @@ describe('an acknowledged write that is in no block', () => {
   it.each([
     [/^no fair chance: .*links were cut/, cut(46)],
     [/^no fair chance: n02 was stopped/, [expired, stop(1, 25)]],
+    [
+      /^its block was orphaned \(height 21, 00ab\); no fair chance: .*links were cut/,
+      [acknowledge({ status: 'expired', orphanedBlock: { height: 21, hash: '00ab' } }), ...cut(46).slice(1)],
+    ],
     [/^refused: ORDER_CREDIT$/, [expired, refuse('ORDER_CREDIT', 'bb')]],
     [/^displaced: .*took its slot/, [expired, take('order 2 p-0001 9', 30)]],
     [/^lost, although it had a fair chance$/, [expired]],
@@ -425,7 +429,7 @@ describe('an acknowledged write that is in no block', () => {
 
   it('is named in the report, with its reason', () => {
     const { detail } = judge(expired, refuse('ORDER_CREDIT', 'bb')).get(WRITES);
-    expect(detail).toContain('reached no block: bb on n02 (refused: ORDER_CREDIT)');
+    expect(detail).toContain('are in no block: bb on n02 (refused: ORDER_CREDIT)');
   });
 
   it.each([

@@ -47,7 +47,7 @@ export function listSent(evidence: MarketEvidence): SentTransaction[] {
 
   for (const { node: sender, outbox } of evidence.nodes) {
     const { height, entries = [] } = outbox ?? {};
-    for (const { status, settled, code, ...row } of entries)
+    for (const { status, settled, code, orphanedBlock, ...row } of entries)
       sent.set(`${sender.name} ${row.id}`, { ...row, sender, fate: { status, settled, code, height } });
   }
 

@@ -65,6 +65,7 @@ function describeRun({ steps, blocksMined, blocksStale, outcome }: Summary): End
 export async function readEnding(node: StoppedNode, onNote: (text: string) => void): Promise<Ending> {
   const { entries } = await createJournalReader(nodeFolder(node.dir, node.name))();
   const starts = entries.filter((entry) => entry.event === 'started');
+  const reorgs = entries.filter((entry) => entry.event === 'reorganised');
   const summary = readSummary(node.dir, onNote);
 
   // A run stops its miners before it verifies. Far more final blocks mean that the testnet was kept or started again.
@@ -73,6 +74,6 @@ export async function readEnding(node: StoppedNode, onNote: (text: string) => vo
   return {
     run: summary && isOfChain ? describeRun(summary) : null,
     areReorgsKnown: starts.length > 0 && starts.every(({ version }) => version !== undefined),
-    reorgs: entries.flatMap((entry) => (entry.event === 'reorganised' ? entry.reorg : [])).reverse(),
+    reorgs: reorgs.map(({ reorg: { blocks, ...row } }) => row).reverse(),
   };
 }

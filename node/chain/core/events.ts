@@ -8,7 +8,13 @@ import type { Receipts } from '../protocol/receipts.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import type { Protocol, Topic } from '../protocol/wire.ts';
 import type { Caught } from './attempt.ts';
-import type { ClientRequest, ClientWrite, OutboxChanges } from './outbox/entry.ts';
+import type {
+  BlockPosition,
+  ClientRequest,
+  ClientWrite,
+  OutboxChanges,
+  OutboxEntry,
+} from './outbox/entry.ts';
 import type { OwnBlock } from './own-conflicts.ts';
 import type { Arrival, Judgement } from './verdicts.ts';
 
@@ -103,6 +109,13 @@ export interface PersistBatch {
   abandoned?: AbandonedBranch;
 }
 
+/** A block that left the main chain. It carries its transactions, because its body may be pruned before a listener runs. */
+export interface DisconnectedBlock {
+  readonly node: HeaderNode;
+  /** On a light node, only those that concern its member. */
+  readonly transactions: readonly Transaction[];
+}
+
 /** Notifications for the rest of the node. */
 export type Notice =
   | {
@@ -110,9 +123,11 @@ export type Notice =
       /** New blocks of the main chain, oldest first. */
       connected: { node: HeaderNode; block: Block; execution: Execution }[];
       /** Blocks that left the main chain, newest first; a reorganisation when not empty. */
-      disconnected: HeaderNode[];
+      disconnected: DisconnectedBlock[];
       finalHeight: number;
     }
+  /** A client's write has another status. `orphaned`: the block that held it, if this change finds that block replaced. */
+  | { type: 'write'; entry: Readonly<OutboxEntry>; orphaned: BlockPosition | null }
   /** A transaction was dropped. `receivedMs` is the wall time at which an expired one entered the mempool. */
   | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
   /** A block with valid proof of work and signature whose execution breaks a rule. */

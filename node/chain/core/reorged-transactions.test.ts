@@ -124,6 +124,30 @@ describe.each<[string, Move]>([
     });
   });
 
+  it('is remembered with its block, and is still an orphan if it expires in the mempool later', () => {
+    const { core, effects } = move(branch(endMs - 1, []));
+    const history = createHistory();
+
+    // Listeners run after the core has pruned the branch.
+    const pruned = { ...core, chain: { ...core.chain, block: () => undefined } };
+    for (const effect of effects) if (effect.type === 'notify') history.onNotice(pruned, effect.notice, 7);
+
+    const id = transactionIdHex(order);
+    const block = {
+      height: 1,
+      hash: short[0].node.idHex,
+      author: 0,
+      transactionCount: 1,
+      transactions: [id],
+    };
+    expect(history.reorgs()).toMatchObject([{ atMs: 7, depth: 1, fork: { height: 0 }, blocks: [block] }]);
+
+    core.mempool.remove(id);
+    const violation = { code: 'TX_EXPIRED', message: 'late' };
+    history.onNotice(core, { type: 'dropped', transaction: order, violation, receivedMs: 1 }, 8);
+    expect(history.status(core, id).violation.message).toMatch(/^its block was orphaned \(height 1, /);
+  });
+
   it('stays included, without a notification, if the new branch contains it', () => {
     expect(outcome(branch(endMs, [order]))).toEqual({ status: 'included', told: [] });
   });

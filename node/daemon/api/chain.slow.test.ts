@@ -4,7 +4,7 @@ import { Receipts, Trade } from '../../chain/protocol/receipts.ts';
 import { Transaction } from '../../chain/protocol/types.ts';
 import { receiptsKey } from '../../platform/storage/layout.ts';
 import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
-import { describeReorganisation } from './chain.ts';
+import { describeReorganisation } from './reorgs.ts';
 import { createFixture, type Fixture, VERSIONS } from './testing/access.ts';
 
 describe.each(VERSIONS)('on protocol %i', (version) => {
@@ -267,7 +267,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const { chain } = fixture.core;
       const at = (height: number) => ({ height, hash: chain.mainChainAt(height)!.idHex });
       const record = { atMs: 5, depth: 2, oldTip: { height: 20, hash: HASH }, newTip: at(21), fork: at(18) };
-      const shown = describeReorganisation({ ...record, droppedTransactions: [], includedAgain: [] });
+      const shown = describeReorganisation({ ...record, blocks: [] });
       expect(shown).toMatchObject({ depth: 2, forkHeight: 18, forkHash: at(18).hash, newHeight: 21 });
     });
 

@@ -15,7 +15,7 @@ type Row = Result<'tx_getOutbox'>['items'][number];
 const MAX_MESSAGE_LENGTH = 1000;
 
 function describeEntry({ core }: NodeAccess, entry: OutboxEntry): Row {
-  const { number, transaction, status, isSettled, acceptedMs } = entry;
+  const { number, transaction, status, isSettled, acceptedMs, orphaned } = entry;
   const { body } = transaction;
   const isInBlock = status === 'included' || status === 'final';
   const reason = isInBlock ? null : (explainDrop(entry) ?? entry.refusal);
@@ -33,6 +33,7 @@ function describeEntry({ core }: NodeAccess, entry: OutboxEntry): Row {
     settled: isSettled,
     blockHeight: isInBlock ? entry.block!.height : null,
     blockHash: isInBlock ? entry.block!.idHex : null,
+    ...(orphaned && { orphanedBlock: { height: orphaned.height, hash: orphaned.idHex } }),
     reason: reason && { code: reason.code, message: reason.message.slice(0, MAX_MESSAGE_LENGTH) },
   };
 }

@@ -161,6 +161,21 @@ async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
   }
 }
 
+/** Finds the blocks that reorganisations have removed, and those of their transactions that were dropped. */
+function findOrphans({ access }: Queries, prefix: string): Match[] {
+  const blocks = access.reorgs().flatMap(({ blocks }) => blocks);
+  const dropped = blocks
+    .flatMap(({ transactions }) => transactions)
+    .filter((id) => id.startsWith(prefix) && access.transactionStatus(id).status === 'dropped');
+
+  return [
+    ...blocks
+      .filter(({ hash }) => hash.startsWith(prefix))
+      .map(({ hash, height }): Match => ({ kind: 'block', id: hash, blockHeight: height })),
+    ...dropped.map((id): Match => ({ kind: 'transaction', id, blockHeight: null })),
+  ];
+}
+
 async function search(queries: Queries, { query, kind }: Params<'chain_search'>): Promise<Found> {
   const { chain } = queries.access.core;
   const isWanted = (one: Kind): boolean => kind === undefined || kind === one;
@@ -183,7 +198,7 @@ async function search(queries: Queries, { query, kind }: Params<'chain_search'>)
   const outside = isWanted('transaction') ? findOutsideBlocks(queries, prefix) : [];
   const stored = kind === 'block' ? nothing : await findInBlocks(queries, prefix);
 
-  const matches = [...named, ...blocks.items, ...stored.items, ...outside];
+  const matches = [...named, ...blocks.items, ...stored.items, ...outside, ...findOrphans(queries, prefix)];
   if (matches.length === 0 && prefix.length === ID_DIGITS && isWanted('transaction')) {
     matches.push(...(await findByTimeline(queries, prefix)));
   }

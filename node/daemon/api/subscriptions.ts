@@ -6,10 +6,11 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { tipState } from '../access/node-access.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
+import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import { readSummary } from './blocks.ts';
-import { describeReorganisation } from './chain.ts';
 import { findFirstListedStep } from './history/step-blocks.ts';
 import { queriesOf } from './queries.ts';
+import { describeReorganisation } from './reorgs.ts';
 import { determinePhase, readStepState } from './steps.ts';
 
 export interface Events {
@@ -27,11 +28,11 @@ export function createEvents(
   // Event data is read from disk, so skip it without clients; it would slow down syncing.
   const hasClients = () => server.stats().clients > 0;
 
-  const announce = async (notice: Extract<Notice, { type: 'tip' }>): Promise<void> => {
-    const [latest] = access.reorgs();
-    if (notice.disconnected.length > 0 && latest !== undefined) {
-      server.emit('reorg', describeReorganisation(latest));
-    }
+  const announce = async (
+    notice: Extract<Notice, { type: 'tip' }>,
+    reorg: ReorgRecord | undefined,
+  ): Promise<void> => {
+    if (reorg !== undefined) server.emit('reorg', describeReorganisation(reorg));
 
     for (const { node } of notice.connected) {
       if (!hasClients()) break;
@@ -46,7 +47,9 @@ export function createEvents(
 
   return {
     onTip(notice) {
-      queue = queue.then(() => announce(notice)).catch(onError);
+      // Read at once: another reorganisation may come before this one's turn.
+      const reorg = notice.disconnected.length > 0 ? access.reorgs()[0] : undefined;
+      queue = queue.then(() => announce(notice, reorg)).catch(onError);
     },
   };
 }

@@ -1,4 +1,5 @@
 /** A transaction's timeline in words, for the command line and the dashboard. Each brings its own units. */
+import { countText } from '../../platform/util/text.ts';
 import type { Result } from './schema/methods.ts';
 
 type Timeline = Result<'tx_getTimeline'>;
@@ -66,15 +67,17 @@ export function describeSource({ node, askedNode, otherBranch }: Timeline): stri
 }
 
 function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stage[] {
-  const { node, receivedMs, orphaned, dropped, block, status, finalHeight } = timeline;
+  const { node, receivedMs, orphaned, orphanedBlock, dropped, block, status, finalHeight } = timeline;
   const received = `by ${node}${receivedMs === null ? ', which has no record of the time' : ''}`;
   const stages: Stage[] = [{ name: 'received', state: 'done', atMs: receivedMs, lines: [received] }];
 
-  if (orphaned !== null) {
-    const { atMs, depth, forkHeight } = orphaned;
-    const removed = depth === 1 ? '1 block' : `${depth} blocks`;
-    const line = `it was mined on a branch that lost: ${node} dropped ${removed} above block ${forkHeight}`;
-    stages.push({ name: 'orphaned', state: 'failed', atMs, lines: [line] });
+  if (orphanedBlock) {
+    const { height, hash, author } = orphanedBlock;
+    const miner = author === null ? '' : `, by ${formats.name(author)}`;
+    const lines = [`it was mined in block ${height} (${hash.slice(0, 10)})${miner}, on a branch that lost`];
+    if (orphaned !== null)
+      lines.push(`${node} dropped ${countText(orphaned.depth, 'block')} above block ${orphaned.forkHeight}`);
+    stages.push({ name: 'orphaned', state: 'failed', atMs: orphaned?.atMs ?? null, lines });
   }
 
   if (dropped !== null) {

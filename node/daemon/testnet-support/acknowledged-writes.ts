@@ -7,7 +7,7 @@ import { stepAt } from '../../chain/market/windows.ts';
 import { kindOf } from '../../chain/protocol/codec.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { Journal } from './journal.ts';
+import { type Journal, readRealMs } from './journal.ts';
 
 /** The methods that answer with the id of a transaction that the node has accepted. */
 export const WRITE_METHODS = [
@@ -38,7 +38,11 @@ function noteWrite(journal: Journal, { chain: { rules }, outbox }: Core, method:
     sequence: body.sequence,
     closesAtMs: windowOf(rules, body).untilMs,
   };
-  journal.note({ event: 'acknowledged', write: { id, method, step, acceptedMs, held: held ?? null } });
+  journal.note({
+    event: 'acknowledged',
+    write: { id, method, step, acceptedMs, held: held ?? null },
+    realMs: readRealMs(),
+  });
 }
 
 /** Wraps the handlers of the write methods, so that each notes a transaction that it reports as pending. */

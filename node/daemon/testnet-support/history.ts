@@ -1,8 +1,10 @@
-/** Connects the recorders of a testnet node's writes, gossip, mining stops and final heights to its RPC and network. */
+/** Connects the recorders of a testnet node's writes, fates, gossip, mining stops and final heights to its RPC and network. */
 
+import type { Notice } from '../../chain/core/events.ts';
 import type { Core } from '../../chain/core/node.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { recordWrites } from './acknowledged-writes.ts';
+import { watchFates } from './fates.ts';
 import { createFinalHeightRecorder, type FinalHeightMarks } from './final-heights.ts';
 import { type GossipWatch, watchGossip } from './heard-gossip.ts';
 import type { Journal } from './journal.ts';
@@ -11,6 +13,7 @@ import { recordMiningStops } from './mining-stops.ts';
 export interface HistoryWatch extends GossipWatch {
   /** Wraps the handlers, to record the writes, mining stops and final heights in their answers. */
   recordAnswers(handlers: RpcHandlers): RpcHandlers;
+  onNotice(notice: Notice): void;
 }
 
 /** Starts recording into the node's journal. A light node records no gossip. */
@@ -40,6 +43,7 @@ export function watchHistory(
         chain_getInfo,
       };
     },
+    onNotice: watchFates(journal, core.chain),
     onGossip: (topic, bytes) => gossip?.onGossip(topic, bytes),
     stop() {
       gossip?.stop();

@@ -8,6 +8,7 @@ import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
+import { chainClock } from '../../platform/time/clock.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { HomeDelivery } from '../roles/metering/household-file.ts';
 import type {
@@ -20,20 +21,64 @@ import type {
   Talk,
 } from '../rpc/schema/lab-activity.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { reorganisation } from '../rpc/schema/shared.ts';
+import { orphanedBlock, reorganisation } from '../rpc/schema/shared.ts';
 import { takeSaveMark } from './stop-marks.ts';
 
-/** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
+/** When something happened: on the chain's clock, and in Unix ms of real time, which orders events while that stands. */
+export interface Stamp {
+  atMs: number;
+  realMs: number;
+}
+
+/** Real time, to the microsecond unless the system clock has jumped since this process began, as after a sleep. */
+export function readRealMs(): number {
+  const [fine, whole] = [performance.timeOrigin + performance.now(), Date.now()];
+  return Math.abs(fine - whole) < 2 ? Math.round(fine * 1000) / 1000 : whole;
+}
+
+export const readStamp = (): Stamp => ({ atMs: chainClock.wallMs(), realMs: readRealMs() });
+
+export interface JournalBlock {
+  height: number;
+  hash: string;
+  /** Its member id. */
+  miner?: string;
+}
+
+const FATES = ['pending', 'mined', 'orphaned', 'dropped', 'final', 'unknown'] as const;
+
+/**
+ * Times are on the chain's clock. A miner's counters begin at 0 with each start. Releases up to 0.10.0 recorded no
+ * `realMs`, no fates, no orphaned blocks, and of a tip only its hash.
+ */
 export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
-  | { event: 'started'; atMs: number; version?: string; recordsIntents?: boolean; isAfterSave?: boolean }
-  | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
+  | {
+      event: 'started';
+      atMs: number;
+      version?: string;
+      recordsIntents?: boolean;
+      isAfterSave?: boolean;
+      realMs?: number;
+    }
+  | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number]; realMs?: number }
+  /** A deep fork, at the restart that follows it. */
+  | ({ event: 'abandoned'; forkHeight: number; oldHeight: number; oldHash: string } & Stamp)
+  /** Of a client's write on this node (`isWrite`), or of transactions whose block was orphaned. */
+  | ({
+      event: 'fate';
+      ids: string[];
+      isWrite?: boolean;
+      fate: (typeof FATES)[number];
+      block?: JournalBlock;
+      reason?: string;
+    } & Stamp)
   /** `ended`: the disturbances whose fault was removed at this time. `idleFromMs`: it mines again, after a stop then. */
   | { event: 'alive'; atMs: number; ended?: string[]; idleFromMs?: number }
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
   | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean; hasCheckpoint?: boolean }
-  | { event: 'acknowledged'; write: AcknowledgedWrite }
+  | { event: 'acknowledged'; write: AcknowledgedWrite; realMs?: number }
   | { event: 'heard'; gossip: HeardGossip }
   | ({ event: 'disturbed' } & Disturbance)
   | { event: 'decided'; trade: DecidedTrade }
@@ -55,7 +100,18 @@ export type JournalEntry =
         parties?: string[];
       };
     }
-  | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
+  | {
+      event: 'tip';
+      hash: string;
+      atMs: number;
+      blocksMined: number;
+      blocksStale: number;
+      height?: number;
+      miner?: string;
+      finalHeight?: number;
+      transactionCount?: number | undefined;
+      realMs?: number;
+    }
   | {
       event: 'expired';
       transaction: {
@@ -80,11 +136,13 @@ export interface Journal {
 
 /** A testnet may be left running. A report of steps beyond this size fails its checks. */
 const MAX_BYTES = 32 * 1024 * 1024;
+/** A later time is damage, and would be no valid date. */
+export const MAX_TIME_MS = 1e14;
 const CHUNK_BYTES = 2 * 1024 * 1024;
 /** Keeps a response within its size limit. */
 export const MAX_TIPS = 20_000;
 
-const journalPath = (dataDir: string): string => join(dataDir, 'journal.jsonl');
+export const journalPath = (dataDir: string): string => join(dataDir, 'journal.jsonl');
 
 /** Records a start. A failed write is logged and does not stop the node. */
 export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger, 'warn'>): Journal {
@@ -117,6 +175,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
     atMs: startedMs,
     version: VERSION,
     recordsIntents: true,
+    realMs: readRealMs(),
     ...(isAfterSave && { isAfterSave }),
   });
   return { startedMs, isAfterSave, note };
@@ -124,16 +183,31 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
 
 /** The fields that readers rely on, by event. */
 function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
-  const timed = z.object({ atMs: z.number() });
+  const time = z.number().min(0).max(MAX_TIME_MS);
+  const timed = z.object({ atMs: time, realMs: time.optional() });
+  const block = z.object({ height: z.int(), hash: z.string(), miner: z.string().optional() });
   const ofStep = z.object({ step: z.int() });
 
   return {
     started: timed,
-    reorganised: z.object({ reorg: reorganisation() }),
+    reorganised: z.object({
+      reorg: reorganisation().extend({ atMs: time, blocks: z.array(orphanedBlock()).optional() }),
+      realMs: time.optional(),
+    }),
+    abandoned: timed.extend({ forkHeight: z.int(), oldHeight: z.int(), oldHash: z.string() }),
+    fate: timed.extend({
+      ids: z.array(z.string()),
+      fate: z.enum(FATES),
+      block: block.optional(),
+      reason: z.string().optional(),
+    }),
     alive: timed.extend({ ended: z.array(z.string()).optional() }),
     recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
     final: timed.extend({ height: z.int() }),
-    acknowledged: z.object({ write: ofStep }),
+    acknowledged: z.object({
+      write: ofStep.extend({ id: z.string(), acceptedMs: time }),
+      realMs: time.optional(),
+    }),
     heard: z.object({ gossip: z.object({ untilMs: z.number() }) }),
     disturbed: z.object({ cause: z.string(), fromMs: z.number(), untilMs: z.number().nullable() }),
     decided: z.object({ trade: ofStep }),
@@ -142,7 +216,13 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     listened: z.object({ intents: ofStep.extend({ listeningMs: z.number(), heard: z.array(z.int()) }) }),
     learnt: ofStep,
     refused: z.object({ refusal: ofStep }),
-    tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),
+    tip: timed.extend({
+      ...block.partial({ height: true }).shape,
+      finalHeight: z.int().optional(),
+      transactionCount: z.int().optional(),
+      blocksMined: z.int(),
+      blocksStale: z.int(),
+    }),
     expired: z.object({ transaction: ofStep }),
     policy: z.object({ result: ofStep }),
     delivered: z.object({ delivery: ofStep }),
@@ -215,6 +295,32 @@ export function createJournalReader(dataDir: string): () => Promise<JournalConte
       if (isLast) return { entries, damagedLines, isFull: offset >= MAX_BYTES };
       await setImmediate();
     }
+  };
+}
+
+/** Every entry that `note` writes begins like this. */
+const ENTRY_START = /^\{"event":"(\w+)",/;
+
+/** Reads the entries of some events, and does not parse the others. Unlike `openJournal`, it changes nothing. */
+export function createJournalScanner<E extends JournalEntry['event']>(events: readonly E[]) {
+  const schemas = new Map(Object.entries(createEntrySchemas()));
+  const skipped = new Set([...schemas.keys()].filter((event) => !events.includes(event as E)));
+
+  return (dataDir: string) => {
+    const text = readFileSync(journalPath(dataDir), 'utf8');
+    const lines = text.split('\n');
+    const isCutOff = lines.pop() !== '';
+    const entries: Extract<JournalEntry, { event: E }>[] = [];
+    let damagedLines = 0;
+
+    for (const line of lines) {
+      if (skipped.has(ENTRY_START.exec(line)?.[1] ?? '') && line.endsWith('}')) continue;
+
+      const entry = parseEntry(line, schemas);
+      if (entry === null) damagedLines++;
+      else if (!skipped.has(entry.event)) entries.push(entry as (typeof entries)[number]);
+    }
+    return { entries, damagedLines, isCutOff, isFull: text.length >= MAX_BYTES };
   };
 }
 

@@ -39,6 +39,8 @@ export interface DataFolder {
   readonly sealed: string;
   /** JSON lines: why transactions were dropped. */
   readonly dropped: string;
+  /** JSON lines: the last reorganisations. */
+  readonly reorgs: string;
   /** Reports of branches that a deep fork replaced, one subfolder each. */
   readonly abandoned: string;
   /** LevelDB of the readings of the node's meters. */
@@ -104,6 +106,7 @@ export function dataFolder(root: string): DataFolder {
     simulated: join(root, 'simulated-steps.json'),
     sealed: join(root, 'sealed-orders.json'),
     dropped: join(root, 'dropped.jsonl'),
+    reorgs: join(root, 'reorgs.jsonl'),
     abandoned: join(root, 'abandoned'),
     readings: join(root, 'readings'),
     solar: join(root, 'solar.jsonl'),

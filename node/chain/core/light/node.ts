@@ -29,7 +29,7 @@ import type { Block, SignedHeader } from '../../protocol/types.ts';
 import { attempt } from '../attempt.ts';
 import { type Chain, createChain } from '../chain.ts';
 import { createDeepForks } from '../deep-fork/downloads.ts';
-import type { AbandonedBranch, CoreEvent } from '../events.ts';
+import type { AbandonedBranch, CoreEvent, DisconnectedBlock } from '../events.ts';
 import { createExcuses, mayBeOutdated } from '../excuses.ts';
 import type { HeaderArchive } from '../header-archive.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
@@ -299,8 +299,13 @@ function advance(machine: LightMachine): void {
 
   if (connected.length + corrected.length > 0) {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
-    updatePool(machine, [...corrected, ...blocks], disconnected);
-    emitTipChange(machine, [...corrected, ...blocks], disconnected);
+    const orphans = disconnected.map((node) => ({
+      node,
+      transactions:
+        machine.blocks.get(node.idHex)?.block.transactions ?? findRestored(machine.restored, node),
+    }));
+    updatePool(machine, [...corrected, ...blocks], orphans);
+    emitTipChange(machine, [...corrected, ...blocks], orphans);
   }
 
   // The facts of blocks from before the start are not in memory, so a return to their branch must fetch them again.
@@ -317,13 +322,12 @@ function advance(machine: LightMachine): void {
 function updatePool(
   machine: LightMachine,
   connected: readonly LightBlock[],
-  disconnected: readonly HeaderNode[],
+  disconnected: readonly DisconnectedBlock[],
 ): void {
   const { mempool, chain, now } = machine;
   const left = createReorgedTransactions();
-  for (const node of disconnected) {
-    const held = machine.blocks.get(node.idHex)?.block.transactions ?? findRestored(machine.restored, node);
-    for (const transaction of held) {
+  for (const { transactions } of disconnected) {
+    for (const transaction of transactions) {
       mempool.release(transaction);
       const { state } = chain.execution(chain.tip());
       const at = { state, clockMs: clockMs(machine), nowMs: now.wallMs };
@@ -372,7 +376,7 @@ function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
 function emitTipChange(
   machine: LightMachine,
   blocks: readonly LightBlock[],
-  disconnected: HeaderNode[],
+  disconnected: DisconnectedBlock[],
 ): void {
   persist(machine, blocks);
   const finalHeight = machine.chain.final().height;

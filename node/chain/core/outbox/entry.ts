@@ -35,6 +35,8 @@ export interface OutboxEntry {
   droppedMs?: number;
   /** The block that the status rests on. For a waiting entry: the one that included it before a reorganisation. */
   block: BlockPosition | null;
+  /** The last block that included it and was then replaced. */
+  orphaned?: BlockPosition;
   /** The latest reason for which this node or a peer would not include it. */
   refusal: Violation | null;
 }
@@ -62,16 +64,30 @@ export interface OutboxChanges {
   readonly sync: boolean;
 }
 
+const HASH_DIGITS = 10;
+
 /** How long request ids, and clients' dropped transactions, are kept. */
 export const CLIENT_MEMORY_MS = 7 * DAY_MS;
 
+export function describeOrphaning({ height, idHex }: BlockPosition): string {
+  return `its block was orphaned (height ${height}, ${idHex.slice(0, HASH_DIGITS)})`;
+}
+
+/** Says that a window has closed. A transaction of an `orphaned` block was included in time, but on a branch that lost. */
+export function describeExpiry(orphaned: BlockPosition | undefined): string {
+  if (orphaned === undefined) return 'its window closed before a block included it';
+  return `${describeOrphaning(orphaned)}, and its window closed before another block included it`;
+}
+
 /** Why an expired or invalid transaction is in no block; null for any other. */
-export function explainDrop({ status, refusal }: OutboxEntry): Violation | null {
+export function explainDrop({ status, refusal, orphaned }: OutboxEntry): Violation | null {
+  if (status === 'invalid' && refusal !== null && orphaned !== undefined)
+    return { ...refusal, message: `${describeOrphaning(orphaned)}, and then: ${refusal.message}` };
   if (status === 'invalid') return refusal;
   if (status !== 'expired') return null;
 
   const cause = refusal === null ? '' : `; it was last refused with ${refusal.code}: ${refusal.message}`;
-  return violation('TX_EXPIRED', `its window closed before a block included it${cause}`);
+  return violation('TX_EXPIRED', `${describeExpiry(orphaned)}${cause}`);
 }
 
 /** The outbox as queries see it. */

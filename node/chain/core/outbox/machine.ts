@@ -5,6 +5,7 @@ import type { Violation } from '../../market/violation.ts';
 import { kindOf, slotKey, transactionIdHex } from '../../protocol/codec.ts';
 import type { Transaction, TransactionBody, TransactionKind } from '../../protocol/types.ts';
 import type { CoreEvent, Effect, Now } from '../events.ts';
+import { ifReadable } from '../header-archive.ts';
 import { windowOf } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import {
@@ -171,12 +172,32 @@ export function removeEntry(machine: OutboxMachine, entry: Entry): void {
   machine.unsaved.removed.push(entry.number);
 }
 
-export function updateEntry(
-  machine: OutboxMachine,
-  entry: Entry,
-  change: { status?: OutboxStatus; block?: BlockPosition | null; isSettled?: boolean; refusal?: Violation },
-): void {
-  const { block = entry.block } = change;
+interface Change {
+  status?: OutboxStatus;
+  block?: BlockPosition | null;
+  isSettled?: boolean;
+  refusal?: Violation;
+}
+
+/** The block that included an entry, if a change finds it replaced for the first time. */
+function findOrphanedBlock({ core }: OutboxMachine, entry: Entry, change: Change): BlockPosition | null {
+  const { status, block, orphaned } = entry;
+  if (block === null || change.status === undefined) return null;
+  if (status !== 'included' && (status !== 'waiting' || block.idHex === orphaned?.idHex)) return null;
+
+  // A node that downloads its chain again has not reached the block yet. Only another outcome shows that it never will.
+  if (block.height > core.chain.tip().height)
+    return change.status === 'waiting' || change.status === 'invalid' ? null : block;
+
+  const onMain = ifReadable(() => core.chain.mainChainAt(block.height));
+  return onMain && onMain.idHex !== block.idHex ? block : null;
+}
+
+export function updateEntry(machine: OutboxMachine, entry: Entry, change: Change): void {
+  const { block = entry.block, status = entry.status } = change;
+  const orphaned = findOrphanedBlock(machine, entry, change);
+  const isNews = orphaned !== null || status !== entry.status;
+  if (orphaned !== null) entry.orphaned = orphaned;
 
   unindexEntry(machine, entry);
   Object.assign(entry, change, { block: block && { height: block.height, idHex: block.idHex } });
@@ -188,9 +209,14 @@ export function updateEntry(
 
   // A caller that is still waiting gets the refusal as its answer. It needs no warning, and may reuse its request id.
   const submission = machine.submissions.get(entry);
-  if (!submission?.requestIds.length || findRefusal(machine, entry, submission) === null) return;
-  entry.hasClient = false;
-  if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
+  if (submission?.requestIds.length && findRefusal(machine, entry, submission) !== null) {
+    entry.hasClient = false;
+    if (submission.request !== undefined) forgetRequest(machine, submission.request.id);
+  }
+
+  // A copy, because the entry may change again before a listener runs.
+  if (isNews && entry.hasClient)
+    machine.effects.push({ type: 'notify', notice: { type: 'write', entry: { ...entry }, orphaned } });
 }
 
 /** Says why a submission fails; null if it does not. On a full node, it cannot fail once its entry is saved. */

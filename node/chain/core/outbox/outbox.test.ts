@@ -15,6 +15,7 @@ import { State } from '../../protocol/state.ts';
 import { TransactionBatch } from '../../protocol/wire.ts';
 import { createLightCore } from '../light/node.ts';
 import { createCore } from '../node.ts';
+import { explainDrop } from './entry.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain({
   members: 4,
@@ -65,13 +66,15 @@ async function startNode({
 } = {}) {
   const store = await openOutboxStore(async () => createMemoryStore(records), rules.genesisRoot);
   const core = attachOutbox(bare, store, limits);
-  const seen = { answers: [], sent: [], requests: [], writes: [] };
+  const seen = { answers: [], sent: [], requests: [], writes: [], fates: [] };
   const now = { wallMs: GATE_MS + 600_000, monoMs: 0 };
   let submissions = 0;
 
   function step(event) {
     for (const effect of core.step(event, { ...now })) {
       if (effect.type === 'submitted') seen.answers[effect.requestId] = effect.violation?.code ?? 'accepted';
+      if (effect.notice?.type === 'write')
+        seen.fates.push([effect.notice.entry.status, effect.notice.orphaned]);
       if (effect.type === 'saveOutbox') seen.writes.push(effect);
       if (effect.protocol === 'submit') seen.requests.push(effect);
       if (effect.protocol === 'submit' || effect.topic === 'tx') {
@@ -249,6 +252,32 @@ describe('a full node', () => {
     expect(node.core.outbox.list()).toMatchObject([{ status: 'invalid', refusal: { code: 'TX_DUPLICATE' } }]);
   });
 
+  it("tells a client's write's fates, and names its orphaned block also after a restart", async () => {
+    const records = new Map();
+    const node = await startNode({ records });
+    node.step({ type: 'submit', requestId: 0, transaction: order(1), client: {} });
+    node.submit(order(2));
+    await node.flush();
+
+    const [lost] = mineBranch(1, { held: [order(1)] });
+    node.connect([lost]);
+    node.connect(mineBranch(2, { timestampMs: GATE_MS, author: 1 }));
+    await node.flush();
+
+    const block = { height: 1, idHex: lost.node.idHex };
+    expect(node.fates).toEqual([
+      ['included', null],
+      ['waiting', block],
+      ['expired', null],
+    ]);
+    expect(
+      (await startNode({ records })).store.stored.entries.map((entry) => explainDrop(entry).message),
+    ).toEqual([
+      `its block was orphaned (height 1, ${block.idHex.slice(0, 10)}), and its window closed before another block included it`,
+      'its window closed before a block included it',
+    ]);
+  });
+
   it('never revives a decree that it refused, when the block that used its number is replaced', async () => {
     const node = await startNode();
     node.submit(lift(1));
@@ -291,6 +320,7 @@ describe('a full node', () => {
     node.wait(1000);
     node.submit(order(1, 999));
     expect(node.store.lostRecords).toBe(1);
+    expect(node.core.outbox.list()[0].orphaned).toBeUndefined();
     expect([[...new Set(node.sent)], node.answers]).toEqual([[transactionIdHex(order(1))], ['TX_DUPLICATE']]);
   });
 });

@@ -71,7 +71,7 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
       trade: null,
       receivedMs: expect.any(Number),
     });
-    expect((await cli('chain', 'pending', '--member', 'node-01')).out).toMatch(
+    expect((await cli('chain', 'mempool', '--member', 'node-01')).out).toMatch(
       new RegExp(`${high} .* p-0000 +${step} +buy 0.020 kWh at up to 0.9000 EUR/kWh`),
     );
 
@@ -105,10 +105,12 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
       transaction: null,
     });
 
-    const reorgs = () => [{ atMs: 5, depth: 30, fork: { height: 12 }, droppedTransactions: [id] }];
+    const blocks = [{ height: 14, hash: 'cd'.repeat(32), author: 2, transactions: [id] }];
+    const reorgs = () => [{ atMs: 5, depth: 30, fork: { height: 12 }, blocks }];
     expect(await fixture.as({ transactionStatus, reorgs }).call('tx_getTimeline', { id })).toMatchObject({
       status: 'dropped',
       orphaned: { depth: 30, forkHeight: 12 },
+      orphanedBlock: { height: 14, hash: 'cd'.repeat(32), author: 'p-0002' },
     });
 
     expect((await fixture.fail('tx_getTimeline', { id })).data.reason).toBe('TX_NOT_FOUND');

@@ -1,9 +1,11 @@
 /** `tx_getTimeline`: what became of a transaction. */
 
 import { resolve } from 'node:path';
+import type { NodeAccess } from '../../access/node-access.ts';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { findOrphan } from '../../store/chain/reorg-record.ts';
 import { findFinalWithoutBlock, mayStillTakeEffect } from '../outbox.ts';
-import { asOf, type Queries } from '../queries.ts';
+import { asOf, nameOf, type Queries } from '../queries.ts';
 import {
   describeTransaction,
   determineMinedStatus,
@@ -15,6 +17,26 @@ import { describeBlock, followTrade } from './trade.ts';
 const LATE_CODES = ['TX_EXPIRED', 'TX_WINDOW_CLOSED'];
 
 type Timeline = Result<'tx_getTimeline'>;
+
+/** The record of reorganisations is bounded, and holds no deep fork. The outbox knows the block in any case. */
+function describeOrphaning(access: NodeAccess, id: string): Pick<Timeline, 'orphaned' | 'orphanedBlock'> {
+  const own = access.core.outbox?.get(id)?.orphaned;
+  const found = findOrphan(
+    access.reorgs(),
+    ({ hash, transactions }) => hash === own?.idHex || transactions.includes(id),
+  );
+  if (found === undefined)
+    return {
+      orphaned: null,
+      ...(own && { orphanedBlock: { height: own.height, hash: own.idHex, author: null } }),
+    };
+
+  const { reorg, block } = found;
+  return {
+    orphaned: { atMs: reorg.atMs, depth: reorg.depth, forkHeight: reorg.fork.height },
+    orphanedBlock: { height: block.height, hash: block.hash, author: nameOf(block.author) },
+  };
+}
 
 /** Reads what this node knows of a transaction; null if nothing. */
 async function readTimeline(queries: Queries, id: string): Promise<Timeline | null> {
@@ -28,7 +50,7 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
   const transaction =
     included?.transactions[included.index] ?? pending?.transaction ?? own?.transaction ?? mempool.find(id);
   const receivedMs = own?.acceptedMs ?? mempool.firstSeenMs(id);
-  const reorg = access.reorgs().find(({ droppedTransactions }) => droppedTransactions.includes(id));
+  const orphaning = describeOrphaning(access, id);
 
   const known = {
     id,
@@ -37,9 +59,7 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
     otherBranch: false,
     transaction: transaction === undefined ? null : describeTransaction(transaction),
     receivedMs: receivedMs === undefined ? null : Math.floor(receivedMs),
-    orphaned: reorg
-      ? { atMs: Math.floor(reorg.atMs), depth: reorg.depth, forkHeight: reorg.fork.height }
-      : null,
+    ...orphaning,
     dropped: null,
     block: null,
     finalHeight: chain.finalOnDisk().height,
@@ -58,7 +78,8 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
   if (last.status === 'dropped') {
     const { code, message, readmissionCode } = last.violation;
     // The core also reports an orphaned transaction as expired, although a block did include it in time.
-    const isExpired = code === 'TX_EXPIRED' && !reorg && readmissionCode === undefined;
+    const isExpired =
+      code === 'TX_EXPIRED' && orphaning.orphanedBlock === undefined && readmissionCode === undefined;
     const isLate =
       readmissionCode === undefined ? LATE_CODES.includes(code) : readmissionCode === 'TX_WINDOW_CLOSED';
 

@@ -10,7 +10,7 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Receipts } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
-import type { Block, Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
+import type { Genesis, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
 import { contractTermsOf } from '../../../home/agent/bargaining.ts';
@@ -80,8 +80,7 @@ function listReferences(genesis: Genesis, state: StateStore, clockMs: number): M
 }
 
 /** Contracts in a block that concern an account. */
-function contractsOf(block: Block | undefined, account: number): ContractTerms[] {
-  if (block === undefined) return [];
+function contractsOf(block: { transactions: readonly Transaction[] }, account: number): ContractTerms[] {
   const isOwn = (body: TransactionBody) =>
     kindOf(body) === 'contract' &&
     (body.account === account || payloadOf(body, 'contract').buyer === account);
@@ -120,7 +119,7 @@ export function clearedNews({ clearings, trades }: Receipts): (account: number) 
 }
 
 /** A member's events from a tip change. The notice may arrive late, after the chain has dropped those states. */
-export function newsOf(core: Core, notice: TipNotice, account: number): ChainNews {
+export function newsOf(notice: TipNotice, account: number): ChainNews {
   const latest = notice.connected.slice(-MAX_BLOCKS);
   const receipts = latest.map(({ execution }) => execution.receipts);
 
@@ -128,6 +127,6 @@ export function newsOf(core: Core, notice: TipNotice, account: number): ChainNew
     cleared: receipts.flatMap((each) => clearedNews(each)(account)),
     settled: receipts.flatMap(({ settlements }) => settlements),
     included: latest.flatMap(({ block }) => contractsOf(block, account)),
-    excluded: notice.disconnected.flatMap(({ idHex }) => contractsOf(core.chain.block(idHex), account)),
+    excluded: notice.disconnected.flatMap((block) => contractsOf(block, account)),
   };
 }

@@ -26,7 +26,16 @@ import {
   SAMPLE_SUMMARY,
   SAMPLE_TRADE_RECEIPT,
 } from './samples.ts';
-import { blockSummary, header, receipts, reorganisation, stepPhase, transaction, work } from './shared.ts';
+import {
+  blockSummary,
+  header,
+  orphanedBlock,
+  receipts,
+  reorganisation,
+  stepPhase,
+  transaction,
+  work,
+} from './shared.ts';
 
 function pageParams() {
   return z.strictObject({
@@ -242,11 +251,24 @@ export const chainMethods = {
     }),
   }),
   chain_getReorgs: method({
-    summary: 'List reorganisations since startup, newest first',
+    summary: 'List the last reorganisations, also from before a restart, newest first',
     access: 'read',
     light: true,
-    params: () => z.strictObject({ limit: limitParam() }),
-    result: () => z.array(reorganisation()),
+    params: () =>
+      z.strictObject({
+        limit: limitParam(),
+        minDepth: uint32().default(1).describe('2 leaves out the races of one block'),
+        orphan: z
+          .string()
+          .regex(/^[0-9a-f]{4,64}$/)
+          .optional()
+          .describe('only those that dropped the block with this hash, or its first digits'),
+        blocks: z.boolean().default(false).describe('include the orphaned blocks'),
+      }),
+    result: () =>
+      z.array(
+        reorganisation().extend({ blocks: z.array(orphanedBlock()).optional().describe('oldest first') }),
+      ),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
   }),
   chain_getCheckpoint: method({

@@ -240,6 +240,19 @@ export function reorganisation() {
   });
 }
 
+/** A block that a reorganisation removed from this node's chain. */
+export function orphanedBlock() {
+  return z.strictObject({
+    height: uint32(),
+    hash: hash(),
+    author: accountName(),
+    transactionCount: uint32().describe("on a light node, only its member's"),
+    transactions: z
+      .array(hash())
+      .describe('at most 1000 ids for a race of one block, and otherwise 8000 in all'),
+  });
+}
+
 /** Energy by tier. */
 export function tiersWh() {
   return z.strictObject({ p2pWh: uint(), auctionWh: uint(), gridBuyWh: uint(), gridSellWh: uint() });

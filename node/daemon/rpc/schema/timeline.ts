@@ -77,6 +77,12 @@ export function timeline() {
       .strictObject({ atMs: ms(), depth: uint32(), forkHeight: uint32() })
       .nullable()
       .describe('the latest reorganisation that removed its block'),
+    orphanedBlock: z
+      .strictObject({ height: uint32(), hash: hash(), author: accountName().nullable() })
+      .optional()
+      .describe(
+        'that block. For its own transaction, a node knows it even without `orphaned`, but not its author',
+      ),
     dropped: z
       .strictObject({
         code: text(60),

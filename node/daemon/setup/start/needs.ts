@@ -96,6 +96,7 @@ export function listFirstNeeds(folder: DataFolder): Need[] {
     needFile(awaitsAdmission(folder) ? folder.terms : folder.genesis),
     needFile(folder.log, WRITE),
     needFile(folder.dropped),
+    needFile(folder.reorgs),
     needFile(folder.checkpoints),
     needFile(folder.token, 0),
     needReplaceable(folder.running),

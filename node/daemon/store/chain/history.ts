@@ -2,27 +2,27 @@
 
 import type { Notice } from '../../../chain/core/events.ts';
 import type { Core } from '../../../chain/core/node.ts';
-import { explainDrop, type OutboxEntry } from '../../../chain/core/outbox/entry.ts';
+import { describeExpiry, explainDrop, type OutboxEntry } from '../../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 import type { DroppedFile } from './dropped-file.ts';
+import { describeNotice, findOrphan, openReorgLog, type ReorgLog, type ReorgRecord } from './reorg-record.ts';
 
-const MAX_REORGS = 256;
 const MAX_ARRIVALS = 64;
 const MAX_TRANSACTIONS = 50_000;
 
 export interface History {
   onNotice(core: Core, notice: Notice, nowMs: number): void;
+  /** Newest first. */
   reorgs(): readonly ReorgRecord[];
   /** Arrivals of new tips, newest first. Excludes blocks received while catching up. */
   arrivals(): readonly ArrivalRecord[];
   status(core: Core, idHex: string): TransactionStatus;
 }
 
-/** Only the reasons for dropped transactions survive a restart, and only if `file` is given. */
-export function createHistory(file: DroppedFile | null = null): History {
-  const reorgs: ReorgRecord[] = [];
+/** Only the reasons for dropped transactions and the reorganisations survive a restart, if their files are given. */
+export function createHistory(file: DroppedFile | null = null, reorgs: ReorgLog = openReorgLog()): History {
   const arrivals: ArrivalRecord[] = [];
   const statuses = createLru<string, TransactionStatus>(MAX_TRANSACTIONS);
 
@@ -42,51 +42,39 @@ export function createHistory(file: DroppedFile | null = null): History {
   const onTip = (core: Core, notice: Extract<Notice, { type: 'tip' }>, nowMs: number): void => {
     noteArrival(core, nowMs);
 
-    const left = notice.disconnected.flatMap((node) =>
-      (core.chain.block(node.idHex)?.transactions ?? []).map(transactionIdHex),
-    );
+    const left = notice.disconnected.flatMap(({ transactions }) => transactions.map(transactionIdHex));
     // The core has already reported those that cannot re-enter the mempool as dropped.
     for (const idHex of left) {
       if (statuses.get(idHex)?.status !== 'dropped') statuses.set(idHex, { status: 'pending' });
     }
 
-    const included = new Set<string>();
     for (const { node, block } of notice.connected) {
-      for (const transaction of block.transactions) {
-        const idHex = transactionIdHex(transaction);
-        included.add(idHex);
+      for (const idHex of block.transactions.map(transactionIdHex))
         statuses.set(idHex, { status: 'included', height: node.height, blockHash: node.idHex });
-      }
     }
 
-    const [oldTip] = notice.disconnected;
-    if (oldTip === undefined) return;
+    if (notice.disconnected.length > 0) reorgs.add(describeNotice(notice, nowMs));
+  };
 
-    const tip = core.chain.tip();
-    const fork = notice.disconnected.at(-1)!.parent!;
-    reorgs.unshift({
-      atMs: nowMs,
-      depth: notice.disconnected.length,
-      oldTip: { height: oldTip.height, hash: oldTip.idHex },
-      newTip: { height: tip.height, hash: tip.idHex },
-      fork: { height: fork.height, hash: fork.idHex },
-      droppedTransactions: left,
-      includedAgain: left.filter((idHex) => included.has(idHex)),
-    });
-    reorgs.length = Math.min(reorgs.length, MAX_REORGS);
+  // The mempool does not know that a transaction which expires in it has been in a block.
+  const explain = (idHex: string, { violation, receivedMs }: Extract<Notice, { type: 'dropped' }>) => {
+    if (violation.code !== 'TX_EXPIRED' || receivedMs === undefined) return violation;
+
+    const block = findOrphan(reorgs.list(), ({ transactions }) => transactions.includes(idHex))?.block;
+    return { ...violation, message: describeExpiry(block && { height: block.height, idHex: block.hash }) };
   };
 
   return {
     onNotice(core, notice, nowMs) {
       if (notice.type === 'tip') onTip(core, notice, nowMs);
       if (notice.type === 'dropped') {
-        const { transaction, violation } = notice;
-        const idHex = transactionIdHex(transaction);
+        const idHex = transactionIdHex(notice.transaction);
+        const violation = explain(idHex, notice);
         statuses.set(idHex, { status: 'dropped', violation });
         file?.add(idHex, violation);
       }
     },
-    reorgs: () => reorgs,
+    reorgs: reorgs.list,
     arrivals: () => arrivals,
     status(core, idHex) {
       if (core.mempool.get(idHex) !== undefined) return { status: 'pending' };
@@ -98,29 +86,18 @@ export function createHistory(file: DroppedFile | null = null): History {
   };
 }
 
-/** The outbox knows an own transaction's fate across restarts. What was `seen` only adds that a block was orphaned. */
+/** The outbox knows an own transaction's fate across restarts. Up to 0.10.0, only what was `seen` named an orphaned block. */
 function describeOwn(entry: OutboxEntry, seen: TransactionStatus): TransactionStatus {
-  const { status, block, refusal } = entry;
+  const { status, block, refusal, orphaned } = entry;
   if (status === 'included' || status === 'final') {
     return { status: 'included', height: block!.height, blockHash: block!.idHex };
   }
 
   const violation = explainDrop(entry);
   if (violation === null) return { status: 'unknown' };
-  return refusal === null && seen.status === 'dropped' ? seen : { status: 'dropped', violation };
-}
-
-/** A reorganisation as this node observed it. */
-export interface ReorgRecord {
-  atMs: number;
-  depth: number;
-  oldTip: { height: number; hash: string };
-  newTip: { height: number; hash: string };
-  /** The last block that both branches share. */
-  fork: { height: number; hash: string };
-  /** Transactions that left the chain, and those of them that the new branch holds. */
-  droppedTransactions: string[];
-  includedAgain: string[];
+  return refusal === null && orphaned === undefined && seen.status === 'dropped'
+    ? seen
+    : { status: 'dropped', violation };
 }
 
 /** Delay from a block's header timestamp until it became this node's tip. */

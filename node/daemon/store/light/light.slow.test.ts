@@ -144,7 +144,7 @@ describe('a light node', () => {
       expect(ownIds(light, height)).toEqual(own);
     }
     const told = effects.flatMap((effect) =>
-      effect.type === 'notify' && effect.notice.type === 'tip' ? [newsOf(light, effect.notice, MEMBER)] : [],
+      effect.type === 'notify' && effect.notice.type === 'tip' ? [newsOf(effect.notice, MEMBER)] : [],
     );
     expect(told.flatMap(({ settled }) => settled).length).toBeGreaterThan(0);
   });

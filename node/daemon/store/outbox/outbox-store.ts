@@ -10,7 +10,7 @@ import {
 import type { OutboxOptions } from '../../../chain/core/outbox/machine.ts';
 import { decode, encode, kindOf } from '../../../chain/protocol/codec.ts';
 import { Uint8, Uint32, Uint53 } from '../../../chain/protocol/ssz-basic.ts';
-import { Transaction } from '../../../chain/protocol/types.ts';
+import { Bytes32, Transaction } from '../../../chain/protocol/types.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
 import { createWriteCounter, type WriteProgress } from '../../../platform/storage/write-progress.ts';
 import { concatBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
@@ -24,8 +24,6 @@ const NUMBER_BYTES = 8;
 
 /** Requests are stored under the genesis root, this byte and their id: above all entries, where no release looks for one. */
 const REQUEST_PREFIX = 0x72;
-/** Likewise an entry's `droppedMs`, under its number, because release 0.5.0 would delete a longer entry as corrupt. */
-const DROP_TIME_PREFIX = 0x64;
 
 /** Release 0.5.0 reads any flags but `SETTLED` alone as unsettled, and settles the entry again. */
 const SETTLED = 1;
@@ -50,6 +48,31 @@ const StoredEntry = new ContainerType(
 );
 
 const DropTime = new ContainerType({ droppedMs: Uint53 }, { typeName: 'DropTime' });
+const OrphanedBlock = new ContainerType({ height: Uint32, id: Bytes32 }, { typeName: 'OrphanedBlock' });
+
+/** An optional field of an entry. It has a record of its own, under the genesis root, `prefix` and the entry's number. */
+interface Extra {
+  readonly prefix: number;
+  encode(entry: OutboxEntry): Uint8Array | undefined;
+  decode(bytes: Uint8Array): Partial<OutboxEntry> | null;
+}
+
+const EXTRAS: readonly Extra[] = [
+  {
+    prefix: 0x64,
+    encode: ({ droppedMs }) => (droppedMs === undefined ? undefined : encode(DropTime, { droppedMs })),
+    decode: (bytes) => decode(DropTime, bytes),
+  },
+  {
+    prefix: 0x6f,
+    encode: ({ orphaned }) =>
+      orphaned && encode(OrphanedBlock, { height: orphaned.height, id: fromHex(orphaned.idHex)! }),
+    decode(bytes) {
+      const block = decode(OrphanedBlock, bytes);
+      return block && { orphaned: { height: block.height, idHex: toHex(block.id) } };
+    },
+  },
+];
 
 export interface OutboxStore {
   readonly stored: OutboxOptions['stored'];
@@ -78,8 +101,8 @@ function buildRequestKey(genesisRoot: Uint8Array, id: string): Uint8Array {
   return concatBytes(genesisRoot, Uint8Array.of(REQUEST_PREFIX), encoder.encode(id));
 }
 
-function buildDropTimeKey(genesisRoot: Uint8Array, number: number): Uint8Array {
-  return buildKey(concatBytes(genesisRoot, Uint8Array.of(DROP_TIME_PREFIX)), number);
+function buildExtraKey(genesisRoot: Uint8Array, { prefix }: Extra, number: number): Uint8Array {
+  return buildKey(concatBytes(genesisRoot, Uint8Array.of(prefix)), number);
 }
 
 /** Once final, only an order needs it: it tells the owner's from the agent's, and a sealed one may still miss its reveal. */
@@ -125,22 +148,23 @@ function decodeEntry(number: number, bytes: Uint8Array): OutboxEntry | null {
   };
 }
 
-/** Gives the entries their `droppedMs`. Returns the deletions of the times that are corrupt, or whose entry is gone. */
-async function loadDropTimes(
+/** Gives the entries one of their extras. Returns the deletions of the records that are corrupt, or whose entry is gone. */
+async function loadExtras(
   store: Store,
   genesisRoot: Uint8Array,
   entries: readonly OutboxEntry[],
+  extra: Extra,
 ): Promise<StoreOp[]> {
   const byNumber = new Map(entries.map((entry) => [entry.number, entry]));
   const stale: StoreOp[] = [];
 
-  const end = buildDropTimeKey(genesisRoot, Number.MAX_SAFE_INTEGER);
-  for await (const record of store.range(buildDropTimeKey(genesisRoot, 0), end)) {
+  const end = buildExtraKey(genesisRoot, extra, Number.MAX_SAFE_INTEGER);
+  for await (const record of store.range(buildExtraKey(genesisRoot, extra, 0), end)) {
     const entry = byNumber.get(readNumber(record.key));
-    const time = 'damaged' in record ? null : decode(DropTime, record.value);
+    const fields = 'damaged' in record ? null : extra.decode(record.value);
 
-    if (entry === undefined || time === null) stale.push({ type: 'del', key: record.key });
-    else entry.droppedMs = time.droppedMs;
+    if (entry === undefined || fields === null) stale.push({ type: 'del', key: record.key });
+    else Object.assign(entry, fields);
   }
   return stale;
 }
@@ -169,7 +193,8 @@ async function loadEntries(store: Store, genesisRoot: Uint8Array) {
   }
   requests.sort((a, b) => a.acceptedMs - b.acceptedMs);
 
-  const stale = await loadDropTimes(store, genesisRoot, entries);
+  const stale: StoreOp[] = [];
+  for (const extra of EXTRAS) stale.push(...(await loadExtras(store, genesisRoot, entries, extra)));
   await store.write([...damaged, ...stale], { sync: false });
   return { stored: { entries, nextNumber, requests }, lostRecords: damaged.length };
 }
@@ -208,10 +233,11 @@ export async function openOutboxStore(
       }));
       for (const entry of entries) {
         operations.push({ type: 'put', key: buildKey(genesisRoot, entry.number), value: encodeEntry(entry) });
-        if (entry.droppedMs === undefined) continue;
-
-        const key = buildDropTimeKey(genesisRoot, entry.number);
-        operations.push({ type: 'put', key, value: encode(DropTime, { droppedMs: entry.droppedMs }) });
+        for (const extra of EXTRAS) {
+          const value = extra.encode(entry);
+          if (value)
+            operations.push({ type: 'put', key: buildExtraKey(genesisRoot, extra, entry.number), value });
+        }
       }
       for (const [id, request] of requests) {
         const key = buildRequestKey(genesisRoot, id);

@@ -61,7 +61,7 @@ export function countActivations(
         if (isPartitioned()) coverage['activations-in-partition']++;
       }
 
-      const left = notice.disconnected.find(({ idHex }) => activations.has(idHex));
+      const left = notice.disconnected.find(({ node }) => activations.has(node.idHex))?.node;
       if (left === undefined) return;
       coverage['activations-reorganised'] = undone.add(left.idHex).size;
       if (versionOf(machine.core!.chain.tip()) === 5) coverage['returns-to-version-5']++;

@@ -1,4 +1,5 @@
 /** Reports abandoned branches once the node has caught up on the new one. */
+import type { AbandonedBranch } from '../../../../chain/core/events.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { markBug } from '../../../../platform/util/bugs.ts';
 import { readAbandoned } from './records.ts';
@@ -8,6 +9,8 @@ export interface Reporter {
   /** Resolves when the reports that are due now are written. */
   onTip(): Promise<void>;
   stop(): void;
+  /** The branches that were waiting for their report at the start. */
+  readonly branches: readonly AbandonedBranch[];
 }
 
 export async function openReporter(
@@ -30,6 +33,7 @@ export async function openReporter(
   }
 
   return {
+    branches: waiting.flatMap(({ branch }) => branch ?? []),
     onTip() {
       // Until the tip postdates the switch, the new branch may still include any of the transactions.
       const tip = chain.tip();
