@@ -11,9 +11,11 @@ import {
   type FileSeries,
   isoTime,
   measure,
+  missingIn,
   resolutionsOf,
   type Series,
   sumSeries,
+  totalWh,
 } from './series.ts';
 import type { ProfileUnit } from './units.ts';
 
@@ -48,20 +50,27 @@ function listRegisters(file: ProfileFile, summands: readonly Summand[], series: 
     : [];
 }
 
+/** Readings span one interval less than their rows. Beside a register that never moves, that one is a standstill too. */
+function withStillEdges(series: Series, { timeline }: Column): Series {
+  const rows = { startMs: timeline.startMs[0]!, endMs: timeline.endMs.at(-1)! };
+  return { ...series, standstills: missingIn(series, rows) };
+}
+
 /** `usesRegisters` is false if no register may overrule the values. */
 export function sumFile(
   file: ProfileFile,
   summands: readonly Summand[],
-  usesRegisters: boolean,
+  { usesRegisters, isBilled }: { usesRegisters: boolean; isBilled: boolean | undefined },
   notices: Set<string>,
 ): FileSeries {
   const series = addColumns(file, summands, notices);
   const [{ form, column }] = summands as [Summand];
   const isUniform = summands.every((own) => own.form === form);
+  const isIdle = summands.every(({ cumulative }) => cumulative) && totalWh(series) === 0;
   const isAssumed = !file.acceptsGuesses && summands.some((own) => own.form === 'assumed');
 
   return {
-    series,
+    series: isIdle && isBilled && !file.acceptsGuesses ? withStillEdges(series, column) : series,
     form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
     readingWh: findFirstReadingWh(column),
     registers: usesRegisters && !file.acceptsGuesses ? listRegisters(file, summands, series) : [],

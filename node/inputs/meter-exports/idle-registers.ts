@@ -9,8 +9,8 @@ import { isPower, scaleOf } from './units.ts';
 const MIN_STILL_READINGS = 24;
 /** A day of equal values above this energy is no home's use. */
 export const MIN_REGISTER_WH = 20_000;
-/** Zeros are stray in this share of the rows, or in a few outages. Lights that are switched daily have more. */
-const STRAY_SHARE = 0.1;
+/** Zeros are stray in this share of the rows, or in a few outages. A load that is switched daily has more. */
+const STRAY_SHARE = 0.3;
 const MAX_OUTAGES = 3;
 
 export const findFirstReadingWh = (column: Column): number | undefined =>
@@ -44,6 +44,11 @@ export function findIdleRegister(
   const { known, falls } = trendOf(column);
   const readings = known.filter((value) => value !== 0);
   if (readings.length < MIN_STILL_READINGS || readings.some((value) => value !== readings[0]))
+    return undefined;
+
+  // "Total" also names the sum of phases or tariffs, which may be a small constant load.
+  const isNamed = options.cumulative || namesRegister(column.name.replace(/total/gi, ''));
+  if (!isNamed && readings[0]! * scaleOf(options.unit ?? column.unit ?? 'kWh') <= MIN_REGISTER_WH)
     return undefined;
 
   const zeros = known.length - readings.length;

@@ -37,26 +37,42 @@ export function findDigit(values: readonly number[] | Float64Array): number {
   return [1000, 100, 10].find(divides) ?? 1;
 }
 
-/** The register's rise and the values' energy, in consecutive times that have both. */
-function listBlocks(readings: readonly RegisterReading[], series: Series, digit: number) {
-  const blocks: { rise: number; wh: number }[] = [];
-  let from = readings[0]!;
+interface Block {
+  readonly rise: number;
+  readonly wh: number;
+  /** What the rounding of its values can add up to. */
+  readonly roundingWh: number;
+}
+
+/** The register's rise and the values' energy, in consecutive times that have enough of both. */
+function listBlocks(readings: readonly RegisterReading[], series: Series, digit: number): Block[] {
+  const valueDigitWh = findDigit(series.wh);
+  const blocks: Block[] = [];
+
+  let [from, rows] = [readings[0]!, 0];
   for (const to of readings) {
     const rise = to.wh - from.wh;
+    rows++;
     if (rise >= 0 && rise < BLOCK_DIGITS * digit) continue;
 
     const { wh } = measure(series, from.atMs, to.atMs);
-    if (rise > 0 && wh > 0) blocks.push({ rise, wh });
-    from = to;
+    if (rise > 0 && wh > 0 && wh < BLOCK_DIGITS * valueDigitWh) continue;
+
+    if (rise > 0 && wh > 0) blocks.push({ rise, wh, roundingWh: rows * valueDigitWh });
+    [from, rows] = [to, 0];
   }
   return blocks;
 }
 
-/** Transformers and units have round factors. */
+/** No transformer has a factor near that of a unit, so rounded values cause such a difference. */
+const findUnitFactor = (factor: number): number | undefined =>
+  [1e-3, 1, 1e3].find((own) => Math.abs(Math.log2(factor / own)) < 0.75);
+
+/** Transformers have round factors. */
 function roundFactor(factor: number): number {
   const [coarse, fine] = [1, 2].map((digits) => Number(factor.toPrecision(digits)));
   if (Math.abs(coarse! / factor - 1) < 0.02) return coarse!;
-  return Math.abs(fine! / factor - 1) < 0.005 ? fine! : factor;
+  return Math.abs(fine! / factor - 1) < 0.01 ? fine! : factor;
 }
 
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
@@ -69,19 +85,24 @@ function compare(readings: readonly RegisterReading[], series: Series) {
     blocks.map(({ rise, wh }) => wh / rise),
     0.5,
   );
-  const roundingWh = 2 * (median * digit + findDigit(series.wh));
-  const listErrors = (some: typeof blocks, factor: number) =>
-    some.map(({ rise, wh }) => Math.abs(wh - factor * rise));
-  const errors = listErrors(blocks, median);
-  const agreeing = blocks.filter(({ wh }, i) => errors[i]! <= AGREEING_SHARE * wh + roundingWh);
-  const factor = roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
+  const unitFactor = findUnitFactor(median);
+  const findError = ({ rise, wh }: Block, factor: number) => Math.abs(wh - factor * rise);
+  const agreeing = blocks.filter(
+    (block) =>
+      findError(block, unitFactor ?? median) <=
+      AGREEING_SHARE * block.wh + 2 * median * digit + block.roundingWh,
+  );
 
   const isAgreeing = agreeing.length >= MIN_AGREEING_BLOCKS * blocks.length;
-  if (blocks.length < MIN_BLOCKS && !(isAgreeing && [1e-3, 1, 1e3].includes(factor))) return undefined;
+  if (blocks.length < MIN_BLOCKS && !(isAgreeing && unitFactor)) return undefined;
   if (!isAgreeing) return null;
 
-  const shares = listErrors(blocks, factor).map((error, i) => Math.min(1, error / blocks[i]!.wh));
-  return { factor, error: sumBy(shares, (share) => share) / blocks.length };
+  const factor =
+    unitFactor ?? roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
+  return {
+    factor,
+    error: sumBy(blocks, (own) => Math.min(1, findError(own, factor) / own.wh)) / blocks.length,
+  };
 }
 
 /** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */

@@ -28,6 +28,11 @@ export interface PowerBounds {
 
 /** A home that was vacant so far may begin to heat with this much. */
 const MIN_LASTING_W = 3000;
+/** Fewer steps that differ from their values are outages, and no noise. */
+const MIN_NOISY_STEPS = 12;
+const MIN_NOISY_SHARE = 0.05;
+/** A minute and a half of a quarter of an hour. */
+const LATE_SHARE = 0.1;
 
 /** The most energy that a meter can have counted in a time: a car's charge, and its usual peak throughout. */
 export function computeCapacityWh({ limitW, usualPeakW }: PowerBounds, lengthMs: number): number {
@@ -49,13 +54,25 @@ function countValues({ startMs, endMs, wh }: Series, period: Period): number {
   return count;
 }
 
+/** A register that is read a moment late has some of the next interval's energy. An exact one gets no such allowance. */
+function allowForLateReadings(steps: RegisterStep[], digitsWh: number): RegisterStep[] {
+  const active = steps.filter(({ valuesWh, isOwn }) => valuesWh > 0 && !isOwn);
+  const noisy = active.filter(({ riseWh, valuesWh }) => Math.abs(riseWh - valuesWh) > digitsWh).length;
+  if (noisy < Math.max(MIN_NOISY_STEPS, MIN_NOISY_SHARE * active.length)) return steps;
+
+  return steps.map((step, i) => {
+    const besideWh = (steps[i - 1]?.valuesWh ?? 0) + (steps[i + 1]?.valuesWh ?? 0);
+    return { ...step, roundingWh: step.roundingWh + LATE_SHARE * besideWh };
+  });
+}
+
 /** The time after the register's last movement has no step, because nothing can be said of it yet. */
 export function listSteps(series: Series, register: MatchedRegister, bounds: PowerBounds): RegisterStep[] {
   const { readings, factor, digitWh, ownPeriods } = register;
   const valueDigitWh = findDigit(series.wh);
   const moves = readings.filter(({ wh }, i) => i === 0 || Math.abs(wh - readings[i - 1]!.wh) > 1e-3);
 
-  return moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
+  const steps = moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
     const startMs = moves[i]!.atMs;
     const riseWh = factor * (readingWh - moves[i]!.wh);
     const { wh: valuesWh, coveredMs } = measure(series, startMs, endMs);
@@ -72,6 +89,7 @@ export function listSteps(series: Series, register: MatchedRegister, bounds: Pow
     const hasGap = coveredMs < endMs - startMs;
     return { startMs, endMs, readingWh, riseWh, valuesWh, roundingWh, hasGap, isOwn, isChange };
   });
+  return allowForLateReadings(steps, digitWh + valueDigitWh);
 }
 
 /** Consecutive steps whose values may be wrong or incomplete. */

@@ -114,14 +114,19 @@ describe('one value in every row', () => {
     ['Import meter reading (kWh)', (hour) => (hour === 300 ? 0 : 4312.551)],
     ['Import meter reading (kWh)', (hour) => (hour < 3 ? 0 : 12.4)],
     ['Import meter reading (kWh)', (hour) => (isIn(hour, [200, 500]) ? 0 : 12.4)],
+    ['Import meter reading (kWh)', (hour) => (hour % 5 === 1 ? 0 : 12.4)],
     ['Import meter reading (kWh)', () => 0.4],
     ['Import HT reading (kWh),Import NT reading (kWh)', () => '14.2,8.3'],
     ['Meter reading (kWh),Import (kWh)', () => '5000,0.000'],
   ])('is zero use under %s', (headings, toCells) => {
-    expect(read(writeRows(headings, toCells, [0, JUNE + 1]))).toMatchObject({
+    expect(read(writeRows(headings, toCells))).toMatchObject({
       ...closesWith(0),
       warnings: [expect.stringContaining('stood still')],
     });
+  });
+
+  it('is a constant load of 80 W under "total"', () => {
+    expect(read(writeRows('Import total (kWh)', () => 0.08))).toMatchObject(closesWith(57_600));
   });
 
   it('stops from 1 kWh under another heading, until an option says what it is', () => {
@@ -151,6 +156,17 @@ describe('a register beside the values', () => {
     expect(june.read().stop).toContain('from 2026-06-11 00:00 to 2026-06-17 00:00 (the register counted');
     for (const method of ['similar-days', 'zero'])
       expect(Math.abs(june.read(method).wh - TRUE_WH)).toBeLessThanOrEqual(roundingWh);
+  });
+
+  it('sees no gap in values that are rounded to zero, or beside readings that are taken late', () => {
+    const standby = (hour) => (hour % 24 < 12 ? 30 + (hour % 7) : 70 + ((hour * 37) % 11) * 13);
+    const exact = listReadings(standby);
+    const rounded = (hour) => 100 * Math.round(standby(hour) / 100);
+    expect(read(writeBoth({ flow: rounded, show: (_, hour) => kwh(exact[hour + 1]) })).stop).toBe('');
+
+    const flow = (hour) => (isIn(hour % 24, [8, 18]) ? 0 : hour % 24 === 18 ? 11_000 : use(hour));
+    const show = (wh, hour) => kwh(wh + (flow(hour + 1) * (hour % 5)) / 100);
+    expect(read(writeBoth({ flow, show })).stop).toBe('');
   });
 
   it('gives the total of two tariffs', () => {
