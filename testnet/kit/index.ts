@@ -2,6 +2,7 @@
 import type { Testnet, TestnetOptions } from './interface.ts';
 import { startRemote } from './remote.ts';
 
+export type { TestnetBlock, TestnetEvent, TestnetHistory } from '../launcher/history/events.ts';
 export type {
   Scenario,
   ScenarioNet,

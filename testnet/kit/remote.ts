@@ -40,6 +40,7 @@ const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
   pause: 1,
   resume: 1,
   skew: 2,
+  history: 1,
   check: 1,
   save: 1,
 };

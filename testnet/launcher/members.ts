@@ -17,6 +17,7 @@ import { seedAddresses } from '../setup/folders.ts';
 import { drawNewHome, writeNewcomerFolder } from '../setup/newcomer.ts';
 import { reservePortsAfter } from '../setup/ports.ts';
 import { shutDownNode } from './control.ts';
+import { keepJournal } from './history/record.ts';
 import { requireNode } from './locate.ts';
 import type { Testnet } from './state.ts';
 
@@ -107,7 +108,7 @@ export function updateNode(testnet: Testnet, name: string, change: Partial<Manif
   writeManifest(testnet.dir, { ...manifest, nodes });
 }
 
-/** Ends a node and deletes its folder; throws NODE_UNKNOWN, NODE_LAST. */
+/** Ends a node and deletes its folder, but for its journal; throws NODE_UNKNOWN, NODE_LAST. */
 export async function removeNode(testnet: Testnet, name: string): Promise<Testnet> {
   const { dir } = testnet;
   const removed = requireNode(testnet, name);
@@ -130,6 +131,7 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
     ...(removed.home && { removed: [...(manifest.removed ?? []), removed] }),
   };
   writeManifest(dir, next);
+  keepJournal(dir, name);
   rmSync(nodeFolder(dir, name), { recursive: true, force: true });
   return { dir, manifest: next };
 }

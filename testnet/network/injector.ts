@@ -20,6 +20,7 @@ import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
 import * as faults from './faults.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
+import { beginAction, describeFault } from './recorder.ts';
 
 /** A port may linger for a moment after its process. */
 const PORT_LIMIT_MS = 5000;
@@ -68,14 +69,23 @@ export interface Injector {
   undo(): Promise<void>;
 }
 
-interface State extends Pick<NetworkParts, 'testnet' | 'start'> {
-  report(event: FaultEvent): void;
+interface State extends NetworkParts {
+  onEvent(event: FaultEvent): void;
   /** What this injector has done to each node, and not undone. */
   down: Set<string>;
   paused: Set<string>;
   idle: Set<string>;
   altered: Set<string>;
   changes: { before: Faults; after: Faults }[];
+}
+
+/** Call it before a fault begins or ends. Returns the function that then records and reports it. */
+async function prepareReport(state: State): Promise<(event: FaultEvent) => void> {
+  const record = await beginAction(state);
+  return (event) => {
+    record(describeFault(event));
+    state.onEvent(event);
+  };
 }
 
 function retry<T>(state: State, code: 'PORT_BUSY' | 'RPC_TIMEOUT', act: () => Promise<T>): Promise<T> {
@@ -133,7 +143,8 @@ async function stopNode(state: State, name: string): Promise<void> {
 }
 
 async function startNode(state: State, name: string, resync: boolean): Promise<string> {
-  const { testnet, report } = state;
+  const { testnet } = state;
+  const report = await prepareReport(state);
   if (listExited(testnet).includes(name)) report({ fault: 'exit', text: `${name} had exited`, node: name });
 
   const folder = processFolder(testnet.dir, name);
@@ -162,7 +173,8 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
   const { links, skewsMs } = readFaults(testnet.dir);
   if (name in links || name in skewsMs) await insist(state, [name]);
   await updateCutOff(testnet, cutOff, 'returned');
-  report({ fault: null, text: `start ${name}`, node: name, action: 'start' });
+  // Only now does the node count towards a quorum.
+  (await prepareReport(state))({ fault: null, text: `start ${name}`, node: name, action: 'start' });
   return url;
 }
 
@@ -176,21 +188,24 @@ async function insist(state: State, names: readonly string[]): Promise<void> {
 function createProcessFaults(
   state: State,
 ): Pick<Injector, 'kill' | 'stop' | 'start' | 'pause' | 'resume' | 'corrupt' | 'setMining'> {
-  const { testnet, report, paused, idle } = state;
+  const { testnet, paused, idle } = state;
 
   return {
     async kill(node) {
+      const report = await prepareReport(state);
       await prepareStop(state, node);
       const record = await killNode(testnet, node);
       report({ fault: 'kill', text: `kill ${node}`, node, action: 'kill' });
       return record;
     },
     async stop(node) {
+      const report = await prepareReport(state);
       await stopNode(state, node);
       report({ fault: 'stop', text: `stop ${node}`, node, action: 'stop' });
     },
     start: (node, options) => startNode(state, node, options?.resync ?? false),
     async pause(node) {
+      const report = await prepareReport(state);
       const wasRunning = listRunning(testnet).some(({ name }) => name === node);
       const cutOff = faults.listCutOff(testnet);
       faults.pauseNode(testnet, node);
@@ -200,6 +215,7 @@ function createProcessFaults(
       report({ fault: 'pause', text: `pause ${node}`, node, action: 'pause' });
     },
     async resume(node) {
+      const report = await prepareReport(state);
       paused.delete(node);
       const cutOff = faults.listCutOff(testnet);
       await retry(state, 'RPC_TIMEOUT', () => faults.resumeNode(testnet, node));
@@ -207,6 +223,7 @@ function createProcessFaults(
       report({ fault: null, text: `resume ${node}`, node, action: 'resume' });
     },
     async corrupt(node, options) {
+      const report = await prepareReport(state);
       if (hasProcess(testnet, node)) await stopNode(state, node);
       const flips = corruptFiles(testnet, node, options);
       markCorrupted(processFolder(testnet.dir, node));
@@ -216,6 +233,7 @@ function createProcessFaults(
       return flips;
     },
     async setMining(node, isOn) {
+      const report = await prepareReport(state);
       const call = adminCall(testnet, node);
       const result = await retry(state, 'RPC_TIMEOUT', async () => {
         if (!isOn && (await call('mining_getInfo', {})).enabled) idle.add(node);
@@ -233,7 +251,7 @@ function createProcessFaults(
 function createStoredFaults(
   state: State,
 ): Pick<Injector, 'partition' | 'connect' | 'heal' | 'slow' | 'throttle' | 'blackHole' | 'skew'> {
-  const { testnet, report } = state;
+  const { testnet } = state;
 
   /**
    * Runs `act`, and records how it changed the faults file. `act` stores its change before it waits for the nodes, so
@@ -249,6 +267,7 @@ function createStoredFaults(
 
   return {
     async partition(sets, { oneWay }) {
+      const report = await prepareReport(state);
       const imposed = await track(() => faults.partition(testnet, sets, { oneWay }));
       const sides = imposed.sets.map((set) => set.join(',')).join(' | ');
       report({
@@ -258,32 +277,48 @@ function createStoredFaults(
       return imposed;
     },
     async connect(links) {
+      const report = await prepareReport(state);
       const imposed = await track(() => faults.connect(testnet, links));
       report({ fault: 'topology', text: `connect only ${links.map((link) => link.join(',')).join(' ')}` });
       return imposed;
     },
     async heal() {
+      const report = await prepareReport(state);
       const healed = await track(() => faults.healLinks(testnet));
       report({ fault: null, text: 'heal' });
       return healed;
     },
     async slow(node, slowness) {
+      const report = await prepareReport(state);
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.slowNode(testnet, node, slowness)));
       report({ fault: 'slow', text: `slow ${node} ${slowness.delayMs} ms +- ${slowness.jitterMs} ms` });
     },
     async throttle(node, kbitPerSecond) {
+      const report = await prepareReport(state);
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.throttleNode(testnet, node, kbitPerSecond)));
       report({ fault: 'throttle', text: `throttle ${node} to ${kbitPerSecond} kbit/s` });
     },
     async blackHole(node) {
+      const report = await prepareReport(state);
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.blackHoleNode(testnet, node)));
       report({ fault: 'black-hole', text: `black hole at ${node}`, node, action: 'black hole at' });
     },
     async skew(node, skewMs) {
+      const report = await prepareReport(state);
       await retry(state, 'RPC_TIMEOUT', () => track(() => faults.skewNode(testnet, node, skewMs)));
       report({ fault: skewMs === 0 ? null : 'skew', text: `skew ${node} ${skewMs} ms` });
     },
   };
+}
+
+async function revertStoredFaults(state: State): Promise<void> {
+  const before = readFaults(state.testnet.dir);
+  const record = await beginAction(state);
+  const silent = await faults.revertChanges(state.testnet, state.changes.splice(0));
+
+  if (!isDeepStrictEqual(before, readFaults(state.testnet.dir)))
+    record({ kind: 'end', nodes: [], text: "the scenario's link faults and skews are undone" });
+  await insist(state, silent);
 }
 
 /** Tries everything, and then throws the first error. */
@@ -296,22 +331,18 @@ async function undoFaults(interrupted: State): Promise<void> {
   await Promise.all([...state.altered].filter(runs).map((name) => stopNode(state, name)));
   const results = await Promise.allSettled([
     ...[...paused].filter(runs).map(resume),
-    changes.length > 0 &&
-      faults.revertChanges(testnet, changes.splice(0)).then((silent) => insist(state, silent)),
+    changes.length > 0 && revertStoredFaults(state),
     ...[...idle].filter(runs).map((name) => setMining(name, true)),
     ...[...down].filter((name) => !runs(name)).map((name) => start(name, { resync: true })),
   ]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
-export function createInjector(
-  { testnet, start }: NetworkParts,
-  report: (event: FaultEvent) => void,
-): Injector {
+export function createInjector(parts: NetworkParts, onEvent: (event: FaultEvent) => void): Injector {
+  const { testnet } = parts;
   const state: State = {
-    testnet,
-    start,
-    report,
+    ...parts,
+    onEvent,
     down: new Set(),
     paused: new Set(),
     idle: new Set(),

@@ -15,6 +15,7 @@ import { blameFailure } from './failures.ts';
 import { guardFolder } from './folder-loss.ts';
 import { createInjector, type FaultEvent, type Injector } from './injector.ts';
 import type { NetworkParts } from './parts.ts';
+import { recordHalt } from './recorder.ts';
 import { startWatch, type Watch } from './verdict.ts';
 
 const REQUEST_POLL_MS = 100;
@@ -29,7 +30,7 @@ export interface Network extends NetworkParts {
   perform<T>(work: () => Promise<T>): Promise<T>;
   /** Runs work that advances the clock, like `perform` but one at a time. */
   takeTurn<T>(work: () => Promise<T>): Promise<T>;
-  /** Stops all processes for the work, and then launches them again on the same clock. */
+  /** Stops all processes for the work of a save, and then launches them again on the same clock. */
   whileHalted(work: () => Promise<void>): Promise<UpNode[]>;
   /** Stops a testnet that this owner launched. On any other it undoes its own faults, and returns null. */
   close(): Promise<DownResult | null>;
@@ -95,8 +96,10 @@ function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeou
 }
 
 /** Stops all processes, and stores a paced clock's time in the folder. */
-async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
+async function halt(parts: NetworkParts): Promise<DownResult> {
+  const { testnet, clock } = parts;
   await clock.stand();
+  await recordHalt({ ...parts, testnet: reloadTestnet(testnet) }, 'down');
   const result = await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS);
   if (clock.pacer) writeClock(testnet.dir, clock.pacer.latestMs());
   return result;
@@ -108,6 +111,7 @@ async function haltFor(network: Network, work: () => Promise<void>): Promise<UpN
   const relaunch = async () => network.launch(await openTestnet({ dir: testnet.dir, fresh: false }));
 
   await clock.stand();
+  await recordHalt({ ...network, testnet: reloadTestnet(testnet) }, 'save');
   await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS, { keepsSupervisor: true });
   await work().catch(async (error: unknown) => {
     await relaunch();

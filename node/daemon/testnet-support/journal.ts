@@ -4,6 +4,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, statSync, trun
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
+import { KINDS } from '../../chain/protocol/kinds.ts';
 import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
@@ -205,7 +206,11 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
     final: timed.extend({ height: z.int() }),
     acknowledged: z.object({
-      write: ofStep.extend({ id: z.string(), acceptedMs: time }),
+      write: ofStep.extend({
+        id: z.string(),
+        acceptedMs: time,
+        held: z.object({ kind: z.enum(Object.keys(KINDS)) }).nullish(),
+      }),
       realMs: time.optional(),
     }),
     heard: z.object({ gossip: z.object({ untilMs: z.number() }) }),

@@ -18,6 +18,7 @@ import {
 import { readPacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { findTestnet, livingSupervisor, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
+import { recordHalt } from '../../../../testnet/network/recorder.ts';
 import { describeStop } from '../../../../testnet/run/run.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -114,7 +115,12 @@ export function findFaultTarget(dir: string | undefined): Testnet {
 
 async function stopAndReport(dir: string, isLast: boolean): Promise<void> {
   const { state } = inspectTestnet(dir);
-  const result = await stopTestnet(findTestnet(state === 'open' ? openedFolder(dir) : dir), STOP_GRACE_MS);
+  const testnet = findTestnet(state === 'open' ? openedFolder(dir) : dir);
+
+  // A testnet's owner records its stop itself.
+  if (livingSupervisor(testnet.dir) === null)
+    await recordHalt({ testnet, start: { onNote: printNote } }, 'down');
+  const result = await stopTestnet(testnet, STOP_GRACE_MS);
 
   const isComplete = result.left.length === 0 && result.busyPorts.length === 0;
   const outcome = state === 'stopped' ? 'Nothing was running' : 'Stopped the testnet';

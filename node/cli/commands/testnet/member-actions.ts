@@ -14,6 +14,7 @@ import {
 } from '../../../../testnet/network/join.ts';
 import { askTips } from '../../../../testnet/network/observer.ts';
 import { listRunning } from '../../../../testnet/network/parts.ts';
+import { beginAction } from '../../../../testnet/network/recorder.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
@@ -133,8 +134,10 @@ export async function rm({
   const testnet = findTestnet(args.dir);
   const node = requireNode(testnet, args.name);
   const findDashboard = watchDashboard(testnet);
+  const record = await beginAction({ testnet, start: { onNote: printWarning } });
   const rest = await removeNode(testnet, node.name);
   forgetFaults(testnet.dir, node.name);
+  record({ kind: 'remove', nodes: [node.name], text: 'removed' });
 
   const { fields, lines } = await findDashboard();
   await printWithEffect(rest, json, { removed: node.name, ...fields }, () => [

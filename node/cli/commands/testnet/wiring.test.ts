@@ -326,6 +326,7 @@ it('has a case for every option, and a refusal for every number', async () => {
   expect(findUntyped(declared, listLines([...ACCEPTED, ...withFiles, ['clean --yes']]))).toEqual([
     'testnet run --controller-member',
     'testnet up --controller-member',
+    'testnet history --all',
     'testnet heal --wait',
     'testnet add --member',
     'testnet add --miner',

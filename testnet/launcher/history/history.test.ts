@@ -1,0 +1,294 @@
+/** The history of invented folders. `testnet/kit/history.e2e.test.ts` has real nodes write them. */
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createManifest } from '../../../node/inputs/community/manifest.ts';
+import { readHistory } from './history.ts';
+import { formatNames } from './names.ts';
+import { appendAction, keepJournal } from './record.ts';
+import { formatEvents } from './text.ts';
+
+const NOON_MS = Date.UTC(2026, 0, 2, 12);
+const ALL = ['n01', 'n02', 'n03', 'n04'];
+const MAJORITY = ['n01', 'n02', 'n04'];
+const [ORDER, READING] = ['7bbed704', 'a9e27000'].map((start) => start.padEnd(64, '1'));
+const manifest = createManifest({
+  preset: 'demo',
+  seed: '7',
+  timeMs: 0,
+  portBase: 9000,
+  miners: 4,
+  members: 4,
+});
+
+/** Of the branch `a` or `b`. */
+const hashOf = (branch, height) => `000${branch}${String(height).padStart(6, '0')}`.padEnd(64, 'f');
+
+/** A folder whose four miners started at noon. Real time passes with each entry, in the order of the calls. */
+function createFolder() {
+  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-history-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+
+  let realMs = 2e12;
+  const stamp = (seconds) => ({ atMs: NOON_MS + 1000 * seconds, realMs: ++realMs });
+  const path = (node) => join(dir, 'nodes', node, 'journal.jsonl');
+  const note = (nodes, seconds, entry) => {
+    for (const node of nodes) {
+      mkdirSync(join(dir, 'nodes', node), { recursive: true });
+      appendFileSync(path(node), `${JSON.stringify({ ...entry, ...stamp(seconds) })}\n`);
+    }
+  };
+  note(ALL, 0, { event: 'started' });
+
+  return {
+    dir,
+    path,
+    note,
+    act(seconds, kind, text, nodes = [], minorities = []) {
+      appendAction(dir, {
+        ...stamp(seconds),
+        ...(seconds === null && { atMs: null }),
+        kind,
+        text,
+        nodes,
+        minorities,
+      });
+    },
+    tip(nodes, seconds, branch, height, finalHeight = 0) {
+      const block = { hash: hashOf(branch, height), height, miner: branch === 'a' ? 'p-0000' : 'p-0002' };
+      note(nodes, seconds, {
+        event: 'tip',
+        ...block,
+        finalHeight,
+        transactionCount: 2,
+        blocksMined: 0,
+        blocksStale: 0,
+      });
+    },
+    accept(node, seconds) {
+      const write = { id: ORDER, step: 4, acceptedMs: NOON_MS + 1000 * seconds, held: { kind: 'order' } };
+      note([node], seconds, { event: 'acknowledged', write });
+    },
+    fate: (node, seconds, fate, more) =>
+      note([node], seconds, { event: 'fate', ids: [ORDER], isWrite: true, fate, ...more }),
+    /** Drops blocks of the branch `b`, of which the first holds `transactions`. */
+    reorg(nodes, seconds, forkHeight, depth, transactions = []) {
+      const blocks = Array.from({ length: depth }, (_, i) => ({
+        ...{ height: forkHeight + 1 + i, hash: hashOf('b', forkHeight + 1 + i), author: 'p-0002' },
+        ...(i === 0
+          ? { transactions, transactionCount: transactions.length }
+          : { transactions: [], transactionCount: 0 }),
+      }));
+      const reorg = {
+        ...{ atMs: NOON_MS + 1000 * seconds, depth, forkHeight, forkHash: hashOf('a', forkHeight), blocks },
+        ...{
+          oldHeight: forkHeight + depth,
+          oldHash: blocks.at(-1).hash,
+          newHeight: 99,
+          newHash: hashOf('a', 99),
+        },
+      };
+      note(nodes, seconds, { event: 'reorganised', reorg });
+    },
+    read: (options) => readHistory({ dir, manifest }, options),
+    tell: (options) =>
+      formatEvents(readHistory({ dir, manifest }, options).events)
+        .slice(1)
+        .map((line) => line.replace(/ +/g, ' ')),
+  };
+}
+
+/** The clock stands from the partition to the order, and from the heal to its effects. */
+function createSplit() {
+  const net = createFolder();
+  const block = { height: 59, hash: hashOf('b', 59) };
+  net.tip(ALL, 30, 'a', 58, 40);
+  net.act(31, 'partition', 'partition n03 | n01,n02,n04', [], [{ nodes: ['n03'], miners: 1, quorum: 3 }]);
+  net.accept('n03', 31);
+  net.tip(['n03'], 41, 'b', 59, 40);
+  net.fate('n03', 41, 'mined', { block });
+  net.tip(MAJORITY, 42, 'a', 59, 41);
+  net.tip(['n03'], 50, 'b', 60, 40);
+  net.act(79, 'end', 'heal');
+  net.reorg(['n03'], 79, 58, 2, [ORDER, READING]);
+  net.note(['n03'], 79, { event: 'fate', ids: [ORDER, READING], fate: 'dropped', reason: 'too late' });
+  net.fate('n03', 79, 'orphaned', { block });
+  net.fate('n03', 79, 'pending');
+  net.fate('n03', 79, 'dropped', { reason: 'too late' });
+  net.tip(ALL, 81, 'a', 75, 60);
+  return net;
+}
+
+describe('a minority split', () => {
+  const LIFE = [
+    '12:00:31 n03 accepted order 7bbed704 for step 4',
+    '12:00:41 n03 7bbed704 is in block 59 (000b000059), mined by n03',
+    '12:01:19 n03 dropped 2 blocks above 58 (tip 000b000060) for a better branch; mined by n03; 2 transactions',
+    '12:01:19 n03 7bbed704 was orphaned with block 59 (000b000059)',
+    '12:01:19 n03 7bbed704 was dropped: too late',
+  ];
+
+  it('is told in its real order, and the same on several nodes once', () => {
+    const net = createSplit();
+    expect(net.tell()).toEqual([
+      '12:00:00 n01-n04 started',
+      '12:00:31 partition n03 | n01,n02,n04',
+      '12:00:31 n03 finality stalled at block 40: 1 miner within reach, 3 needed',
+      ...LIFE.slice(0, 2),
+      '12:01:19 heal',
+      ...LIFE.slice(2),
+      '12:01:21 n03 finality resumed after 50 s, up to block 60',
+    ]);
+    expect(net.read()).toMatchObject({ notes: [], omitted: { blocks: 5, races: 0 } });
+  });
+
+  it("has a life for a client's write, an agent's orphaned transaction, and the blocks of both branches", () => {
+    const net = createSplit();
+    const listTypes = (id) => net.read({ id }).events.map(({ type, nodes }) => `${type} ${nodes}`);
+
+    expect(net.tell({ id: '7BBE' })).toEqual(LIFE);
+    expect(listTypes(READING)).toEqual(['mined n03', 'reorg n03', 'orphaned n03', 'dropped n03']);
+    expect(listTypes('000b000060')).toEqual(['mined n03', 'reorg n03']);
+    expect(listTypes('000a000059')).toEqual([`mined ${MAJORITY}`, `final ${ALL}`]);
+  });
+
+  it.each([
+    ['000b', 'ID_AMBIGUOUS'],
+    ['dead', 'ID_NOT_FOUND'],
+    ['n03', 'USAGE'],
+  ])('refuses the id %s with %s', (id, code) => {
+    expect(() => createSplit().read({ id })).toThrow(expect.objectContaining({ code }));
+  });
+});
+
+it("shows a race of one block only on request, or if it undid a client's write", () => {
+  const net = createFolder();
+  net.accept('n01', 1);
+  net.reorg(['n02', 'n03'], 5, 3, 1, [READING]);
+  net.reorg(['n04'], 9, 6, 1, [ORDER]);
+  const listReorgs = ({ events }) =>
+    events.flatMap(({ reorg, nodes }) => (reorg ? `${reorg.forkHeight} ${nodes}` : []));
+
+  expect([listReorgs(net.read()), net.read().omitted.races]).toEqual([['6 n04'], 1]);
+  expect([listReorgs(net.read({ all: true })), net.read({ all: true }).omitted.races]).toEqual([
+    ['3 n02,n03', '6 n04'],
+    0,
+  ]);
+});
+
+describe('finality', () => {
+  const listStalls = (net) => net.tell().filter((line) => line.includes('finality'));
+
+  // The demo's finality depth is 12.
+  it.each([
+    [71, []],
+    [72, ['12:00:01 n01 finality stalled at block 5: none of the next 72 blocks made another final']],
+  ])('after %i blocks without a final one, and no fault, gives %j', (blocks, lines) => {
+    const net = createFolder();
+    for (let i = 0; i <= blocks; i++) net.tip(['n01'], 1 + i, 'a', 20 + i, 5);
+    expect(listStalls(net)).toEqual(lines);
+  });
+
+  // Its block spacing is 2 s.
+  it.each([
+    [5, 0],
+    [6, 1],
+  ])('after %i s without a quorum has stalled %i times', (seconds, stalls) => {
+    const net = createFolder();
+    net.tip(ALL, 1, 'a', 20, 5);
+    net.act(10, 'kill', 'killed', ['n04'], [{ nodes: ['n01', 'n02'], miners: 2, quorum: 3 }]);
+    net.act(10 + seconds, 'start', 'started', ['n04']);
+    expect(listStalls(net)).toHaveLength(stalls);
+  });
+});
+
+describe('stops and starts', () => {
+  it('share a line, unless a write or time lies between them', () => {
+    const net = createFolder();
+    for (const node of ['n01', 'n02']) net.act(20, 'kill', 'killed', [node]);
+    net.accept('n03', 20);
+    net.act(20, 'kill', 'killed', ['n03']);
+    net.act(30, 'kill', 'killed', ['n04']);
+    net.note(['n01', 'n02'], 31, { event: 'started' });
+
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:20 n01,n02 killed',
+      '12:00:20 n03 accepted order 7bbed704 for step 4',
+      '12:00:20 n03 killed',
+      '12:00:30 n04 killed',
+      '12:00:31 n01,n02 started',
+    ]);
+    expect(net.read().notes).toEqual([
+      'no outcome was recorded for 7bbed704 before the accepting node stopped',
+    ]);
+  });
+
+  it('are one line for a save, and show a crash', () => {
+    const net = createFolder();
+    net.act(20, 'save', 'restarted for a save', ALL);
+    net.note(ALL, 20, { event: 'started', isAfterSave: true });
+    net.note(['n02'], 30, { event: 'started' });
+    net.act(40, 'down', 'stopped with the testnet', MAJORITY);
+
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:20 n01-n04 restarted for a save',
+      '12:00:30 n02 started again; no testnet command had stopped it',
+      '12:00:40 n03 had exited',
+      '12:00:40 n01,n02,n04 stopped with the testnet',
+    ]);
+  });
+
+  it('of removed nodes stay, also if their name is used again', () => {
+    const net = createFolder();
+    for (const seconds of [20, 40]) {
+      net.note(['x01'], seconds, { event: 'started' });
+      net.act(seconds + 5, 'remove', 'removed', ['x01']);
+      keepJournal(net.dir, 'x01');
+    }
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:20 x01 started',
+      '12:00:25 x01 removed',
+      '12:00:40 x01 started',
+      '12:00:45 x01 removed',
+    ]);
+  });
+});
+
+it.each([null, 9, 12])('puts a fault whose own clock said %s between the entries around it', (seconds) => {
+  const net = createFolder();
+  net.accept('n01', 10);
+  net.act(seconds, 'end', 'heal');
+  net.reorg(['n02'], 10, 3, 2);
+  expect(net.tell().map((line) => line.slice(0, 13))).toEqual([
+    '12:00:00 n01-',
+    '12:00:10 n01 ',
+    '12:00:10 heal',
+    '12:00:10 n02 ',
+  ]);
+});
+
+it.each([
+  ['the journal of n02 is missing', (path) => rmSync(path)],
+  ['the journal of n02 lacks its beginning', (path) => writeFileSync(path, '')],
+  ['the journal of n02 is cut off', (path) => appendFileSync(path, '{"event":"ti')],
+  [
+    'the journal of n02 has damaged lines',
+    (path) => appendFileSync(path, '\0\0\n{"event":"started","atMs":1e99}\n'),
+  ],
+  [
+    'the journal of n02 is from an earlier release',
+    (path) => writeFileSync(path, `{"event":"started","atMs":${NOON_MS}}\n`),
+  ],
+  ['actions.jsonl has damaged lines', (path) => appendFileSync(join(path, '../../../actions.jsonl'), '[]\n')],
+])('notes that %s, and tells the rest', (note, damage) => {
+  const net = createSplit();
+  damage(net.path('n02'));
+
+  expect(net.read().notes).toEqual([expect.stringContaining(note)]);
+  expect(net.tell()).toContain('12:01:19 n03 7bbed704 was dropped: too late');
+});
+
+it('names runs of nodes by their ends', () => {
+  expect(formatNames(['n100', 'x01', 'n98', 'n02', 'n99', 'n01'])).toBe('n01,n02,n98-n100,x01');
+});

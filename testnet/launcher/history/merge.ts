@@ -1,0 +1,70 @@
+/** Puts the events of all nodes in order, and makes one event of the same on several nodes. */
+import type { Stamp } from '../../../node/daemon/testnet-support/journal.ts';
+import type { TestnetEvent } from './events.ts';
+import { sortNames } from './names.ts';
+import { compareStamps } from './sources.ts';
+
+/** An event as one file has it. */
+export interface Sighting {
+  readonly stamp: Stamp;
+  readonly nodes: readonly string[];
+  /** Equal for the same event on other nodes. */
+  readonly key: string;
+  /** It joins an earlier one only this soon after. Default: `SPREAD_MS`. */
+  readonly withinMs?: number;
+  /** Of those that are merged, the one with the most detail gives the content. */
+  readonly detail?: number;
+  readonly content: Omit<TestnetEvent, 'atMs' | 'lastAtMs' | 'nodes'>;
+}
+
+/** The time that nodes may take to reconnect and hear the same news. */
+const SPREAD_MS = 30_000;
+
+/** What somebody did to the network. Nothing that follows it is merged into a line before it. */
+const ACTIONS: readonly TestnetEvent['type'][] = ['fault', 'faultEnded', 'start', 'stop', 'save'];
+
+interface Group {
+  readonly atMs: number;
+  lastAtMs: number;
+  readonly nodes: Set<string>;
+  best: Sighting;
+}
+
+function canJoin(group: Group, { stamp, nodes, withinMs = SPREAD_MS }: Sighting): boolean {
+  const isNew = nodes.length > 0 && nodes.every((node) => !group.nodes.has(node));
+  return isNew && stamp.atMs - group.lastAtMs <= withinMs;
+}
+
+/** Sightings with equal stamps keep their order. */
+export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
+  const groups: Group[] = [];
+  const open = new Map<string, Group>();
+  let lastActionKey = '';
+
+  for (const sighting of sightings.toSorted((a, b) => compareStamps(a.stamp, b.stamp))) {
+    const { stamp, nodes, key, detail = 0, content } = sighting;
+    let group = open.get(key);
+
+    if (group === undefined || !canJoin(group, sighting)) {
+      if (ACTIONS.includes(content.type)) {
+        open.clear();
+        lastActionKey = key;
+      }
+      // A write between two kills must stay between them.
+      if (content.type === 'accepted') open.delete(lastActionKey);
+
+      group = { atMs: stamp.atMs, lastAtMs: stamp.atMs, nodes: new Set(), best: sighting };
+      groups.push(group);
+      open.set(key, group);
+    }
+
+    group.lastAtMs = stamp.atMs;
+    for (const node of nodes) group.nodes.add(node);
+    if (detail > (group.best.detail ?? 0)) group.best = sighting;
+  }
+
+  return groups.map(({ atMs, lastAtMs, nodes, best: { content } }) => {
+    const { type, ...rest } = content;
+    return { atMs, lastAtMs, type, nodes: sortNames(nodes), ...rest };
+  });
+}

@@ -1,0 +1,61 @@
+/** `actions.jsonl`: what commands and programs did to a testnet. It is not in the journals, because each has one writer. */
+import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { journalPath, MAX_TIME_MS } from '../../../node/daemon/testnet-support/journal.ts';
+import { nodeFolder } from '../../../node/inputs/community/folder.ts';
+import { appendFileAtomic } from '../../../node/platform/files/atomic-write.ts';
+import { createFolder } from '../../../node/platform/files/folder-watch.ts';
+
+function createSchema() {
+  const time = z.number().min(0).max(MAX_TIME_MS);
+  return z.object({
+    /** On the chain's clock; null if neither the caller nor a node could tell. */
+    atMs: time.nullable(),
+    realMs: time,
+    /** The kind of a fault, `end` for the end of one, or `start`, `stop`, `down`, `remove` or `save`. */
+    kind: z.string(),
+    nodes: z.array(z.string()),
+    text: z.string(),
+    /** The sides that reach too few miners for finality afterwards. */
+    minorities: z.array(z.object({ nodes: z.array(z.string()), miners: z.int(), quorum: z.int() })),
+  });
+}
+
+export type Action = z.infer<ReturnType<typeof createSchema>>;
+
+export const actionsPath = (dir: string): string => join(dir, 'actions.jsonl');
+
+/** Holds the journals of removed nodes. A name may be used again, so its folders are `NAME`, `NAME.2` and so on. */
+export const removedFolder = (dir: string): string => join(dir, 'removed');
+
+export function appendAction(dir: string, action: Action): void {
+  appendFileAtomic(actionsPath(dir), `${JSON.stringify(action)}\n`);
+}
+
+export function readActions(dir: string): { actions: Action[]; damagedLines: number } {
+  const text = existsSync(actionsPath(dir)) ? readFileSync(actionsPath(dir), 'utf8') : '';
+  const lines = text.split('\n').filter((line) => line !== '');
+  const schema = createSchema();
+
+  const actions = lines.flatMap((line) => {
+    try {
+      return schema.parse(JSON.parse(line));
+    } catch (error) {
+      if (error instanceof SyntaxError || error instanceof z.ZodError) return [];
+      throw error;
+    }
+  });
+  return { actions, damagedLines: lines.length - actions.length };
+}
+
+/** Moves a stopped node's journal out of its folder, which is about to be deleted. */
+export function keepJournal(dir: string, name: string): void {
+  const journal = journalPath(nodeFolder(dir, name));
+  if (!existsSync(journal)) return;
+
+  let target = join(removedFolder(dir), name);
+  for (let use = 2; existsSync(target); use++) target = join(removedFolder(dir), `${name}.${use}`);
+  createFolder(target);
+  renameSync(journal, journalPath(target));
+}
