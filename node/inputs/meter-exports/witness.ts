@@ -59,7 +59,7 @@ interface Comparison extends Witness {
 }
 
 /** Between values that all have energy, a smaller difference is noise. */
-const MIN_DIFFERENCE_WH = 1000;
+export const MIN_DIFFERENCE_WH = 1000;
 /** A register with such a last digit moves in any interval with use. */
 const FINE_DIGIT_WH = 10;
 

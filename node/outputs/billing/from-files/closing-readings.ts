@@ -4,7 +4,7 @@ import { computeCapacityWh } from '../../../inputs/meter-exports/register-steps.
 import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
 import { measure, type Period } from '../../../inputs/meter-exports/series.ts';
-import type { Witness } from '../../../inputs/meter-exports/witness.ts';
+import { MIN_DIFFERENCE_WH, type Witness } from '../../../inputs/meter-exports/witness.ts';
 import type { ClosingReading } from '../model/totals.ts';
 import type { BilledMember } from './checks.ts';
 import { type Flow, nameFlow } from './meters.ts';
@@ -75,7 +75,13 @@ export function listClosingReadings(month: BilledMonth): ClosingReading[] {
     const laterWh = earlier
       ? earlier.laterWh + sumBilledWh(month, flow, startMs, endMs)
       : sumBilledWh(month, flow, atMs, endMs);
-    return { register, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
+    const closing = { register, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
+
+    const gap = flow.counted?.find((own) => own.startMs < endMs && flow.span.startMs < own.endMs);
+    if (gap === undefined) return closing;
+
+    const fromMs = Math.max(gap.startMs, flow.span.startMs);
+    return { ...closing, counted: { fromMs, wh: measure(flow.series!, fromMs, endMs).wh } };
   });
 }
 
@@ -99,13 +105,22 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closin
   return isNewMeter || Math.abs(unbilledWh) <= roundingWh ? 0 : Math.round(unbilledWh);
 }
 
+/** A register that ran ahead of its values may be put right in the next month. Negative: the energy that it took back. */
+function findRetractedWh({ period }: BilledMonth, { series }: Flow, { counted }: ClosingReading): number {
+  if (counted === undefined) return 0;
+
+  const { wh, coveredMs } = measure(series!, counted.fromMs, period.startMs);
+  const isRetracted = coveredMs === period.startMs - counted.fromMs && counted.wh - wh >= MIN_DIFFERENCE_WH;
+  return isRetracted ? wh - counted.wh : 0;
+}
+
 /** Compares each register's opening reading with the closing one of the month before. */
 export function listMismatches(month: BilledMonth): Mismatch[] {
   return listWitnessed(month).flatMap(({ flow, witness, register, subject }) => {
     const closing = month.previous.find((own) => own.register === register);
     if (closing === undefined || flow.span.startMs > month.period.startMs) return [];
 
-    const unbilledWh = findUnbilledWh(month, flow, witness, closing);
+    const unbilledWh = findUnbilledWh(month, flow, witness, closing) || findRetractedWh(month, flow, closing);
     return unbilledWh === 0 ? [] : { subject, unbilledWh };
   });
 }
