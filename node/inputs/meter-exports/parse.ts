@@ -6,7 +6,7 @@ import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
 import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
 import { fillSeries } from '../tables/merged-series.ts';
-import { currencyBeside, isMissing, readNumbers } from '../tables/numbers.ts';
+import { currencyBeside, isMissing, isNumeric, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
 import { type Grid, listOf, type Row, TableError, textAt } from '../tables/table.ts';
 import { findStatedZone } from '../tables/time-axis.ts';
@@ -16,7 +16,7 @@ import { ChoiceError } from './choices.ts';
 import { describeColumn } from './describe.ts';
 import { fillEmptyZeros } from './empty-zeros.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
-import { namesLowTariff } from './headings.ts';
+import { namesLowTariff, namesRegister } from './headings.ts';
 import { carryDays, joinBlocks } from './layouts/blocks.ts';
 import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
 import { msconsGrid } from './layouts/mscons.ts';
@@ -122,6 +122,15 @@ function readValues(
   }
 }
 
+/** The table with a column's cells emptied where they are no numbers. */
+const withoutTexts = (table: Table, column: number): Table => ({
+  ...table,
+  rows: table.rows.map((row) => ({
+    ...row,
+    cells: row.cells.map((cell, i) => (i !== column || isNumeric(cell) ? cell : '')),
+  })),
+});
+
 /** A heading that occurs again gets a number, so that `column` can select it. */
 function headingOf({ names }: Table, column: number): string {
   const earlier = names.slice(0, column).filter((name) => name === names[column]).length;
@@ -171,6 +180,11 @@ function readColumns(
         index,
         ...describeColumn(source, group, index, headingOf(table, index), { text: unitText, isStated, isOwn }),
         ...read,
+        legible:
+          read.values instanceof TableError && namesRegister(table.names[index] ?? '')
+            ? readValues(withoutTexts(table, index), withoutTexts(part, index), column, timeline, options)
+                .values
+            : undefined,
         examples: listExamples(group.rows, index),
         timeline,
       };

@@ -73,12 +73,14 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
   // A net flow lacks what the registers of both directions counted within one interval.
   if (values.isSigned) return [];
 
-  const others = file.columns.filter(
-    (column) =>
-      column.meter === values.meter &&
-      column.role !== 'other' &&
-      !columns.some(({ index }) => index === column.index),
-  );
+  const others = file.columns
+    .map((column) => (column.legible ? { ...column, values: column.legible } : column))
+    .filter(
+      (column) =>
+        column.meter === values.meter &&
+        column.role !== 'other' &&
+        !columns.some(({ index }) => index === column.index),
+    );
   const hasFeed = others.some(({ role }) => role === 'export' || role === 'pv');
   const isAlike = (column: Column) =>
     column.role === values.role ||

@@ -157,3 +157,14 @@ export function checkUnmarked(
       );
   }
 }
+
+/** That one download had only money in says nothing of a later one whose kinds name money out. Throws TableError. */
+export function checkSavedSign(table: BankTable, all: readonly Row[], options: BankOptions): void {
+  const rows = selectNonZero(table, all);
+  const column = listPositions(rows).find(
+    (own) =>
+      [DIRECTION_HEADING, KIND_HEADING].some((pattern) => pattern.test(readHeading(table, own))) &&
+      listValues(rows, own).some((text) => text.length > 2 && SEEMS_DEBIT.test(text.normalize())),
+  );
+  if (column !== undefined) throw askForMarks(table, rows, column, options);
+}

@@ -9,7 +9,14 @@ import { centsIn } from '../list-amounts.ts';
 import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
 import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';
-import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
+import {
+  checkSavedSign,
+  checkUnmarked,
+  findDirectionColumn,
+  hasSign,
+  isListed,
+  readMark,
+} from './csv-directions.ts';
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
 import { type Columns, currencyInHeading } from './csv-headings.ts';
@@ -209,6 +216,7 @@ function checkReading(
   entries: readonly ReadRow[],
   others: readonly Row[],
   options: BankOptions,
+  isSignSaved: boolean,
 ) {
   const { date, amount, credit, debit, direction } = table.columns;
   const rows = entries.map(({ row }) => row);
@@ -235,9 +243,10 @@ function checkReading(
     warnings.push(...warnOfUndated(table, entries, others), ...warnOfUnsignedParts(table, entries));
 
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
-  const isAssumed =
-    amount >= 0 && direction < 0 && !isSigned && !isProven && options.creditSign === undefined;
+  const isUnmarked = amount >= 0 && direction < 0 && !isSigned && !isProven;
+  const isAssumed = isUnmarked && options.creditSign === undefined;
   if (isAssumed) checkUnmarked(table, rows, options, warnings);
+  else if (isUnmarked && isSignSaved) checkSavedSign(table, rows, options);
 
   const notes = [
     isProven ? "The statement's balances confirm the amounts." : 'No balances confirm the amounts.',
@@ -251,6 +260,7 @@ export function parseCsvStatement(
   grid: Grid,
   usualCurrency: string,
   options: BankOptions = {},
+  isSignSaved = false,
 ): BankStatement & { readonly reading: TableReading } {
   const found = findBankTable(grid, options);
   const isSkipped = (row: Row) =>
@@ -268,7 +278,7 @@ export function parseCsvStatement(
       ? 0
       : countBreaks(table, some, others, (row) => signOf(row, table.columns, options)),
   );
-  const { warnings, notes, isSigned } = checkReading(table, entries, others, options);
+  const { warnings, notes, isSigned } = checkReading(table, entries, others, options, isSignSaved);
 
   const reading = describeReading(table, entries, notes);
   const shown: BankOptions = {

@@ -243,6 +243,14 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     expect(read(table, { creditSign: 'positive' }).cents).toEqual([3000, 900]);
   });
 
+  it('stop at money out in a layout that was saved as money in', () => {
+    const write = (kind) => `Date,Type,Amount\n2026-05-07,${kind},30`;
+    const saved = [read(write('Transfer'), { creditSign: 'positive' }).guess.choice];
+
+    expect(read(write('Cash'), {}, saved).cents).toEqual([3000]);
+    expect(() => read(write('Payment out'), {}, saved)).toThrow('"Type" does not say whether');
+  });
+
   /** A table of unsigned amounts of 10.00, with these cells before each. */
   const readUnsigned = (headings: string, ...rows: string[]) =>
     read([`Date,${headings},Amount`, ...rows.map((cells) => `2026-05-07,${cells},10.00`)].join('\n')).cents;
