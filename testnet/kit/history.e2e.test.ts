@@ -66,6 +66,11 @@ it('remembers an orphaned order on a full and a light node, after a restart and 
     'orphaned',
     'dropped',
   ]);
+
+  // Without agents, the homes still send readings. A light node, which holds only its own, must not decide the count.
+  const { items } = await net.node('n01').call('chain_getBlocks', { limit: 500 });
+  const mined = items.reduce((sum, { transactionCount }) => sum + transactionCount, 0);
+  expect((await net.history()).omitted.agentTransactions).toBe(mined);
   await net.close();
 
   const { out, err } = await wattmesh('testnet', 'history', '--json', '--dir', dir);

@@ -177,6 +177,16 @@ it("shows a race of one block only on request, or if it undid a client's write",
   ]);
 });
 
+it('tells a deep fork once, although the node notes it at each start', () => {
+  const net = createFolder();
+  const entry = { event: 'abandoned', forkHeight: 5, oldHeight: 805, oldHash: hashOf('b', 805) };
+  for (const seconds of [10, 50]) net.note(['n02'], seconds, entry);
+
+  expect(net.tell().slice(1)).toEqual([
+    '12:00:10 n02 dropped 800 blocks above 5 (tip 000b000805) for a better branch; a deep fork, listed in abandoned/',
+  ]);
+});
+
 describe('finality', () => {
   const listStalls = (net) => net.tell().filter((line) => line.includes('finality'));
 
