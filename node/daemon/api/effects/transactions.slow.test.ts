@@ -185,8 +185,12 @@ describe('a timeline', () => {
     [{ status: 'final' }, /^received[^|]*\| final done/],
     [{ status: 'expired', dropped: { code: 'TX_EXPIRED', message: 'late' } }, /expired failed: late/],
     [
-      { orphaned: { depth: 2, forkHeight: 9 }, dropped: { message: 'dear' } },
-      /2 blocks above block 9 \| dropped failed: dear/,
+      {
+        orphaned: { depth: 2, forkHeight: 9 },
+        orphanedBlock: { height: 10, hash: '00ab', author: null },
+        dropped: { message: 'dear' },
+      },
+      /in block 10 \(00ab\), on a branch that lost.*2 blocks above block 9 \| dropped failed: dear/,
     ],
   ])('without a block and with %j reads %s', (fields, pattern) => {
     expect(print({ block: null, trade: null, orphaned: null, dropped: null, ...fields })).toMatch(pattern);

@@ -83,6 +83,15 @@ it('says that a block was deleted only if the branches or its own record name it
   expect(renderMissing('BLOCK_NOT_FOUND', { blocks: [] })).toContain('or the hash is wrong');
 });
 
+it('says where a deleted orphan stood, who mined it and when it was replaced', () => {
+  const blocks = [{ height: 47, hash: HASH, author: 'p-0003' }];
+  const reorgs = [{ atMs: Date.UTC(2026, 0, 2, 12, 1, 20), oldHash: 'ff', forkHeight: 45, depth: 3, blocks }];
+
+  expect(renderMissing('BLOCK_NOT_FOUND', { blocks: [], reorgs })).toMatch(
+    /Block 47.*deleted.*height 47, and was mined by p-0003.*replaced it at .*12:01:20/,
+  );
+});
+
 it('sends the reader of a light node to a full one, also for an old block', () => {
   expect(renderMissing('LIGHT_DISABLED', { blocks: [] })).toMatch(/light node.*Look for it.*n02\.invalid/);
 });

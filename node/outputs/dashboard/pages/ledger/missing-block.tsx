@@ -1,9 +1,11 @@
 /** Says why this node lacks a block, and leads to a node that has it. */
 import { Link } from 'wouter';
 import { parseHeight, parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { listOthers } from '../../app/outage.tsx';
 import { ledgerHref } from '../../app/urls.ts';
-import { count } from '../../format.ts';
+import { clock, count } from '../../format.ts';
+import { orphanText } from '../../messages/orphan.ts';
 import { messages } from '../../messages.ts';
 import type { RpcFailure } from '../../rpc/client.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -14,7 +16,6 @@ import { DetailPage } from './detail-page.tsx';
 
 const text = messages.ledger.missing;
 const MAX_NAMED = 6;
-const REORGS = 20;
 const UNKNOWN: Whereabouts = { height: null, isDropped: false, holders: [] };
 
 /** `name` is a height, a tag or a whole hash. */
@@ -65,16 +66,18 @@ export function MissingBlock({ id, failure }: { id: string; failure: RpcFailure 
   const isHash = parseHeight(id) === null;
   const name = isHash ? parseIdPrefix(id)! : id;
   const { data: testnet, isFetched } = useTestnet();
+  const displayName = useDisplayName();
   const tipHeight = useRpc('chain_getInfo', {}).data?.height;
-  const reorgs = useRpc('chain_getReorgs', { limit: REORGS });
+  const reorgs = useRpc('chain_getReorgs', isHash ? { limit: 1, orphan: name, blocks: true } : { limit: 1 });
   const isReady = isFetched && reorgs.isFetched && tipHeight !== undefined;
 
   // The node's own record also serves outside a testnet, and for an old branch.
-  const left = reorgs.data?.find(({ oldHash }) => oldHash === name);
+  const left = isHash ? reorgs.data?.[0] : undefined;
+  const orphan = left?.blocks?.find(({ hash }) => hash.startsWith(name));
   const located = locate(testnet, name);
   const isOnlyRecorded = left !== undefined && located.height === null;
   const found = isOnlyRecorded
-    ? { height: left.forkHeight + left.depth, isDropped: true, holders: [] }
+    ? { height: orphan?.height ?? left.forkHeight + left.depth, isDropped: true, holders: [] }
     : located;
 
   // The branches name only recent blocks. An older one is still on the main chain of the full nodes.
@@ -91,6 +94,16 @@ export function MissingBlock({ id, failure }: { id: string; failure: RpcFailure 
           <p>
             <strong>{explainAbsence(failure, isHash, found, tipHeight)}</strong>
           </p>
+          {left && orphan && (
+            <p>
+              {orphanText.replaced(
+                count(orphan.height),
+                displayName(orphan.author),
+                clock(left.atMs),
+                count(left.forkHeight),
+              )}
+            </p>
+          )}
           {testnet !== undefined && others.length > 0 && (
             <p>
               {mayBeOld || failure.code === 'HISTORY_NOT_KEPT' ? text.tryOn : text.openOn}{' '}
