@@ -1,9 +1,26 @@
 /** Finds the read key that a command sends where it has no token, or must outlast a restart of the node. */
 import { loadReadKey, READ_KEY_TEXT } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
+import { nameUser, statIfReachable } from '../platform/files/folder-owner.ts';
+import { ENTER, findRefusal } from '../platform/files/path-access.ts';
 import { MAX_BYTES, readTextFile } from '../platform/files/read-file.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import type { NodeOptions } from './options.ts';
+
+/** Another user's private folder must not pass for one without a node. Throws FILE_ACCESS. */
+export function requireOwnFolder(dataDir: string): void {
+  const stats = statIfReachable(dataDir);
+  if (!stats?.isDirectory() || findRefusal(dataDir, stats, ENTER) === null) return;
+
+  const user = nameUser(stats.uid);
+  throw new WattmeshError({
+    code: 'FILE_ACCESS',
+    message: `${dataDir} is private to user ${user}`,
+    remedy: `run this command as ${user}; to read a running node, you can also give --rpc and --read-key-file`,
+    details: { path: dataDir },
+  });
+}
 
 /** The message omits the text, which may be another secret. */
 function checkReadKey(text: string, source: string): string {

@@ -21,7 +21,7 @@ import { usageError } from '../platform/util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printNote } from './output.ts';
 import { defaultDataDir } from './paths.ts';
-import { findReadKey } from './read-key.ts';
+import { findReadKey, requireOwnFolder } from './read-key.ts';
 import { recordTarget } from './selection.ts';
 
 /** A node that may or may not be reachable. */
@@ -51,6 +51,8 @@ function noNode(message: string, remedy: string, details: { dataDir?: string } =
 function inFolder(dataDir: string): Candidate {
   const running = readRunningFile(dataDir);
   if (running !== null) return { url: running.url, dataDir };
+
+  requireOwnFolder(dataDir);
   if (awaitsAdmission(dataFolder(dataDir))) {
     throw noNode(
       `the node in ${dataDir} has no chain yet: it must be admitted and started`,

@@ -128,10 +128,13 @@ it('lets the read key write nothing, and shows it no sealed order and no private
   const shown = await readAbout(bearer());
   expect(shown[0].result.items).toContainEqual(expect.objectContaining({ id, energyWh: null }));
   expect(JSON.parse(shown[4]).prices).toBe('private');
+  expect(JSON.parse(shown[5]).error.data.reason).toBe('RPC_UNAUTHORISED');
   expect(JSON.stringify([answers, shown])).not.toMatch(SECRETS);
 
   const owned = await readAbout(bearer(readFileSync(folder.token, 'utf8').trim()));
-  for (const answer of [owned[0], owned[5]]) expect(JSON.stringify(answer)).toMatch(SECRETS);
+  expect(JSON.stringify(owned[0])).toMatch(SECRETS);
+  expect(JSON.parse(owned[4]).prices).not.toBe('private');
+  expect(JSON.parse(owned[5])[0]).toHaveProperty('value');
 });
 
 it('serves the commands that know the folder or are given the key', async () => {
@@ -229,9 +232,12 @@ it.skipIf(browserPath === null)(
 
     await dashboard.goto(`${node.url}/member#key=${readKey()}`);
     await expectOpen();
+    const replaced = readKey();
+    const readStorage = () => home.evaluate('JSON.stringify(localStorage)');
+    expect(await readStorage()).toContain(replaced);
     expect((await wattmesh('key', 'read-key', '--replace', ...here)).out.trim()).toBe(readKey());
     await expectLocked();
-    expect(await home.evaluate('localStorage.length')).toBe(0);
+    expect(await readStorage()).not.toContain(replaced);
   },
 );
 

@@ -21,7 +21,8 @@ export function loadReadKey(path: string): string | null {
 
 /** Writes a new key and returns it. A running node refuses the earlier one from then on. Throws RPC_TOKEN_FILE. */
 export function replaceReadKey(path: string): string {
-  const key = randomBytes(32).toString('hex');
+  // With 128 bits, the dashboard's link fits one line of a terminal.
+  const key = randomBytes(16).toString('hex');
   writeSecret(path, key);
   return key;
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import JSON5 from 'json5';
@@ -9,6 +9,7 @@ import { readMeasurements } from '../../../inputs/community/file/measurements.ts
 import { hasPlaceholderTariff } from '../../../inputs/community/file/placeholder.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { table } from '../../../inputs/meter-exports/testing/export-variants.ts';
+import { IS_WINDOWS } from '../../../platform/util/testing/platform.ts';
 import { communityCommand } from './command.ts';
 import { initCommunity } from './init.ts';
 
@@ -47,6 +48,11 @@ function init(files: Record<string, string>, options = {}): { name: string }[] {
 }
 
 describe('wattmesh community init', () => {
+  it.skipIf(IS_WINDOWS)('writes a file that only its owner can read (needs file modes)', () => {
+    init({ 'flat.csv': day(1, 0.5) });
+    expect(statSync(out).mode & 0o777).toBe(0o600);
+  });
+
   it('takes --yearly-kwh once per home', async () => {
     const words = 'community init --time-zone UTC --yearly-kwh A=900 --yearly-kwh 800 --out'.split(' ');
     await communityCommand(yargs([...words, out]).fail(false)).parseAsync();

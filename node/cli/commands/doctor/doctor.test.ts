@@ -104,6 +104,15 @@ describe('doctor', () => {
     expect(readdirSync(dir)).toEqual([]);
   });
 
+  it.skipIf(IS_WINDOWS)('warns of a folder that others can open (needs file modes)', async () => {
+    const listPrivacy = () => checkFolder(place()).findings.filter(({ name }) => name === 'privacy');
+    await init();
+    expect(listPrivacy()).toEqual([]);
+
+    chmodSync(place().dataDir, 0o750);
+    expect(listPrivacy()).toMatchObject([{ state: 'note', remedy: expect.stringContaining('chmod 700') }]);
+  });
+
   it.skipIf(IS_WINDOWS)('checks the folder and its keys (needs file modes)', async () => {
     expect(checkFolder(place()).folder).toMatchObject({
       state: 'note',

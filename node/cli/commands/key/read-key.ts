@@ -9,11 +9,13 @@ import { READ } from '../../../platform/files/path-access.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
+import { requireOwnFolder } from '../../read-key.ts';
 
 /** Prints the key. A node that has never started gets one, so that its readers can be set up beforehand. */
 export function showReadKey(args: { dataDir: string | undefined; replace: boolean; json: boolean }): void {
   const { root, config, readKey: path } = dataFolder(resolve(args.dataDir ?? defaultDataDir()));
 
+  requireOwnFolder(root);
   const denied = checkNeed({ path, kind: 'file', rights: args.replace ? 0 : READ }, root);
   if (denied !== null) throw denied;
   if (!existsSync(config)) throw usageError(`${root} holds no node`, 'name its folder with --data-dir');

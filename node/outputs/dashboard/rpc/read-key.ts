@@ -1,6 +1,6 @@
 /** The node's read key, which private reads require. The browser keeps it until it is forgotten or refused. */
 import { readStored, store } from '../storage.ts';
-import { loadToken, onToken, readToken, refuseToken, takeFromFragment } from './token.ts';
+import { loadToken, onToken, readToken, refuseToken, setToken, takeFromFragment } from './token.ts';
 
 const STORAGE_KEY = 'wattmesh-read-key';
 /** Only these characters fit both a header and a WebSocket's subprotocol. */
@@ -23,7 +23,11 @@ function keepKey(next: string | null): void {
 
 export const hasReadKey = (): boolean => key !== null;
 
-export const forgetReadKey = (): void => keepKey(null);
+/** Also forgets the token, with which the page would stay open. */
+export function forgetReadKey(): void {
+  keepKey(null);
+  setToken('');
+}
 
 /** Takes the key from the link that `wattmesh status` prints, or else from an earlier visit. */
 function loadReadKey(): void {
