@@ -100,7 +100,7 @@ export function HomePage() {
     languageOf([readStored('localStorage', LANGUAGE_KEY) ?? '', ...navigator.languages]),
   );
   const [{ status, home }, reload] = useHome();
-  const hasKey = useSyncExternalStore(onSecret, hasReadKey);
+  const hasKey = useSyncExternalStore(onSecret, hasReadKey, hasReadKey);
   const { words } = LANGUAGES[language];
   useEffect(() => {
     document.documentElement.lang = language;
