@@ -57,14 +57,23 @@ function printRedirection({ code, message }: WattmeshError, argv: readonly strin
   return true;
 }
 
+/** Prints an error about a node with what the user's testnets add to it. False if they add nothing. */
+async function printForTestnet(error: WattmeshError, argv: readonly string[]): Promise<boolean> {
+  const { pointToRunning, restateForTestnet } = await import('./testnet-errors.ts');
+  const { dir, dataDir } = Parser([...argv], { string: ['dir', 'data-dir'] });
+  const restated = restateForTestnet(error, typeof dir === 'string' ? dir : undefined);
+
+  // Whoever named a folder did not mean another testnet.
+  const isByDefault = error.code === 'NODE_NONE' && dir === undefined && dataDir === undefined;
+  const improved = (isByDefault ? pointToRunning(restated ?? error) : null) ?? restated;
+  if (improved !== null) printError(improved);
+  return improved !== null;
+}
+
 /** Prints an error, and the command that helps. */
 export async function reportError(error: unknown, argv: readonly string[]): Promise<void> {
-  if (error instanceof WattmeshError && ABOUT_NODES.test(error.code)) {
-    const { restateForTestnet } = await import('./testnet-errors.ts');
-    const { dir } = Parser([...argv], { string: ['dir'] });
-    const restated = restateForTestnet(error, typeof dir === 'string' ? dir : undefined);
-    if (restated !== null) return printError(restated);
-  }
+  const isAboutNode = error instanceof WattmeshError && ABOUT_NODES.test(error.code);
+  if (isAboutNode && (await printForTestnet(error, argv))) return;
 
   const isWrongNode = error instanceof WattmeshError && error.code === 'REGULATOR_KEY_MISSING';
   if (isWrongNode && printRedirection(error, argv)) return;
