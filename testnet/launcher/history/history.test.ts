@@ -211,6 +211,35 @@ describe('finality', () => {
     net.act(10 + seconds, 'start', 'started', ['n04']);
     expect(listStalls(net)).toHaveLength(stalls);
   });
+
+  it('stalls until a start that left no action, and not at the end of the run', () => {
+    const net = createFolder();
+    net.tip(ALL, 1, 'a', 20, 5);
+    net.act(10, 'kill', 'killed', ['n03', 'n04'], [{ nodes: ['n01', 'n02'], miners: 2, quorum: 3 }]);
+    net.note(['n03', 'n04'], 50, { event: 'started' });
+    net.tip(ALL, 60, 'a', 40, 25);
+    net.tip(ALL, 80, 'a', 50, 35);
+    net.act(90, 'down', 'stopped with the testnet', ALL);
+
+    expect(listStalls(net)).toEqual([
+      '12:00:10 n01,n02 finality stalled at block 5: 2 miners within reach, 3 needed',
+      '12:01:00 n01,n02 finality resumed after 50 s, up to block 25',
+    ]);
+  });
+
+  it('stays stalled across a recorded start that restores no quorum', () => {
+    const net = createFolder();
+    const minorities = [{ nodes: ['n01', 'n02'], miners: 2, quorum: 3 }];
+    net.tip(ALL, 1, 'a', 20, 5);
+    net.act(10, 'partition', 'partition n01,n02 | n03,n04', [], minorities);
+    net.note(['n04'], 12, { event: 'started' });
+    net.act(13, 'start', 'started', ['n04'], minorities);
+    net.act(17, 'end', 'heal');
+
+    expect(listStalls(net)).toEqual([
+      '12:00:10 n01,n02 finality stalled at block 5: 2 miners within reach, 3 needed',
+    ]);
+  });
 });
 
 describe('stops and starts', () => {
