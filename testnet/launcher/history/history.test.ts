@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createManifest } from '../../../node/inputs/community/manifest.ts';
 import { readHistory } from './history.ts';
 import { formatNames } from './names.ts';
-import { appendAction, keepJournal } from './record.ts';
+import { appendAction, createActions, keepJournal } from './record.ts';
 import { formatEvents } from './text.ts';
 
 const NOON_MS = Date.UTC(2026, 0, 2, 12);
@@ -39,6 +39,7 @@ function createFolder() {
       appendFileSync(path(node), `${JSON.stringify({ ...entry, ...stamp(seconds) })}\n`);
     }
   };
+  createActions(dir);
   note(ALL, 0, { event: 'started' });
 
   return {
@@ -307,6 +308,21 @@ it.each([null, 9, 12])('puts a fault whose own clock said %s between the entries
   ]);
 });
 
+it("keeps a journal's order where its clock was set back", () => {
+  const net = createFolder();
+  net.accept('n03', 20);
+  net.reorg(['n03'], 15, 3, 2);
+  net.note(['n03'], 16, { event: 'started' });
+  expect(net.read().events.map(({ type }) => type)).toEqual(['start', 'accepted', 'reorg', 'start']);
+});
+
+it('has one note for the folder of an earlier release, which has no actions', () => {
+  const net = createFolder();
+  rmSync(join(net.dir, 'actions.jsonl'));
+  for (const node of ALL) writeFileSync(net.path(node), `{"event":"started","atMs":${NOON_MS}}\n`);
+  expect(net.read().notes).toEqual([expect.stringContaining('n01-n04 is from an earlier release')]);
+});
+
 it.each([
   ['the journal of n02 is missing', (path) => rmSync(path)],
   ['the journal of n02 lacks its beginning', (path) => writeFileSync(path, '')],
@@ -319,6 +335,7 @@ it.each([
     'the journal of n02 is from an earlier release',
     (path) => writeFileSync(path, `{"event":"started","atMs":${NOON_MS}}\n`),
   ],
+  ['actions.jsonl is missing', (path) => rmSync(join(path, '../../../actions.jsonl'))],
   ['actions.jsonl has damaged lines', (path) => appendFileSync(join(path, '../../../actions.jsonl'), '[]\n')],
 ])('notes that %s, and tells the rest', (note, damage) => {
   const net = createSplit();

@@ -6,7 +6,8 @@ import { compareStamps } from './sources.ts';
 
 /** An event as one file has it. */
 export interface Sighting {
-  readonly stamp: Stamp;
+  /** `order` is that of a journal's entry. */
+  readonly stamp: Stamp & { order?: number };
   readonly nodes: readonly string[];
   /** Equal for the same event on other nodes. */
   readonly key: string;
@@ -35,13 +36,18 @@ function canJoin(group: Group, { stamp, nodes, withinMs = SPREAD_MS }: Sighting)
   return isNew && stamp.atMs - group.lastAtMs <= withinMs;
 }
 
-/** Sightings with equal stamps keep their order. */
+/** Stamps are equal where a journal has no real times, or a clock was set back. */
+function compareSightings({ stamp: a }: Sighting, { stamp: b }: Sighting): number {
+  return compareStamps(a, b) || (a.order ?? 0) - (b.order ?? 0);
+}
+
+/** The sightings of one entry keep their order. */
 export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
   const groups: Group[] = [];
   const open = new Map<string, Group>();
   let lastActionKey = '';
 
-  for (const sighting of sightings.toSorted((a, b) => compareStamps(a.stamp, b.stamp))) {
+  for (const sighting of sightings.toSorted(compareSightings)) {
     const { stamp, nodes, key, detail = 0, content } = sighting;
     let group = open.get(key);
 

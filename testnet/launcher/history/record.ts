@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { journalPath, MAX_TIME_MS } from '../../../node/daemon/testnet-support/journal.ts';
 import { nodeFolder } from '../../../node/inputs/community/folder.ts';
-import { appendFileAtomic } from '../../../node/platform/files/atomic-write.ts';
+import { appendFileAtomic, writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
 import { createFolder } from '../../../node/platform/files/folder-watch.ts';
 
 function createSchema() {
@@ -29,12 +29,18 @@ export const actionsPath = (dir: string): string => join(dir, 'actions.jsonl');
 /** Holds the journals of removed nodes. A name may be used again, so its folders are `NAME`, `NAME.2` and so on. */
 export const removedFolder = (dir: string): string => join(dir, 'removed');
 
+/** A new testnet gets an empty file, so that a lost one differs from one without actions. */
+export function createActions(dir: string): void {
+  writeFileAtomic(actionsPath(dir), '');
+}
+
 export function appendAction(dir: string, action: Action): void {
   appendFileAtomic(actionsPath(dir), `${JSON.stringify(action)}\n`);
 }
 
+/** Throws the system's error if the file is missing or unreadable. */
 export function readActions(dir: string): { actions: Action[]; damagedLines: number } {
-  const text = existsSync(actionsPath(dir)) ? readFileSync(actionsPath(dir), 'utf8') : '';
+  const text = readFileSync(actionsPath(dir), 'utf8');
   const lines = text.split('\n').filter((line) => line !== '');
   const schema = createSchema();
 
