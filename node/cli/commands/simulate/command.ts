@@ -6,6 +6,7 @@ import { VERBOSE_OPTION } from '../../options.ts';
 import { withRunFlags } from '../../run-flags.ts';
 import { resolveCompareArguments, withCompareOptions } from './compare-options.ts';
 import { withManipulationOptions } from './manipulation-options.ts';
+import { withNetworkOptions } from './network-options.ts';
 import { withObjectivesOptions } from './objectives-options.ts';
 import { parseSeeds, withReplayOptions, withSwarmOptions } from './swarm-options.ts';
 
@@ -64,6 +65,12 @@ export function simulateCommand(y: Argv): Argv {
         'Estimate the gain from misreporting under each rule by best-response search in random markets',
         withManipulationOptions,
         async (args) => (await import('./manipulation-actions.ts')).manipulation(args),
+      )
+      .command(
+        'network',
+        'Measure stale blocks and the time to finality against link delay, block time and hash power',
+        withNetworkOptions,
+        async (args) => (await import('./network-actions.ts')).network(args),
       )
       .command(
         'swarm',

@@ -1,7 +1,8 @@
 /** Simulated mining: block times are drawn from the hash rate and the target; the work port supplies the proof. */
-import { earliestTimestampMs, targetAfter } from '../../../chain/consensus/header.ts';
+import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../../chain/consensus/header.ts';
 import { workOf } from '../../../chain/consensus/target.ts';
 import { chooseTimestampMs } from '../../../chain/core/block-time.ts';
+import { awaitsWaiver } from '../../../chain/core/mining.ts';
 import { isWaiting, later, type Machine, wallMs } from './world.ts';
 
 /** A longer wait for the author-spacing waiver is skipped at once. Shorter ones keep the released traces. */
@@ -16,7 +17,10 @@ export function scheduleMining(machine: Machine, notBeforeMs = 0): void {
   if (options.hashesPerSecond === 0 || machine.backlog !== null || isWaiting(machine)) return;
   const tip = core.chain.tip();
   const { spacingMs } = world.rules.genesis.params;
-  const waitMs = waitUntil(machine, Math.max(notBeforeMs, earliestTimestampMs(tip, spacingMs)));
+  const waitMs = waitUntil(
+    machine,
+    Math.max(notBeforeMs, findStartMs(machine, earliestTimestampMs(tip, spacingMs))),
+  );
   const foundMs = drawMs(machine, targetAfter(tip, spacingMs));
   machine.miningId = later(machine, waitMs + foundMs, () => findBlock(machine));
 }
@@ -26,7 +30,7 @@ function findBlock(machine: Machine): void {
   if (machine.backlog !== null) return;
   machine.deliver({ type: 'setMining', on: 'once' });
   const { job } = machine;
-  const isDue = job !== null && wallMs(machine) >= job.earliestMs;
+  const isDue = job !== null && wallMs(machine) >= findStartMs(machine, job.earliestMs);
   if (isDue) seal(machine);
   if (machine.core?.mining()) machine.deliver({ type: 'setMining', on: false });
   // A found block changes the tip once it is written, which reschedules mining.
@@ -43,7 +47,9 @@ export function mine(machine: Machine): void {
   world.scheduler.cancel(machine.miningId);
   if (job === null || machine.options.hashesPerSecond === 0 || isWaiting(machine)) return;
   const foundMs = drawMs(machine, job.body.target);
-  machine.miningId = later(machine, waitUntil(machine, job.earliestMs) + foundMs, () => seal(machine));
+  machine.miningId = later(machine, waitUntil(machine, findStartMs(machine, job.earliestMs)) + foundMs, () =>
+    seal(machine),
+  );
 }
 
 function seal(machine: Machine): void {
@@ -61,6 +67,12 @@ function seal(machine: Machine): void {
   const nonce = world.work.find(body, rng);
   world.observer.onFound?.(machine, { body, nonce });
   machine.deliver({ type: 'mined', jobId: job.jobId, timestampMs, nonce });
+}
+
+/** When hashing may begin for a block dated `earliestMs`. No node accepts a block that is dated too far ahead. */
+function findStartMs({ world, core }: Machine, earliestMs: number): number {
+  if (!world.hashesAtOnce || awaitsWaiver(core!.chain, earliestMs)) return earliestMs;
+  return earliestMs - latestTimestampMs(0, world.rules.genesis.params.spacingMs);
 }
 
 function drawMs(machine: Machine, target: bigint): number {

@@ -45,6 +45,8 @@ export interface SimulationOptions {
   repeatOneIn?: number;
   /** Build templates continuously, as the daemon does, not only when a block is found. */
   eager?: boolean;
+  /** Hash right after a block, as the daemon does. Default: idle for a tenth of a spacing, which stored plans replay. */
+  hashesAtOnce?: boolean;
   limits?: Partial<CoreLimits>;
   /** Transactions that a node submits when its tip changes. */
   traffic?: (node: number, core: Core, wallMs: number) => Transaction[];
@@ -200,6 +202,7 @@ function createWorld(options: SimulationOptions): World {
     observer: { onThrow: rethrow, ...options.observer },
     limits: options.limits ?? {},
     eager: options.eager ?? false,
+    hashesAtOnce: options.hashesAtOnce ?? false,
     traffic: options.traffic ?? null,
     trace: createTrace(),
     busy: false,

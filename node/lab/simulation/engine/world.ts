@@ -94,6 +94,8 @@ export interface World {
   readonly limits: Partial<CoreLimits>;
   /** If true, templates are built continuously, as in the daemon; otherwise only when a block is found. */
   readonly eager: boolean;
+  /** If true, miners date a block ahead, as the daemon's do; otherwise they wait for its earliest timestamp. */
+  readonly hashesAtOnce: boolean;
   readonly traffic: ((node: number, core: Core, wallMs: number) => Transaction[]) | null;
   readonly trace: Trace;
   /** Promises are in flight that must settle before the next event. */

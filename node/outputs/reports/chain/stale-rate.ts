@@ -1,9 +1,9 @@
 /** Expected share of stale blocks. */
 
-/** Share of the hash power held by miners other than a block's author, for ten roughly equal miners. */
-const OTHERS_SHARE = 0.9;
-
-/** Expected share of stale blocks for a given propagation delay. */
-export function staleRateAt(propagationMs: number, spacingMs: number): number {
-  return 1 - Math.exp((-OTHERS_SHARE * propagationMs) / spacingMs);
+/**
+ * Expected share of stale blocks among equal miners that hear each other after a propagation delay. It is too low once
+ * the delay exceeds about a fifth of the spacing.
+ */
+export function staleRateAt(propagationMs: number, spacingMs: number, miners = 10): number {
+  return 1 - Math.exp((-(1 - 1 / miners) * propagationMs) / spacingMs);
 }

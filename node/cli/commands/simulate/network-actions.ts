@@ -1,0 +1,39 @@
+/** Implements `simulate network`; loaded on demand. */
+
+import { spellFlag } from '../../../inputs/community/run-option-lists.ts';
+import { studyNetwork } from '../../../lab/studies/network/study.ts';
+import { buildTables, describeSweep } from '../../../lab/studies/network/text.ts';
+import type { NetworkReport, NetworkTopology } from '../../../lab/studies/network/types.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { printNote, printResult } from '../../output.ts';
+import type { NetworkArguments } from './network-options.ts';
+import { withProgress } from './progress.ts';
+
+function formatReport(report: NetworkReport): string[] {
+  const tables = buildTables(report).flatMap(({ heading, table: { columns, rows } }) => [
+    '',
+    ...(heading === null ? [] : [heading]),
+    ...tableLines(
+      columns.map((title) => `>${title}`),
+      rows,
+    ),
+  ]);
+  return [...describeSweep(report), ...tables, '', ...report.notes];
+}
+
+/** Throws USAGE, OUT_FOLDER, INTERRUPTED. */
+export async function network(args: NetworkArguments): Promise<void> {
+  // The study checks the names.
+  const topology = args.topology as NetworkTopology[] | undefined;
+  const { report, paths } = await withInterrupt((signal) =>
+    withProgress(
+      (onProgress) =>
+        studyNetwork({ ...args, topology, signal, onProgress }, (name) => `--${spellFlag(name)}`),
+      'block',
+    ),
+  );
+
+  printResult(args.json, report, () => formatReport(report));
+  if (paths.length > 0) printNote(`Wrote ${paths.at(-1)}, with network.csv and the charts beside it.`);
+}

@@ -1,0 +1,113 @@
+/** Charts of `simulate network`: each figure against one option, with a colour for each combination of the others. */
+
+import type { Axis, Band, Series } from '../../../outputs/charts/spec.ts';
+import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { listVaried, SETTINGS, type SettingName } from './text.ts';
+import type { NetworkEstimate, NetworkRow } from './types.ts';
+
+interface Plot {
+  name: string;
+  title: string;
+  caption: string;
+  unit: string;
+  /** Turns a row's values into `unit`. */
+  factor: number;
+  /** The option on the x axis, if it varies. */
+  prefers?: SettingName;
+  solid: { label: string; read(row: NetworkRow): NetworkEstimate | undefined };
+  dashed: { label: string; read(row: NetworkRow): number | null | undefined };
+}
+
+const BAND = 'The band is one standard error on either side.';
+
+const STALE: Plot = {
+  name: 'stale-share',
+  title: 'Stale blocks',
+  caption:
+    'The share of the mined blocks that are not on the chain. A dashed line is the formula, where it applies.',
+  unit: '% of mined blocks',
+  factor: 100,
+  solid: { label: 'simulated', read: (row) => row.staleShare },
+  dashed: { label: 'formula', read: (row) => row.staleShareFormula },
+};
+
+const FINALITY: Plot = {
+  name: 'time-to-finality',
+  title: 'Time to finality',
+  caption:
+    "From a block's mining until it is final on its miner's node. A row without finality has no point.",
+  unit: 'seconds',
+  factor: 1e-3,
+  solid: { label: 'median', read: (row) => row.timeToFinality?.medianMs },
+  dashed: { label: '95th percentile', read: (row) => row.timeToFinality?.p95Ms.mean },
+};
+
+const CHAIN_SHARE: Plot = {
+  name: 'chain-share',
+  title: "The selfish or largest miner's share of the chain",
+  caption: 'A dashed line is its share of the hash power. Above that line, it gets more blocks than its due.',
+  unit: '% of blocks',
+  factor: 100,
+  prefers: 'selfish',
+  solid: { label: 'chain', read: (row) => row.largestMiner?.chainShare },
+  dashed: { label: 'hash power', read: (row) => row.largestMiner?.hashShare },
+};
+
+export const CHART_FILES = [STALE, FINALITY, CHAIN_SHARE].map(({ name }) => `${name}.svg`);
+
+/** Null if no row has the figure. */
+function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
+  const { factor, solid, dashed } = plot;
+  if (rows.every((row) => solid.read(row) === undefined)) return null;
+
+  const varied = listVaried(rows);
+  const along = varied.find((name) => name === plot.prefers) ?? varied[0]!;
+  const others = varied.filter((name) => name !== along);
+  const categories = [...new Set(rows.map(({ topology }) => topology))];
+  const x: Axis = { name: SETTINGS[along].title, ...(along === 'topology' && { categories }) };
+  const readX = (row: NetworkRow): number =>
+    along === 'topology' ? categories.indexOf(row.topology) : row[along];
+
+  const groups = new Map<string, NetworkRow[]>();
+  for (const row of rows.toSorted((a, b) => readX(a) - readX(b)))
+    getOrInsert(groups, others.map((name) => `${SETTINGS[name].describe(row)}, `).join(''), () => []).push(
+      row,
+    );
+
+  const series: Series[] = [];
+  const bands: Band[] = [];
+  for (const [i, [prefix, own]] of [...groups].entries()) {
+    const colour = colourAt(i);
+    const trace = (label: string, read: Plot['dashed']['read']): Series => ({
+      name: prefix + label,
+      colour,
+      points: own.map((row) => ({ x: readX(row), y: read(row) == null ? null : factor * read(row)! })),
+    });
+    series.push(
+      trace(solid.label, (row) => solid.read(row)?.mean),
+      { ...trace(dashed.label, dashed.read), dashed: true },
+    );
+
+    const points = own.flatMap((row) => {
+      const { mean = 0, standardError: error = null } = solid.read(row) ?? {};
+      return error === null
+        ? []
+        : { x: readX(row), low: factor * (mean - error), high: factor * (mean + error) };
+    });
+    if (points.length > 1) bands.push({ name: `${prefix}± standard error`, colour, points });
+  }
+
+  return drawChart(plot.name, plot.title, bands.length === 0 ? plot.caption : `${plot.caption} ${BAND}`, {
+    kind: 'xy',
+    x,
+    y: { name: plot.unit },
+    series: series.filter(({ points }) => points.some(({ y }) => y !== null)),
+    bands,
+    zero: true,
+  });
+}
+
+export function drawNetworkCharts(rows: readonly NetworkRow[]): ReportChart[] {
+  return [STALE, FINALITY, CHAIN_SHARE].flatMap((plot) => drawPlot(rows, plot) ?? []);
+}

@@ -1,0 +1,68 @@
+/** The stale share and the time to finality, defined once for simulated networks and testnets. */
+
+import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
+
+/** The first blocks are left out: a chain starts at the lowest difficulty, so they come faster and fork more often. */
+export const SETTLING_BLOCKS = 100;
+
+export interface MinedBlock {
+  height: number;
+  hash: string;
+  minedMs: number;
+}
+
+/** What one miner's node did, on its own clock and in order. */
+export interface MinerRecord {
+  mined: MinedBlock[];
+  /** Each change of its final height. */
+  finalHeights: { height: number; atMs: number }[];
+}
+
+export interface FinalityTimes {
+  medianMs: number;
+  p95Ms: number;
+}
+
+export interface ConsensusFigures {
+  /** Of the blocks mined at the counted heights, the share that is not on the chain. */
+  staleShare: number;
+  /** From a block's mining until it is final on its miner's node. Null unless that is known for every counted block. */
+  timeToFinality: FinalityTimes | null;
+}
+
+/** The time to finality of each of a miner's blocks; null for a block that never became final on its node. */
+function listFinalityMs(blocks: readonly MinedBlock[], { finalHeights }: MinerRecord): (number | null)[] {
+  let next = 0;
+
+  return blocks
+    .toSorted((a, b) => a.height - b.height)
+    .map(({ height, minedMs }) => {
+      while (next < finalHeights.length && finalHeights[next]!.height < height) next++;
+      return next < finalHeights.length ? finalHeights[next]!.atMs - minedMs : null;
+    });
+}
+
+/** Measures the heights of `counted`, which is a stretch of the chain of at least one block. */
+export function measureConsensus(
+  counted: readonly { height: number; hash: string }[],
+  miners: readonly MinerRecord[],
+): ConsensusFigures {
+  const hashes = new Map(counted.map(({ height, hash }) => [height, hash]));
+  const isOnChain = ({ height, hash }: MinedBlock): boolean => hashes.get(height) === hash;
+
+  const stale = miners
+    .flatMap(({ mined }) => mined)
+    .filter((block) => hashes.has(block.height) && !isOnChain(block));
+  const times = miners
+    .flatMap((miner) => listFinalityMs(miner.mined.filter(isOnChain), miner))
+    .filter((ms) => ms !== null);
+
+  // The missing blocks would be the slowest, so percentiles of the others would be too low.
+  const isComplete = times.length === counted.length;
+  return {
+    staleShare: stale.length / (counted.length + stale.length),
+    timeToFinality: isComplete
+      ? { medianMs: nearestRankQuantile(times, 0.5), p95Ms: nearestRankQuantile(times, 0.95) }
+      : null,
+  };
+}
