@@ -41,6 +41,7 @@ const CASES: Case[] = [
   { command: 'simulate run', flags: '--market-only --preset demo --steps 87600 --out out', code: 130 },
   { command: 'simulate compare', flags: '--seeds 1 --steps 8760 --out out', code: 130 },
   { command: 'simulate objectives', flags: '--seeds 1000', code: 130 },
+  { command: 'simulate network', flags: '--seeds 100', code: 130 },
   { command: 'simulate swarm', flags: '--seeds 1..1000 --nodes 40', code: 0 },
   { command: 'simulate replay', flags: '1 --nodes 40', code: null },
   { command: 'simulate manipulation', flags: '--markets 100000', code: null },

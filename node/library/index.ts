@@ -17,6 +17,15 @@ export type {
   ControllerView,
 } from '../home/agent/controller/interface.ts';
 export type {
+  NetworkEstimate,
+  NetworkReport,
+  NetworkRow,
+  NetworkRun,
+  NetworkSetting,
+  NetworkSweep,
+  NetworkTopology,
+} from '../lab/studies/network/types.ts';
+export type {
   PlanCases,
   PlanComparison,
   PlanCosts,
@@ -43,4 +52,6 @@ export type { ClearingRule, NegotiationStrategy } from './plugins.ts';
 export { type ProvenFact, type VerifiedProof, type VerifyOptions, verifyProof } from './proof.ts';
 export type { RpcEvents, RpcMethods } from './rpc-types.ts';
 export { simulate } from './simulate.ts';
+export { simulateNetwork } from './simulate-network.ts';
+export type { SimulateNetworkOptions } from './simulate-network-options.ts';
 export type { SimulateOptions } from './simulate-options.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { latestTimestampMs } from '../../node/chain/consensus/header.ts';
 import { blocksAfterSleep, equilibriumTarget, spacingUnderLies } from './difficulty-cells.ts';
 import { searchConflicts } from './finality-cells.ts';
-import { catchUp, eyalSirer, rosenfeld, selfishMining, staleRate } from './fork-cells.ts';
+import { catchUp, rosenfeld } from './fork-cells.ts';
 import { deaths, insider, secretBranch } from './spacing-cells.ts';
 import { createWorld } from './world.ts';
 
@@ -78,20 +78,6 @@ describe('difficulty', () => {
 });
 
 describe('forks', () => {
-  it('are as rare as the closed form predicts', () => {
-    const { stale, expected } = staleRate({ miners: 10, delayMs: 500, spacingMs: T, seeds: 20 });
-    expect(expected).toBeCloseTo(0.0861, 4);
-    expect(Math.abs(stale - expected)).toBeLessThan(0.012);
-  });
-
-  it('of a selfish pool pay what Eyal and Sirer predict', () => {
-    // At the threshold the share is the hash power: 1/3 without, 1/4 with half of the ties.
-    expect(eyalSirer(1 / 3, 0)).toBeCloseTo(1 / 3, 10);
-    expect(eyalSirer(0.25, 0.5)).toBeCloseTo(0.25, 10);
-    const { share, expected } = selfishMining({ alpha: 0.4, fast: 10, spacingMs: T, seeds: 20 });
-    expect(Math.abs(share - expected)).toBeLessThan(0.05);
-  });
-
   it('are overtaken about as often as Rosenfeld predicts', () => {
     expect(rosenfeld(0.1, 6)).toBeCloseTo(0.000591, 6);
     expect(rosenfeld(0.3, 6)).toBeCloseTo(0.15645, 5);

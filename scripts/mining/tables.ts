@@ -1,7 +1,7 @@
-/** Prints the tables of docs/difficulty.md. */
+/** Prints the tables of docs/difficulty.md, except those of `wattmesh simulate network`. */
 import { blocksAfterSleep, spacingUnderLies } from './difficulty-cells.ts';
 import { searchConflicts } from './finality-cells.ts';
-import { catchUp, selfishMining, staleRate } from './fork-cells.ts';
+import { catchUp } from './fork-cells.ts';
 import { deaths, insider } from './spacing-cells.ts';
 
 const RUNS = { spacingMs: 5000, seeds: 20 };
@@ -17,20 +17,6 @@ printTable(
   (stamp) => [stamp, spacingUnderLies(RUNS, 0.5, stamp).toFixed(0)],
 );
 console.log(`Blocks in the 300 s after a pause: ${blocksAfterSleep(RUNS).toFixed(0)}\n`);
-
-printTable(['d, ms', 'Stale share', 'Theory'], [50, 200, 500], (delayMs) => {
-  const { stale, expected } = staleRate({ ...RUNS, miners: 10, delayMs });
-  return [delayMs, stale.toFixed(3), expected.toFixed(3)];
-});
-
-printTable(
-  ['Hash share', 'Wins no ties', 'Theory', 'Wins 47.5 % of ties', 'Theory'],
-  [0.25, 0.33, 0.4, 0.45],
-  (alpha) => {
-    const results = [0, 10].map((fast) => selfishMining({ ...RUNS, alpha, fast }));
-    return [alpha, ...results.flatMap(({ share, expected }) => [share.toFixed(2), expected.toFixed(2)])];
-  },
-);
 
 const RACES = [
   { q: 0.3, confirmations: 12 },

@@ -140,7 +140,7 @@ it('simulates with the bundled worker and solver', async () => {
 
 it('exports five values, also to require(), and keeps the file paths of the release', async () => {
   const exported = await node(['--input-type=commonjs', '-p', "Object.keys(require('wattmesh')).join()"]);
-  expect(exported).toBe('WattmeshError,createClient,plan,simulate,verifyProof\n');
+  expect(exported).toBe('WattmeshError,createClient,plan,simulate,simulateNetwork,verifyProof\n');
   const { resolve } = createRequire(join(project, 'package.json'));
   for (const path of [
     'package.json',

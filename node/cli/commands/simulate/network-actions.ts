@@ -1,10 +1,12 @@
 /** Implements `simulate network`; loaded on demand. */
 
+import { setFlagsFromString } from 'node:v8';
 import { spellFlag } from '../../../inputs/community/run-option-lists.ts';
 import { studyNetwork } from '../../../lab/studies/network/study.ts';
 import { buildTables, describeSweep } from '../../../lab/studies/network/text.ts';
 import type { NetworkReport, NetworkTopology } from '../../../lab/studies/network/types.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { LESS_INLINING, SERIAL_SCAVENGE } from '../../../platform/util/runtime-settings.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printNote, printResult } from '../../output.ts';
 import type { NetworkArguments } from './network-options.ts';
@@ -24,6 +26,9 @@ function formatReport(report: NetworkReport): string[] {
 
 /** Throws USAGE, OUT_FOLDER, INTERRUPTED. */
 export async function network(args: NetworkArguments): Promise<void> {
+  setFlagsFromString(LESS_INLINING);
+  setFlagsFromString(SERIAL_SCAVENGE);
+
   // The study checks the names.
   const topology = args.topology as NetworkTopology[] | undefined;
   const { report, paths } = await withInterrupt((signal) =>

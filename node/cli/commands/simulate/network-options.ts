@@ -21,7 +21,7 @@ export function withNetworkOptions(y: Argv) {
   return y
     .option(
       'delay-ms',
-      declareList('delay-ms', 'List of one-way link delays, up to 10000 (default: 0,100,200,400,800,1600)'),
+      declareList('delay-ms', 'List of one-way link delays, up to 10000 (default: 0,200,400,800,1600)'),
     )
     .option('block-seconds', declareList('block-seconds', 'List of target block times, 2 to 60 (default: 2)'))
     .option('miners', declareList('miners', 'List of numbers of miners, 2 to 100 (default: 10)'))

@@ -9,7 +9,7 @@ import type { NetworkSetting, NetworkSweep, NetworkTopology } from './types.ts';
 export const PROTOCOL = 7;
 
 const DEFAULTS = {
-  delayMs: [0, 100, 200, 400, 800, 1600],
+  delayMs: [0, 200, 400, 800, 1600],
   blockSeconds: 2,
   miners: 10,
   blocks: 500,

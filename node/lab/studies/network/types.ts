@@ -5,7 +5,7 @@ export type NetworkTopology = 'full' | 'ring' | 'star' | 'random' | 'clusters';
 
 /** Every combination of the lists is run once for each seed. */
 export interface NetworkSweep {
-  /** One-way delay of every link, from 0 to 10,000 ms. Default: 0, 100, 200, 400, 800 and 1600. */
+  /** One-way delay of every link, from 0 to 10,000 ms. Default: 0, 200, 400, 800 and 1600. */
   delayMs?: readonly number[] | undefined;
   /** Target time between blocks, from 2 to 60 s. Default: 2. */
   blockSeconds?: readonly number[] | undefined;
