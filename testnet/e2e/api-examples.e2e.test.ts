@@ -25,6 +25,7 @@ const SOURCES = {
   createClient: 'node/library/client.ts',
   plan: 'node/library/plan.ts',
   simulate: 'node/library/simulate.ts',
+  simulateNetwork: 'node/library/simulate-network.ts',
   verifyProof: 'node/library/proof.ts',
   startTestnet: 'testnet/kit/index.ts',
   ClearingRule: 'node/library/plugins.ts',
@@ -103,6 +104,12 @@ it('runs verifyProof', async () => {
   const { facts } = readRecorded('0.1.0', 'answers').proofs.values.trade;
   expect(await runNode([saveExample('verifyProof')])).toBe(
     `${facts[0].value.energyWh} Wh, not shown to be final\n`,
+  );
+});
+
+it('runs simulateNetwork', async () => {
+  expect(await runNode([saveExample('simulateNetwork')])).toMatch(
+    /^0 ms: 0\.0 % stale\n400 ms: [12]\d\.\d % stale\n$/,
   );
 });
 

@@ -15,8 +15,13 @@ interface Plot {
   factor: number;
   /** The option on the x axis, if it varies. */
   prefers?: SettingName;
-  solid: { label: string; read(row: NetworkRow): NetworkEstimate | undefined };
-  dashed: { label: string; read(row: NetworkRow): number | null | undefined };
+  main: { label: string; read(row: NetworkRow): NetworkEstimate | undefined };
+  /** What it is compared with. */
+  second: {
+    label: string;
+    style: Pick<Series, 'shape' | 'dashed'>;
+    read(row: NetworkRow): number | null | undefined;
+  };
 }
 
 const BAND = 'The band is one standard error on either side.';
@@ -25,11 +30,11 @@ const STALE: Plot = {
   name: 'stale-share',
   title: 'Stale blocks',
   caption:
-    'The share of the mined blocks that are not on the chain. A dashed line is the formula, where it applies.',
+    'The share of the mined blocks that are not on the chain. The dots are the formula, where it applies.',
   unit: '% of mined blocks',
   factor: 100,
-  solid: { label: 'simulated', read: (row) => row.staleShare },
-  dashed: { label: 'formula', read: (row) => row.staleShareFormula },
+  main: { label: 'simulated', read: (row) => row.staleShare },
+  second: { label: 'formula', style: { shape: 'dots' }, read: (row) => row.staleShareFormula },
 };
 
 const FINALITY: Plot = {
@@ -39,8 +44,12 @@ const FINALITY: Plot = {
     "From a block's mining until it is final on its miner's node. A row without finality has no point.",
   unit: 'seconds',
   factor: 1e-3,
-  solid: { label: 'median', read: (row) => row.timeToFinality?.medianMs },
-  dashed: { label: '95th percentile', read: (row) => row.timeToFinality?.p95Ms.mean },
+  main: { label: 'median', read: (row) => row.timeToFinality?.medianMs },
+  second: {
+    label: '95th percentile (dashed)',
+    style: { dashed: true },
+    read: (row) => row.timeToFinality?.p95Ms.mean,
+  },
 };
 
 const CHAIN_SHARE: Plot = {
@@ -50,16 +59,20 @@ const CHAIN_SHARE: Plot = {
   unit: '% of blocks',
   factor: 100,
   prefers: 'selfish',
-  solid: { label: 'chain', read: (row) => row.largestMiner?.chainShare },
-  dashed: { label: 'hash power', read: (row) => row.largestMiner?.hashShare },
+  main: { label: 'chain', read: (row) => row.largestMiner?.chainShare },
+  second: {
+    label: 'hash power (dashed)',
+    style: { dashed: true },
+    read: (row) => row.largestMiner?.hashShare,
+  },
 };
 
 export const CHART_FILES = [STALE, FINALITY, CHAIN_SHARE].map(({ name }) => `${name}.svg`);
 
 /** Null if no row has the figure. */
 function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
-  const { factor, solid, dashed } = plot;
-  if (rows.every((row) => solid.read(row) === undefined)) return null;
+  const { factor, main, second } = plot;
+  if (rows.every((row) => main.read(row) === undefined)) return null;
 
   const varied = listVaried(rows);
   const along = varied.find((name) => name === plot.prefers) ?? varied[0]!;
@@ -79,18 +92,18 @@ function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
   const bands: Band[] = [];
   for (const [i, [prefix, own]] of [...groups].entries()) {
     const colour = colourAt(i);
-    const trace = (label: string, read: Plot['dashed']['read']): Series => ({
+    const trace = (label: string, read: Plot['second']['read']): Series => ({
       name: prefix + label,
       colour,
       points: own.map((row) => ({ x: readX(row), y: read(row) == null ? null : factor * read(row)! })),
     });
     series.push(
-      trace(solid.label, (row) => solid.read(row)?.mean),
-      { ...trace(dashed.label, dashed.read), dashed: true },
+      trace(main.label, (row) => main.read(row)?.mean),
+      { ...trace(second.label, second.read), ...second.style },
     );
 
     const points = own.flatMap((row) => {
-      const { mean = 0, standardError: error = null } = solid.read(row) ?? {};
+      const { mean = 0, standardError: error = null } = main.read(row) ?? {};
       return error === null
         ? []
         : { x: readX(row), low: factor * (mean - error), high: factor * (mean + error) };
