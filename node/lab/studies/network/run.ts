@@ -81,7 +81,7 @@ function createObserver(
         finalHeights.push({ height: finalHeight, atMs: world.scheduler.nowMs() });
 
       const isHonest = pool === null || index !== POOL;
-      if (isHonest && disconnected.some(isCounted))
+      if (isHonest && disconnected.some(({ node }) => isCounted(node)))
         recording.deepestReorganisation = Math.max(recording.deepestReorganisation, disconnected.length);
     },
   };
