@@ -49,6 +49,12 @@ interface Recording {
   deepestReorganisation: number;
 }
 
+interface ChainBlock {
+  height: number;
+  hash: string;
+  author: number;
+}
+
 /** The selfish miner, or else the first of the largest. */
 export function findLargestMiner(selfish: number, shares: readonly number[]): number {
   return selfish > 0 ? POOL : shares.indexOf(Math.max(...shares));
@@ -137,11 +143,10 @@ async function startNetwork(request: RunRequest, recording: Recording): Promise<
   return simulation;
 }
 
-/** Runs until the last counted block is final on every node, or the wait for that ends. */
-export async function runNetwork(request: RunRequest): Promise<NetworkRun> {
-  const { blocks, shares, seed } = request;
-  const lastHeight = SETTLING_BLOCKS + blocks;
-  const miners = shares.map((): MinerRecord => ({ mined: [], finalHeights: [] }));
+/** Runs until the last counted block is final on every node, or the wait for that ends. `chain` begins at height 1. */
+export async function recordNetwork(request: RunRequest): Promise<Recording & { chain: ChainBlock[] }> {
+  const lastHeight = SETTLING_BLOCKS + request.blocks;
+  const miners = request.shares.map((): MinerRecord => ({ mined: [], finalHeights: [] }));
   const recording: Recording = { miners, deepestReorganisation: 0 };
   const simulation = await startNetwork(request, recording);
 
@@ -154,24 +159,28 @@ export async function runNetwork(request: RunRequest): Promise<NetworkRun> {
     request.onHeight(Math.min(getChain().tip().height, lastHeight));
   }
 
-  const readBlock = (height: number) => {
-    const { idHex: hash, author } = getChain().mainChainAt(height)!;
+  const chain = Array.from({ length: lastHeight }, (_, i): ChainBlock => {
+    const { height, idHex: hash, author } = getChain().mainChainAt(i + 1)!;
     return { height, hash, author };
-  };
-  const findMinedMs = (height: number): number => {
-    const { author, hash } = readBlock(height);
-    return miners[author]!.mined.find((block) => block.hash === hash)!.minedMs;
-  };
+  });
+  return { ...recording, chain };
+}
 
-  const counted = Array.from({ length: blocks }, (_, i) => readBlock(SETTLING_BLOCKS + 1 + i));
+export async function runNetwork(request: RunRequest): Promise<NetworkRun> {
+  const { blocks, shares, seed } = request;
+  const { miners, deepestReorganisation, chain } = await recordNetwork(request);
+  const findMinedMs = ({ author, hash }: ChainBlock): number =>
+    miners[author]!.mined.find((block) => block.hash === hash)!.minedMs;
+
+  const counted = chain.slice(SETTLING_BLOCKS);
   const { staleShare, timeToFinality } = measureConsensus(counted, miners);
   const largest = findLargestMiner(request.selfish, shares);
 
   return {
     seed,
     staleShare,
-    deepestReorganisation: recording.deepestReorganisation,
-    meanBlockMs: (findMinedMs(lastHeight) - findMinedMs(SETTLING_BLOCKS)) / blocks,
+    deepestReorganisation,
+    meanBlockMs: (findMinedMs(chain.at(-1)!) - findMinedMs(chain[SETTLING_BLOCKS - 1]!)) / blocks,
     timeToFinality,
     chainShare: counted.filter(({ author }) => author === largest).length / blocks,
   };

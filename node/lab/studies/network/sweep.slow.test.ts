@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulateNetwork } from '../../../library/index.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { recordNetwork } from './run.ts';
 import { summariseRuns } from './sweep.ts';
 
 const SETTING = { delayMs: 400, blockSeconds: 2, miners: 4, topology: 'full', selfish: 0 };
@@ -48,13 +50,49 @@ it('needs twelve blocks for finality where the quorums come sooner', async () =>
   expect(row.timeToFinality.medianMs.mean / row.meanBlockMs.mean).toBeCloseTo(11.67, 0);
 });
 
-it('pays a selfish miner as Eyal and Sirer predict: less than its due at 0.25, and more at 0.4', async () => {
-  const { rows } = await simulateNetwork({ delayMs: [0], selfish: [0.25, 0.4], blocks: 4000, seeds: 1 });
-  const [small, large] = rows.map(({ largestMiner }) => largestMiner.chainShare.mean);
+/** Algorithm 1 of Eyal and Sirer with γ = 0. Given whether the pool found each block, says that of the chain's. */
+function followPaper(finds) {
+  const chain = [];
+  let [branch, lead, isTied] = [0, 0, false];
 
-  expect(Math.abs(small - 0.195)).toBeLessThan(0.04);
-  expect(Math.abs(large - 0.484)).toBeLessThan(0.04);
-});
+  for (const isPool of finds) {
+    if (isTied) chain.push(isPool, isPool);
+    else if (isPool) [branch, lead] = [branch + 1, lead + 1];
+    else if (lead === 0) chain.push(false);
+    else if (lead === 2) chain.push(...new Array(branch).fill(true));
+
+    isTied = !isTied && !isPool && lead === 1;
+    if (!isPool && lead > 2) lead--;
+    else if (!isPool) [branch, lead] = [0, 0];
+  }
+  return chain;
+}
+
+// One run's share varies by about 0.02 with its luck, so the comparison is made block for block.
+it.each([0.25, 0.4])(
+  'gives a selfish miner of %s exactly the blocks that Eyal and Sirer do',
+  async (selfish) => {
+    await installHasher();
+    const shares = [selfish, ...new Array(9).fill((1 - selfish) / 9)];
+    const setting = { ...SETTING, delayMs: 0, miners: 10, selfish };
+    const { miners, chain } = await recordNetwork({
+      ...setting,
+      shares,
+      blocks: 900,
+      seed: '1',
+      onHeight() {},
+    });
+
+    const finds = miners
+      .flatMap(({ mined }, miner) => mined.map(({ minedMs }) => ({ minedMs, isPool: miner === 0 })))
+      .sort((a, b) => a.minedMs - b.minedMs)
+      .map(({ isPool }) => isPool);
+    expect(chain.map(({ author }) => author === 0)).toEqual(followPaper(finds).slice(0, 1000));
+
+    // Three standard errors.
+    expect(Math.abs(finds.filter(Boolean).length / finds.length - selfish)).toBeLessThan(0.04);
+  },
+);
 
 it('refuses an unknown option, and stops on a signal', async () => {
   await expect(simulateNetwork({ delay: [0] })).rejects.toMatchObject({ code: 'USAGE' });
