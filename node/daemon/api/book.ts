@@ -18,7 +18,7 @@ import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
 import { readBlock } from './blocks.ts';
-import { requireStep } from './history/base.ts';
+import { loadBase, requireStep } from './history/base.ts';
 import { clockOf, lookUpBlocks } from './history/branch.ts';
 import { findStepBlocks } from './history/step-blocks.ts';
 import { openView } from './history/view.ts';
@@ -93,8 +93,9 @@ export function findOrder(book: BookEntries, { account, sequence }: TransactionB
 export async function findBookEnd(
   queries: Queries,
   step: number,
+  tip: HeaderNode,
 ): Promise<{ node: HeaderNode; clearing: ClearingReceipt | null }> {
-  const { base, tip } = await openView(queries);
+  const base = await loadBase(queries.access);
   if (base.node.height > 0) {
     requireStep({ ...base, firstStep: openSteps(genesisOf(queries.access), clockOf(base.node)).end }, step);
   }
@@ -105,9 +106,13 @@ export async function findBookEnd(
 }
 
 /** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
-export async function readStepBook(queries: Queries, step: number): Promise<StepBook> {
+export async function readStepBook(
+  queries: Queries,
+  step: number,
+  tip = queries.access.core.chain.tip(),
+): Promise<StepBook> {
   const { access } = queries;
-  const { node: end, clearing } = await findBookEnd(queries, step);
+  const { node: end, clearing } = await findBookEnd(queries, step, tip);
 
   const transactions: Transaction[] = [];
   for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step), end))

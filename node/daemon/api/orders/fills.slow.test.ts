@@ -80,3 +80,28 @@ it('finds a reveal that was mined after the delivery began', async () => {
   expect(await list('p-0000')).toMatchObject([{ state: 'filled', filledWh: 300 }]);
   expect(await list('p-0002')).toMatchObject([{ state: 'unfilled', note: 'it was not revealed' }]);
 });
+
+it('judges an order by one tip, although its reveal and clearing arrive during the call', async () => {
+  const node = await startWritingNode({ miners: 1, params: { sealedOrders: true, revealWindowMs: 12_000 } });
+  const { core, store } = node.access;
+  const terms = { step: 0, energyWh: 300, limit: 200_000 };
+  const [buy, sell] = [bid({ ...terms, account: 0 }), ask({ ...terms, account: 1 })].map((order) =>
+    sealed(core.chain.rules.genesisRoot, order),
+  );
+  await node.mine(1, [buy.commit, sell.commit]);
+
+  const { deliveryFromMs } = await node.call('market_getStep', { step: 0 });
+  while (core.clockMs() < deliveryFromMs) await node.mine(1, []);
+
+  const readHeights = store.index.heights;
+  vi.spyOn(store.index, 'heights').mockImplementationOnce(async (...range) => {
+    await node.mine(1, [buy.reveal, sell.reveal]);
+    await node.mine(12, []);
+    return readHeights(...range);
+  });
+
+  const list = () => node.call('market_listOrders', { member: 'p-0000', step: 0 });
+  const { height } = core.chain.tip();
+  expect(await list()).toMatchObject({ items: [{ state: 'closed' }], asOf: { height } });
+  expect((await list()).items).toMatchObject([{ state: 'filled', filledWh: 300 }]);
+});

@@ -1,5 +1,6 @@
 /** What the auction made of a member's orders. */
 
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { BID } from '../../../chain/market/clearing/interface.ts';
 import { type Receipts, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
@@ -47,17 +48,18 @@ function describeFills(order: StepOrder, fills: readonly Fill[], isCombined = fa
   return { state: 'closed', priceMicroEurPerKwh, note };
 }
 
-/** `mined` are one member's orders, reveals and cancellations of the step. */
+/** `mined` are one member's orders, reveals and cancellations of the step, up to `tip`. */
 export function createFillReader(
   queries: Queries,
   step: number,
   mined: readonly { id: string; body: TransactionBody }[],
+  tip: HeaderNode,
 ): FillReader {
   const own = collectBook(mined);
   let whole: StepBook | undefined;
 
   return async (body) => {
-    const { node, clearing } = await findBookEnd(queries, step);
+    const { node, clearing } = await findBookEnd(queries, step, tip);
     if (clearing === null) return null;
 
     const order = findOrder(own, body);
@@ -68,10 +70,10 @@ export function createFillReader(
     const isOnlyOrder = own.orders.length === 1 && own.orders[0] === order;
     if (isOnlyOrder || fills.length === 0) return describeFills(order, fills);
 
-    whole ??= await readStepBook(queries, step);
+    whole ??= await readStepBook(queries, step, tip);
     const listed = findOrder(whole, body);
-    // A reorganisation has removed it since `mined` was read.
-    if (listed === undefined || whole.clearing === null) return null;
+    // Its block has been pruned since `mined` was read.
+    if (listed === undefined) return null;
 
     const { lines, combined } = await followOrder(queries, whole, listed, fills);
     return describeFills(order, lines, combined);

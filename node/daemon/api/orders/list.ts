@@ -1,5 +1,6 @@
 /** `market_listOrders`: a member's orders, from the chain, the mempool and the outbox. */
 
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { notStoredError } from '../../../chain/core/light/proven-state.ts';
 import { explainDrop, type OutboxStatus } from '../../../chain/core/outbox/entry.ts';
 import { BID } from '../../../chain/market/clearing/interface.ts';
@@ -18,7 +19,7 @@ import { TERMS } from '../../store/chain/index/terms.ts';
 import { readBlock } from '../blocks.ts';
 import { readStepBook } from '../book.ts';
 import { clockOf, lookUpBlocks } from '../history/branch.ts';
-import { asOf, type Queries, requireAccount } from '../queries.ts';
+import { type Queries, requireAccount } from '../queries.ts';
 import { createFillReader, type FillReader, type Outcome } from './fills.ts';
 
 type Row = Result<'market_listOrders'>['items'][number];
@@ -73,10 +74,15 @@ function listHeld({ core: { mempool, outbox } }: NodeAccess, account: number): S
     }));
 }
 
-async function listMined(access: NodeAccess, account: number, step: number): Promise<Sighting[]> {
+async function listMined(
+  access: NodeAccess,
+  account: number,
+  step: number,
+  tip: HeaderNode,
+): Promise<Sighting[]> {
   const { untilMs } = revealWindow(genesisOf(access), step);
   const mined: Sighting[] = [];
-  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step))) {
+  for (const node of await lookUpBlocks(access, TERMS.transactionsOfStep(step), tip)) {
     // Reveals are the last that an order needs; later blocks hold the step's readings.
     if (clockOf(node) >= untilMs) break;
 
@@ -179,13 +185,15 @@ export async function listOrders(
   if (account === null) throw invalidParams('member: this node is not a member, so name one');
   if (access.store.isLight && account !== access.config.member) throw notStoredError("other members' orders");
 
+  // Blocks arrive while this reads, so every order is judged by the chain as it is now.
+  const tip = access.core.chain.tip();
   const held = listHeld(access, account);
   const items: Row[] = [];
 
   for (const step of given.step === undefined ? listSteps(access, held) : [given.step]) {
     if (items.length === given.limit) break;
 
-    const mined = (await readIfKept(listMined(access, account, step))) ?? [];
+    const mined = (await readIfKept(listMined(access, account, step, tip))) ?? [];
     const seen = [...held.filter(({ body }) => body.step === step), ...mined];
     const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
     const orders = ofStep
@@ -193,12 +201,12 @@ export async function listOrders(
       .filter((order) => given.placedBy === undefined || findPlacer(access, order) === given.placedBy)
       .sort((a, b) => b.body.sequence - a.body.sequence);
 
-    const readFill = createFillReader(queries, step, mined);
+    const readFill = createFillReader(queries, step, mined, tip);
     for (const order of orders.slice(0, given.limit - items.length))
       items.push(await describeOrder(queries, order, { ofStep, readFill }, context));
   }
 
   // A named step that was pruned throws here, rather than seem empty.
   if (given.step !== undefined && items.length === 0) await readStepBook(queries, given.step);
-  return { member: accountName(account), items, asOf: asOf(access) };
+  return { member: accountName(account), items, asOf: { height: tip.height, hash: tip.idHex } };
 }
