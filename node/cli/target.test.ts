@@ -96,6 +96,17 @@ it("sends a folder's token to WATTMESH_RPC unless the folder is that of a stoppe
   expect(await select('--data-dir stopped')).toMatchObject({ code: 3, calls: [] });
 });
 
+it.each([
+  ['its own node', 'home', 'k'.repeat(32)],
+  ['another node that has taken the port', 'stranger', null],
+])("decides on the default folder's read key when --rpc names %s", async (_, peerId, token) => {
+  vi.stubEnv('WATTMESH_DATA_DIR', 'home');
+  writeFiles({ 'home/read-key': 'k'.repeat(32) });
+
+  const { targets } = await runWithNodes(`mine stop --rpc ${toUrl('home')}`, { node_info: { peerId } });
+  expect(targets).toMatchObject([{ token }]);
+});
+
 it('prefers the copy that "testnet open" serves', async () => {
   markRunning(`${openedFolder('recent')}/nodes/n02`, toUrl('copy'));
 

@@ -10,6 +10,7 @@ import {
   requireNode,
 } from '../../testnet/launcher/locate.ts';
 import type { RpcClient } from '../daemon/rpc/client.ts';
+import { readWithEither } from '../daemon/rpc/client-forwarding.ts';
 import { clientOf } from '../daemon/rpc/client-pool.ts';
 import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
@@ -32,8 +33,12 @@ interface Candidate {
 
 export interface Target extends Candidate {
   client: RpcClient;
-  /** For a client that must outlast a restart, which replaces the token. Null if none is known. */
+  /** For reads that must outlast a restart, which replaces the token. */
+  reader: RpcClient;
+  /** Null if none is known. */
   readKey: string | null;
+  /** What `client` sends: the token, or else the read key. */
+  secret: string | null;
 }
 
 const PROBE_MS = 2000;
@@ -123,18 +128,20 @@ async function probe(url: string, token: string | null = null): Promise<{ peerId
   }
 }
 
+/** The address may be a stranger's, so it gets the folder's read key only if it asks for one, and never the token. */
+async function askPeerId(url: string, dataDir: string): Promise<string | null> {
+  let answer = await probe(url);
+  if (answer?.peerId === null) answer = await probe(url, loadReadKey(dataFolder(dataDir).readKey));
+  return answer?.peerId ?? null;
+}
+
 /** Whether `url` is an address of the node in `dataDir`, such as a container's published port. */
 async function leadsToFolder(url: string, dataDir: string): Promise<boolean> {
   const running = readRunningFile(dataDir);
   // A folder without a node only supplies the token.
   if (running === null) return !existsSync(dataFolder(dataDir).config);
 
-  if (running.url === url) return true;
-
-  // The address may be a stranger's, so it gets the read key only if it asks for one, and never the token.
-  let answer = await probe(url);
-  if (answer?.peerId === null) answer = await probe(url, loadReadKey(dataFolder(dataDir).readKey));
-  return answer?.peerId === running.peerId;
+  return running.url === url || (await askPeerId(url, dataDir)) === running.peerId;
 }
 
 /** The node of WATTMESH_RPC, unless an option selects another. */
@@ -178,6 +185,15 @@ async function choose(options: NodeOptions): Promise<Candidate> {
   );
 }
 
+/** The default data folder, if its node runs at `url`. Naming that address gives its owner the reads, but no writes. */
+async function findDefaultFolder(url: string): Promise<string | null> {
+  const dataDir = defaultDataDir();
+  const running = readRunningFile(dataDir);
+
+  // A killed node leaves its address behind, and another node may have taken the port.
+  return running?.url === url && (await askPeerId(url, dataDir)) === running.peerId ? dataDir : null;
+}
+
 /**
  * Uses `--rpc`, `--data-dir`, `--node`, `--dir`, WATTMESH_RPC, or else the first responding testnet node. Throws NODE_NONE.
  */
@@ -185,10 +201,15 @@ export async function findNode(options: NodeOptions): Promise<Target> {
   const candidate = await choose(options);
   await recordTarget(candidate.dataDir, options.node);
 
-  const readKey = findReadKey(options, candidate.dataDir);
-  const token = (candidate.dataDir && readToken(candidate.dataDir)) ?? readKey;
-  const client = clientOf({ url: candidate.url, token, timeoutMs: Math.round(options.timeout * 1000) });
-  return { ...candidate, client, readKey };
+  const { url, dataDir } = candidate;
+  const readKey = findReadKey(options, dataDir ?? (await findDefaultFolder(url)));
+  const secret = (dataDir && readToken(dataDir)) ?? readKey;
+
+  const open = (token: string | null): RpcClient =>
+    clientOf({ url, token, timeoutMs: Math.round(options.timeout * 1000) });
+  const client = open(secret);
+  const reader = readKey === null && secret !== null ? readWithEither(open(null), client) : open(readKey);
+  return { ...candidate, client, reader, readKey, secret };
 }
 
 /** The node that `testnet open` serves for the selected testnet; null if there is none. */

@@ -3,11 +3,10 @@ import { resolve } from 'node:path';
 import { unescape as decodePercent } from 'node:querystring';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { followBlocks, type Replaced } from '../daemon/rpc/client-blocks.ts';
+import { readWithEither } from '../daemon/rpc/client-forwarding.ts';
 import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
-import { hasCode } from '../platform/util/errors.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { openFolder, type Purpose } from './folder-client.ts';
-import { createForwardingClient } from './forwarding-client.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
 /** Give `dataDir` or `url`. With both, the client uses that address and the folder's keys. */
@@ -101,20 +100,6 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
     url: `${origin.replace(/^ws/, 'http')}${pathname}${search}`,
     login: username || password ? decodePercent(`${username}:${password}`) : undefined,
   };
-}
-
-/** A restart replaces the token, so a reader without the read key sends it only where the node refuses otherwise. */
-function readWithEither(anonymous: RpcClient, owner: RpcClient): RpcClient {
-  const send = <T>(request: (client: RpcClient) => Promise<T>): Promise<T> =>
-    request(anonymous).catch((error: unknown) => {
-      if (hasCode(error, 'RPC_UNAUTHORISED')) return request(owner);
-      throw error;
-    });
-
-  return createForwardingClient(send, () => {
-    anonymous.close();
-    owner.close();
-  });
 }
 
 /** Returns a function that creates clients of the node that the options select. */

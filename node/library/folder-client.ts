@@ -3,12 +3,12 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { connectionError } from '../daemon/rpc/client-errors.ts';
+import { createForwardingClient, type Request } from '../daemon/rpc/client-forwarding.ts';
 import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
 import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
-import { createForwardingClient, type Request } from './forwarding-client.ts';
 
 /** Whether a client sends the read key or the token. One that only reads is not refused while a restart replaces it. */
 export type Purpose = 'read' | 'write';

@@ -1,5 +1,5 @@
 /** What a members-only node shows to a stranger on its computer, to a holder of its read key, and to its owner. */
-import { chmodSync, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -68,7 +68,13 @@ beforeAll(async () => {
     revealWindowMs: 60_000,
     readingWindowMs: 900_000,
   };
-  const sealed = { ...windows, firstStepDelayMs: 1_800_000, sealedOrders: true, depositNanoEur: 1_000_000n };
+  const sealed = {
+    ...windows,
+    firstStepDelayMs: 1_800_000,
+    sealedOrders: true,
+    depositNanoEur: 1_000_000n,
+    orderQuota: 8,
+  };
   editGenesis(folder.root, (genesis) => ({
     ...genesis,
     membersOnly: true,
@@ -177,6 +183,42 @@ it('keeps the key, and so its followers, over a restart', async () => {
   const { height } = await node.call('chain_getInfo');
   await until('all to pass the restart', () => heights.every((seen) => seen > height));
   expect(readKey()).toBe(key);
+});
+
+it('keeps the waits for a transaction over a restart', async () => {
+  const client = createClient({ dataDir: folder.root });
+  onTestFinished(client.close);
+  const listPending = async () => (await client.call('tx_getPending', {})).items.map(({ id }) => id);
+
+  await client.call('mining_stop');
+  const before = await listPending();
+  const command = wattmesh(...'market order sell --kwh 0.01 --min 0.09 --wait --json'.split(' '), ...here);
+  const findNew = async () => (await listPending()).find((id) => !before.includes(id));
+  await until('the order to be sent', async () => (await findNew()) !== undefined);
+
+  const id = await findNew();
+  const byKey = createClient({ url: node.url, readKey: readKey() });
+  onTestFinished(byKey.close);
+  const waits = Promise.all([client.waitForTransaction(id), byKey.waitForTransaction(id)]);
+
+  await restart();
+  await node.call('mining_start');
+  const { code, out, err } = await command;
+  expect(code, err).toBe(0);
+  for (const found of [JSON.parse(out), ...(await waits)]) expect(found.blockHeight).toBeGreaterThan(0);
+});
+
+it('serves the commands of a folder that holds only the token', async () => {
+  const copy = dataFolder(join(root, 'token-only'));
+  cpSync(folder.token, copy.token);
+
+  for (const argv of [
+    'market order sell --kwh 0.01 --min 0.09 --wait'.split(' '),
+    ['export', 'csv', '--out', join(root, 'csv-by-token')],
+  ]) {
+    const { code, err } = await wattmesh(...argv, '--rpc', node.url, '--data-dir', copy.root);
+    expect(code, `${argv}: ${err}`).toBe(0);
+  }
 });
 
 it('waits for a transaction with the token alone', async () => {

@@ -175,5 +175,5 @@ it.each([
     lines: ['x', 'y'],
     err: expect.stringMatching(notes),
   });
-  expect(work.mock.calls).toEqual([[NODE_URL, options]]);
+  expect(work.mock.calls).toEqual([[NODE_URL, { ...options, token: null }]]);
 });

@@ -4,7 +4,6 @@ import { displayName, findHome, type HomeNames } from '../../../chain/protocol/h
 import type { NamedHeight } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { followBlocks, type Replaced } from '../../../daemon/rpc/client-blocks.ts';
-import { clientOf } from '../../../daemon/rpc/client-pool.ts';
 import type { TopicData } from '../../../daemon/rpc/schema/rpc.ts';
 import { kwhText, timeText } from '../../../outputs/reports/format.ts';
 import { countText } from '../../../platform/util/text.ts';
@@ -99,22 +98,13 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
 }
 
 /** Prints the chain's events until the command is interrupted. */
-export function followChain(
-  options: Omit<Following, 'client'> & { readKey: string | null; timeout: number },
-): Promise<void> {
-  // The read key outlasts a restart of the node, unlike the token.
-  const client = clientOf({
-    url: options.url,
-    token: options.readKey,
-    timeoutMs: Math.round(1000 * options.timeout),
-  });
-
+export function followChain(options: Following): Promise<void> {
   return withInterrupt(async (signal) => {
     try {
       // A paused node may hold a call open, which must not delay the end.
-      await Promise.race([once(signal, 'abort'), follow({ ...options, client }, signal)]);
+      await Promise.race([once(signal, 'abort'), follow(options, signal)]);
     } finally {
-      client.close();
+      options.client.close();
     }
   });
 }

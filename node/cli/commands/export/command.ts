@@ -22,13 +22,13 @@ function csvCommand(y: Argv): Argv {
         .example('$0 export csv --out results', 'Write to the results directory'),
     async (args) => {
       const { exportCsv } = await import('../../../outputs/reports/chain/export.ts');
-      const { url, readKey } = await connectToNode(args);
+      const { url, secret } = await connectToNode(args);
       const timeoutMs = Math.max(MIN_TIMEOUT_MS, Math.round(args.timeout * 1000));
       const result = await exportCsv(url, {
         folder: args.out,
         steps: args.steps ?? null,
         timeoutMs,
-        readKey,
+        token: secret,
       });
 
       if (result.fromStep > 0)

@@ -1,7 +1,6 @@
 /** `market order --wait`; loaded on demand. */
 
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
-import { clientOf } from '../../../daemon/rpc/client-pool.ts';
 import { waitForTransaction } from '../../../daemon/rpc/client-wait.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -59,10 +58,6 @@ export async function waitForOrder(
     await withNextBlock(target, (nextBlock) => advanceToOrder(target.client, order, waiting, nextBlock));
 
   const options = { until, timeoutMs: seconds && 1000 * seconds };
-  const { status, blockHash, blockHeight } = await waitForTransaction(
-    clientOf({ url: target.url, token: target.readKey }),
-    order.id,
-    options,
-  );
+  const { status, blockHash, blockHeight } = await waitForTransaction(target.reader, order.id, options);
   return { status, blockHash, blockHeight };
 }

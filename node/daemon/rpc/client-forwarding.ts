@@ -1,5 +1,6 @@
 /** A client that leaves the choice of another client to a function, request by request. */
-import type { RpcClient } from '../daemon/rpc/client.ts';
+import { hasCode } from '../../platform/util/errors.ts';
+import type { RpcClient } from './client.ts';
 
 export type Request<T> = (client: RpcClient) => Promise<T>;
 
@@ -14,4 +15,18 @@ export function createForwardingClient(
     subscribe: (topic, onEvent, options) => send((client) => client.subscribe(topic, onEvent, options)),
     close,
   };
+}
+
+/** A restart replaces the token, so a reader without the read key sends it only where the node refuses otherwise. */
+export function readWithEither(anonymous: RpcClient, owner: RpcClient): RpcClient {
+  const send = <T>(request: Request<T>): Promise<T> =>
+    request(anonymous).catch((error: unknown) => {
+      if (hasCode(error, 'RPC_UNAUTHORISED')) return request(owner);
+      throw error;
+    });
+
+  return createForwardingClient(send, () => {
+    anonymous.close();
+    owner.close();
+  });
 }
