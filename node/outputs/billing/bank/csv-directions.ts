@@ -16,12 +16,16 @@ const IS_INCOMING =
 const INITIALS = ['dc', 'sh', 'da'];
 /** Signs, initials and words that seem to mean money out, but not surely enough to book it so. */
 const SEEMS_DEBIT =
-  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|sent|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
+  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|outbound|sent|refund|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
+/** Words that name money out within a longer kind, such as "Bonifico in uscita". As `wordsOf` gives them. */
+const NAMES_DEBIT =
+  /\b(?:out(?:going|bound)|(?:payment|transfer) out|in uscita|emis|emitid[ao]|wychodzac\w+|uitgaande?|ausgehende?|\w+ausgang|kartenzahlung)\b/;
 
 /** Headings as `wordsOf` gives them. */
 const DIRECTION_HEADING =
-  /^(?:[dc] ?[dck]|s ?h|soll haben|af bij|bij af|in (?:out|uit)|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|direction|richtung)$/;
-const KIND_HEADING = /\b(?:\w*typ\w?|tipo|(?:\w+ungs|\w+ions|umsatz)?art|kind|\w*soort)\b/;
+  /^(?:[dc] ?[dck]|s ?h|e a|i o|(?:dr cr|cr dr|cdt dbt)(?: ind\w*)?|soll haben(?: kennz\w*)?|af bij|bij af|entrat[ae] uscit[ae]|ein\w* aus\w*|income expense|in (?:out|uit)|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|vorzeichen|direction|direzione|richt[iu]ng|kierunek|flow)$/;
+const KIND_HEADING =
+  /\b(?:\w*typ\w?|tipo(?:logia)?|(?:\w+ungs|\w+ions|umsatz)?art|kind|\w*soort|rodzaj|nature)\b|^vorgang$/;
 const OTHER_KIND = /account|konto|conto|rekening|currency/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
@@ -47,7 +51,11 @@ const listValues = (rows: readonly Row[], column: number): string[] => [
 ];
 
 const readHeading = ({ header }: BankTable, column: number): string =>
-  header.line > 0 ? wordsOf(textAt(header, column)) : '';
+  header.line > 0 ? wordsOf(textAt(header, column).replace(/^\+ ?\/? ?-$/, 'sign')) : '';
+
+/** A single letter says too little by itself. */
+const seemsDebit = (text: string): boolean =>
+  (text.length > 2 && SEEMS_DEBIT.test(text.normalize())) || NAMES_DEBIT.test(wordsOf(text));
 
 /** A letter may also name a staircase or a category. */
 function areMarks(
@@ -103,13 +111,21 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
   const complete = columns.filter(
     (column) => isComplete(column) && areMarks(table, listValues(rows, column), column, options),
   );
-  const decided = complete.find(hasDebit);
+
+  // Beside a column that is headed as the direction, letters elsewhere name something else.
+  const headed = columns.filter(
+    (column) =>
+      DIRECTION_HEADING.test(readHeading(table, column)) && rows.some((row) => textAt(row, column) !== ''),
+  );
+  const decided = complete.find(
+    (column) => hasDebit(column) && (headed.length === 0 || headed.includes(column)),
+  );
   if (decided !== undefined || options.creditSign !== undefined) return decided ?? -1;
 
   const isUnclear = (column: number) => rows.some((row) => IS_UNCLEAR.test(textAt(row, column)));
   const partial = columns.find((column) => hasDebit(column) || (complete.length === 0 && isUnclear(column)));
   if (partial === undefined) return -1;
-  throw askForMarks(table, rows, partial, options);
+  throw askForMarks(table, rows, headed[0] ?? partial, options);
 }
 
 /**
@@ -142,16 +158,18 @@ export function checkUnmarked(
     const isKind = KIND_HEADING.test(heading) && !OTHER_KIND.test(heading);
     if (isDirection || isKind || values.toSorted().join() === ',CR')
       throw askForMarks(table, rows, column, options);
-    if (TEXT_HEADING.test(heading)) continue;
+
+    // German banks give the kind as "Buchungstext", and Austrian ones the whole text.
+    if (TEXT_HEADING.test(heading) && heading !== 'buchungstext') continue;
 
     const isPair =
       values.length === 2 &&
       values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text)) &&
       (heading === '' || rows.length > 3 || values.every(({ length }) => length <= 3));
-    if (values.some((text) => (isPair || text.length > 2) && SEEMS_DEBIT.test(text.normalize())))
+    if (values.some((text) => seemsDebit(text) || (isPair && SEEMS_DEBIT.test(text.normalize()))))
       throw askForMarks(table, rows, column, options);
 
-    if (isPair && !columns.some((other) => other.isIncoming))
+    if (isPair && !TEXT_HEADING.test(heading) && !columns.some((other) => other.isIncoming))
       warnings.push(
         `${listOf(values)} are both read as money in. Confirm that with --credit-sign positive, or give --direction-column ${column + 1} with --debit-marks and --credit-marks`,
       );
@@ -164,7 +182,7 @@ export function checkSavedSign(table: BankTable, all: readonly Row[], options: B
   const column = listPositions(rows).find(
     (own) =>
       [DIRECTION_HEADING, KIND_HEADING].some((pattern) => pattern.test(readHeading(table, own))) &&
-      listValues(rows, own).some((text) => text.length > 2 && SEEMS_DEBIT.test(text.normalize())),
+      listValues(rows, own).some(seemsDebit),
   );
   if (column !== undefined) throw askForMarks(table, rows, column, options);
 }

@@ -263,6 +263,15 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     ['Buchungsart', ['Erstattung']],
     ['Movement', ['Out', 'Fee', 'In']],
     ['Block', ['D', 'A', 'C']],
+    ['In/Uit,Block', ['Uit,C', 'In,D']],
+    ['Einnahme/Ausgabe', ['A']],
+    ['Dr/Cr', ['DB']],
+    ['+/-', ['-']],
+    ['Tipologia', ['Pagamento']],
+    ['Transaction', ['Refund', 'Payment']],
+    ['Buchungstext', ['Kartenzahlung', 'Gutschrift']],
+    ['Operazione', ['Bonifico in uscita', 'Bonifico in entrata']],
+    ['Opération', ['Virement émis']],
   ])('stop at "%s" with %j', (headings, rows) => {
     expect(() => readUnsigned(headings, ...rows)).toThrow('does not say whether');
   });
@@ -274,6 +283,10 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     ['Buchungsart,Soll/Haben', ['Dauerauftrag,H', 'Überweisung,H'], [1000, 1000]],
     ['Account type', ['Current'], [1000]],
     ['Block', ['A'], [1000]],
+    ['Block,Soll/Haben', ['D,S', 'C,S'], [-1000, -1000]],
+    ['Dare/Avere', ['A'], [1000]],
+    ['Buchungstext', ['Dauerauftrag', 'Gutschrift'], [1000, 1000]],
+    ['Purpose', ['Outgoing tenant'], [1000]],
     ['Category', ['Member'], [1000]],
   ])('read "%s" with %j', (headings, rows, cents) => {
     expect(readUnsigned(headings, ...rows)).toEqual(cents);
