@@ -72,6 +72,7 @@ export function sumFile(
   return {
     series: isIdle && isBilled && !file.acceptsGuesses ? withStillEdges(series, column) : series,
     form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
+    assumed: summands.filter((own) => own.form === 'assumed').map((own) => own.series),
     readingWh: findFirstReadingWh(column),
     registers: usesRegisters && !file.acceptsGuesses ? listRegisters(file, summands, series) : [],
   };

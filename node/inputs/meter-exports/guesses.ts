@@ -17,12 +17,17 @@ function doubtUnit(file: ProfileFile, column: Column, isRegister: boolean): Choi
   );
 }
 
-/** Measured export varies, and has decimals as the import does. */
-function doubtCode(column: Column): ChoiceError | undefined {
+const hasDecimals = (column: Column): boolean => !trendOf(column).known.every(Number.isInteger);
+
+/** Measured export varies, and has decimals as the import does, in the same column or beside it. */
+function doubtCode(file: ProfileFile, column: Column): ChoiceError | undefined {
   const { known } = trendOf(column);
   const code = known.find((value) => value < 0);
   const isCode = Number.isInteger(code) && known.every((value) => value >= 0 || value === code);
-  if (!isCode || known.every(Number.isInteger) || column.values instanceof Error) return undefined;
+  if (!isCode || column.values instanceof Error) return undefined;
+
+  const beside = file.columns.filter(({ role, unit }) => role !== 'other' && unit === column.unit);
+  if (![column, ...beside].some(hasDecimals)) return undefined;
 
   return new ChoiceError(
     column.timeline.line[column.values.indexOf(code!)]!,
@@ -42,5 +47,5 @@ export function findGuess(
   const unit = options.unit ?? column.unit;
   const mayHaveCode = !isRegister && options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
   const doubt = unit === undefined ? doubtUnit(file, column, isRegister) : undefined;
-  return doubt ?? (mayHaveCode ? doubtCode(column) : undefined);
+  return doubt ?? (mayHaveCode ? doubtCode(file, column) : undefined);
 }

@@ -1,17 +1,17 @@
-/** A register that never moves does not look like one, and would be billed as the energy of every interval. */
+/** A register that hardly moves does not look like one, and would be billed as the energy of every interval. */
 import { trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesRegister } from './headings.ts';
 import { formOf, numbersOf } from './relations.ts';
 import type { ProfileSource } from './source.ts';
-import { isPower, scaleOf } from './units.ts';
+import { isPower, type ProfileUnit, scaleOf } from './units.ts';
 
 const MIN_STILL_READINGS = 24;
 /** A day of equal values above this energy is no home's use. */
 export const MIN_REGISTER_WH = 20_000;
 /** Zeros are stray in this share of the rows, or in a few outages. A load that is switched daily has more. */
 const STRAY_SHARE = 0.3;
-const MAX_OUTAGES = 3;
+const MAX_FALLS = 3;
 
 export const findFirstReadingWh = (column: Column): number | undefined =>
   namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
@@ -26,33 +26,62 @@ function isPlainlyIdle(file: ProfileFile, options: ProfileSource, column: Column
   return isStill && (findFirstReadingWh(column) ?? 0) > MIN_REGISTER_WH && formOf(file, column) === 'energy';
 }
 
-/** Returns the column without its stray zeros if its heading names a register that never moves, and otherwise undefined. */
-export function findIdleRegister(
+/** "Total" also names the sum of phases or tariffs, which may be a small constant load, or one that is switched daily. */
+function isIdleTotal(column: Column, readings: Float64Array, unit: ProfileUnit): boolean {
+  const { known, falls } = trendOf(column);
+  const areZerosStray = readings.length >= (1 - STRAY_SHARE) * known.length || falls <= MAX_FALLS;
+  return areZerosStray && readings[0]! * scaleOf(unit) > MIN_REGISTER_WH;
+}
+
+/** Puts the reading before each zero in its place. */
+function withoutZeros(column: Column, firstReading: number): Column {
+  let last = firstReading;
+  const values = numbersOf(column).map((value) => {
+    if (value > 0) last = value;
+    return value === 0 ? last : value;
+  });
+  return { ...column, values };
+}
+
+interface QuietRegister {
+  /** Without its stray zeros. */
+  readonly column: Column;
+  /** Whether it never moves. */
+  readonly isIdle: boolean;
+}
+
+/** Undefined unless the heading names a register, and the values move too seldom to show that by themselves. */
+export function findQuietRegister(
   file: ProfileFile,
   options: ProfileSource,
   column: Column,
   isSummand: boolean,
-): Column | undefined {
+): QuietRegister | undefined {
   if (isPower(options.unit) || options.cumulative === false) return undefined;
-  if (!isSummand && isPlainlyIdle(file, options, column)) return column;
+  if (!isSummand && isPlainlyIdle(file, options, column)) return { column, isIdle: true };
 
   // A portal's known layout says what its columns hold.
   const isEnergy = isPower(column.unit) || (file.layout.roles !== undefined && !file.layout.registers);
   if (file.acceptsGuesses || isEnergy || !(namesRegister(column.name) || options.cumulative))
     return undefined;
 
-  const { known, falls } = trendOf(column);
+  const { known } = trendOf(column);
   const readings = known.filter((value) => value !== 0);
-  if (readings.length < MIN_STILL_READINGS || readings.some((value) => value !== readings[0]))
+  if (known.length < MIN_STILL_READINGS || readings.length === 0 || readings.some((value) => value < 0))
     return undefined;
 
-  // "Total" also names the sum of phases or tariffs, which may be a small constant load.
   const isNamed = options.cumulative || namesRegister(column.name.replace(/total/gi, ''));
-  if (!isNamed && readings[0]! * scaleOf(options.unit ?? column.unit ?? 'kWh') <= MIN_REGISTER_WH)
-    return undefined;
+  const isRecognised = options.cumulative || formOf(file, column) === 'register';
+  const isIdle = readings.every((value) => value === readings[0]);
+  const quiet = { column: withoutZeros(column, readings[0]!), isIdle };
 
-  const zeros = known.length - readings.length;
-  if (zeros === 0) return options.cumulative || formOf(file, column) === 'register' ? undefined : column;
-  if (zeros > STRAY_SHARE * known.length && falls > MAX_OUTAGES) return undefined;
-  return { ...column, values: numbersOf(column).map((value) => (value === 0 ? readings[0]! : value)) };
+  // Energy per interval falls about as often as it rises. A register falls only at a glitch or a new meter.
+  if (!isIdle) {
+    const falls = readings.filter((value, i) => value < readings[i - 1]!).length;
+    const seldomFalls = readings.length >= MIN_STILL_READINGS && falls <= MAX_FALLS;
+    return isNamed && !isRecognised && seldomFalls ? quiet : undefined;
+  }
+
+  if (isRecognised && readings.length === known.length) return undefined;
+  return isNamed || isIdleTotal(column, readings, options.unit ?? column.unit ?? 'kWh') ? quiet : undefined;
 }

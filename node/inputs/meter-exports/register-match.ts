@@ -29,6 +29,8 @@ const BLOCK_DIGITS = 20;
 /** Fewer comparisons prove only a factor that a unit explains. */
 const MIN_BLOCKS = 3;
 const MIN_AGREEING_BLOCKS = 0.75;
+/** Values exceed their own register only where it was late. */
+const MAX_EXCEEDING_BLOCKS = 0.05;
 
 /** The largest power of ten that divides all values. */
 export function findDigit(values: readonly number[] | Float64Array): number {
@@ -76,7 +78,7 @@ function roundFactor(factor: number): number {
 }
 
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
-function compare(readings: readonly RegisterReading[], series: Series) {
+function compare({ readings, kind }: Register, series: Series) {
   const digit = findDigit(readings.map(({ wh }) => wh));
   const blocks = listBlocks(readings, series, digit);
   if (blocks.length === 0) return undefined;
@@ -87,15 +89,21 @@ function compare(readings: readonly RegisterReading[], series: Series) {
   );
   const unitFactor = findUnitFactor(median);
   const findError = ({ rise, wh }: Block, factor: number) => Math.abs(wh - factor * rise);
-  const agreeing = blocks.filter(
-    (block) =>
-      findError(block, unitFactor ?? median) <=
-      AGREEING_SHARE * block.wh + 2 * median * digit + block.roundingWh,
-  );
+  const agrees = (block: Block) =>
+    findError(block, unitFactor ?? median) <=
+    AGREEING_SHARE * block.wh + 2 * median * digit + block.roundingWh;
+  const agreeing = blocks.filter(agrees);
 
   const isAgreeing = agreeing.length >= MIN_AGREEING_BLOCKS * blocks.length;
   if (blocks.length < MIN_BLOCKS && !(isAgreeing && unitFactor)) return undefined;
-  if (!isAgreeing) return null;
+
+  // A register that its heading names stays the witness, however often the values fall short of it.
+  const exceeding = blocks.filter(({ rise, wh }) => wh > (unitFactor ?? median) * rise);
+  const isShort =
+    kind === 'named' &&
+    unitFactor !== undefined &&
+    exceeding.filter((block) => !agrees(block)).length <= MAX_EXCEEDING_BLOCKS * blocks.length;
+  if (!isAgreeing && !isShort) return null;
 
   const factor =
     unitFactor ?? roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
@@ -112,7 +120,7 @@ function chooseRegisters(files: readonly FileSeries[]) {
       .filter(({ readings }) => readings.length > 1)
       .map((register) => ({
         register,
-        match: register.kind === 'own' ? undefined : compare(register.readings, series),
+        match: register.kind === 'own' ? undefined : compare(register, series),
       })),
   );
   const proven = judged.map(

@@ -26,6 +26,8 @@ export interface PowerBounds {
   readonly usualPeakW: number;
 }
 
+/** A register with such a last digit moves in any interval with use. */
+export const FINE_DIGIT_WH = 10;
 /** A home that was vacant so far may begin to heat with this much. */
 const MIN_LASTING_W = 3000;
 /** Fewer steps that differ from their values are outages, and no noise. */
@@ -47,11 +49,10 @@ export function findNextEnergyMs({ startMs, endMs, wh }: Series, fromMs: number)
   return startMs[i] ?? Math.max(fromMs, endMs.at(-1)!);
 }
 
-function countValues({ startMs, endMs, wh }: Series, period: Period): number {
-  let count = 0;
-  let i = partitionPoint(0, wh.length, (k) => endMs[k]! <= period.startMs);
-  for (; i < wh.length && startMs[i]! < period.endMs; i++) if (wh[i]! > 0) count++;
-  return count;
+function selectValues({ startMs, endMs, wh }: Series, period: Period): Float64Array {
+  const first = partitionPoint(0, wh.length, (k) => endMs[k]! <= period.startMs);
+  const end = partitionPoint(first, wh.length, (k) => startMs[k]! < period.endMs);
+  return wh.subarray(first, end);
 }
 
 /** A register that is read a moment late has some of the next interval's energy. An exact one gets no such allowance. */
@@ -77,16 +78,18 @@ export function listSteps(series: Series, register: MatchedRegister, bounds: Pow
     const riseWh = factor * (readingWh - moves[i]!.wh);
     const { wh: valuesWh, coveredMs } = measure(series, startMs, endMs);
     const isOwn = ownPeriods.some((own) => own.startMs < endMs && startMs < own.endMs);
+    const values = selectValues(series, { startMs, endMs });
     const roundingWh = isOwn
       ? 2
-      : valueDigitWh * Math.max(1, countValues(series, { startMs, endMs })) + AGREEING_SHARE * valuesWh;
+      : valueDigitWh * Math.max(1, values.filter(Boolean).length) + AGREEING_SHARE * valuesWh;
 
     // A portal may also fill an outage with the reading that follows it.
     const lackingWh = riseWh - valuesWh - digitWh - roundingWh;
     const untilMs = isOwn || lackingWh <= 0 ? endMs : findNextEnergyMs(series, endMs);
     const isChange = riseWh < 0 || lackingWh > computeCapacityWh(bounds, untilMs - startMs);
 
-    const hasGap = coveredMs < endMs - startMs;
+    // A coarse digit hides what the first and the last step of an outage lack, so their zeros count as a gap.
+    const hasGap = coveredMs < endMs - startMs || (!isOwn && digitWh > FINE_DIGIT_WH && values.includes(0));
     return { startMs, endMs, readingWh, riseWh, valuesWh, roundingWh, hasGap, isOwn, isChange };
   });
   return allowForLateReadings(steps, digitWh + valueDigitWh);

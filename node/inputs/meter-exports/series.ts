@@ -48,6 +48,8 @@ export interface FileSeries {
   readonly series: Series;
   /** An `idle` register never moves. Values per interval are `stated` by an option or a unit of power, or `assumed`. */
   readonly form: 'register' | 'idle' | 'stated' | 'assumed';
+  /** The summands of `series` whose form is assumed. */
+  readonly assumed?: readonly Series[];
   /** The column's first value, if its heading names a register. */
   readonly readingWh?: number | undefined;
   /** The registers that may count this series. */

@@ -8,6 +8,7 @@ import { computePowerW, findLimitW, findUsualPeakW, listOverloads } from './conn
 import { type MatchedRegister, matchRegister } from './register-match.ts';
 import {
   type Episode,
+  FINE_DIGIT_WH,
   findNextEnergyMs,
   listEpisodes,
   listSteps,
@@ -60,8 +61,6 @@ interface Comparison extends Witness {
 
 /** Between values that all have energy, a smaller difference is noise. */
 export const MIN_DIFFERENCE_WH = 1000;
-/** A register with such a last digit moves in any interval with use. */
-const FINE_DIGIT_WH = 10;
 
 const sumLengths = (periods: readonly Period[]): number => sumBy(periods, (own) => own.endMs - own.startMs);
 

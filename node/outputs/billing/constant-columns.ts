@@ -23,8 +23,9 @@ export function describeConstant(
   period: Period,
 ): string | undefined {
   const constantWh = files
-    .filter(({ form, series }) => form === 'assumed' && sliceSeries(series, period))
-    .map(({ series }) => findConstantWh(series))
+    .flatMap(({ assumed = [] }) => assumed)
+    .filter((series) => sliceSeries(series, period))
+    .map(findConstantWh)
     .find(Boolean);
   if (constantWh === undefined) return undefined;
 

@@ -115,6 +115,8 @@ describe('one value in every row', () => {
     ['Import meter reading (kWh)', (hour) => (hour < 3 ? 0 : 12.4)],
     ['Import meter reading (kWh)', (hour) => (isIn(hour, [200, 500]) ? 0 : 12.4)],
     ['Import meter reading (kWh)', (hour) => (hour % 5 === 1 ? 0 : 12.4)],
+    ['Import meter reading (kWh)', (hour) => (hour % 5 < 2 ? 0 : 12.4)],
+    ['Import meter reading (kWh)', (hour) => (hour < 10 ? 12.4 : 0)],
     ['Import meter reading (kWh)', () => 0.4],
     ['Import HT reading (kWh),Import NT reading (kWh)', () => '14.2,8.3'],
     ['Meter reading (kWh),Import (kWh)', () => '5000,0.000'],
@@ -123,6 +125,20 @@ describe('one value in every row', () => {
       ...closesWith(0),
       warnings: [expect.stringContaining('stood still')],
     });
+  });
+
+  it.each([
+    ['moves once beside a stray zero', 100, (hour) => (hour === 100 ? 0 : hour < 300 ? 12.4 : 12.5)],
+    ['is replaced', 0, (hour) => (hour < 300 ? 12.4 : 0.3)],
+    ['has one spike', 0, (hour) => (hour === 300 ? 22.4 : 12.4)],
+  ])('is no energy under the name of a register that %s', (_, wh, toCell) => {
+    const flat = writeRows('Import meter reading (kWh)', toCell, [0, JUNE + 1]);
+    expect(read(flat)).toMatchObject(closesWith(wh));
+  });
+
+  it('stops in one tariff, although the other varies', () => {
+    const flat = writeRows('Import T1 (kWh),Import T2 (kWh)', (hour) => `14.2,${kwh(use(hour))}`);
+    expect(read(flat).stop).toContain('14.200 kWh in nearly every row');
   });
 
   it('is a constant load of 80 W under "total"', () => {
@@ -168,6 +184,31 @@ describe('a register beside the values', () => {
     const flow = (hour) => (isIn(hour % 24, [8, 18]) ? 0 : hour % 24 === 18 ? 11_000 : use(hour));
     const show = (wh, hour) => kwh(wh + (flow(hour + 1) * (hour % 5)) / 100);
     expect(read(writeBoth({ flow, show })).stop).toBe('');
+  });
+
+  it('gives the total of values that are divided by ten for twelve days', () => {
+    const readings = listReadings();
+    const toCells = (hour) => [readings[hour], use(hour) / (isIn(hour, [240, 528]) ? 10 : 1)].map(kwh);
+    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+
+    expect(june.read().stop).toContain('from 2026-06-11 00:00 to 2026-06-23 00:00');
+    expect(june.read('similar-days')).toMatchObject(closesWith(TRUE_WH));
+  });
+
+  // A register in whole kWh shows where it stands only as it moves, which is within an hour's use of at most 600 Wh.
+  it.each(range(300, 306))('in whole kWh gives the total of six zeros from hour %i', (from) => {
+    const readings = listReadings();
+    const toCells = (hour) =>
+      `${Math.floor(readings[hour] / 1000)},${kwh(isIn(hour, [from, from + 6]) ? 0 : use(hour))}`;
+    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+
+    expect(Math.abs(june.read('similar-days').wh - TRUE_WH)).toBeLessThan(600);
+  });
+
+  it('counts as read in whole kWh, beside values that are often zero', () => {
+    const flow = (hour) => (hour % 3 === 0 ? 0 : [700, 300][(hour % 3) - 1] + (hour % 5));
+    const { stop, warnings } = read(writeBoth({ flow, show: (wh) => Math.floor(wh / 1000) }));
+    expect([stop, warnings]).toEqual(['', []]);
   });
 
   it('gives the total of two tariffs', () => {
@@ -309,6 +350,9 @@ describe('a unit or a code', () => {
   it('is not guessed for one negative whole number among kWh, but is a net flow among Wh', () => {
     const toCell = (show) => (hour) => (isIn(hour, [240, 384]) ? -1 : show(use(hour)));
     expect(() => read(writeRows('Import (kWh)', toCell(kwh)))).toThrow('may be a code');
+
+    const toBoth = (hour) => `${kwh(use(hour))},${isIn(hour, [240, 300]) ? -1 : 0}`;
+    expect(() => read(writeRows('Import (kWh),Export (kWh)', toBoth))).toThrow('may be a code');
     expect(read(writeRows('Import (Wh)', toCell(String)))).toMatchObject(closesWith(230_200));
   });
 

@@ -56,7 +56,7 @@ function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
     const { startMs, wh } = file.series;
     const readings = Array.from(startMs, (atMs) => ({ atMs, wh: wh[0]! }));
     const series = { ...file.series, wh: wh.map(() => 0) };
-    return { ...file, series, registers: [{ key: '', kind: 'own', readings }] };
+    return { ...file, series, assumed: [], registers: [{ key: '', kind: 'own', readings }] };
   });
   return { ...flow, byFile, series: mergeSeries(byFile.map(({ series }) => series)).series };
 }
