@@ -4,7 +4,18 @@ import { findCommand } from '../command-tree.ts';
 import { createParser } from '../parser.ts';
 
 /** They select the node or the output of any command, and have tests of their own. */
-const SHARED = ['help', 'version', 'color', 'json', 'rpc', 'dir', 'data-dir', 'timeout', 'node'];
+const SHARED = [
+  'help',
+  'version',
+  'color',
+  'json',
+  'rpc',
+  'dir',
+  'data-dir',
+  'read-key-file',
+  'timeout',
+  'node',
+];
 
 interface Declared {
   /** Such as `chain blocks`. */
