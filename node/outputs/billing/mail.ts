@@ -133,6 +133,15 @@ export function mailSettings({ file, fail }: CommunitySource) {
   return { ...smtp, port: smtp.port ?? 587, sender: email };
 }
 
+function adviseOnServer({ code, responseCode = 0 }: { code?: string; responseCode?: number }): string {
+  if (responseCode >= 400 && responseCode < 500) return 'repeat the command later';
+
+  const check = 'check billing.smtp and WATTMESH_SMTP_PASSWORD';
+  return code === 'EAUTH'
+    ? `${check}; some providers refuse the usual password, and need an app password or an administrator's permission`
+    : check;
+}
+
 /** Throws BILLING_MAIL. */
 async function connect(
   { host, port, user }: ReturnType<typeof mailSettings>,
@@ -151,10 +160,8 @@ async function connect(
   try {
     await server.open();
   } catch (cause) {
-    const { message, responseCode = 0 } = cause as Error & { responseCode?: number };
-    const isTemporary = responseCode >= 400 && responseCode < 500;
-    const remedy = isTemporary ? 'repeat the command later' : 'check billing.smtp and WATTMESH_SMTP_PASSWORD';
-    throw failure(`cannot use the mail server ${host}:${port}: ${message}`, remedy, cause);
+    const message = `cannot use the mail server ${host}:${port}: ${(cause as Error).message}`;
+    throw failure(message, adviseOnServer(cause as object), cause);
   }
   return server;
 }

@@ -9,9 +9,9 @@ const CODES: readonly unknown[] = ['STORE_NO_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'
 export const NO_SPACE_REMEDY =
   "free at least 30 MB on the data folder's disk, or raise its quota; a running node then resumes by itself";
 
-/** The code of a system error. Node has no name for a used-up quota, and gives only its number. */
+/** The code of a system error. Node has no name for a used-up quota or a stale handle, and gives only its number. */
 export function readSystemCode({ code, errno }: NodeJS.ErrnoException): string | undefined {
-  return errno === -constants.errno.EDQUOT ? 'EDQUOT' : code;
+  return (['EDQUOT', 'ESTALE'] as const).find((name) => errno === -constants.errno[name]) ?? code;
 }
 
 /** Whether an error or one of its causes is a full disk, a used-up quota or a file size limit. */

@@ -81,7 +81,7 @@ it('never sends an email twice, whatever the server does', async () => {
   const send = (...rest) => billing('send', '--month', '2027-01', '--confirm', ...rest);
   const statuses = async (...rest) => (await send(...rest)).mails.map(({ status }) => status);
   vi.stubEnv('WATTMESH_SMTP_PASSWORD', 'wrong');
-  expect((await send()).err).toContain('nothing was sent');
+  expect((await send()).err).toMatch(/nothing was sent.*an app password or an administrator's permission/s);
   vi.stubEnv('WATTMESH_SMTP_PASSWORD', 'secret');
   expect(await statuses()).toEqual(['failed', 'unknown', 'ready']);
   Object.assign(behaviour, { refuse: null, hangUp: false });
