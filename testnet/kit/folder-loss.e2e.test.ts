@@ -1,5 +1,14 @@
 /** No process outlives its folder, or touches what stands at its path afterwards. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { initNode } from '../../node/daemon/setup/init.ts';
@@ -31,15 +40,42 @@ function listPids(dir) {
 const untilEnded = (pids) => until('the end of every process', () => !pids.some(birthOf));
 const remove = (dir) => rmSync(dir, { recursive: true, maxRetries: 5 });
 
-it.each(['.', 'chain'])('ends a node with exit code 1 when %s is deleted', async (name) => {
+async function createNode() {
   const dataDir = makeFolder();
   await initNode({ preset: 'demo', dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+  return dataDir;
+}
+
+async function expectLoss(exit, text) {
+  const { code, err } = await exit;
+  expect({ code, err }).toMatchObject({ code: 1, err: expect.stringContaining('code FOLDER_GONE') });
+  expect(err.replace(/\s+/g, ' ')).toContain(text);
+}
+
+it.each([
+  ['.', 'because the folder'],
+  ['chain', "with the chain, and a miner's record"],
+  ['outbox', 'with the orders and other writes'],
+])('ends a node with exit code 1 when %s is deleted', async (name, text) => {
+  const dataDir = await createNode();
   const { exit } = await startDaemon(dataDir);
   remove(join(dataDir, name));
 
-  expect(await exit).toMatchObject({ code: 1, err: expect.stringContaining('code FOLDER_GONE') });
-  expect((await exit).err).toContain(`the folder ${dataDir}`);
+  await expectLoss(exit, text);
+  expect((await exit).err).toContain(join(dataDir, name));
   expect(existsSync(join(dataDir, name))).toBe(false);
+});
+
+it('ends a node whose readings are emptied behind a link', async () => {
+  const [dataDir, disk] = [await createNode(), join(makeFolder(), 'disk')];
+  const path = join(dataDir, 'node.json');
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), metering: { port: 0 } }));
+  mkdirSync(disk, { recursive: true });
+  symlinkSync(disk, join(dataDir, 'readings'), 'junction');
+
+  const { exit } = await startDaemon(dataDir);
+  for (const name of readdirSync(disk)) remove(join(disk, name));
+  await expectLoss(exit, 'with the stored meter readings');
 });
 
 it('ends a deleted testnet, also its paused node, and starts another at the same path at once', async () => {
@@ -117,7 +153,7 @@ it('stops only the node of a shared process whose chain is deleted', async () =>
       { timeout: 60_000 },
     )
     .toBe('NODE_NOT_RUNNING');
-  expect(readFileSync(join(net.dir, 'output.log'), 'utf8')).toContain(describeLoss(headers));
+  expect(readFileSync(join(net.dir, 'output.log'), 'utf8')).toContain(`the database ${headers} was deleted`);
 
   await net.start('n02');
   await net.advance({ blocks: 2 });

@@ -7,6 +7,12 @@ import { attachOutbox } from '../store/outbox/attach.ts';
 import { type OutboxStore, openOutboxStore } from '../store/outbox/outbox-store.ts';
 import type { Assembly } from './assembly.ts';
 
+const LOSS = {
+  contents: 'the orders and other writes that are in no block yet, and all request ids',
+  remedy:
+    'check your recent writes after the next start ("wattmesh market orders"), and repeat only missing ones',
+};
+
 /** Returns the chain with a core that has the outbox. Throws the store's errors. */
 export async function openOutbox(
   { folder, log, stack }: Assembly,
@@ -15,7 +21,8 @@ export async function openOutbox(
   // Owner-only: it may hold a reveal that has not been sent.
   makePrivateFolder(folder.outbox);
 
-  const open = () => openLevelStore(folder.outbox, { log });
+  let openings = 0;
+  const open = () => openLevelStore(folder.outbox, { log, loss: LOSS, isReopened: openings++ > 0 });
   const outbox = await openOutboxStore(open, chain.core.chain.rules.genesisRoot);
   stack.push({ name: 'outbox', stop: outbox.close });
 

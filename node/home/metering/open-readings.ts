@@ -1,6 +1,6 @@
 /** Opens the readings folder, recovering from damage if necessary. */
 import { existsSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
+import { mkdir, rename } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { openGuardedDb, warnOfLoss } from '../../platform/storage/level-open.ts';
 import type { StoreFolders } from '../../platform/storage/level-recovery.ts';
@@ -15,6 +15,12 @@ export interface MeteringLog {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
 }
+
+const LOSS = {
+  contents: 'the stored meter readings',
+  remedy:
+    'the old readings cannot be replaced, but no energy is lost, because meter registers are cumulative',
+};
 
 /** Maps an error to METER_STORE_LOCKED, or to METER_STORE_DAMAGED or METER_STORE_FAILED with the system's message. */
 export function readingsError(error: unknown, dir: string): WattmeshError {
@@ -55,7 +61,7 @@ function unusedAsidePath(dir: string, nowMs: number): string {
  */
 export async function openReadings(
   dir: string,
-  { log, nowMs }: { log: MeteringLog; nowMs: () => number },
+  { log, nowMs, isReopened }: { log: MeteringLog; nowMs: () => number; isReopened?: boolean },
 ): Promise<ReadingsDb> {
   let [root, aside] = ['', ''];
 
@@ -72,7 +78,7 @@ export async function openReadings(
   }
 
   try {
-    const { db, losses } = await openGuardedDb(dir, foldersOf, log);
+    const { db, losses } = await openGuardedDb(dir, foldersOf, { log, loss: LOSS, isReopened });
     if (losses.length > 0) {
       warnOfLoss(
         log,
@@ -90,7 +96,9 @@ export async function openReadings(
 
   try {
     await rename(root, aside);
-    return (await openGuardedDb(root, foldersOf, log)).db;
+    // `dir` may be a link to it.
+    await mkdir(root);
+    return (await openGuardedDb(dir, foldersOf, { log, loss: LOSS })).db;
   } catch (error) {
     throw readingsError(error, dir);
   }

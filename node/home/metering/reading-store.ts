@@ -120,8 +120,8 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
   let timer: NodeJS.Timeout | null = null;
   let isStopped = false;
 
-  async function load(): Promise<StoreParts> {
-    const db = await open(options.dir, options);
+  async function load(isReopened: boolean): Promise<StoreParts> {
+    const db = await open(options.dir, { ...options, isReopened });
     try {
       return await loadParts(db, { ...options, listeners, onFailure });
     } catch (error) {
@@ -152,13 +152,13 @@ export async function openReadingStore(options: ReadingStoreOptions): Promise<Re
 
     await holder.parts.db.close();
     if (isStopped) return;
-    holder.parts = await load();
+    holder.parts = await load(true);
     holder.failure = null;
     log.info({ dir: options.dir }, 'readings store recovered');
   }
 
   const holder: Holder = {
-    parts: await load(),
+    parts: await load(false),
     failure: null,
     stop() {
       isStopped = true;

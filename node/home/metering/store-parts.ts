@@ -1,4 +1,5 @@
 /** State shared by the modules of the reading store. */
+import { requireFolder } from '../../platform/files/folder-watch.ts';
 import { writeBatch } from '../../platform/storage/level-walk.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
@@ -134,6 +135,8 @@ function createGroup(
   return createGroupCommit({
     async write(ops) {
       try {
+        // A write into a deleted database succeeds, and would be acknowledged before the watch's next check.
+        requireFolder(given.dir);
         await writeBatch(db, ops, { sync: true });
       } catch (error) {
         const failure = readingsError(error, given.dir);

@@ -1,6 +1,6 @@
 /**
  * Notices that the folder of a long-lived process was deleted, moved or replaced, and from then on refuses writes below
- * its path, which may already belong to another node or testnet.
+ * its path, which may already belong to another node or testnet. The loss of an open database in it counts the same.
  */
 import { type BigIntStats, closeSync, fstatSync, mkdirSync, openSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -11,8 +11,18 @@ import { WattmeshError } from '../util/errors.ts';
 const POLL_MS = 250;
 const CONFIRM_MS = 1000;
 
+/** What a user must be told about a database that is gone. */
+export interface DatabaseLoss {
+  /** What it held, as a noun phrase. */
+  readonly contents: string;
+  /** What to do if it cannot be put back. */
+  readonly remedy: string;
+}
+
 interface HeldFolder {
   readonly path: string;
+  /** Set if `path` is the file that stands for a database. */
+  readonly database?: DatabaseLoss & { readonly dir: string };
   /** Keeps a new folder from getting the inode of this one. Null if it cannot be opened: then only its path counts. */
   readonly fd: number | null;
   /** What its path led to when it was opened. */
@@ -21,7 +31,7 @@ interface HeldFolder {
 
 interface Watch {
   readonly root: string;
-  /** The root, and then its watched subfolders. */
+  /** The root, and then its watched subfolders and databases. */
   readonly folders: Set<HeldFolder>;
   readonly onGone: (error: WattmeshError) => void;
   error: WattmeshError | null;
@@ -85,6 +95,24 @@ export function goneError(path: string): WattmeshError {
   });
 }
 
+/** A folder that is gone explains the loss of the databases in it. */
+function explainLoss(absent: readonly HeldFolder[]): WattmeshError {
+  const folder = absent.find(({ database }) => database === undefined);
+  if (folder !== undefined) return goneError(folder.path);
+
+  const lost = absent.map(({ database }) => database!);
+  const causes = lost.map(
+    ({ dir, contents }) => `the database ${dir} was deleted, emptied or replaced, with ${contents}`,
+  );
+  const remedies = lost.map(({ remedy }) => remedy).join('; ');
+  return new WattmeshError({
+    code: 'FOLDER_GONE',
+    message: `stopped because ${causes.join('; and ')}`,
+    remedy: `put back what was only moved, because the next start creates an empty database; otherwise ${remedies}`,
+    details: { path: lost[0]!.dir },
+  });
+}
+
 /**
  * Checks all folders twice. It blocks the thread in between, so that nothing is written while a folder's fate is open.
  * One wait serves all the nodes of a process.
@@ -96,8 +124,8 @@ function confirmLosses(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CONFIRM_MS);
 
   for (const watch of suspects) {
-    const absent = findAbsent(watch);
-    if (absent !== undefined) watch.error = goneError(absent.path);
+    const absent = [...watch.folders].filter(isAbsent);
+    if (absent.length > 0) watch.error = explainLoss(absent);
   }
   for (const { error, onGone } of suspects) if (error !== null) onGone(error);
 }
@@ -136,14 +164,25 @@ export function watchFolder(dir: string, onGone: (error: WattmeshError) => void)
   };
 }
 
-/** Until the returned function is called, the watched folder around `dir`, if there is one, is also gone when `dir` is. */
-export function watchSubfolder(dir: string): () => void {
-  const [innermost] = listCovering(dir).sort((a, b) => b.root.length - a.root.length);
+/** Does nothing outside a watched folder, as in a command that opens a store for a moment. */
+function addToWatch(path: string, database?: HeldFolder['database']): () => void {
+  const [innermost] = listCovering(path).sort((a, b) => b.root.length - a.root.length);
   if (innermost === undefined) return () => {};
 
-  const folder = holdFolder(resolve(dir));
+  const folder = { ...holdFolder(resolve(path)), ...(database && { database }) };
   innermost.folders.add(folder);
   return () => releaseFolder(innermost, folder);
+}
+
+/** Until the returned function is called, the watched folder around `dir`, if there is one, is also gone when `dir` is. */
+export const watchSubfolder = (dir: string): (() => void) => addToWatch(dir);
+
+/**
+ * As `watchSubfolder`, for the database in `dir`. Emptying it leaves its folders, so a file stands for it that it never
+ * replaces while open. The paths must not be resolved, because a link may lead out of the watched folder.
+ */
+export function watchDatabase(dir: string, file: string, loss: DatabaseLoss): () => void {
+  return addToWatch(file, { ...loss, dir: resolve(dir) });
 }
 
 /** Checks the watched folders around `path` now. Returns the error of one that is gone, or null. */

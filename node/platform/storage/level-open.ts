@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { followLinks } from '../files/atomic-write.ts';
-import { requireFolder } from '../files/folder-watch.ts';
+import { type DatabaseLoss, requireFolder, watchDatabase } from '../files/folder-watch.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
@@ -37,21 +37,35 @@ export type GuardedDb = {
   losses: KeyRange[];
 };
 
+export interface GuardOptions {
+  log: StoreLog;
+  /** The node stops with this explanation if the open database is deleted. Absent for a temporary one. */
+  loss?: DatabaseLoss | undefined;
+  /** It was closed after a failed write. The node relies on its records, so it must not be created anew. */
+  isReopened?: boolean | undefined;
+}
+
 // A POSIX lock belongs to the process: a second attempt to take it inside this process would release it, so that
 // attempt must not reach LevelDB.
 const openFolders = new Set<string>();
 
 /**
- * Opens or creates the database of `dir`, for one process at a time. `foldersOf` gets the real path of `dir`.
+ * Opens or creates the database of `dir`, for one process at a time. `foldersOf` is last called with its real path.
  * Fails with STORE_LOCKED, STORE_DAMAGED, STORE_NO_SPACE, STORE_NO_PERMISSION, STORE_NOT_A_FOLDER,
- * STORE_TOO_MANY_FILES or STORE_IO_FAILED.
+ * STORE_TOO_MANY_FILES, STORE_IO_FAILED or FOLDER_GONE.
  */
 export async function openGuardedDb(
   dir: string,
   foldersOf: (root: string) => StoreFolders,
-  log: StoreLog,
+  { log, loss, isReopened }: GuardOptions,
 ): Promise<GuardedDb> {
   requireFolder(dir);
+
+  // LevelDB writes CURRENT only when it opens. Closing a descriptor of LOCK would release the lock.
+  const current = join(foldersOf(dir).data, 'CURRENT');
+  const watch = () => (loss === undefined ? () => {} : watchDatabase(dir, current, loss));
+  if (isReopened) requireDatabase(dir, watch());
+
   const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
   openFolders.add(root);
@@ -67,6 +81,11 @@ export async function openGuardedDb(
     closers.unshift(lock.close.bind(lock));
     const { db, losses } = await openRecovered(folders, log);
     closers.unshift(db.close.bind(db));
+
+    // Only while it is open: a repair or a checkpoint may replace a closed database.
+    const unwatch = watch();
+    closers.unshift(async () => unwatch());
+
     await warnOfDroppedWrites(folders.data, log);
     let closing: Promise<void> | undefined;
     db.close = () => {
@@ -77,6 +96,15 @@ export async function openGuardedDb(
   } catch (error) {
     await release();
     throw storeError(error, dir);
+  }
+}
+
+/** Throws FOLDER_GONE if the database that was just put under watch is missing. Ends that watch. */
+function requireDatabase(dir: string, unwatch: () => void): void {
+  try {
+    requireFolder(dir);
+  } finally {
+    unwatch();
   }
 }
 

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { requireFolder } from '../files/folder-watch.ts';
 import { toHex } from '../util/bytes.ts';
 import { assert, type WattmeshError } from '../util/errors.ts';
 import type { CompactionSkip, Store, StoreEntry, StoreOp } from './interface.ts';
 import { describeKey, type KeyRange } from './layout.ts';
 import { compactInSlices } from './level-compaction.ts';
-import { openGuardedDb, type StoreLog, warnOfLoss } from './level-open.ts';
+import { type GuardOptions, openGuardedDb, type StoreLog, warnOfLoss } from './level-open.ts';
 import type { StoreFolders } from './level-recovery.ts';
 import { type Bounds, type Db, walk, writeBatch } from './level-walk.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
@@ -32,12 +33,12 @@ export type LevelStore = Store & {
  */
 export async function openLevelStore(
   dir: string,
-  options: { log: StoreLog; scrub?: ScrubLimits; compactionSliceBytes?: number },
+  options: GuardOptions & { scrub?: ScrubLimits; compactionSliceBytes?: number },
 ): Promise<LevelStore> {
   const { log } = options;
   const scrub = createTableScrub(dir, options.scrub);
   const foldersOf = (root: string) => ({ ...storeFolders(root), selectTables: scrub.select });
-  const { db, losses } = await openGuardedDb(dir, foldersOf, log);
+  const { db, losses } = await openGuardedDb(dir, foldersOf, options);
   if (losses.length > 0) {
     const ranges = losses.map(({ from, to }) => ({ from: toHex(from), to: toHex(to) }));
     warnOfLoss(log, { dir, ranges }, 'the database was damaged and has been rebuilt: records may be missing');
@@ -109,6 +110,9 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
 
   async function apply(batch: ReturnType<typeof toBatch>, sync: boolean): Promise<void> {
     if (failure !== null) throw writesStoppedError(dir, failure);
+
+    // A write into a deleted database succeeds, and would be acknowledged before the watch's next check.
+    if (sync) requireFolder(dir);
     try {
       await writeBatch(db, batch, { sync });
     } catch (error) {

@@ -1,6 +1,5 @@
 /** Opens the database of a full or a light node's chain. */
 
-import { watchSubfolder } from '../../../platform/files/folder-watch.ts';
 import type { StoreLog } from '../../../platform/storage/level-open.ts';
 import { type LevelStore, openLevelStore } from '../../../platform/storage/level-store.ts';
 import {
@@ -10,16 +9,22 @@ import {
 } from '../../../platform/storage/retrying-store.ts';
 import { folderDamagedError } from '../../../platform/storage/store-errors.ts';
 
+const LOSS = {
+  contents: "the chain, and a miner's record of the blocks that it signed",
+  remedy:
+    'peers supply the chain again, and a miner must start with WATTMESH_MINING_ENABLED=false until it is ready, so that it signs no block twice',
+};
+
 /** Opens a folder's store. It retries writes on a full disk once the running node listens with `onWaiting`. */
 export async function openStore(
   dir: string,
   log: StoreLog,
 ): Promise<RetryingStore & Pick<LevelStore, 'losses'>> {
-  const first = await openLevelStore(dir, { log });
+  const first = await openLevelStore(dir, { log, loss: LOSS });
   const store = createRetryingStore(first, {
     hasSpace: (bytes) => folderHasSpace(dir, bytes),
     async reopen() {
-      const store = await openLevelStore(dir, { log });
+      const store = await openLevelStore(dir, { log, loss: LOSS, isReopened: true });
       if (store.losses.length === 0) return store;
 
       await store.close();
@@ -34,13 +39,9 @@ export async function openStore(
     if (!isWatched) store.giveUp();
   });
 
-  // Only while it is open: a closed store's folder may be replaced by one from a checkpoint.
-  const unwatch = watchSubfolder(dir);
-
   return {
     ...store,
     losses: first.losses,
-    close: () => store.close().finally(unwatch),
     onWaiting(listener) {
       const cause = store.waiting();
       if (cause !== null && !isWatched) throw cause;

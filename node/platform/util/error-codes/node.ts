@@ -10,7 +10,10 @@ export const NODE_ERRORS = {
   DATA_FILE: ['failure', 'The output path exists or is unsuitable, or a backup is too large or damaged.'],
   DATA_FOLDER_IN_USE: ['refused', 'The folder already contains a node; choose an empty one.'],
   DATA_NOT_FOUND: ['notFound', 'The folder contains no node; check `--data-dir`.'],
-  FOLDER_GONE: ['failure', 'The folder of a running node or testnet was deleted, moved or replaced.'],
+  FOLDER_GONE: [
+    'failure',
+    'The folder of a running node or testnet, or a database in it, was deleted, moved or replaced.',
+  ],
   JOIN_ADDRESS: ['usage', 'The peer address is invalid.'],
   JOIN_CHAIN: ['refused', 'The peer does not run the chain whose genesis it sent.'],
   JOIN_DEPARTED: ['refused', 'The key belongs to a member who has left or was expelled.'],
