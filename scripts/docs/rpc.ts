@@ -47,7 +47,9 @@ function parametersOf({ params }: OpenRpcMethod): string {
 
 function exampleOf({ name, examples }: OpenRpcMethod): string {
   const [example] = examples;
-  const params = Object.fromEntries((example?.params ?? []).map((one) => [one.name, one.value]));
+  // A null only holds the place of a skipped parameter.
+  const given = (example?.params ?? []).filter(({ value }) => value !== null);
+  const params = Object.fromEntries(given.map((one) => [one.name, one.value]));
   return JSON.stringify({ jsonrpc: '2.0', id: 1, method: name, params });
 }
 

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
+import { createDispatcher } from './dispatch.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 import { openRpcDocument } from './open-rpc.ts';
 import { addTitles } from './open-rpc-schemas.ts';
 import { findMethod, METHOD_NAMES } from './schema/methods.ts';
-import { rpc, startTestServer } from './testing/server.ts';
+import { callBody, rpc, startTestServer } from './testing/server.ts';
 
 /** Every `$ref` in a document. */
 function references(value: unknown): string[] {
@@ -71,6 +73,26 @@ describe('the OpenRPC document', () => {
         for (const { name } of example.params) expect(names).toContain(name);
       }
       expect(new Set(method.errors.map((error) => error.code)).size).toBe(method.errors.length);
+    }
+  });
+
+  it('gives a handler the same parameters whether an example is sent by name or by position', async () => {
+    const received = [];
+    const handlers = new Proxy({}, { get: () => (params) => void received.push(params) });
+    const dispatcher = createDispatcher({ handlers, limits: DEFAULT_LIMITS, log() {}, checkResults: false });
+    const methods = openRpcDocument().methods.filter(({ name }) => !/^(sub|rpc)_/.test(name));
+
+    for (const { name, examples } of methods) {
+      const [{ params }] = examples;
+      const byName = Object.fromEntries(params.map((param) => [param.name, param.value]));
+      for (const given of [byName, params.map(({ value }) => value)])
+        await dispatcher.handle(JSON.stringify(callBody(name, given)), {
+          access: 'admin',
+          subscriptions: null,
+        });
+
+      const meant = findMethod(name).params().parse(findMethod(name).example().params);
+      expect(received.splice(0), name).toEqual([meant, meant]);
     }
   });
 

@@ -119,7 +119,7 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     examples: [
       {
         name: 'example',
-        params: Object.entries(example.params).map(([key, value]) => ({ name: key, value })),
+        params: listByPosition(Object.keys(properties), example.params),
         result: { name: 'result', value: example.result },
       },
     ],
@@ -129,6 +129,12 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     'x-calls-per-minute': method.callsPerMinute ?? null,
     ...(name === 'sub_subscribe' && { 'x-events': describeEvents(schemas) }),
   };
+}
+
+/** OpenRPC's tools send an example's values by position, so a skipped parameter needs a null in its place. */
+function listByPosition(names: string[], given: Record<string, unknown>): { name: string; value: unknown }[] {
+  const count = names.findLastIndex((name) => given[name] !== undefined) + 1;
+  return names.slice(0, count).map((name) => ({ name, value: given[name] ?? null }));
 }
 
 function describeEvents(schemas: Record<string, JsonSchema>): ContentDescriptor[] {
