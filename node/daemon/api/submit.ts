@@ -11,29 +11,38 @@ import type { Transaction, TransactionBody } from '../../chain/protocol/types.ts
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import { type NodeAccess, tipState } from '../access/node-access.ts';
 import { rejected } from '../rpc/errors.ts';
+import type { RpcContext } from '../rpc/schema/methods.ts';
 import { checkNext } from '../store/chain/next-block.ts';
+import { awaitRepeat, awaitWrite, refuseIfStalled } from './writes/waits.ts';
 import { checkSync } from './writes/windows.ts';
 
 interface SubmitOptions {
   /** The client's request; absent if one of the node's own roles wrote the transaction. */
   readonly client?: ClientWrite;
+  /** Of the client's call. */
+  readonly context?: RpcContext;
   readonly explain: (refusal: Violation) => WattmeshError;
 }
 
 /**
- * Stores a transaction in the outbox, and returns its id once it is durable. Throws NODE_NOT_IN_SYNC, or the code of
- * the outbox's refusal.
+ * Stores a transaction in the outbox, and returns its id once it is durable. Throws NODE_NOT_IN_SYNC, WRITE_PENDING,
+ * or the code of the outbox's refusal.
  */
 export async function storeWrite(
   access: NodeAccess,
   transaction: Transaction,
-  { client, explain }: SubmitOptions,
+  { client, context, explain }: SubmitOptions,
 ): Promise<string> {
+  const { outbox } = access.core;
+  const id = transactionIdHex(transaction);
+
   // The outbox has already accepted a waiting transaction, so repeating it needs no sync.
-  const isWaiting = access.core.outbox?.get(transactionIdHex(transaction))?.status === 'waiting';
+  const isWaiting = outbox?.get(id)?.status === 'waiting';
   if (!isWaiting) checkSync(access, transaction.body);
 
-  const { idHex, violation } = await access.submit(transaction, client);
+  const submit = () => access.submit(transaction, client);
+  const isRepeat = context !== undefined && outbox?.isSaving(id);
+  const { idHex, violation } = await (isRepeat ? awaitRepeat(access, context, submit) : submit());
   if (violation !== null) throw explain(violation);
   return idHex;
 }
@@ -62,12 +71,25 @@ function precheck(access: NodeAccess, body: TransactionBody): Violation | null {
   return refused?.code === 'TX_WINDOW_CLOSED' ? null : refused;
 }
 
-/** Submits a transaction that a client has signed. Throws the violation's code if it is rejected. */
-export function submitChecked(access: NodeAccess, transaction: Transaction): Promise<string> {
+/** Submits a transaction that a client has signed. Throws STORE_STALLED, WRITE_PENDING, or the violation's code. */
+export function submitChecked(
+  access: NodeAccess,
+  transaction: Transaction,
+  context: RpcContext,
+): Promise<string> {
+  const id = transactionIdHex(transaction);
+
   // A client may repeat a pending transaction. One that came from a peer then enters the outbox too.
-  const isPending = access.core.mempool.get(transactionIdHex(transaction)) !== undefined;
+  const isPending = access.core.mempool.get(id) !== undefined;
   const foreseen = isPending ? null : precheck(access, transaction.body);
   if (foreseen !== null) throw rejected(foreseen);
 
-  return storeWrite(access, transaction, { client: {}, explain: rejected });
+  const isNew = !isPending && access.core.outbox?.get(id)?.status !== 'waiting';
+  if (isNew && !isUrgent(transaction)) refuseIfStalled(access);
+
+  return awaitWrite(
+    access,
+    context,
+    storeWrite(access, transaction, { client: {}, context, explain: rejected }),
+  );
 }

@@ -96,6 +96,8 @@ export interface OutboxView {
   /** Oldest first. */
   list(): Readonly<OutboxEntry>[];
   listWaiting(): Readonly<OutboxEntry>[];
+  /** Whether a transaction was accepted, and waits for its first save. */
+  isSaving(idHex: string): boolean;
   findRequest(id: string): ClientRequest | undefined;
   /** Why the latest save failed; null once one has succeeded. */
   saveFailure(): Violation | null;

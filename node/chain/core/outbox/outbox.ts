@@ -67,6 +67,10 @@ export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
       get: (idHex) => machine.entries.get(idHex),
       list: () => [...machine.entries.values()],
       listWaiting: () => [...machine.waiting],
+      isSaving(idHex) {
+        const entry = machine.entries.get(idHex);
+        return entry !== undefined && machine.submissions.get(entry)?.isSaved === false;
+      },
       findRequest: (id) => machine.requests.get(id),
       saveFailure: () => machine.saveFailure?.violation ?? null,
     },

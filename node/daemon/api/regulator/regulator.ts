@@ -108,8 +108,12 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
     regulator_cosign: handleSigning(access, 'regulator_cosign', ({ transaction }) =>
       prepareCosigning(access, transaction),
     ),
-    async regulator_getAnswer({ id, inputHash }) {
-      const answer = await findAnswer<Result<'regulator_propose'>>(access, { id, digest: inputHash });
+    async regulator_getAnswer({ id, inputHash }, context) {
+      const answer = await findAnswer<Result<'regulator_propose'>>(
+        access,
+        { id, digest: inputHash },
+        context,
+      );
       return { answer: answer ?? null, asOf: asOf(access) };
     },
   };

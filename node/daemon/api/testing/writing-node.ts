@@ -50,11 +50,21 @@ async function openNode(
   const history = createHistory();
   const callers: ((answer: unknown) => void)[] = [];
 
+  let disk = Promise.resolve();
+
+  /** Makes the outbox's writes wait until the returned function is called. */
+  function holdOutbox(): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    disk = promise;
+    return resolve;
+  }
+
   async function step(event: CoreEvent): Promise<void> {
     for (const effect of core.step(event, { ...now })) {
       if (effect.type === 'submitted') callers[effect.requestId]!(effect);
       if (effect.type === 'notify') history.onNotice(core, effect.notice, now.wallMs);
       if (effect.type === 'saveOutbox') {
+        await disk;
         await outbox.save(effect);
         await step({ type: 'outboxSaved', failure: null });
       }
@@ -89,6 +99,7 @@ async function openNode(
     access,
     now,
     step,
+    holdOutbox,
     relay: (transaction: Transaction) => ask({ type: 'submit', transaction, isRelayed: true }),
   };
 }
@@ -104,7 +115,7 @@ export async function startWritingNode(given: TestCommunity = {}, records = new 
   });
   const { genesis } = rules;
   const nonce = createGenesisBlock(genesis, genesisState).signedHeader.header.nonce;
-  const { access, now, step, relay } = await openNode({ genesis, nonce }, rules, records);
+  const { access, now, step, relay, holdOutbox } = await openNode({ genesis, nonce }, rules, records);
   const { chain, mempool } = access.core;
   const sign = (body: TransactionBody): Transaction => signTransaction(rules, body);
 
@@ -126,5 +137,5 @@ export async function startWritingNode(given: TestCommunity = {}, records = new 
     }
   }
 
-  return { ...callersOf(access), access, records, now, mine, sign, relay };
+  return { ...callersOf(access), access, records, now, mine, sign, relay, holdOutbox };
 }

@@ -78,6 +78,8 @@ export type Result<M extends MethodName> = z.output<ReturnType<Table[M]['result'
 
 export interface RpcContext {
   readonly access: Access;
+  /** Whether the client has closed its connection, or at least its sending side. Absent: it never leaves. */
+  readonly hasLeft?: () => boolean;
 }
 
 export type RpcHandlers = {

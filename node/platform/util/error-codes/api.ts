@@ -71,4 +71,8 @@ export const API_ERRORS = {
     'The transaction is sent and may take effect, but the disk failed, so a restart forgets it.',
   ],
   VERIFY_BUSY: ['limitExceeded', 'Another verification is running.'],
+  WRITE_PENDING: [
+    'failure',
+    'The write is signed but not yet confirmed, so it may still take effect; do not replace it.',
+  ],
 } satisfies ErrorTable;

@@ -64,7 +64,10 @@ export const NODE_ERRORS = {
   STORE_NO_PERMISSION: ['failure', "The node's user cannot read or write the store."],
   STORE_NO_SPACE: ['failure', 'The disk is full; a running node resumes once space is freed.'],
   STORE_RECORD_DAMAGED: ['failure', 'A stored record is corrupt.'],
-  STORE_STALLED: ['failure', 'The disk has finished no write for 30 s; the node resumes once it does.'],
+  STORE_STALLED: [
+    'failure',
+    'The disk has finished no write for 30 s; the node refuses new writes until it does.',
+  ],
   STORE_TOO_MANY_FILES: ['failure', 'Too many open files; raise `ulimit -n`.'],
   STORE_WRITES_STOPPED: ['failure', 'The store rejects writes after a failure until it is reopened.'],
 } satisfies ErrorTable;
