@@ -1,7 +1,7 @@
 /** Warns root of files that would lock a data folder's own user out. */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { findDataFolder, takeWrittenAsRoot } from '../daemon/setup/as-owner.ts';
+import { findDataFolder } from '../daemon/setup/as-owner.ts';
 import { findOtherOwner, formatChown, nameOwner } from '../platform/files/folder-owner.ts';
 import { printCommand, printWarning } from './output.ts';
 import { defaultDataDir } from './paths.ts';
@@ -32,13 +32,22 @@ function hasNewRootFile(path: string, sinceMs: number): boolean {
   }
 }
 
-/** After a command, looks for its files in the data folders that it selected, or that hold a path among its words. */
-export function warnOfRootFiles(argv: readonly string[], startMs: number): void {
+/** The data folders with new files of root's, of those that a command selected or that hold a path among its words. */
+function listChangedFolders(argv: readonly string[], startMs: number): string[] {
   const words = argv.map((word) => word.replace(/^--[\w-]+=/, ''));
   const paths = [findSelectedFolder() ?? defaultDataDir(), ...words];
-  const changed = [...new Set(paths.flatMap((path) => findDataFolder(path) ?? []))].filter(
+  return [...new Set(paths.flatMap((path) => findDataFolder(path) ?? []))].filter(
     (dir) => findOtherOwner(dir) !== null && hasNewRootFile(`${dir}/`, startMs),
   );
+}
 
-  for (const dir of new Set([...takeWrittenAsRoot(), ...changed])) warnOfRoot(dir);
+/** Never throws: the command has ended, and its exit code must stay true. */
+export function warnOfRootFiles(argv: readonly string[], startMs: number): void {
+  try {
+    for (const dir of listChangedFolders(argv, startMs)) warnOfRoot(dir);
+  } catch (error) {
+    printWarning(
+      `cannot tell whether root has left files in another user's folder: ${(error as Error).message}`,
+    );
+  }
 }

@@ -1,6 +1,15 @@
 /** Keeps a command that root runs from leaving files in a data folder that the folder's own user cannot open. */
 
-import { chmodSync, existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fstatSync,
+  lstatSync,
+  openSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import {
@@ -14,16 +23,12 @@ import {
 } from '../../platform/files/folder-owner.ts';
 import { ENTER, findRefusal, WRITE } from '../../platform/files/path-access.ts';
 import { readFileLimited } from '../../platform/files/read-file.ts';
+import { standIn } from '../../platform/files/stand-in.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
 const STICKY = 0o1000;
 /** The group's bit also shows a right from an access control list. */
 const WRITABLE_BY_OTHERS = 0o022;
-
-const writtenAsRoot: string[] = [];
-
-/** The other users' folders in which `writeAsOwner` had to write as root since the last call. */
-export const takeWrittenAsRoot = (): string[] => writtenAsRoot.splice(0);
 
 /** Root may write to a write-protected folder, so the owner lifts that protection for the length of the write. */
 function writeUnprotected<T>(dataDir: string, write: () => T): T {
@@ -39,9 +44,10 @@ function writeUnprotected<T>(dataDir: string, write: () => T): T {
 }
 
 /**
- * Runs a synchronous write into a data folder. For root in another user's folder, it runs with that user's ids, unless
- * the user cannot reach the folder. If that user may not make the write, root runs the one that `findRootWrite` gives.
- * Throws FILE_ACCESS if there is none.
+ * Runs a synchronous write into a data folder. For root in another user's folder, it runs with that user's ids.
+ * Where root cannot take them, or the user cannot reach the folder, root stands in, so the write may use only the functions
+ * of `atomic-write.ts` and `stand-in.ts`. If it is denied, root runs the one that `findRootWrite` gives. Throws FILE_ACCESS
+ * if there is none.
  */
 export function writeAsOwner<T>(
   dataDir: string | null,
@@ -51,13 +57,9 @@ export function writeAsOwner<T>(
   const owner = dataDir === null ? null : findOtherOwner(dataDir);
   if (dataDir === null || owner === null) return write();
 
-  if (!canReach(owner, dataDir)) {
-    writtenAsRoot.push(dataDir);
-    return write();
-  }
-
+  const isActing = canReach(owner, dataDir);
   try {
-    return actAs(owner, () => writeUnprotected(dataDir, write));
+    return isActing ? actAs(owner, () => writeUnprotected(dataDir, write)) : standIn(owner, dataDir, write);
   } catch (cause) {
     if (!isDenied(cause)) throw cause;
 
@@ -65,10 +67,13 @@ export function writeAsOwner<T>(
     if (rootWrite) return rootWrite();
 
     const [user, { path = dataDir }] = [nameOwner(owner), cause as NodeJS.ErrnoException];
+    const ifLinked = isActing
+      ? 'if a link there leads out of the folder, remove it or let that user write to its target'
+      : 'root follows no link here, so if there is one, remove it or run this command as that user';
     throw new WattmeshError({
       code: 'FILE_ACCESS',
-      message: `${path} cannot be written by user ${user}, who owns ${dataDir}`,
-      remedy: `if a link there leads out of the folder, remove it or let that user write to its target; otherwise remove any write protection, and run: ${formatChown(user, dataDir)}`,
+      message: `${path} cannot be written ${isActing ? 'by' : 'for'} user ${user}, who owns ${dataDir}`,
+      remedy: `${ifLinked}; otherwise remove any write protection, and run: ${formatChown(user, dataDir)}`,
       details: { path },
       cause,
     });
@@ -80,6 +85,8 @@ function mayChange(owner: Owner, dir: string): boolean {
   const folder = lstatSync(dir);
   if (folder.uid === owner.uid) return true;
   if ((folder.mode & WRITABLE_BY_OTHERS) === 0) return false;
+  // Only the user's own ids show its groups and the access control lists.
+  if (!owner.canAct) return true;
 
   // A probe that fails for another reason, such as a quota, shows nothing about the user's rights.
   const refusal = actAs(owner, () => findRefusal(dir, folder, WRITE | ENTER));
@@ -121,7 +128,7 @@ export function createInClosedSubfolders<File extends { path: string }>(
   create: (file: File) => void,
 ): readonly File[] {
   const owner = findOtherOwner(dataDir);
-  if (owner === null || !canReach(owner, dataDir)) return files;
+  if (owner === null) return files;
 
   const [realDir, startDir] = [realpathSync(dataDir), process.cwd()];
   const others: File[] = [];
@@ -168,23 +175,40 @@ export function writeOutput<T>(path: string, write: () => T, source?: string): T
   return writeAsOwner(isOwn ? dir : null, write, () => write);
 }
 
-/** Reads a data folder's files, and lists those that root could read but the folder's owner cannot. */
+/** Judges the open file, because its path may meanwhile lead to another. Null if it is not the owner's. */
+function readIfOwned(owner: Owner, path: string, maxBytes: number): Buffer | null {
+  const fd = openSync(path, 'r');
+  try {
+    const stats = fstatSync(fd);
+    const isOwned = stats.uid === owner.uid && stats.isFile();
+    return isOwned && stats.size <= maxBytes ? readFileLimited(fd, maxBytes) : null;
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function readIfAllowed(owner: Owner, path: string, maxBytes: number): Buffer | null {
+  try {
+    return actAs(owner, () => readFileLimited(path, maxBytes));
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    return null;
+  }
+}
+
+/** Reads a data folder's files, and lists those that only root is known to have a right to. `lack` says why. */
 export function createOwnerReader(dataDir: string) {
-  const found = findOtherOwner(dataDir);
-  const owner = found !== null && canReach(found, dataDir) ? found : null;
+  const owner = findOtherOwner(dataDir);
+  const isActing = owner !== null && canReach(owner, dataDir);
   const denied: string[] = [];
 
   function read(path: string, maxBytes: number): Buffer {
     if (owner === null) return readFileLimited(path, maxBytes);
 
-    try {
-      return actAs(owner, () => readFileLimited(path, maxBytes));
-    } catch (error) {
-      if (!isDenied(error)) throw error;
-      denied.push(path);
-      return readFileLimited(path, maxBytes);
-    }
+    const bytes = (isActing ? readIfAllowed : readIfOwned)(owner, path, maxBytes);
+    if (bytes === null) denied.push(path);
+    return bytes ?? readFileLimited(path, maxBytes);
   }
 
-  return { read, denied };
+  return { read, denied, lack: isActing ? 'cannot read' : 'does not own' };
 }

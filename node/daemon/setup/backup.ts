@@ -1,15 +1,6 @@
 /** Backs up and restores what peers cannot supply: keys, settings, the register and the billing folder. */
 
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  statSync,
-} from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
@@ -19,6 +10,7 @@ import { parseLargeJson5 } from '../../inputs/config/large-json.ts';
 import { readNodeConfig } from '../../inputs/config/layers.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
 import { decodeText, MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
+import { makeFolders } from '../../platform/files/stand-in.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { closedMonths } from '../store/closed-months.ts';
 import { createInClosedSubfolders, createOwnerReader, writeAsOwner, writeOutput } from './as-owner.ts';
@@ -172,7 +164,7 @@ export function writeBackup(
     const target = realpathSync(file);
     if (!isInside(realpathSync(folder.root), target))
       warn(
-        `${file} leads to ${target}, which the data folder's owner cannot read. It is in the backup: restoring that, or changing its owner, would give it to that user`,
+        `${file} leads to ${target}, which the data folder's owner ${reader.lack}. It is in the backup: restoring that, or changing its owner, would give it to that user`,
       );
   }
 
@@ -270,7 +262,7 @@ const inUse = (message: string): WattmeshError =>
   });
 
 function createPrivateFiles(files: readonly { path: string; text: Buffer }[]): void {
-  for (const file of files) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
+  for (const file of files) makeFolders(dirname(file.path), 0o700);
   createFiles(files.map((file) => ({ ...file, mode: 0o600 })));
 }
 

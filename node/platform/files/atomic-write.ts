@@ -26,6 +26,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { requireFolder } from './folder-watch.ts';
+import { atEntry, changeIfSupported, type Ids, removeFile } from './stand-in.ts';
 
 export interface AtomicWriteOptions {
   /** Permissions before the umask. Default: those of the replaced file, or 0o666. */
@@ -99,26 +100,28 @@ function naming<T>(path: string, action: () => T): T {
 }
 
 function inheritAccess(fd: number, replaced: Stats, mode: number | undefined): void {
-  try {
+  changeIfSupported(() => {
     if (mode === undefined) fchmodSync(fd, replaced.mode & 0o777);
     // A command run with sudo must not change the file's owner.
     if (process.getuid?.() === 0) fchownSync(fd, replaced.uid, replaced.gid);
-  } catch (error) {
-    // FAT and some container mounts have neither modes nor owners.
-    if (!['EPERM', 'EINVAL', 'ENOTSUP', 'ENOSYS'].includes(codeOf(error))) throw error;
-  }
+  });
 }
 
 /** `writeFileAtomic` for content that is produced piece by piece. */
 export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): AtomicFile {
+  return openFor(null, path, options);
+}
+
+/** For an owner, root only ever creates a file and renames it, because neither follows a link. */
+function openFor(owner: Ids | null, path: string, options: AtomicWriteOptions): AtomicFile {
   requireFolder(path);
 
   const { mode, exclusive = false } = options;
-  const replaced = statSync(path, { throwIfNoEntry: false });
+  const replaced = owner === null ? statSync(path, { throwIfNoEntry: false }) : undefined;
   // Pipes and devices cannot be replaced. For an exclusive write, opening the path itself raises EEXIST.
   const isDirect =
     replaced !== undefined && (exclusive || !replaced.isFile() || DESCRIPTOR_PATH.test(resolve(path)));
-  const target = exclusive || isDirect ? path : followLinks(path);
+  const target = exclusive || isDirect || owner !== null ? path : followLinks(path);
   // A rename ignores write protection. Secrets, which come with a mode, are often read-only and still replaced.
   const isProtected = replaced !== undefined && (replaced.mode & 0o222) === 0;
   if (isProtected && !isDirect && mode === undefined) accessSync(path, constants.W_OK);
@@ -129,6 +132,7 @@ export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): 
   function commit(): void {
     if (isDirect) return;
     if (replaced !== undefined) inheritAccess(fd, replaced, mode);
+    if (owner !== null) changeIfSupported(() => fchownSync(fd, owner.uid, owner.gid));
     fsyncSync(fd);
     // Reserves the name. A hard link would do so in one step, but FAT backup drives have none.
     if (exclusive) closeSync(openSync(target, 'wx', 0o600));
@@ -147,14 +151,20 @@ export function openAtomicFile(path: string, options: AtomicWriteOptions = {}): 
 }
 
 /** Writes and syncs a temporary file, renames it over `path` (following links), and syncs the directory. */
-export function writeFileAtomic(path: string, data: string | Uint8Array, options?: AtomicWriteOptions): void {
-  const file = openAtomicFile(path, options);
-  try {
-    file.write(data);
-    file.commit();
-  } finally {
-    file.close();
-  }
+export function writeFileAtomic(
+  path: string,
+  data: string | Uint8Array,
+  options: AtomicWriteOptions = {},
+): void {
+  atEntry(path, (entry, owner) => {
+    const file = openFor(owner, entry, options);
+    try {
+      file.write(data);
+      file.commit();
+    } finally {
+      file.close();
+    }
+  });
 }
 
 /** Creates all of the files or, after an error, none, so that the command can be repeated. Never replaces a file. */
@@ -165,7 +175,7 @@ export function createFiles(
     try {
       writeFileAtomic(path, text, { ...options, exclusive: true });
     } catch (error) {
-      for (const created of files.slice(0, index)) rmSync(created.path);
+      for (const created of files.slice(0, index)) removeFile(created.path);
       throw error;
     }
   }
@@ -175,12 +185,14 @@ export function createFiles(
 export function removeTemporaryFiles(path: string): void {
   requireFolder(path);
 
-  const target = followLinks(path);
-  const [dir, base] = [dirname(target), basename(target)];
-  if (!existsSync(dir)) return;
-  for (const name of readdirSync(dir)) {
-    if (name.startsWith(base) && TEMPORARY_SUFFIX.test(name.slice(base.length))) rmSync(join(dir, name));
-  }
+  atEntry(path, (entry, owner) => {
+    const target = owner === null ? followLinks(entry) : entry;
+    const [dir, base] = [dirname(target), basename(target)];
+    if (!existsSync(dir)) return;
+    for (const name of readdirSync(dir)) {
+      if (name.startsWith(base) && TEMPORARY_SUFFIX.test(name.slice(base.length))) rmSync(join(dir, name));
+    }
+  });
 }
 
 /** Appends all of `text` or none of it, so that a later line never continues a partial one. One writer at a time. */

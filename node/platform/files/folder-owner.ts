@@ -10,12 +10,15 @@ import { shellWord } from '../util/shell-word.ts';
 /** The group "nogroup". */
 const NO_GROUP = 65_534;
 
+/** The system refuses in a container without capabilities. Node.js 20 does if it may use io_uring, as on Debian 13. */
+const FIXED_IDS = ['EPERM', 'EINVAL', 'ERR_INVALID_STATE', 'ERR_WORKER_UNSUPPORTED_OPERATION'];
+
 export interface Owner {
   readonly uid: number;
   readonly gid: number;
   /** Null: the user database has no entry, as for a container's user. */
   readonly login: string | null;
-  /** False where root may not change its ids, as in a container without capabilities. */
+  /** False where root may not change its ids. `login` is then unknown. */
   readonly canAct: boolean;
 }
 
@@ -57,7 +60,7 @@ export function findOtherOwner(dir: string): Owner | null {
     const account = actAs({ ...unlisted, canAct: true }, readAccount);
     return { ...unlisted, ...(account && { gid: account.gid, login: account.username }), canAct: true };
   } catch (error) {
-    if (!['EPERM', 'EINVAL'].includes(codeOf(error))) throw error;
+    if (!FIXED_IDS.includes(codeOf(error))) throw error;
     return { ...unlisted, canAct: false };
   }
 }

@@ -16,7 +16,7 @@ import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { actAs, findOtherOwner, nameOwner, type Owner } from '../../../platform/files/folder-owner.ts';
-import { ENTER, READ, WRITE } from '../../../platform/files/path-access.ts';
+import { ENTER, judgeByModes, READ, WRITE } from '../../../platform/files/path-access.ts';
 import { isOpenToOthers } from '../../../platform/files/private-folder.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { type Finding, finding, type Place, toBadFinding } from './checks.ts';
@@ -33,8 +33,10 @@ export interface FolderCheck {
   genesis: Genesis | null;
 }
 
-export const runFor = <T>(owner: Owner | null, action: () => T): T =>
-  owner?.canAct ? actAs(owner, action) : action();
+export function runFor<T>(owner: Owner | null, action: () => T): T {
+  if (owner === null) return action();
+  return owner.canAct ? actAs(owner, action) : judgeByModes(owner.uid, action);
+}
 
 /** Null if this user may write to the folder, or create it. */
 const findWriteProblem = (dataDir: string) =>
@@ -130,7 +132,7 @@ export function checkFolder(place: Place, platform = process.platform): FolderCh
   const result = { owner, ...runFor(owner, () => readFolder(place, platform)) };
   if (owner === null || owner.canAct) return result;
 
-  const detail = `the files were judged for root, who may not act as their owner, user ${nameOwner(owner)}, here`;
+  const detail = `the files were judged only by their modes, because root cannot act as their owner, user ${nameOwner(owner)}, here`;
   return {
     ...result,
     findings: [finding('files', 'note', detail, 'run this command as that user'), ...result.findings],

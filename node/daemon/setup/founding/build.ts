@@ -1,6 +1,6 @@
 /** Collects the founders' requests into the founding file. */
 
-import { mkdirSync, readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MIN_REPORTS } from '../../../chain/market/observations.ts';
 import { MAX_ORACLES, MAX_REGULATORS } from '../../../chain/protocol/authority-types.ts';
@@ -8,6 +8,7 @@ import { MAX_SIGNATURES, PROTOCOL_VERSION } from '../../../chain/protocol/types.
 import { readChainCommunityFile } from '../../../inputs/community/file/read.ts';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { createFiles } from '../../../platform/files/atomic-write.ts';
+import { makeFolders } from '../../../platform/files/stand-in.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeOutput } from '../as-owner.ts';
@@ -160,7 +161,7 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
   requireNewOutput(out);
   const files = [{ path: out, text: documentText(document) }, ...registerFiles(register, members)];
   writeOutput(out, () => {
-    mkdirSync(dirname(out), { recursive: true });
+    makeFolders(dirname(out));
     createFiles(files);
   });
 

@@ -1,7 +1,7 @@
 /** Generates a founder's keys and signs its request. */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import { PROTOCOL_VERSION } from '../../../chain/protocol/types.ts';
@@ -14,6 +14,7 @@ import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.
 import type { HomeConfig } from '../../../inputs/config/node-config.ts';
 import { scaleOfCurrency } from '../../../inputs/tariffs/currencies.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { makeFolders, removeFile } from '../../../platform/files/stand-in.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { findDataFolder, writeAsOwner } from '../as-owner.ts';
@@ -105,7 +106,7 @@ function saveRequest(
   try {
     if (out !== null) {
       const write = (): void => {
-        mkdirSync(dirname(out), { recursive: true });
+        makeFolders(dirname(out));
         writeFileAtomic(out, text, { exclusive: true });
       };
       writeAsOwner(
@@ -115,7 +116,7 @@ function saveRequest(
       );
     }
   } catch (error) {
-    if (newKeys !== null) writeAsOwner(folder.root, () => rmSync(folder.keys));
+    if (newKeys !== null) writeAsOwner(folder.root, () => removeFile(folder.keys));
     throw error;
   }
 

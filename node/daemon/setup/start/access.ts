@@ -6,7 +6,7 @@ import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { formatChown, nameUser, statIfReachable } from '../../../platform/files/folder-owner.ts';
-import { ENTER, findRefusal, READ, WRITE } from '../../../platform/files/path-access.ts';
+import { ENTER, findRefusal, READ, readJudgedUser, WRITE } from '../../../platform/files/path-access.ts';
 import { isBug } from '../../../platform/util/bugs.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -33,7 +33,7 @@ function findOwnLinkedFolder(root: string, path: string, uid: number): string | 
 }
 
 function adviseAccess({ path, rights }: Need, stats: Stats, root: string): string {
-  const uid = process.geteuid?.();
+  const uid = readJudgedUser();
   if (uid === undefined) return 'give this user access to it';
 
   const user = nameUser(uid);
@@ -74,7 +74,8 @@ function checkRights(need: Need, stats: Stats, root: string): WattmeshError | nu
 
   const verb = rights & WRITE ? 'write to' : need.kind === 'file' ? 'read' : 'enter';
   const mode = (stats.mode & 0o777).toString(8).padStart(4, '0');
-  const user = process.geteuid === undefined ? 'this user' : `user ${nameUser(process.geteuid())}`;
+  const uid = readJudgedUser();
+  const user = uid === undefined ? 'this user' : `user ${nameUser(uid)}`;
   const message = `${user} cannot ${verb} ${path} (owner ${nameUser(stats.uid)}, mode ${mode})`;
   return accessError(path, message, adviseAccess(need, stats, root));
 }

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { awaitsAdmission, type DataFolder } from '../../../inputs/config/data-folder.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { statIfReachable } from '../../../platform/files/folder-owner.ts';
-import { ENTER, findRefusal, READ, WRITE } from '../../../platform/files/path-access.ts';
+import { ENTER, findRefusal, READ, readJudgedUser, WRITE } from '../../../platform/files/path-access.ts';
 
 export interface Need {
   readonly path: string;
@@ -52,7 +52,7 @@ function listReadingsNeeds(dir: string): Need[] {
 
 function listOutboxNeeds(dir: string): Need[] {
   const [own, ...inner] = listStoreNeeds(dir) as [Need, ...Need[]];
-  if (statIfReachable(dir)?.uid !== process.geteuid?.()) return [own, ...inner];
+  if (statIfReachable(dir)?.uid !== readJudgedUser()) return [own, ...inner];
 
   // A start resets the mode of an outbox that its user owns.
   return [needFolder(dir, 0), ...(statIfReachable(`${dir}/.`) ? inner : [])];
