@@ -180,14 +180,22 @@ interface Change {
 }
 
 /** The block that included an entry, if a change finds it replaced for the first time. */
-function findOrphanedBlock({ core }: OutboxMachine, entry: Entry, change: Change): BlockPosition | null {
+function findOrphanedBlock(
+  { core, reviewed }: OutboxMachine,
+  entry: Entry,
+  change: Change,
+): BlockPosition | null {
   const { status, block, orphaned } = entry;
   if (block === null || change.status === undefined) return null;
   if (status !== 'included' && (status !== 'waiting' || block.idHex === orphaned?.idHex)) return null;
 
-  // A node that downloads its chain again has not reached the block yet. Only another outcome shows that it never will.
-  if (block.height > core.chain.tip().height)
+  if (block.height > core.chain.tip().height) {
+    // The chain has been that long, so a shorter branch has won.
+    if (reviewed !== null && reviewed.tip.height >= block.height) return block;
+
+    // A node that downloads its chain again has not reached the block yet. Only another outcome shows that it never will.
     return change.status === 'waiting' || change.status === 'invalid' ? null : block;
+  }
 
   const onMain = ifReadable(() => core.chain.mainChainAt(block.height));
   return onMain && onMain.idHex !== block.idHex ? block : null;

@@ -278,6 +278,31 @@ describe('a full node', () => {
     ]);
   });
 
+  it('names an orphaned block that stood above the winning tip, also if another order took its slot', async () => {
+    const node = await startNode();
+    node.step({ type: 'submit', requestId: 0, transaction: order(1), client: {} });
+    await node.flush();
+
+    const lost = mineBranch(7);
+    const { node: parent, execution } = lost.at(-1);
+    lost.push(mineBlock(rules, { parent, state: execution.state }, [order(1)]));
+    node.connect(lost);
+
+    // The votes of all three miners outweigh the length of one miner's branch.
+    const won = mineBranch(1, { author: 1, held: [order(1, 999)] });
+    for (const author of [2, 0, 1, 2]) {
+      const { node: parent, execution } = won.at(-1);
+      won.push(mineBlock(rules, { parent, state: execution.state, author }));
+    }
+    node.connect(won);
+
+    expect(node.core.chain.tip().height).toBe(5);
+    expect(node.fates).toEqual([
+      ['included', null],
+      ['invalid', { height: 8, idHex: lost.at(-1).node.idHex }],
+    ]);
+  });
+
   it('never revives a decree that it refused, when the block that used its number is replaced', async () => {
     const node = await startNode();
     node.submit(lift(1));
