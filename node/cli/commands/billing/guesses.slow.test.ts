@@ -322,6 +322,34 @@ describe('the next close', () => {
     expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
   });
 
+  const writeLone = (readings, from, until) =>
+    writeRows('Import meter reading (kWh)', (hour) => kwh(readings[hour]), [from, until + 1]);
+
+  it('names the revision of a month without any use, whose file is gone', async () => {
+    const readings = listReadings(use, [0, JUNE]);
+    const lane = startJune(writeLone(readings, 0, JUNE));
+    expect(await lane.book()).toBe(0);
+
+    rmSync(lane.at('d/flat-2026-06.csv'));
+    lane.write('d/flat-2026-07.csv', writeLone(listReadings(), JUNE, BOTH));
+    expect(lane.read(undefined, '2026-07').stop).toMatch(/287\.720 kWh more.*--month 2026-06 --revise/);
+  });
+
+  it('hands no catch-up to a month of calculation 5, until that is recalculated', async () => {
+    const readings = listReadings(use, [580, 730]);
+    const lane = startJune(writeLone(readings, 0, JUNE));
+    const totals = { ...lane.read().totals, calculation: 5, closingReadings: undefined };
+    await appendEntry(lane.open().books, prepareIssue(lane.open(), totals).issue);
+
+    lane.write('d/flat-2026-07.csv', writeLone(readings, JUNE, BOTH));
+    const remedy = '--month 2026-06 --revise --recalculate --estimate similar-days';
+    expect(lane.read('similar-days', '2026-07').stop).toContain(remedy);
+
+    expect((await lane.billing('close', ...remedy.split(' '))).code).toBe(0);
+    const juneWh = listIssues(lane.open().books).at(-1).invoices[0].importWh;
+    expect(juneWh + (await lane.book('similar-days', '2026-07'))).toBe(TRUE_WH + 297_680);
+  });
+
   it('only warns after a month of calculation 5, which keeps its amounts', async () => {
     const lane = startJune(writeBoth(layout));
     const totals = { ...lane.read().totals, calculation: 5, closingReadings: undefined };

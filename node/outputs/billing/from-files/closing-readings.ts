@@ -5,6 +5,7 @@ import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
 import { measure, type Period } from '../../../inputs/meter-exports/series.ts';
 import { MIN_DIFFERENCE_WH, type Witness } from '../../../inputs/meter-exports/witness.ts';
+import { DAY_MS } from '../../../platform/util/time.ts';
 import type { ClosingReading } from '../model/totals.ts';
 import type { BilledMember } from './checks.ts';
 import { type Flow, nameFlow } from './meters.ts';
@@ -25,7 +26,12 @@ export interface Mismatch {
   readonly subject: string;
   /** Negative if too much is billed. */
   readonly unbilledWh: number;
+  /** Whether the files reach back far enough to show what a revision would change. */
+  readonly isAtHand: boolean;
 }
+
+/** Files that hold the month before begin at least this long before its end. */
+const SHORTEST_MONTH_MS = 27 * DAY_MS;
 
 /** A meter passes from one member to the next. One without an id is known only by its member. */
 function listWitnessed({ members }: BilledMonth) {
@@ -121,17 +127,26 @@ export function listMismatches(month: BilledMonth): Mismatch[] {
     if (closing === undefined || flow.span.startMs > month.period.startMs) return [];
 
     const unbilledWh = findUnbilledWh(month, flow, witness, closing) || findRetractedWh(month, flow, closing);
-    return unbilledWh === 0 ? [] : { subject, unbilledWh };
+    const neededMs = Math.max(closing.atMs, month.period.startMs - SHORTEST_MONTH_MS);
+    return unbilledWh === 0 ? [] : { subject, unbilledWh, isAtHand: witness.readings[0]!.atMs <= neededMs };
   });
 }
 
+interface EarlierGap extends Mismatch {
+  /** Whether a lone register caught up in this month, which would lose that energy to the earlier one. */
+  readonly isMoved: boolean;
+}
+
 /** Without a closing reading, only the files of both months show energy that the earlier one left unbilled. */
-export function listEarlierGaps(month: BilledMonth): Mismatch[] {
+export function listEarlierGaps(month: BilledMonth): EarlierGap[] {
   const edgeMs = month.period.startMs;
 
-  return listWitnessed(month).flatMap(({ flow, subject }) => {
+  return listWitnessed(month).flatMap(({ flow, witness, subject }) => {
     const last = flow.counted?.findLast(({ startMs }) => startMs < edgeMs);
     if (last === undefined || last.endMs < edgeMs) return [];
-    return { subject, unbilledWh: measure(flow.series!, last.startMs, edgeMs).wh };
+
+    const unbilledWh = measure(flow.series!, last.startMs, edgeMs).wh;
+    const isMoved = witness.steps.some((step) => step.isOwn && step.startMs < edgeMs && edgeMs < step.endMs);
+    return { subject, unbilledWh, isAtHand: true, isMoved };
   });
 }

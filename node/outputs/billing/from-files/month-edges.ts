@@ -30,12 +30,12 @@ type Recalculate = (
 const findClosingReadings = ({ books }: IssueRequest, month: string): readonly ClosingReading[] | undefined =>
   listIssues(books, month).at(-1)?.closingReadings;
 
-const formatRevision = (month: string, flag = ''): string =>
+const formatRevision = (month: string, flag: string): string =>
   `billing close --month ${month} --revise${flag} --estimate similar-days`;
 
-function describeMismatch({ subject, unbilledWh }: Mismatch, previous: string): string {
+function describeMismatch({ subject, unbilledWh }: Mismatch, previous: string, flag: string): string {
   const difference = `${withKwh(Math.abs(unbilledWh))} ${unbilledWh > 0 ? 'more' : 'less'}`;
-  return `${subject} counted ${difference} than was billed up to the end of ${previous}; with the downloads of both months in one folder (--readings), run "${formatRevision(previous)}" first`;
+  return `${subject} counted ${difference} than was billed up to the end of ${previous}; with the downloads of both months in one folder (--readings), run "${formatRevision(previous, flag)}" first. Only if the meter was replaced, set "checkTotals" to false for the new one's file in "fileChoices"`;
 }
 
 /** A revision that changes no amount is not recorded, so it cannot be demanded. */
@@ -43,11 +43,15 @@ function demandRevision(
   given: IssueRequest,
   previous: string,
   mismatches: readonly Mismatch[],
+  flag: string,
   recalculate: Recalculate,
 ): readonly string[] {
   const { source, books, nowMs } = given;
   const request = { source, books, nowMs };
-  const demands = mismatches.map((mismatch) => describeMismatch(mismatch, previous));
+  const demands = mismatches.map((mismatch) => describeMismatch(mismatch, previous, flag));
+
+  // Without its files a month counts as zero, which is no change for a meter that was billed as idle.
+  if (!mismatches.every(({ isAtHand }) => isAtHand)) return demands;
 
   try {
     for (const estimate of ['similar-days', 'zero'] as const) {
@@ -86,20 +90,22 @@ export function checkEdges(
   const previous = addMonths(month, -1);
   const billed = { ...own, previous: findClosingReadings(request, previous) ?? [] };
   const closingReadings = listClosingReadings(billed);
-  const mismatches = listMismatches(billed);
 
-  // Earlier releases kept no readings, and their months change only on request.
+  // Earlier releases kept no readings. Their months need a recalculation only for energy that this month hands to them.
   const closed = listIssues(request.books, previous).at(-1);
   const isUnrecorded = closed !== undefined && closed.closingReadings === undefined;
-  const unbilled = isUnrecorded ? listEarlierGaps(billed) : [];
+  const gaps = isUnrecorded ? listEarlierGaps(billed) : [];
+  const unbilled = gaps.filter(({ isMoved }) => !isMoved);
+  const mismatches = isUnrecorded ? gaps.filter(({ isMoved }) => isMoved) : listMismatches(billed);
+  const flag = isUnrecorded ? ' --recalculate' : '';
 
   return {
     closingReadings,
-    errors: mismatches.length === 0 ? [] : demandRevision(request, previous, mismatches, recalculate),
+    errors: mismatches.length === 0 ? [] : demandRevision(request, previous, mismatches, flag, recalculate),
     warnings: [
       ...unbilled.map(
         ({ subject, unbilledWh }) =>
-          `${subject} counted ${withKwh(unbilledWh)} in a gap at the end of ${previous}, which an earlier release closed; "${formatRevision(previous, ' --recalculate')}" bills that total`,
+          `${subject} counted ${withKwh(unbilledWh)} in a gap at the end of ${previous}, which an earlier release closed; "${formatRevision(previous, flag)}" bills that total`,
       ),
       ...warnOfNextMonth(request, month, closingReadings),
     ],
