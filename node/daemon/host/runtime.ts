@@ -47,6 +47,8 @@ export interface RuntimeParts {
   wallMs?: () => number;
   onNotice(notice: Notice): void;
   onRepaired(height: number): void;
+  /** This node has signed a block, which may never become its tip. */
+  onMined?(block: { height: number; id: Uint8Array }): void;
   /** The store's main chain differs from the core's, so the node must restart. */
   onRestart(): void;
   /** The core or one of its writes failed, and it takes no further event. Called at most once. */
@@ -290,7 +292,7 @@ function ignoreIfDiskFull({ parts }: RuntimeState, event: CoreEvent): boolean {
 
 /** Writes in order. Any failure except a full disk is fatal, because the core assumes the write is durable. */
 function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
-  const { store, onRepaired, log } = runtime.parts;
+  const { store, onRepaired, onMined, log } = runtime.parts;
 
   // Start immediately: the store orders the writes, and a read of the block then waits for this one.
   const perform = async (): Promise<void> => {
@@ -309,6 +311,9 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
     log.warn({ err: error }, 'unwritten blocks will be refetched from peers');
   });
   runtime.writes = runtime.writes.then(() => done);
+
+  const authored = effect.type === 'persist' ? effect.batch.authored : null;
+  if (authored !== null) callListener(log, 'journal', () => onMined?.(authored));
 }
 
 function serveOutbox(runtime: RuntimeState, effect: OutboxEffect): void {

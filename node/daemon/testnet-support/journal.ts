@@ -50,7 +50,7 @@ const FATES = ['pending', 'mined', 'orphaned', 'dropped', 'final', 'unknown'] as
 
 /**
  * Times are on the chain's clock. A miner's counters begin at 0 with each start. Releases up to 0.10.0 recorded no
- * `realMs`, no fates, no orphaned blocks, and of a tip only its hash.
+ * `realMs`, no fates, no mined or orphaned blocks, and of a tip only its hash.
  */
 export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
@@ -101,6 +101,7 @@ export type JournalEntry =
         parties?: string[];
       };
     }
+  | { event: 'mined'; height: number; hash: string; atMs: number }
   | {
       event: 'tip';
       hash: string;
@@ -221,6 +222,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     listened: z.object({ intents: ofStep.extend({ listeningMs: z.number(), heard: z.array(z.int()) }) }),
     learnt: ofStep,
     refused: z.object({ refusal: ofStep }),
+    mined: timed.extend(block.shape),
     tip: timed.extend({
       ...block.partial({ height: true }).shape,
       finalHeight: z.int().optional(),

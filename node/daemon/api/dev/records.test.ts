@@ -84,6 +84,7 @@ it('the record outlives restarts and a torn line', async () => {
     blocksStale: 1,
     expired: [expired(1)],
   });
+  expect(await getRecord()).not.toHaveProperty('mining');
 });
 
 it('serves the time at which mining was stopped, once it has resumed', async () => {
@@ -168,4 +169,24 @@ it('counts the blocks beyond the tips that it lists, for concurrent callers', as
   for (const record of await Promise.all([getRecord(), getRecord()])) {
     expect([record.tips.at(-1)!.atMs, record.blocksMined, record.damagedLines]).toEqual([19_999, 20_011, 0]);
   }
+});
+
+it('the record holds an own block that never became the tip, and each change of the final height', async () => {
+  const { dataDir, getRecord } = createNode();
+  const journal = openJournal(dataDir, 100, log);
+  const noteTip = (atMs, finalHeight) =>
+    journal.note({ event: 'tip', hash: `t${atMs}`, atMs, finalHeight, blocksMined: 0, blocksStale: 0 });
+
+  noteTip(110, 3);
+  journal.note({ event: 'mined', height: 16, hash: 'lost', atMs: 115 });
+  noteTip(120, 3);
+  noteTip(130, 5);
+
+  expect((await getRecord()).mining).toEqual({
+    mined: [{ height: 16, hash: 'lost', minedMs: 115 }],
+    finalHeights: [
+      { height: 3, atMs: 110 },
+      { height: 5, atMs: 130 },
+    ],
+  });
 });

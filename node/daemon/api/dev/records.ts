@@ -88,6 +88,22 @@ function listTips(entries: JournalContent['entries']): Result<'lab_getRecord'>['
   return entries.flatMap((entry) => (entry.event === 'tip' ? { hash: entry.hash, atMs: entry.atMs } : []));
 }
 
+function readMining(entries: JournalContent['entries']): Pick<Result<'lab_getRecord'>, 'mining'> {
+  const mined = entries
+    .flatMap((entry) =>
+      entry.event === 'mined' ? { height: entry.height, hash: entry.hash, minedMs: entry.atMs } : [],
+    )
+    .slice(0, MAX_TIPS);
+  if (mined.length === 0) return {};
+
+  const finalHeights = entries
+    .filter((entry) => entry.event === 'tip')
+    .slice(0, MAX_TIPS)
+    .flatMap(({ finalHeight: height, atMs }) => (height === undefined ? [] : { height, atMs }))
+    .filter(({ height }, i, all) => height !== all[i - 1]?.height);
+  return { mining: { mined, finalHeights } };
+}
+
 function readRecord(
   { dataDir, config, core }: NodeAccess,
   { entries, damagedLines }: JournalContent,
@@ -107,6 +123,7 @@ function readRecord(
     ...countBlocks(entries, core.stats()),
     // These measure gossip, in which a light node takes no part.
     tips: config.roles.includes('light') ? [] : listTips(entries).slice(0, MAX_TIPS),
+    ...readMining(entries),
     expired: entries
       .flatMap((entry) => (entry.event === 'expired' ? entry.transaction : []))
       .filter(({ step }) => step < steps),

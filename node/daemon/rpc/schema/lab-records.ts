@@ -31,6 +31,15 @@ function nodeRecord() {
     tips: z
       .array(z.strictObject({ hash: hash(), atMs: ms() }))
       .describe('when a full node first followed each new block; the earliest 20,000'),
+    mining: z
+      .strictObject({
+        mined: z.array(z.strictObject({ height: uint32(), hash: hash(), minedMs: ms() })),
+        finalHeights: z.array(z.strictObject({ height: uint32(), atMs: ms() })),
+      })
+      .optional()
+      .describe(
+        'its own blocks, and each change of its final height within `tips`; absent if it has mined none',
+      ),
     expired: z.array(
       z.strictObject({
         id: hash(),

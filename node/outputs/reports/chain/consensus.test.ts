@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { measureConsensus } from './consensus.ts';
+import { describeConsensus, measureConsensus, measureTestnetConsensus } from './consensus.ts';
 
 const block = (hash, minedS) => ({ height: Number(hash.slice(1)), hash, minedMs: 1000 * minedS });
 const final = (height, atS) => ({ height, atMs: 1000 * atS });
@@ -47,4 +47,33 @@ it('has no time to finality while one counted block is not final on its node', (
   const late = { ...A, finalHeights: A.finalHeights.slice(0, -1) };
 
   expect(measureConsensus(COUNTED, [late, B, C])).toEqual({ staleShare: 3 / 7, timeToFinality: null });
+});
+
+/** Miner a has mined one block a second, each final 12 s later. Its rival has lost at heights 100, 101, 150 and 151. */
+function buildTestnet(rivalFinalHeight) {
+  const chain = Array.from({ length: 160 }, (_, i) => block(`a${i + 1}`, i + 1));
+  const winner = { mined: chain, finalHeights: chain.map(({ height }) => final(height, height + 12)) };
+  const lost = [100, 101, 150, 151].map((height) => block(`b${height}`, height));
+  return { chain, winner, rival: { mined: lost, finalHeights: [final(rivalFinalHeight, 200)] } };
+}
+
+it("measures a testnet from block 101 to the last one that is final on every miner's node", () => {
+  const { chain, winner, rival } = buildTestnet(150);
+  const figures = measureTestnetConsensus(chain, [winner, rival]);
+
+  expect(figures).toEqual({ staleShare: 2 / 52, timeToFinality: { medianMs: 12_000, p95Ms: 12_000 } });
+  expect(describeConsensus(figures)).toEqual([
+    'without the first 100 blocks: 3.8 % stale; time to finality: median 12.0 s, 95th percentile 12.0 s',
+  ]);
+});
+
+it("has no figures for a testnet that is too short, or that lacks a miner's record", () => {
+  const none = { staleShare: null, timeToFinality: null };
+  const short = buildTestnet(149);
+  const { chain, rival } = buildTestnet(160);
+
+  expect(measureTestnetConsensus(short.chain, [short.winner, short.rival])).toEqual(none);
+  expect(measureTestnetConsensus(chain, [rival])).toEqual(none);
+  expect(measureTestnetConsensus(chain, [])).toEqual(none);
+  expect(describeConsensus(none)[0]).toContain('they need 150 final blocks');
 });

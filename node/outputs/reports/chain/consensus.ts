@@ -66,3 +66,39 @@ export function measureConsensus(
       : null,
   };
 }
+
+/** Fewer blocks than this say little about a share or a 95th percentile. */
+const MIN_COUNTED_BLOCKS = 50;
+
+/** A testnet's figures. They are null if the run is too short, or if the miner of a counted block has no record. */
+export type TestnetConsensus = { [Name in keyof ConsensusFigures]: ConsensusFigures[Name] | null };
+
+/** Measures a testnet's chain from the end of its start to the last block that is final on every miner's node. */
+export function measureTestnetConsensus(
+  chain: readonly { height: number; hash: string }[],
+  miners: readonly MinerRecord[],
+): TestnetConsensus {
+  const lastHeight = Math.min(...miners.map(({ finalHeights }) => finalHeights.at(-1)?.height ?? 0));
+  const counted = chain.filter(({ height }) => height > SETTLING_BLOCKS && height <= lastHeight);
+
+  // Without a miner's record, its stale blocks would be missing.
+  const recorded = new Set(miners.flatMap(({ mined }) => mined.map(({ hash }) => hash)));
+  if (counted.length < MIN_COUNTED_BLOCKS || !counted.every(({ hash }) => recorded.has(hash)))
+    return { staleShare: null, timeToFinality: null };
+
+  return measureConsensus(counted, miners);
+}
+
+export function describeConsensus({ staleShare, timeToFinality }: Partial<TestnetConsensus>): string[] {
+  if (staleShare === undefined) return [];
+  if (staleShare === null || !timeToFinality) {
+    return [
+      `no stale share without the start, and no time to finality: they need ${SETTLING_BLOCKS + MIN_COUNTED_BLOCKS} final blocks and every miner's record`,
+    ];
+  }
+
+  const [median, p95] = [timeToFinality.medianMs, timeToFinality.p95Ms].map((ms) => (ms / 1000).toFixed(1));
+  return [
+    `without the first ${SETTLING_BLOCKS} blocks: ${(100 * staleShare).toFixed(1)} % stale; time to finality: median ${median} s, 95th percentile ${p95} s`,
+  ];
+}
