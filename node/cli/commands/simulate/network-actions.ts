@@ -7,6 +7,7 @@ import { buildTables, describeSweep } from '../../../lab/studies/network/text.ts
 import type { NetworkReport, NetworkTopology } from '../../../lab/studies/network/types.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { LESS_INLINING, SERIAL_SCAVENGE } from '../../../platform/util/runtime-settings.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printNote, printResult } from '../../output.ts';
 import type { NetworkArguments } from './network-options.ts';
@@ -24,17 +25,35 @@ function formatReport(report: NetworkReport): string[] {
   return [...describeSweep(report), ...tables, '', ...report.notes];
 }
 
+const spellOption = (name: string): string => `--${spellFlag(name)}`;
+
+function parseNumbers(name: string, items: string[] | undefined): number[] | undefined {
+  if (items === undefined || items.every((item) => item !== '' && Number.isFinite(Number(item))))
+    return items?.map(Number);
+  throw usageError(
+    `invalid ${spellOption(name)} "${items.join()}"`,
+    'use numbers without a unit, separated by commas',
+  );
+}
+
 /** Throws USAGE, OUT_FOLDER, INTERRUPTED. */
 export async function network(args: NetworkArguments): Promise<void> {
   setFlagsFromString(LESS_INLINING);
   setFlagsFromString(SERIAL_SCAVENGE);
 
-  // The study checks the names.
-  const topology = args.topology as NetworkTopology[] | undefined;
+  // The study checks the names and the ranges.
+  const lists = {
+    delayMs: parseNumbers('delayMs', args.delayMs),
+    blockSeconds: parseNumbers('blockSeconds', args.blockSeconds),
+    miners: parseNumbers('miners', args.miners),
+    selfish: parseNumbers('selfish', args.selfish),
+    hashShares: parseNumbers('hashShares', args.hashShares),
+    topology: args.topology as NetworkTopology[] | undefined,
+  };
+
   const { report, paths } = await withInterrupt((signal) =>
     withProgress(
-      (onProgress) =>
-        studyNetwork({ ...args, topology, signal, onProgress }, (name) => `--${spellFlag(name)}`),
+      (onProgress) => studyNetwork({ ...args, ...lists, signal, onProgress }, spellOption),
       'block',
     ),
   );

@@ -58,6 +58,7 @@ it('says so where too few miners mine for finality, and leaves no chart of an ea
 
 it.each([
   ['--delay-ms 400ms', 'invalid --delay-ms "400ms"'],
+  ['--selfish 33%', 'use numbers without a unit'],
   ['--delay-ms 0,,400', 'invalid --delay-ms "0,,400"'],
   ['--selfish 33', 'invalid --selfish 33'],
   ['--block-seconds 1', 'invalid --block-seconds 1'],
@@ -68,4 +69,11 @@ it.each([
   expect(code).toBe(2);
   expect(err).toContain(message);
   expect(existsSync('a')).toBe(false);
+});
+
+it('refuses an empty --out, which would replace the files of the current directory', async () => {
+  const { code, err } = await runTyped(`${SMALL} --out=`);
+
+  expect([code, existsSync('report.html')]).toEqual([2, false]);
+  expect(err).toContain('--out is empty');
 });

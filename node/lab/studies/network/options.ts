@@ -43,7 +43,7 @@ const RANGES = {
 } satisfies Record<string, Range>;
 
 /** Writes an option's name as its user does: `--delay-ms` or `delayMs`. */
-export type SpellOption = (name: keyof NetworkSweep) => string;
+export type SpellOption = (name: keyof NetworkSweep | 'out') => string;
 
 export interface SweepPlan {
   settings: NetworkSetting[];

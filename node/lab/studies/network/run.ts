@@ -93,6 +93,15 @@ function createObserver(
   };
 }
 
+/** Each miner's neighbours. The swarm's star has two hubs without a link between them, which stored plans replay. */
+function listLinks({ miners, topology }: NetworkSetting, seed: bigint): number[][] {
+  if (topology !== 'star') return drawLinks(miners, topology, DEGREE, createRng(deriveSeed(seed, 'links')));
+
+  const hub = miners - 1;
+  const spokes = Array.from({ length: hub }, (_, i) => i);
+  return [...spokes.map(() => [hub]), spokes];
+}
+
 async function startNetwork(request: RunRequest, recording: Recording): Promise<Simulation> {
   const { miners, delayMs, shares, signal } = request;
   const seed = BigInt(request.seed);
@@ -128,7 +137,7 @@ async function startNetwork(request: RunRequest, recording: Recording): Promise<
       hashesPerSecond: shares[member]! * hashesPerSecond,
       adversary: member === POOL && pool !== null ? pool : undefined,
     })),
-    links: drawLinks(miners, request.topology, DEGREE, createRng(deriveSeed(seed, 'links'))),
+    links: listLinks(request, seed),
     conditions: { delayMs: [delayMs, delayMs], loss: 0, duplication: 0, reordering: 0, bytesPerMs: null },
     work: claimedWork,
     hashesAtOnce: true,

@@ -1,5 +1,6 @@
 /** `simulate network` from its options to its files, for the CLI and the library. */
 
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { makeOutFolder } from '../market/files.ts';
 import { planSweep, type SpellOption } from './options.ts';
 import { runSweep, type SweepControl } from './sweep.ts';
@@ -11,6 +12,7 @@ export async function studyNetwork(
   spell: SpellOption,
 ): Promise<{ report: NetworkReport; paths: string[] }> {
   const plan = planSweep(options, spell);
+  if (options.out === '') throw usageError(`${spell('out')} is empty`, 'name a directory, such as ./forks');
   const folder = options.out === undefined ? null : makeOutFolder(options.out);
 
   const report = await runSweep(plan, options);

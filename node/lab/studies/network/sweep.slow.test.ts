@@ -43,6 +43,19 @@ it('forks as often as the formula predicts, at the target block time', async () 
   expect(Math.abs(slow.meanBlockMs.mean - 2000)).toBeLessThan(80);
 });
 
+it('connects all miners in every topology, and forks more where blocks take more hops', async () => {
+  const topology = ['full', 'star', 'ring', 'random', 'clusters'];
+  const { rows } = await simulateNetwork({ delayMs: [0], miners: [2, 7], topology, blocks: 10, seeds: 1 });
+  for (const row of rows)
+    expect(row).toMatchObject({ staleShare: { mean: 0 }, timeToFinality: expect.anything() });
+
+  // Among six miners, a block takes 1.67 hops on average in a star, so 1 - exp(-0.1 x 1.67 x 5/6) = 13 % are stale.
+  const [star] = (
+    await simulateNetwork({ delayMs: [200], miners: [6], topology: ['star'], blocks: 2000, seeds: 1 })
+  ).rows;
+  expect(Math.abs(star.staleShare.mean - 0.13)).toBeLessThan(0.025);
+});
+
 it('needs twelve blocks for finality where the quorums come sooner', async () => {
   const [row] = (await simulateNetwork({ delayMs: [0], miners: [2], blocks: 2000, seeds: 1 })).rows;
 

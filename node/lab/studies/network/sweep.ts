@@ -80,7 +80,7 @@ export function summariseRuns(
 
 function listNotes(rows: readonly NetworkRow[], { hashShares }: SweepPlan): string[] {
   const notes = [
-    'The real consensus code ran in virtual time, with empty blocks. The links are modelled with a constant delay, and no libp2p runs.',
+    'The real consensus code ran in virtual time, with empty blocks and without author spacing. The links are modelled with a constant delay, and no libp2p runs.',
     `The first ${SETTLING_BLOCKS} blocks of each run, in which the difficulty settles, are left out.`,
     `The time to finality runs from a block's mining until it is final on its miner's node, at a finality depth of ${FINALITY_DEPTH}.`,
   ];

@@ -1,6 +1,6 @@
 /** The options and results of `simulate network`. They are public, so this file imports nothing. */
 
-/** `star` has two hubs, `random` is a ring with chords, and `clusters` has chords only within each half. */
+/** The hub of `star` is the last miner, `random` is a ring with chords, and `clusters` has chords only within each half. */
 export type NetworkTopology = 'full' | 'ring' | 'star' | 'random' | 'clusters';
 
 /** Every combination of the lists is run once for each seed. */
