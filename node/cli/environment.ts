@@ -2,6 +2,8 @@
 
 export const ENVIRONMENT_VARIABLES = {
   WATTMESH_RPC: 'Default of `--rpc`: the address of the node that commands talk to.',
+  WATTMESH_READ_KEY:
+    'Read key of the node at `--rpc`, unless its data folder or `--read-key-file` gives one.',
   WATTMESH_DATA_DIR: 'Default of `--data-dir`: the data folder of a single node.',
   WATTMESH_SMTP_PASSWORD: 'Password of the mail server, for `billing send`.',
   WATTMESH_DEBUG: '`1` prints the stack trace of an error.',

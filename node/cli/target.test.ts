@@ -107,6 +107,16 @@ it.each([
   expect(targets).toMatchObject([{ token }]);
 });
 
+it('takes the read key from --read-key-file, or else from WATTMESH_READ_KEY', async () => {
+  vi.stubEnv('WATTMESH_READ_KEY', 'e'.repeat(32));
+  writeFiles({ key: `${'f'.repeat(32)}\r\n` });
+  const far = `--rpc ${toUrl('far')}`;
+
+  expect((await select(far)).targets).toMatchObject([{ token: 'e'.repeat(32) }]);
+  expect((await select(`${far} --read-key-file key`)).targets).toMatchObject([{ token: 'f'.repeat(32) }]);
+  expect(await select(`${far} --read-key-file home/token`)).toMatchObject({ code: 2, calls: [] });
+});
+
 it('prefers the copy that "testnet open" serves', async () => {
   markRunning(`${openedFolder('recent')}/nodes/n02`, toUrl('copy'));
 

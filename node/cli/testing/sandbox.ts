@@ -13,7 +13,8 @@ export function enterSandbox(): void {
   vi.stubEnv('XDG_STATE_HOME', resolve('state'));
   vi.stubEnv('XDG_DATA_HOME', resolve('data'));
   vi.stubEnv('NO_COLOR', '1');
-  for (const name of ['WATTMESH_RPC', 'WATTMESH_DATA_DIR', 'FORCE_COLOR']) vi.stubEnv(name, undefined);
+  for (const name of ['WATTMESH_RPC', 'WATTMESH_READ_KEY', 'WATTMESH_DATA_DIR', 'FORCE_COLOR'])
+    vi.stubEnv(name, undefined);
 
   onTestFinished(() => {
     process.chdir(before);

@@ -74,6 +74,7 @@ describe('config', () => {
     const env = { WATTMESH_P2P_PROT: '1', WATTMESH_P2P_PORT: '1', WATTMESH_RPC: 'x', PATH: '/bin' };
     expect(unknownVariables(env)).toEqual(['WATTMESH_P2P_PROT']);
     expect(unknownVariables({ WATTMESH_DATA_DIR: '/data', WATTMESH_SMTP_PASSWORD: 'secret' })).toEqual([]);
+    expect(unknownVariables({ WATTMESH_READ_KEY: 'secret' })).toEqual([]);
   });
 });
 
