@@ -41,8 +41,19 @@ function refuseOtherIds(code = 'ERR_INVALID_STATE'): void {
 
 const IS_ROOT = process.getuid?.() === 0;
 
-/** The runs, by whether root can take that user's ids. With UV_USE_IO_URING=1, Node.js 20 itself refuses. */
-const IS_REFUSED = process.env.UV_USE_IO_URING === '1' && process.version.startsWith('v20.');
+/** Debian 13's Node.js refuses by itself, and so does any Node.js 20 with UV_USE_IO_URING=1. */
+function isRefusedByNode(): boolean {
+  try {
+    process.setgroups(process.getgroups());
+    return false;
+  } catch (error) {
+    if (error.code !== 'ERR_INVALID_STATE') throw error;
+    return true;
+  }
+}
+
+const IS_REFUSED = IS_ROOT && isRefusedByNode();
+/** By whether root can take that user's ids. */
 const RUNS = IS_REFUSED ? [false] : [true, false];
 
 describe.runIf(IS_ROOT).each(RUNS)(
