@@ -1,8 +1,38 @@
 /** Values whose meaning a reader can only guess. A study goes on with a notice, and an invoice stops. */
+import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { DAY_MS } from '../../platform/util/time.ts';
 import { ChoiceError } from './choices.ts';
 import { trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
+import { periodOf, ROUNDING_WH, type Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
+
+/** Street lights and routers draw less, and may well be constant. */
+const MIN_CONSTANT_WH = 1000;
+const MIN_ROWS = 12;
+const NEARLY_ALL = 0.9;
+/** A shorter file may show a load that really was steady. */
+const MIN_NOTICED_MS = 7 * DAY_MS;
+
+/** The value of nearly all rows, if it is large enough for a meter reading. */
+export function findConstantWh({ wh }: Series): number | undefined {
+  const medianWh = nearestRankQuantile(wh, 0.5);
+  const equal = wh.filter((value) => Math.abs(value - medianWh) <= ROUNDING_WH).length;
+  const isConstant = wh.length >= MIN_ROWS && equal >= NEARLY_ALL * wh.length;
+  return isConstant && medianWh >= MIN_CONSTANT_WH ? medianWh : undefined;
+}
+
+/** For readers that only warn. Billing judges such a column itself, once it knows the member's connection. */
+export function doubtConstant(file: ProfileFile, column: Column, series: Series): ChoiceError | undefined {
+  const { startMs, endMs } = periodOf(series);
+  if (endMs - startMs < MIN_NOTICED_MS || findConstantWh(series) === undefined) return undefined;
+
+  return new ChoiceError(
+    file.headerLine,
+    `"${column.name}" has one value in nearly every row, and is read as the energy of each interval`,
+    (nameOf) => `set ${nameOf('cumulative')} to true if it is a meter reading, or to false if it is energy`,
+  );
+}
 
 /** A nearly empty home has 8 to 14 Wh in an hour, and a workshop as many kWh. */
 function doubtUnit(file: ProfileFile, column: Column, isRegister: boolean): ChoiceError | undefined {

@@ -184,3 +184,10 @@ it('names both of two sheets, and does not take day totals for the readings', ()
 it.each(['PV_Installatie_Indicator', 'has_solar'])('reads no energy from the flag %s', (flag) => {
   expect(read(csv(`Volume_Afname_KWh,${flag}`, '0.1,1'))).toMatchObject({ wh: 2400, channels: ['import'] });
 });
+
+it('tells a study of one value in every row of a week, until an option says what it is', () => {
+  const week = ['Start,Import (kWh)', ...[1, 2, 3, 4, 5, 6, 7].flatMap((day) => hours(12.4, day))].join('\n');
+
+  expect(read(week, {}, false).notices).toEqual([expect.stringContaining('one value in nearly every row')]);
+  expect(read(week, { cumulative: false }, false)).toMatchObject({ wh: 168 * 12_400, notices: [] });
+});

@@ -67,6 +67,9 @@ export const totalWh = ({ wh }: Pick<Series, 'wh'>): number => wh.reduce((sum, v
 export const intervalsOf = ({ startMs, endMs, wh }: Series): Interval[] =>
   Array.from(wh, (value, i) => ({ startMs: startMs[i]!, endMs: endMs[i]!, wh: value }));
 
+/** Rounding carries its remainders forward, in each of two tariffs that may be added. */
+export const ROUNDING_WH = 2;
+
 const MICRO = 1_000_000;
 
 /** Rounds to whole Wh, carrying each remainder forward so that the total is rounded only once. */

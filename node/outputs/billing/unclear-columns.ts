@@ -3,6 +3,7 @@ import {
   type Channel,
   type FileSeries,
   periodOf,
+  ROUNDING_WH,
   type Series,
   sliceSeries,
 } from '../../inputs/meter-exports/series.ts';
@@ -12,9 +13,6 @@ interface Read {
   readonly channel: Channel;
   readonly byFile?: readonly FileSeries[] | undefined;
 }
-
-/** Rounding carries its remainders forward, in each of two tariffs that may be added. */
-export const ROUNDING_WH = 2;
 
 /** A portal may write 0 for a register now and then: once in a file, or less than once in this many rows. */
 const ROWS_PER_GLITCH = 200;

@@ -10,13 +10,14 @@ import {
   mergeSeries,
   type Period,
   periodOf,
+  ROUNDING_WH,
   type Series,
   sliceSeries,
   totalWh,
 } from '../../../inputs/meter-exports/series.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
-import { describeUnclearSeries, listUnclearSeries, ROUNDING_WH, UNCLEAR_REMEDY } from '../unclear-columns.ts';
+import { describeUnclearSeries, listUnclearSeries, UNCLEAR_REMEDY } from '../unclear-columns.ts';
 import { type Flow, isDraw, nameFlow } from './meters.ts';
 
 const holdsOneValue = ({ wh }: Series): boolean =>
