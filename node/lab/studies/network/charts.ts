@@ -122,5 +122,7 @@ function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
 }
 
 export function drawNetworkCharts(rows: readonly NetworkRow[]): ReportChart[] {
-  return [STALE, FINALITY, CHAIN_SHARE].flatMap((plot) => drawPlot(rows, plot) ?? []);
+  const unequal = rows.filter(({ largestMiner }) => largestMiner !== null);
+  const charts = [drawPlot(rows, STALE), drawPlot(rows, FINALITY), drawPlot(unequal, CHAIN_SHARE)];
+  return charts.filter((chart) => chart !== null);
 }
