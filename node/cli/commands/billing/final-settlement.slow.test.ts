@@ -34,7 +34,12 @@ beforeAll(async () => {
   );
   chain.access.core.chain.persisted(0);
   const requests = new Map();
-  chain.access.core.outbox = { get() {}, list: () => [], findRequest: (id) => requests.get(id) };
+  chain.access.core.outbox = {
+    get() {},
+    isSaving: () => false,
+    list: () => [],
+    findRequest: (id) => requests.get(id),
+  };
   chain.access.saveRequest = async (request) => {
     requests.set(request.id, request);
     return { violation: null };
