@@ -3,7 +3,7 @@
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
 import { openSteps, orderWindow, stepsPerDay } from '../../../chain/market/windows.ts';
-import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { createBody, kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
 import { rulesOfState, stateVersion } from '../../../chain/protocol/versions.ts';
@@ -24,6 +24,7 @@ import { checkSync, lastOpenStep } from '../writes/windows.ts';
 import { formatDecreeDetails } from './decree-details.ts';
 import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
 import { checkInTurn, findNextSequence, postponeExpiry } from './decree-queue.ts';
+import { buildEarliestStep, CANCELLED, LIFTED, summariseDecree } from './decree-summary.ts';
 import { buildMembershipBody } from './membership-decrees.ts';
 import {
   buildPolicyBodies,
@@ -39,10 +40,6 @@ import { buildTariffPayload } from './tariff-proposals.ts';
 type Decree = Result<'regulator_propose'>;
 type Proposal = Params<'regulator_propose'>['action'];
 
-/** A `suspend` with this `untilStep` lifts the current suspension. */
-const LIFTED = 0;
-/** An `upgrade` with this `fromStep` cancels the pending upgrade. */
-const CANCELLED = 0;
 const NO_EVIDENCE = new Uint8Array(32);
 
 /** A signature and the index of its regulator key. */
@@ -77,19 +74,6 @@ export function requireRegulatorKey(access: NodeAccess): OwnKey {
     message: `this node's key ${toHex(signer.publicKey)} is not a regulator key of this community`,
     remedy: 'list the regulator keys: wattmesh regulator policy --json',
   });
-}
-
-function summariseDecree(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
-  const kind = kindOf(body);
-  if (kind === 'policy') return { kind, fromStep: payloadOf(body, kind).fromStep };
-  if (kind === 'upgrade') {
-    const { fromStep } = payloadOf(body, kind);
-    return fromStep === CANCELLED ? { kind: 'cancelUpgrade', fromStep: null } : { kind, fromStep };
-  }
-
-  if (kind === 'admitWithLimit') return { kind: 'admit', fromStep: null };
-  const isLift = kind === 'suspend' && payloadOf(body, kind).untilStep === LIFTED;
-  return { kind: isLift ? 'lift' : kind, fromStep: null };
 }
 
 const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
@@ -254,6 +238,7 @@ function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
     ...summariseDecree(body),
+    ...buildEarliestStep(access, body),
     step: body.step,
     sequence: body.sequence,
     transaction: encodeDecreeFile(isSingleAndSigned ? { ...file, earlier: [], basis: NO_BASIS } : file),

@@ -3,13 +3,15 @@
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
-import { bodyRoot, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { bodyRoot, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import type { RegulatorAction } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { tipState } from '../../access/node-access.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
+import { OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import { buildPostingField, readBlock } from '../blocks.ts';
 import { findBlocks } from '../history/branch.ts';
@@ -45,6 +47,12 @@ function listPendingChanges(state: StateStore): Page['pending'] {
   return [...policies, ...changes, ...upgrades].sort((a, b) => a.fromStep - b.fromStep);
 }
 
+function buildObjectiveField(body: TransactionBody): Pick<Row, 'objective'> {
+  return kindOf(body) === 'policy'
+    ? { objective: OBJECTIVE_NAMES[payloadOf(body, 'policy').policy.objective]! }
+    : {};
+}
+
 async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
   const { member, fromStep, untilStep } = action;
   const hasTransaction = !isZero(action.transaction);
@@ -60,6 +68,7 @@ async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAc
     action: hasTransaction ? root : null,
     transaction: transaction === undefined ? null : transactionIdHex(transaction),
     ...buildPostingField(action),
+    ...(transaction && buildObjectiveField(transaction.body)),
     blockHash: node.idHex,
     blockHeight: node.height,
     final: isFinal(access, node),

@@ -80,6 +80,7 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       return {
         ...describeEffectivePolicy(access, state.policy(), state.market().nextToClear),
         ...(nodePolicy && { nodePolicy }),
+        ...(access.config.policyFile !== undefined && { hasPolicyFile: true as const }),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
         regulatorThreshold,
         regulators: regulators.map((key) => toHex(key)),

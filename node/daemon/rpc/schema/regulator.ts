@@ -172,6 +172,11 @@ function decree() {
     fromStep: uint32()
       .nullable()
       .describe('step at which a policy or upgrade takes effect; null for other actions'),
+    earliestStep: uint32()
+      .optional()
+      .describe(
+        'of an admission, suspension, lift or expulsion: its first step, if the next block includes it',
+      ),
     transaction: hexBytes().describe(
       'for regulator_cosign: SSZ bytes with the signatures so far, in an envelope if other policy changes are involved',
     ),
@@ -207,6 +212,7 @@ function action() {
     action: hash().nullable().describe('action id for appeals; null: automatic policy action'),
     transaction: hash().nullable().describe('transaction id for tx_get, if in the same block'),
     posting: postingReceipt().optional(),
+    objective: z.enum(OBJECTIVE_NAMES).optional().describe('of the policy that the action schedules'),
     blockHash: hash(),
     blockHeight: uint32(),
     final: z.boolean(),
@@ -238,6 +244,10 @@ export const regulatorMethods = {
           .describe(
             "announced while the objective is none; only the regulator's node and a testnet's nodes know it",
           ),
+        hasPolicyFile: z
+          .literal(true)
+          .optional()
+          .describe("this node's policy file decides levies and rewards, whatever the objective"),
         fundNanoEur: nanoEur(),
         regulatorThreshold: uint(255),
         regulators: z.array(hash()),

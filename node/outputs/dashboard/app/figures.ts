@@ -11,5 +11,6 @@ export function formatFigure(key: FigureKey, value: string | number | null): str
   const { unit } = FIGURES[key];
   if (unit === 'nanoEUR') return money(String(value));
   if (unit === 'Wh') return energy(Number(value));
-  return unit === 'share' ? share(10_000 * Number(value)) : count(Number(value));
+  if (unit === 'share') return share(10_000 * Number(value));
+  return count(Number(value), unit === 'ratio' ? 2 : 0);
 }

@@ -1,14 +1,19 @@
 import { price } from '../format.ts';
 import { messages } from '../messages.ts';
+import type { StepLevies } from '../rpc/levies.ts';
 
-/** A formatted price, and beside it the step's levy if it has one. */
-export function LeviedPrice(given: { price: string; levyMicroEurPerKwh: number | undefined }) {
-  const { levyMicroEurPerKwh } = given;
-  if (levyMicroEurPerKwh === undefined) return given.price;
+const text = messages.prices;
+
+/** A formatted price, and beside it the step's levies if it has any. */
+export function LeviedPrice(given: { price: string; levies: StepLevies | undefined }) {
+  const { importLevyMicroEurPerKwh: onImport = 0, exportLevyMicroEurPerKwh: onExport = 0 } =
+    given.levies ?? {};
 
   return (
     <>
-      {given.price} <span className="levy">{messages.prices.plusLevy(price(levyMicroEurPerKwh))}</span>
+      {given.price}
+      {onImport > 0 && <span className="levy"> {text.plusLevy(price(onImport))}</span>}
+      {onExport > 0 && <span className="levy"> {text.exportLevyOf(price(onExport))}</span>}
     </>
   );
 }

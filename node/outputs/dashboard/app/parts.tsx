@@ -5,6 +5,7 @@ import { createContext, type ReactNode, useContext } from 'react';
 import { Link } from 'wouter';
 import { findHome } from '../../../chain/protocol/home-names.ts';
 import { cents, communityFormats, euros, kilowattHours, toSentence } from '../format.ts';
+import { StepField } from '../forms/fields.tsx';
 import { messages } from '../messages.ts';
 import type { RpcFailure } from '../rpc/client.ts';
 import { useEnding } from '../rpc/ended.ts';
@@ -72,8 +73,13 @@ export function Figure(given: {
   );
 }
 
-export const describeFailure = ({ message, remedy }: RpcFailure): string =>
-  `${toSentence(message)} ${toSentence(remedy)}`;
+/** The node's own words about parameters are for programs. */
+function explainFailure({ code, message, remedy }: RpcFailure): [cause: string, remedy: string] {
+  if (code === 'RPC_INVALID_PARAMS') return [messages.app.badValue, messages.app.badValueRemedy];
+  return [toSentence(message), toSentence(remedy)];
+}
+
+export const describeFailure = (failure: RpcFailure): string => explainFailure(failure).join(' ');
 
 /** An RPC error and its remedy. */
 export function Failure({ failure }: { failure: RpcFailure | null }) {
@@ -116,11 +122,12 @@ export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children
   const notYet = query.error === null ? undefined : notYetWords(query.error.code);
   if (notYet !== undefined) return <p className="quiet">{notYet}</p>;
   if (query.error !== null) {
+    const [cause, remedy] = explainFailure(query.error);
     return (
       <div className="notice" role="alert">
-        <p>{toSentence(query.error.message)}</p>
+        <p>{cause}</p>
         <p className="quiet">
-          {toSentence(query.error.remedy)} <code>{query.error.code}</code>
+          {remedy} <code>{query.error.code}</code>
         </p>
         <button type="button" onClick={() => void query.refetch()}>
           {messages.app.tryAgain}
@@ -281,16 +288,7 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
       <Button onClick={() => go(step - 1)} isAvailable={step > 0} aria-label={text.previous}>
         ◀
       </Button>
-      <label>
-        {text.step}{' '}
-        <input
-          type="number"
-          min={0}
-          max={latest}
-          value={step}
-          onChange={(event) => go(Number(event.target.value))}
-        />
-      </label>
+      <StepField label={text.step} step={step} min={0} max={latest} onChange={go} />
       <Button onClick={() => go(step + 1)} isAvailable={step < latest} aria-label={text.next}>
         ▶
       </Button>

@@ -3,11 +3,11 @@
 import { useSearch } from 'wouter/use-browser-location';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { calendar } from '../format.ts';
+import { StepField } from '../forms/fields.tsx';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { endAt, MAX_STEPS, parseRange, RANGE_PARAMETER, type Steps } from './addresses.ts';
 import { Button } from './button.tsx';
-import { useDraft } from './draft.ts';
 import { setQuery, usePageQuery } from './urls.ts';
 
 const text = messages.range;
@@ -62,36 +62,6 @@ function useRangeIn(query: URLSearchParams): Range | undefined {
     isDefault: steps === null,
     startOf: (step) => startMs + step * stepMs,
   };
-}
-
-/** A number that is out of bounds stays in the field, so that it can be completed. */
-function StepField(given: {
-  label: string;
-  step: number;
-  min: number;
-  max: number;
-  onChange(step: number): void;
-}) {
-  const { label, min, max, onChange } = given;
-  const [typed, setTyped] = useDraft(String(given.step));
-  const isValid = (value: string) => /^\d+$/.test(value) && Number(value) >= min && Number(value) <= max;
-
-  return (
-    <label>
-      {label}{' '}
-      <input
-        type="number"
-        min={min}
-        max={max}
-        value={typed}
-        aria-invalid={!isValid(typed)}
-        onChange={({ target: { value } }) => {
-          setTyped(value);
-          if (isValid(value)) onChange(Number(value));
-        }}
-      />
-    </label>
-  );
 }
 
 /** A page's heading, beside the control of the range. Choosing a range removes the parameter named by `clears`. */

@@ -1,6 +1,7 @@
 /** URLs and query parameters of the dashboard's pages. */
 import { createContext, useContext } from 'react';
 import { navigate } from 'wouter/use-browser-location';
+import { isKeyRepeating, postpone } from './held-keys.ts';
 
 /** Query string of the rendered page, which lags the address bar while the next page loads. */
 export const RenderedSearch = createContext('');
@@ -9,17 +10,36 @@ export function usePageQuery(): URLSearchParams {
   return new URLSearchParams(useContext(RenderedSearch));
 }
 
-/** The history state of a change that leaves the scroll position and the focus where they are. */
-export const IN_PLACE = 'in place';
+/** The state of a history entry. */
+export interface EntryState {
+  readonly entry?: string | undefined;
+  /** The change leaves the scroll position and the focus where they are. */
+  readonly isInPlace?: boolean;
+}
 
-/** Updates query parameters of the current page, in place; null removes one. */
-export function setQuery(changes: Record<string, string | null>, how: 'push' | 'replace' = 'push'): void {
+type Changes = Record<string, string | null>;
+
+/** The changes that a held key has made, and that the address does not have yet. */
+let postponed: Changes = {};
+
+function changeAddress(changes: Changes, replace: boolean): void {
   const url = new URL(location.pathname + location.search, location.origin);
-  for (const [key, value] of Object.entries(changes)) {
+  for (const [key, value] of Object.entries({ ...postponed, ...changes })) {
     if (value === null) url.searchParams.delete(key);
     else url.searchParams.set(key, value);
   }
-  navigate(url, { replace: how === 'replace', state: IN_PLACE });
+  postponed = {};
+
+  const state: EntryState = { entry: replace ? history.state?.entry : undefined, isInPlace: true };
+  navigate(url, { replace, state });
+}
+
+/** Updates query parameters of the current page, in place; null removes one. */
+export function setQuery(changes: Changes, how: 'push' | 'replace' = 'push'): void {
+  if (isKeyRepeating()) {
+    Object.assign(postponed, changes);
+    postpone(() => changeAddress({}, true));
+  } else changeAddress(changes, how === 'replace');
 }
 
 /** The `step` parameter clamped to 0..latest, or null if absent. */

@@ -2,7 +2,7 @@
 import { readStored, store } from '../storage.ts';
 import { hasOnlyFilters, namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
 import { type Place, readPlace, type Visit } from './arrival.ts';
-import { IN_PLACE } from './urls.ts';
+import type { EntryState } from './urls.ts';
 
 const STORAGE_KEY = 'wattmesh-places';
 /** Browsers keep about this many entries of a tab's history. */
@@ -50,15 +50,20 @@ function completeEntry(carriesRange: boolean): void {
   }
 
   page = namePage(location);
-  history.replaceState({ entry }, '', url);
+  if (history.state?.entry !== entry || url.href !== location.href) {
+    const state: EntryState = { entry };
+    history.replaceState(state, '', url);
+  }
 }
 
 function onNavigation({ type }: Event): void {
-  const stored: string | undefined = history.state?.entry;
+  const state: EntryState | null = history.state;
+  const stored = state?.entry;
+  // Back returns to an entry, however that was made.
+  const isInPlace = type !== 'popstate' && state?.isInPlace === true;
   // `completeEntry` causes this event too.
-  if (type === 'replaceState' && stored === entry) return;
+  if (type === 'replaceState' && stored === entry && !isInPlace) return;
 
-  const isInPlace = history.state === IN_PLACE;
   // A link to the open page opens it anew, or its click would seem to do nothing.
   const isReopened = type === 'pushState' && !hasOnlyFilters(location);
   const isNewPage = !isInPlace && (isReopened || namePage(location) !== page);

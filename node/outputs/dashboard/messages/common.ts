@@ -24,6 +24,18 @@ export const app = {
   failed: 'Failed to load data.',
   crashed: 'This page failed to render.',
   tryAgain: 'Try again',
+  cancel: 'Cancel',
+  badValue: "The node cannot use a value in this form or in the page's address.",
+  badValueRemedy: 'Check it, and try again.',
+  number: {
+    notNumber: (hasDecimals: boolean) =>
+      hasDecimals ? 'Enter a number, such as 12.5 or 12,5.' : 'Enter a whole number.',
+    grouped: 'Write the number without a thousands separator.',
+    ambiguous: (typed: string, asDecimal: number, asThousands: number) =>
+      `${typed} can mean ${asDecimal} or ${asThousands}. Write the one that you mean.`,
+    decimals: (most: number) => (most === 0 ? 'Enter a whole number.' : `Use at most ${most} decimals.`),
+    range: (min: string, max: string) => `Enter a number from ${min} to ${max}.`,
+  },
   table: 'Show as a table',
   chartFailed: 'Failed to load the chart. Reload the page, or use the table below.',
   noData: 'No data yet.',

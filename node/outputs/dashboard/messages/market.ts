@@ -64,8 +64,14 @@ export const market = {
   placeOrder: 'Place an order',
   notMember: "This node is not a member. Place orders on the dashboard of a member's node.",
   orderFor: (step: string) => `For ${step}`,
-  gridPrices: (buy: string, sell: string) =>
-    `The grid charges about ${buy} and pays ${sell}, before any levy.`,
+  gridPrices: (buy: string, sell: string) => `The grid charges about ${buy} and pays ${sell}.`,
+  levyOn: {
+    import: (levy: string) => `${levy} on import`,
+    export: (levy: string) => `${levy} on export`,
+  },
+  levies: (named: readonly string[]) =>
+    `This step has a levy of ${named.join(' and ')}. It applies to metered energy that is not shared, with or without an order.`,
+  noLevy: 'This step has no levy.',
   showBook: 'Show its book',
   command: 'In a terminal:',
   noOpenStep: 'No step takes orders now.',
@@ -88,7 +94,10 @@ export const market = {
     buy: (energy: string, limit: string) => `buy ${energy} for at most ${limit}`,
     sell: (energy: string, limit: string) => `sell ${energy} for at least ${limit}`,
   },
-  confirmLoss: (warning: string) => `${warning}\n\nSubmit it anyway?`,
+  confirmLoss: 'This order can lose money',
+  sendAnyway: 'Submit anyway',
+  sendAgain: (step: number) => `Submit the same order again, for step ${step}`,
+  lost: (step: string, terms: string) => `This order for ${step} will not trade: ${terms}.`,
   howToCancel: 'You can cancel it below until its step begins.',
   ordersOf: { owner: 'Your orders', agent: "Your home's automatic orders" },
   noOrdersOf: {

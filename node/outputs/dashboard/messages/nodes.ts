@@ -46,6 +46,5 @@ export const nodes = {
     corrupt: 'The node restarts, and the page then needs its new token.',
     others: 'Other nodes have a dashboard too, each with its own token:',
     confirm: (verb: string) => `${verb} anyway`,
-    cancel: 'Cancel',
   },
 } as const;

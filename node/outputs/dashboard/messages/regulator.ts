@@ -54,7 +54,16 @@ export const regulator = {
   simulateNow: 'Replay',
   replaying: 'Replaying …',
   propose: 'Sign and propose',
-  proposed: (status: string, step: string) => `Signed: ${status}; effective from step ${step}.`,
+  unchanged: (objective: string) =>
+    `"${objective}" already applies or is scheduled, so there is nothing to sign.`,
+  nodePolicyStays:
+    'The regulator\'s node announces these levies whenever the chain has no objective. To stop them, remove "nodePolicy" from its node.json, and restart it.',
+  policyFileRules:
+    'This node runs a policy file, which decides all levies and rewards. An objective changes only the bonus and penalty tiers.',
+  replayOf: (objective: string) => `Replay under "${objective}"`,
+  leftOut:
+    'This replay leaves out all announced levies and rewards, also those that this objective would bring. Members can therefore pay much more or less than it shows. The command "wattmesh simulate compare" includes them.',
+  asMetered: (figure: string) => `${figure}, as metered`,
   replayed: 'Steps replayed',
   exact: (exact: boolean) =>
     exact ? 'replaying the actual policy reproduces the chain' : 'the replay does not reproduce the chain',
@@ -62,10 +71,11 @@ export const regulator = {
   penaltiesPaid: 'Levies and penalties',
   kpis: 'Community metrics',
   kpi: 'Metric',
-  unit: 'Unit',
   actual: 'Actual',
   simulated: 'Simulated',
-  bills: 'Member bills',
+  costs: "Members' costs",
+  costsHint:
+    "What each member paid for energy in the replayed steps. A miner's bill is lower, by the fees that it earned.",
   change: 'Difference',
   members: 'Counters and factors',
   rewardCount: 'Rewarded steps',
@@ -81,9 +91,56 @@ export const regulator = {
   evidence: 'Evidence',
   evidenceHint: 'transaction or block ID',
   forSteps: 'Duration (steps)',
-  suspend: 'Suspend',
-  lift: 'Lift suspension',
-  expel: 'Expel',
+  evidenceProblems: {
+    malformed: "Enter the ID of a transaction or block, at least its first 4 digits, or a block's height.",
+    unknown: 'No transaction or block matches this evidence. Check it, or enter all 64 digits.',
+    several: 'Several IDs match this evidence. Enter more digits.',
+  },
+  cites: (id: string) => `The evidence is ${id}….`,
+  sanctions: { suspend: 'Suspend', lift: 'Lift sanctions', expel: 'Expel' },
+  admitNow: 'Admit this household',
+  householdKey: 'Its key is',
+  names: {
+    admit: (registration: string) => `Admit the household of registration ${registration}`,
+    suspend: (member: string, untilStep: number) => `Suspend ${member} through step ${untilStep - 1}`,
+    lift: (member: string) => `Lift the sanctions on ${member}`,
+    expel: (member: string) => `Expel ${member}`,
+    policy: (objective: string) => `Change the objective to "${objective}"`,
+  },
+  preview: {
+    admit: (neighbourhood: number, connection: string, credit: string) =>
+      `It becomes a member in neighbourhood ${neighbourhood}, with a connection of ${connection} and a credit limit of ${credit}.`,
+    suspend: (member: string, fromStep: number, untilStep: number) =>
+      `${member} cannot trade from step ${fromStep} at the earliest, and can trade again in step ${untilStep}.`,
+    expel: (member: string, fromStep: number) =>
+      `${member} is expelled for good, in step ${fromStep} at the earliest. Until then, "Lift sanctions" cancels it.`,
+    lift: (member: string) => `This ends the suspension of ${member}.`,
+    cancel: (member: string, fromStep: number) =>
+      `This cancels the expulsion of ${member}, if a block includes it before step ${fromStep}.`,
+    nothingToLift: (member: string) =>
+      `${member} is neither suspended nor about to be expelled. This only undoes a sanction that still waits for a block.`,
+  },
+  decree: {
+    signed: (action: string) => `Signed: ${action}.`,
+    waiting: 'It waits for a block.',
+    earliest: (step: number) => `It takes effect in step ${step} at the earliest.`,
+    fates: {
+      scheduled: (step: number) => `It takes effect in step ${step}.`,
+      'in force': (step: number) => `It took effect in step ${step}.`,
+    },
+    dropped: (action: string) => `No block included this action, and the node has dropped it: ${action}.`,
+    needs: (missing: number, step: number) =>
+      `It needs ${many(String(missing), 'more signature')} before step ${step} begins.`,
+    cosign: 'The next signer runs:',
+  },
+  details: 'Details',
+  balanceChange: 'Change of balance',
+  logged: {
+    objective: (objective: string) => `objective: ${objective}`,
+    height: (height: number) => `at height ${height}`,
+    protocol: (version: number) => `protocol ${version}`,
+    lastStep: (step: number) => `through step ${step}`,
+  },
   log: 'Audit log',
   noActs: 'No entries yet.',
   act: 'Action',

@@ -1,13 +1,24 @@
-/** The regulator's levy on energy from the grid, which the chain's prices leave out. */
+/** The regulator's levies on energy that is not shared, which the chain's prices leave out. */
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { useRpc } from './queries.ts';
 
-/** MicroEUR/kWh by step, after the caps. A step without a levy is absent. */
-export type Levies = ReadonlyMap<number, number>;
+/** After the caps. */
+export interface StepLevies {
+  readonly importLevyMicroEurPerKwh: number;
+  readonly exportLevyMicroEurPerKwh: number;
+}
+
+/** By step. A step without announced rates is absent. */
+export type Levies = ReadonlyMap<number, StepLevies>;
+
+export const readImportLevy = (levies: Levies, step: number): number =>
+  levies.get(step)?.importLevyMicroEurPerKwh ?? 0;
+
+export const readExportLevy = (levies: Levies, step: number): number =>
+  levies.get(step)?.exportLevyMicroEurPerKwh ?? 0;
 
 export function mapLevies({ items }: Result<'regulator_listIncentives'>): Levies {
-  const levies = items.map(({ step, expected }) => [step, expected.importLevyMicroEurPerKwh] as const);
-  return new Map(levies.filter(([, levy]) => levy > 0));
+  return new Map(items.map(({ step, expected }) => [step, expected]));
 }
 
 /** The levies of the steps that are not settled; undefined until the node has answered. */
@@ -25,8 +36,8 @@ export function useLevies(steps: { toStep: number; steps: number } | undefined):
     { fresh: 'step', enabled: steps !== undefined },
   );
 
-  const settled = (overview.data?.day ?? []).map(
-    ({ step, rates }) => [step, rates?.importLevyMicroEurPerKwh ?? 0] as const,
+  const settled = (overview.data?.day ?? []).flatMap(({ step, rates }) =>
+    rates ? [[step, rates] as const] : [],
   );
-  return new Map([...announced, ...settled.filter(([, levy]) => levy > 0)]);
+  return new Map<number, StepLevies>([...announced, ...settled]);
 }

@@ -121,24 +121,20 @@ function Prices() {
   const next = points.find((point) => point.step === (now?.step ?? -1) + 1);
   if (now === undefined || next === undefined) {
     const levy = step.data && levies?.get(step.data.step);
-    const value = <LeviedPrice price={wholesalePrice(wholesale)} levyMicroEurPerKwh={levy} />;
+    const value = <LeviedPrice price={wholesalePrice(wholesale)} levies={levy} />;
     return <Figure label={text.wholesale} value={value} hint={text.wholesaleHint} />;
   }
   return (
     <>
       <Figure
         label={text.priceNow}
-        value={
-          <LeviedPrice price={price(now.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies?.get(now.step)} />
-        }
+        value={<LeviedPrice price={price(now.priceMicroEurPerKwh)} levies={levies?.get(now.step)} />}
         hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(wholesalePrice(wholesale))}
         href={`/prices?explain=${now.step}`}
       />
       <Figure
         label={text.priceNext}
-        value={
-          <LeviedPrice price={price(next.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies?.get(next.step)} />
-        }
+        value={<LeviedPrice price={price(next.priceMicroEurPerKwh)} levies={levies?.get(next.step)} />}
         hint={calendar(next.calendarMs)}
         href={`/prices?explain=${next.step}`}
       />

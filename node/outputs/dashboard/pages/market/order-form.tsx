@@ -1,24 +1,28 @@
 /** Order form for this node's member. It always sends the step that it names. */
-import { type FormEvent, type ReactNode, useRef, useState } from 'react';
+import { useRef, useState } from 'react';
 import { Link } from 'wouter';
+import { useSearch } from 'wouter/use-browser-location';
 import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
-import { Failure, HashLink } from '../../app/parts.tsx';
+import { Failure } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { setQuery } from '../../app/urls.ts';
-import { calendar, cents, communityFormats, energy, money, price } from '../../format.ts';
+import { cents, communityFormats, money, price } from '../../format.ts';
+import { Confirm, OnceButton } from '../../forms/controls.tsx';
+import { NumberField } from '../../forms/fields.tsx';
+import { readNumber, writeNumber } from '../../forms/read-number.ts';
+import { handleSubmit, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
+import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { chooseOrderStep, type OpenStep } from './open-steps.ts';
-import {
-  type Attempt,
-  hasTerms,
-  isStepRefusal,
-  listUnanswered,
-  type Terms,
-  useSubmission,
-} from './submission.ts';
+import { Notice, nameStep, OrderResult } from './order-result.tsx';
+import { hasTerms, isStepRefusal, listUnanswered, type Order, sendOrder, type Terms } from './submission.ts';
 
 const text = messages.market;
-const MICRO_EUR_PER_CENT = 10_000;
+
+/** The ranges that the protocol's fields hold. A limit is typed in cents, and read in hundredths of a cent. */
+const ENERGY = { min: 1, max: 0xffff_ffff };
+const LIMIT = { min: -20_000_000, max: 20_000_000, decimals: 2 };
+const MICRO_EUR_PER_LIMIT_UNIT = 100;
 
 /** The fields as they were typed. */
 interface Draft {
@@ -32,24 +36,32 @@ function createDraft(): Draft {
   const terms = listUnanswered().at(-1)?.terms;
   if (terms === undefined) return { side: 'buy', energy: '500', limit: '15' };
 
-  const limit = String(terms.limitMicroEurPerKwh / MICRO_EUR_PER_CENT);
+  const limit = writeNumber(terms.limitMicroEurPerKwh / MICRO_EUR_PER_LIMIT_UNIT, LIMIT);
   return { side: terms.side, energy: String(terms.energyWh), limit };
 }
 
-const readTerms = (draft: Draft): Terms => ({
-  side: draft.side,
-  energyWh: Math.round(Number(draft.energy)),
-  limitMicroEurPerKwh: Math.round(Number(draft.limit) * MICRO_EUR_PER_CENT),
-});
+/** Undefined while a field has a problem. */
+function readTerms(draft: Draft): Terms | undefined {
+  const energyWh = readNumber(draft.energy, ENERGY).value;
+  const limit = readNumber(draft.limit, LIMIT).value;
+  if (energyWh === undefined || limit === undefined) return undefined;
 
-const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
+  return { side: draft.side, energyWh, limitMicroEurPerKwh: limit * MICRO_EUR_PER_LIMIT_UNIT };
+}
 
-function Notice({ children }: { children: ReactNode }) {
-  return (
-    <p role="status" className="notice">
-      {children}
-    </p>
-  );
+const findLoss = ({ terms, target }: Order) => warnOfLoss(terms, target.tariff, { price, money });
+
+function StepLevies({ step }: { step: number }) {
+  const levies = useAnnouncedLevies();
+  if (levies === undefined) return null;
+
+  const { importLevyMicroEurPerKwh: onImport = 0, exportLevyMicroEurPerKwh: onExport = 0 } =
+    levies.get(step) ?? {};
+  const named = [
+    onImport > 0 && text.levyOn.import(price(onImport)),
+    onExport > 0 && text.levyOn.export(price(onExport)),
+  ].filter((levy) => levy !== false);
+  return named.length === 0 ? text.noLevy : text.levies(named);
 }
 
 function Target({ target, shown }: { target: OpenStep | undefined; shown: number }) {
@@ -60,7 +72,10 @@ function Target({ target, shown }: { target: OpenStep | undefined; shown: number
     <p className="order-step">
       <strong>{text.orderFor(nameStep(target))}</strong>{' '}
       {step !== shown && <Link href={`/market?step=${step}`}>{text.showBook}</Link>}
-      <small>{text.gridPrices(price(tariff.buyMicroEurPerKwh), price(tariff.sellMicroEurPerKwh))}</small>
+      <small>
+        {text.gridPrices(price(tariff.buyMicroEurPerKwh), price(tariff.sellMicroEurPerKwh))}{' '}
+        <StepLevies step={step} />
+      </small>
     </p>
   );
 }
@@ -79,29 +94,20 @@ function Fields({ draft, onChange }: { draft: Draft; onChange: (next: Draft) => 
           <option value="sell">{text.sides.sell}</option>
         </select>
       </label>
-      <label>
-        {text.energyWh}
-        <input
-          name="energy"
-          type="number"
-          min={1}
-          step={1}
-          required
-          value={draft.energy}
-          onChange={({ target }) => onChange({ ...draft, energy: target.value })}
-        />
-      </label>
-      <label>
-        {text.limitIn(communityFormats().priceUnit)}
-        <input
-          name="limit"
-          type="number"
-          step="0.01"
-          required
-          value={draft.limit}
-          onChange={({ target }) => onChange({ ...draft, limit: target.value })}
-        />
-      </label>
+      <NumberField
+        name="energy"
+        label={text.energyWh}
+        rule={ENERGY}
+        value={draft.energy}
+        onChange={(energy) => onChange({ ...draft, energy })}
+      />
+      <NumberField
+        name="limit"
+        label={text.limitIn(communityFormats().priceUnit)}
+        rule={LIMIT}
+        value={draft.limit}
+        onChange={(limit) => onChange({ ...draft, limit })}
+      />
     </>
   );
 }
@@ -120,99 +126,121 @@ function LimitWarnings({ terms, target: { tariff } }: { terms: Terms; target: Op
   );
 }
 
-function Confirmation({ attempt: { terms, target, answer } }: { attempt: Attempt }) {
-  if (answer === undefined) return null;
-
-  const loss = warnOfLoss(terms, answer.tariff ?? target.tariff, { price, money });
-  const what = text.terms[terms.side](energy(terms.energyWh), price(terms.limitMicroEurPerKwh));
-  return (
-    <>
-      <p role="status" className="notice good">
-        {(answer.repeated ? text.sentBefore : text.sent)(nameStep(target), what)}{' '}
-        <HashLink what="tx" hash={answer.id} />
-      </p>
-      {loss && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
-      {answer.warnings?.map((warning) => (
-        <Notice key={warning}>{warning}</Notice>
-      ))}
-    </>
-  );
-}
-
 function OtherSteps({ steps, onChoose }: { steps: readonly OpenStep[]; onChoose: (step: OpenStep) => void }) {
   if (steps.length === 0) return <p className="quiet">{text.noOtherStep}</p>;
 
   return (
     <p className="other-steps">
       {steps.map((other) => (
-        <button key={other.step} type="button" onClick={() => onChoose(other)}>
+        <OnceButton key={other.step} onClick={() => onChoose(other)}>
           {text.sendInstead(nameStep(other))}
-        </button>
+        </OnceButton>
       ))}
     </p>
   );
 }
 
+/** Sends orders, and asks first about one that can lose much. */
+function useOrders(target: OpenStep | undefined) {
+  const { attempt, isSending, isSpent, submit, release } = useSubmission(sendOrder);
+  const [asked, setAsked] = useState<Order | null>(null);
+
+  // Choosing another step is an edit. The clock's move to another one is not, because it can fall between two presses.
+  const chosen = new URLSearchParams(useSearch()).get('step');
+  const [chosenThen, setChosenThen] = useState(chosen);
+  const isOtherStep = chosen !== chosenThen && target?.step !== attempt?.terms.target.step;
+  const isLocked = isSpent && !isOtherStep;
+
+  const sendUnasked = (order: Order) => {
+    if (isSpent) release();
+    submit(order);
+  };
+
+  /** It sends even if the form is locked. */
+  const send = (order: Order, shownStep = chosen) => {
+    if (isSending) return;
+    setChosenThen(shownStep);
+
+    if (findLoss(order)?.isSevere) setAsked(order);
+    else sendUnasked(order);
+  };
+
+  const question = asked && (
+    <Confirm
+      title={text.confirmLoss}
+      action={text.sendAnyway}
+      onClose={(isConfirmed) => {
+        setAsked(null);
+        if (isConfirmed) sendUnasked(asked);
+      }}
+    >
+      <p>{findLoss(asked)?.text}</p>
+    </Confirm>
+  );
+
+  return { attempt, isSending, isLocked, release, send, question };
+}
+
 export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: number }) {
-  const { sending, attempt, submit } = useSubmission();
   const [draft, setDraft] = useState(createDraft);
   const button = useRef<HTMLButtonElement>(null);
 
   const terms = readTerms(draft);
-  const repeated = listUnanswered().find((order) => hasTerms(order, terms));
-  const target = (sending ?? repeated)?.target ?? chooseOrderStep(open, shown);
-  const isAttempted = attempt !== null && hasTerms(attempt, terms);
+  const repeated = terms && listUnanswered().find((order) => hasTerms(order, terms));
+  const target = repeated?.target ?? chooseOrderStep(open, shown);
+  const order = terms && target && { terms, target };
+  const { attempt, isSending, isLocked, release, send, question } = useOrders(target);
 
-  const send = (to: OpenStep | undefined): boolean => {
-    if (to === undefined || sending !== null) return false;
-
-    const loss = warnOfLoss(terms, to.tariff, { price, money });
-    if (loss?.isSevere && !window.confirm(text.confirmLoss(loss.text))) return false;
-
-    void submit({ terms, target: to });
-    return true;
-  };
-
-  // The page follows the order, and the focus leaves a button that is about to disappear.
-  const sendInstead = (other: OpenStep) => {
-    if (!send(other)) return;
-    setQuery({ step: String(other.step) });
+  // The focus leaves a button that is about to disappear.
+  const sendFromButton = (to: OpenStep, shownStep?: string) => {
     button.current?.focus();
-  };
-
-  const onSubmit = (event: FormEvent) => {
-    event.preventDefault();
-    send(target);
+    if (terms) send({ terms, target: to }, shownStep);
+    if (shownStep !== undefined) setQuery({ step: shownStep });
   };
 
   return (
-    <form className="form order-form" onSubmit={onSubmit}>
-      <Target target={target} shown={shown} />
-      <Fields draft={draft} onChange={setDraft} />
-      <button
+    <form className="form order-form" onSubmit={handleSubmit(() => order && !isLocked && send(order))}>
+      <Target target={isSending ? attempt?.terms.target : target} shown={shown} />
+      <Fields
+        draft={draft}
+        onChange={(next) => {
+          setDraft(next);
+          release();
+        }}
+      />
+      <OnceButton
         ref={button}
         type="submit"
-        className={target && 'primary'}
-        aria-disabled={target === undefined}
-        aria-busy={sending !== null}
-        // A quick answer would let the second half of a double click place a second order.
-        onClick={(event) => event.detail > 1 && event.preventDefault()}
+        className={target && !isLocked ? 'primary' : undefined}
+        isAvailable={target !== undefined && !isLocked}
+        aria-busy={isSending}
       >
-        {sending ? text.sending : (repeated ? text.repeat : text.send)(target?.step)}
-      </button>
-      {attempt && <Confirmation attempt={attempt} />}
-      <Failure failure={attempt?.failure ?? null} />
-      {repeated && !sending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
-      {isAttempted && isStepRefusal(attempt.failure) && (
-        <OtherSteps steps={open.filter(({ step }) => step !== attempt.target.step)} onChoose={sendInstead} />
+        {isSending ? text.sending : (repeated ? text.repeat : text.send)(target?.step)}
+      </OnceButton>
+      {attempt?.answer && <OrderResult order={attempt.terms} answer={attempt.answer} />}
+      {isLocked && target && (
+        <p>
+          <OnceButton className="link" onClick={() => sendFromButton(target)}>
+            {text.sendAgain(target.step)}
+          </OnceButton>
+        </p>
       )}
-      {target && !(isAttempted && attempt.answer) && <LimitWarnings terms={terms} target={target} />}
+      <Failure failure={attempt?.failure ?? null} />
+      {repeated && !isSending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
+      {isStepRefusal(attempt?.failure) && (
+        <OtherSteps
+          steps={open.filter(({ step }) => step !== attempt?.terms.target.step)}
+          onChoose={(other) => sendFromButton(other, String(other.step))}
+        />
+      )}
+      {order && !isLocked && <LimitWarnings {...order} />}
       <TokenNote />
       <p className="order-step">
         <small>
           {text.command} <code>wattmesh market order</code>
         </small>
       </p>
+      {question}
     </form>
   );
 }

@@ -4,10 +4,12 @@ import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Failure, HashLink, Table } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
-import { calendar } from '../../format.ts';
+import { calendar, toSentence } from '../../format.ts';
+import { OnceButton } from '../../forms/controls.tsx';
+import { useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
-import { refresh, useRpc } from '../../rpc/queries.ts';
+import { call } from '../../rpc/client.ts';
+import { useRpc } from '../../rpc/queries.ts';
 
 const text = messages.market;
 const titles = text.orderColumns;
@@ -28,45 +30,31 @@ export function OwnOrders() {
   );
 }
 
-function useCancellation() {
-  const [busyId, setBusyId] = useState<string | null>(null);
-  const [failure, setFailure] = useState<RpcFailure | null>(null);
-  const [warnings, setWarnings] = useState<string[]>([]);
-
-  const cancel = async (id: string): Promise<void> => {
-    setBusyId(id);
-    setFailure(null);
-    setWarnings([]);
-
-    try {
-      setWarnings((await call('market_cancelOrder', { id })).warnings);
-    } catch (error) {
-      setFailure(error as RpcFailure);
-    }
-
-    setBusyId(null);
-    refresh('block');
-  };
-
-  return { busyId, failure, warnings, cancel };
-}
-
 function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
   const orders = useRpc('market_listOrders', { limit: SHOWN_ORDERS[placedBy], placedBy });
-  const { busyId, failure, warnings, cancel } = useCancellation();
+  const { attempt, isSending, submit, release } = useSubmission((id: string) =>
+    call('market_cancelOrder', { id }),
+  );
+  const state = orders.data?.items.find(({ id }) => id === attempt?.terms)?.state;
+  const warnings = state === 'cancel-requested' ? (attempt?.answer?.warnings ?? []) : [];
   const list = useRef<HTMLDivElement>(null);
 
   // The button disappears once the node has taken the cancellation, so its table keeps the focus.
   const onCancel = (id: string) => {
     list.current?.querySelector('section')?.focus({ preventScroll: true });
-    void cancel(id);
+    release();
+    submit(id);
   };
 
   const renderAction = ({ id, canCancel }: Order) =>
     canCancel && (
-      <button type="button" aria-busy={busyId === id} onClick={() => onCancel(id)}>
+      <OnceButton
+        isAvailable={!isSending}
+        aria-busy={isSending && attempt?.terms === id}
+        onClick={() => onCancel(id)}
+      >
         {text.cancel}
-      </button>
+      </OnceButton>
     );
 
   return (
@@ -74,10 +62,10 @@ function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
       <Await query={orders}>
         {({ items }) => <OrderTable orders={items} placedBy={placedBy} renderAction={renderAction} />}
       </Await>
-      <Failure failure={failure} />
+      <Failure failure={attempt?.failure ?? null} />
       {warnings.length > 0 && (
         <p role="status" className="notice">
-          {warnings.join('; ')}
+          {warnings.map(toSentence).join(' ')}
         </p>
       )}
     </div>

@@ -1,21 +1,14 @@
 /** Sends an order, and remembers one that the node may have received without answering. */
-import { useState } from 'react';
 import type { Params, Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { messages } from '../../messages.ts';
 import { call, RpcFailure } from '../../rpc/client.ts';
-import { refresh } from '../../rpc/queries.ts';
 import type { OpenStep } from './open-steps.ts';
 
 export type Terms = Pick<Params<'market_submitOrder'>, 'side' | 'energyWh' | 'limitMicroEurPerKwh'>;
 
-interface Order {
+export interface Order {
   readonly terms: Terms;
   readonly target: OpenStep;
-}
-
-export interface Attempt extends Order {
-  readonly answer?: Result<'market_submitOrder'>;
-  readonly failure?: RpcFailure;
 }
 
 const UNANSWERED_CODES = ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE'];
@@ -54,7 +47,7 @@ function reword(failure: RpcFailure): RpcFailure {
   return remedy === undefined ? failure : new RpcFailure(failure.code, failure.message, remedy);
 }
 
-async function send(order: Order): Promise<Attempt> {
+export async function sendOrder(order: Order): Promise<Result<'market_submitOrder'>> {
   const forget = () => {
     unanswered = unanswered.filter((other) => !hasTerms(other, order.terms));
   };
@@ -62,7 +55,7 @@ async function send(order: Order): Promise<Attempt> {
   try {
     const answer = await call('market_submitOrder', { ...order.terms, step: order.target.step });
     forget();
-    return { ...order, answer };
+    return answer;
   } catch (error) {
     const failure = error as RpcFailure;
     const isUnanswered = UNANSWERED_CODES.includes(failure.code);
@@ -70,22 +63,6 @@ async function send(order: Order): Promise<Attempt> {
     // Any other failure, such as a missing token, does not tell whether an earlier attempt arrived.
     if (isUnanswered || isStepRefusal(failure)) forget();
     if (isUnanswered) unanswered = [...unanswered, order];
-    return { ...order, failure: reword(failure) };
+    throw reword(failure);
   }
-}
-
-export function useSubmission() {
-  const [sending, setSending] = useState<Order | null>(null);
-  const [attempt, setAttempt] = useState<Attempt | null>(null);
-
-  const submit = async (order: Order): Promise<void> => {
-    setSending(order);
-    setAttempt(null);
-
-    setAttempt(await send(order));
-    setSending(null);
-    refresh('block');
-  };
-
-  return { sending, attempt, submit };
 }

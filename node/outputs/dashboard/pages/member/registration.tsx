@@ -1,25 +1,22 @@
 /** A joining household's registration status, and the button to register. */
-import { useState } from 'react';
 import { Await, Failure } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
+import { OnceButton } from '../../forms/controls.tsx';
+import { useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
-import { refresh, useRpc } from '../../rpc/queries.ts';
+import { call } from '../../rpc/client.ts';
+import { useRpc } from '../../rpc/queries.ts';
 
 const text = messages.member;
 
 export function Registration() {
   const status = useRpc('member_status', {});
-  const [failure, setFailure] = useState<RpcFailure | null>(null);
-  const register = async () => {
-    setFailure(null);
-    try {
-      await call('member_register', {});
-      refresh('block');
-    } catch (error) {
-      setFailure(error as RpcFailure);
-    }
-  };
+  const { attempt, isSending, submit, release } = useSubmission(() => call('member_register', {}));
+
+  // A registration that has expired can be sent again.
+  const isKnown = status.data !== undefined && status.data.status !== 'unknown';
+  if (isKnown && attempt?.answer !== undefined && !attempt.isReleased) release();
+
   return (
     <Await query={status}>
       {(data) => (
@@ -33,12 +30,12 @@ export function Registration() {
           {data.status === 'unknown' && data.keyWarning === undefined && (
             <div className="form">
               <TokenNote />
-              <button type="button" className="primary" onClick={() => void register()}>
+              <OnceButton className="primary" aria-busy={isSending} onClick={() => submit(null)}>
                 {text.registerNow}
-              </button>
+              </OnceButton>
             </div>
           )}
-          <Failure failure={failure} />
+          <Failure failure={attempt?.failure ?? null} />
         </>
       )}
     </Await>

@@ -1,10 +1,11 @@
 /** The buttons that inject faults into the selected nodes. Each acts on those of them that it fits. */
-import { useEffect, useId, useRef, useState } from 'react';
+import { useState } from 'react';
 import type { LabNode } from '../../../../daemon/rpc/schema/lab.ts';
 import { shellWord } from '../../../../platform/util/shell-word.ts';
 import { ActionButton } from '../../app/action.tsx';
 import { listOthers } from '../../app/outage.tsx';
 import { useHasToken } from '../../app/token.tsx';
+import { Confirm } from '../../forms/controls.tsx';
 import { nodes as text } from '../../messages/nodes.ts';
 import { type Act, runAction } from '../../rpc/actions.ts';
 import { call } from '../../rpc/client.ts';
@@ -120,24 +121,15 @@ interface WarningProps {
 
 /** Asks before an action takes away the node that serves the page. */
 function OwnNodeWarning({ verb, undo, testnet, targets, onClose }: WarningProps) {
-  const dialog = useRef<HTMLDialogElement>(null);
-  const cancel = useRef<HTMLButtonElement>(null);
-  const titleId = useId();
-  useEffect(() => {
-    dialog.current?.showModal();
-    cancel.current?.focus();
-  }, []);
-
   const words = text.ownNode;
   const others = listOthers(testnet).filter(({ name }) => !targets.includes(name));
 
   return (
-    <dialog
-      ref={dialog}
-      aria-labelledby={titleId}
-      onClose={(event) => onClose(event.currentTarget.returnValue === verb)}
+    <Confirm
+      title={words.title(testnet.self)}
+      action={words.confirm(text.verbs[verb].label)}
+      onClose={onClose}
     >
-      <h2 id={titleId}>{words.title(testnet.self)}</h2>
       <p>{words[verb]}</p>
       {undo !== undefined && <pre>{undo}</pre>}
       {others.length > 0 && (
@@ -151,14 +143,6 @@ function OwnNodeWarning({ verb, undo, testnet, targets, onClose }: WarningProps)
           ))}
         </p>
       )}
-      <p className="steps">
-        <button type="button" ref={cancel} onClick={() => dialog.current?.close()}>
-          {words.cancel}
-        </button>
-        <button type="button" className="primary" onClick={() => dialog.current?.close(verb)}>
-          {words.confirm(text.verbs[verb].label)}
-        </button>
-      </p>
-    </dialog>
+    </Confirm>
   );
 }

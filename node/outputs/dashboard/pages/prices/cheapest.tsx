@@ -6,7 +6,7 @@ import type { Column } from '../../app/columns.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { calendar, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { type Levies, mapLevies } from '../../rpc/levies.ts';
+import { type Levies, mapLevies, readExportLevy, readImportLevy } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { explanationHref, type Whose } from './subject.ts';
 
@@ -34,16 +34,16 @@ export function Cheapest({ member }: { member: Whose }) {
 
 function Ranking(given: { points: readonly Point[]; now: Point | undefined; levies: Levies; member: Whose }) {
   const { points, now, levies, member } = given;
-  const addLevy = (point: Point): number => point.priceMicroEurPerKwh + (levies.get(point.step) ?? 0);
+  const addLevy = (point: Point): number => point.priceMicroEurPerKwh + readImportLevy(levies, point.step);
 
   const ahead = points.filter(({ step }) => step >= (now?.step ?? 0));
   const rows = [...ahead].sort((a, b) => addLevy(a) - addLevy(b)).slice(0, ROWS);
-  const hasLevy = ahead.some(({ step }) => levies.has(step));
-  const listsLevy = rows.some(({ step }) => levies.has(step));
+  const hasLevy = ahead.some(({ step }) => readImportLevy(levies, step) > 0);
+  const listsLevy = rows.some(({ step }) => readImportLevy(levies, step) > 0);
   const nowCosts = now === undefined ? 0 : addLevy(now);
 
   const levyColumns: Column<Point>[] = [
-    { title: text.levy, unit: 'ct/kWh', value: ({ step }) => levies.get(step) ?? 0 },
+    { title: text.levy, unit: 'ct/kWh', value: ({ step }) => readImportLevy(levies, step) },
     { title: text.sum, unit: 'ct/kWh', value: addLevy },
   ];
 
@@ -62,6 +62,11 @@ function Ranking(given: { points: readonly Point[]; now: Point | undefined; levi
           },
           { title: text.predicted, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
           ...(listsLevy ? levyColumns : []),
+          {
+            title: text.exportLevy,
+            unit: 'ct/kWh',
+            value: ({ step }) => readExportLevy(levies, step) || undefined,
+          },
           {
             title: text.againstNow,
             numeric: true,

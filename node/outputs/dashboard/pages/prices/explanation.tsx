@@ -1,7 +1,8 @@
 /** One predicted price, factor by factor, from the newest reference price. */
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { LeviedPrice } from '../../app/levied-price.tsx';
 import { Await, HashLink, Table } from '../../app/parts.tsx';
-import { usePageQuery } from '../../app/urls.ts';
+import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useLevies } from '../../rpc/levies.ts';
@@ -41,6 +42,18 @@ export function Explanation({ member }: { member: Whose }) {
     { fresh: 'step' },
   );
   const levies = useLevies(explained.data && { toStep: explained.data.step, steps: 1 });
+
+  if (step !== null && explained.error?.code === 'PREDICTION_NOT_FOUND') {
+    return (
+      <p className="quiet" data-arrival={step}>
+        {text.notPredicted(step)}{' '}
+        <button type="button" className="link" onClick={() => setQuery({ explain: null })}>
+          {text.showCurrent}
+        </button>
+      </p>
+    );
+  }
+
   return (
     <Await query={explained}>
       {(data) => (
@@ -48,7 +61,7 @@ export function Explanation({ member }: { member: Whose }) {
           <p data-arrival={step ?? undefined}>
             {text.explained(String(data.step), calendar(data.calendarMs))}{' '}
             <strong>{price(data.priceMicroEurPerKwh)}</strong> ({text.confidence} {share(data.confidenceBps)})
-            {levies.has(data.step) && <> {text.levyOnTop(price(levies.get(data.step)!))}</>}
+            <LeviedPrice price="" levies={levies.get(data.step)} />
           </p>
           <Table
             caption={text.explain}

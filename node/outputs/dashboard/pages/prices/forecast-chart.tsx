@@ -9,7 +9,7 @@ import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { type Levies, useLevies } from '../../rpc/levies.ts';
+import { type Levies, readExportLevy, readImportLevy, useLevies } from '../../rpc/levies.ts';
 import { readOf, useRpc } from '../../rpc/queries.ts';
 import type { Whose } from './subject.ts';
 
@@ -105,9 +105,14 @@ function Picture(given: {
     },
   ];
 
-  const hasLevy = rows.some(({ step }) => levies.has(step));
+  const hasLevy = rows.some(({ step }) => readImportLevy(levies, step) > 0);
   if (hasLevy)
     series.unshift({ name: text.withLevy, colour: COLOURS.netting, points: traceLevies(rows, levies) });
+
+  if (rows.some(({ step }) => readExportLevy(levies, step) > 0)) {
+    const points = curve(rows, ({ step }) => readExportLevy(levies, step));
+    series.push({ name: text.exportLevy, colour: COLOURS.solar, points });
+  }
 
   const bands: Band[] = [{ name: text.errorBand, colour: COLOURS.forecast, points: next.map(bandOf) }];
   const issued = past.find(({ step }) => step === issuedStep);
@@ -120,7 +125,12 @@ function Picture(given: {
         { title: messages.member.begin, cell: ({ calendarMs }) => calendar(calendarMs) },
         { title: text.paid, unit: 'ct/kWh', value: ({ paid }) => paid },
         { title: text.predicted, unit: 'ct/kWh', value: ({ predicted }) => predicted },
-        { title: text.levy, unit: 'ct/kWh', value: ({ step }) => levies.get(step) },
+        { title: text.levy, unit: 'ct/kWh', value: ({ step }) => readImportLevy(levies, step) || undefined },
+        {
+          title: text.exportLevy,
+          unit: 'ct/kWh',
+          value: ({ step }) => readExportLevy(levies, step) || undefined,
+        },
         { title: text.confidence, numeric: true, cell: ({ confidenceBps }) => share(confidenceBps) },
       ]}
     >
@@ -139,8 +149,8 @@ function Picture(given: {
 /** The paid or predicted price plus the levy, in the steps that have one. */
 function traceLevies(rows: readonly Row[], levies: Levies): Series['points'] {
   return rows.map(({ step, calendarMs, paid, predicted }) => {
-    const [base, levy] = [paid ?? predicted, levies.get(step)];
-    return { x: calendarMs, y: base === null || levy === undefined ? null : base + levy };
+    const [base, levy] = [paid ?? predicted, readImportLevy(levies, step)];
+    return { x: calendarMs, y: base === null || levy === 0 ? null : base + levy };
   });
 }
 

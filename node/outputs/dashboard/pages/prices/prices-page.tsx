@@ -64,19 +64,14 @@ function Now({ member }: { member: Whose }) {
         <Figures source={explanationHref(now.step, member)}>
           <Figure
             label={text.now}
-            value={
-              <LeviedPrice price={price(now.priceMicroEurPerKwh)} levyMicroEurPerKwh={levies.get(now.step)} />
-            }
+            value={<LeviedPrice price={price(now.priceMicroEurPerKwh)} levies={levies.get(now.step)} />}
             hint={`${messages.app.step} ${now.step}, ${calendar(now.calendarMs)}`}
           />
           <Figure label={text.confidence} value={share(now.confidenceBps)} hint={text.confidenceHint} />
           <Figure
             label={text.settled}
             value={
-              <LeviedPrice
-                price={price(settled.priceMicroEurPerKwh)}
-                levyMicroEurPerKwh={levies.get(settled.step)}
-              />
+              <LeviedPrice price={price(settled.priceMicroEurPerKwh)} levies={levies.get(settled.step)} />
             }
             hint={`${messages.app.step} ${settled.step}`}
             href={`/market?step=${settled.step}`}

@@ -1,33 +1,22 @@
 /** Admission, suspension, lifting and expulsion; each is signed by the regulator's node and recorded on chain. */
 
 import { useState } from 'react';
-import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
-import { MemberChoice } from '../../app/member-choice.tsx';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
-import { count, power, shortHash } from '../../format.ts';
+import { count, money, power, shortHash } from '../../format.ts';
+import { Confirm, OnceButton } from '../../forms/controls.tsx';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
-import { useMembers } from '../../rpc/members.ts';
-import { refresh, useRpc } from '../../rpc/queries.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { DecreeResult, useProposal } from './decree-result.tsx';
+import { SanctionForm } from './sanction-form.tsx';
 
 const text = messages.regulator;
 
-type Action = ParamsInput<'regulator_propose'>['action'];
+type Registration = Result<'regulator_listRegistrations'>['items'][number];
 
 export function Decrees() {
-  const registrations = useRpc('regulator_listRegistrations', {});
-  const [said, setSaid] = useState<{ good: boolean; words: string } | null>(null);
-  const propose = async (action: Action) => {
-    try {
-      const decree = await call('regulator_propose', { action });
-      setSaid({ good: true, words: text.proposed(decree.status, count(decree.fromStep ?? decree.step)) });
-      refresh('all');
-    } catch (error) {
-      const { message, remedy } = error as RpcFailure;
-      setSaid({ good: false, words: `${message} ${remedy}` });
-    }
-  };
+  const policy = useRpc('regulator_getPolicy', {});
   return (
     <>
       <p className="quiet">{text.actsHint}</p>
@@ -35,6 +24,27 @@ export function Decrees() {
         <TokenNote />
       </div>
       <h3>{text.registrations}</h3>
+      <Admissions />
+      <h3>{text.sanction}</h3>
+      <Await query={policy}>{(data) => <SanctionForm policy={data} />}</Await>
+    </>
+  );
+}
+
+function Admissions() {
+  const registrations = useRpc('regulator_listRegistrations', {});
+  const { attempt, isSending, submit, release } = useProposal();
+  const [asked, setAsked] = useState<Registration | null>(null);
+
+  const name = ({ id }: Registration) => text.names.admit(shortHash(id));
+  const isSigned = (row: Registration) => attempt?.answer !== undefined && attempt.terms.name === name(row);
+  const admit = (row: Registration) => {
+    release();
+    submit({ action: { kind: 'admit', registration: row.id }, name: name(row) });
+  };
+
+  return (
+    <>
       <Await query={registrations}>
         {({ items }) => (
           <Table
@@ -53,69 +63,38 @@ export function Decrees() {
               { title: messages.map.battery, unit: 'kWh', value: ({ batteryWh }) => batteryWh },
               {
                 title: text.act,
-                cell: ({ id }) => (
-                  <button type="button" onClick={() => void propose({ kind: 'admit', registration: id })}>
+                cell: (row) => (
+                  <OnceButton isAvailable={!isSending && !isSigned(row)} onClick={() => setAsked(row)}>
                     {text.admit}
-                  </button>
+                  </OnceButton>
                 ),
               },
             ]}
           />
         )}
       </Await>
-      <h3>{text.sanction}</h3>
-      <Sanction onPropose={(action) => void propose(action)} />
-      {said !== null && (
-        <p role={said.good ? 'status' : 'alert'} className={said.good ? 'notice good' : 'notice bad'}>
-          {said.words}
-        </p>
+      <DecreeResult attempt={attempt} />
+      {asked && (
+        <Confirm
+          title={`${name(asked)}?`}
+          action={text.admitNow}
+          onClose={(isConfirmed) => {
+            setAsked(null);
+            if (isConfirmed) admit(asked);
+          }}
+        >
+          <p>
+            {text.preview.admit(
+              asked.neighbourhood,
+              power(asked.connectionW),
+              money(asked.creditLimitNanoEur),
+            )}
+          </p>
+          <p>
+            {text.householdKey} <code>{asked.key}</code>
+          </p>
+        </Confirm>
       )}
     </>
-  );
-}
-
-function Sanction({ onPropose }: { onPropose: (action: Action) => void }) {
-  const policy = useRpc('regulator_getPolicy', {});
-  const members = useMembers();
-  const [member, setMember] = useState('');
-  const [evidence, setEvidence] = useState('');
-  const [steps, setSteps] = useState(1);
-  const chosen = member === '' ? (members.data?.[0]?.id ?? '') : member;
-  const untilStep = (policy.data?.nextStep ?? 0) + steps;
-  return (
-    <div className="form">
-      <MemberChoice label={messages.market.member} value={chosen} onChange={setMember} />
-      <label>
-        {text.evidence}
-        <input
-          value={evidence}
-          placeholder={text.evidenceHint}
-          onChange={(event) => setEvidence(event.target.value)}
-          spellCheck={false}
-        />
-      </label>
-      <label>
-        {text.forSteps}
-        <input
-          type="number"
-          min={1}
-          max={96}
-          value={steps}
-          onChange={(event) => setSteps(Number(event.target.value))}
-        />
-      </label>
-      <button
-        type="button"
-        onClick={() => onPropose({ kind: 'suspend', member: chosen, untilStep, evidence })}
-      >
-        {text.suspend}
-      </button>
-      <button type="button" onClick={() => onPropose({ kind: 'lift', member: chosen })}>
-        {text.lift}
-      </button>
-      <button type="button" onClick={() => onPropose({ kind: 'expel', member: chosen, evidence })}>
-        {text.expel}
-      </button>
-    </div>
   );
 }

@@ -1,16 +1,20 @@
 /** Replays the chain's inputs under another policy, which can then be proposed. */
 
 import { useState } from 'react';
-import { findFigure } from '../../../../chain/accounting/figures.ts';
+import type { FigureKey } from '../../../../chain/accounting/figures.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Button } from '../../app/button.tsx';
-import { AccountLink, Failure, Figure, Figures, Table } from '../../app/parts.tsx';
+import { formatFigure, nameFigure } from '../../app/figures.ts';
+import { AccountLink, Await, Failure, Figure, Figures, Table } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
-import { count, inWords, money } from '../../format.ts';
+import { count, money } from '../../format.ts';
+import { OnceButton } from '../../forms/controls.tsx';
+import { useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
+import { call } from '../../rpc/client.ts';
 import { useEnding } from '../../rpc/ended.ts';
-import { refresh } from '../../rpc/queries.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { DecreeResult, useProposal } from './decree-result.tsx';
 
 const text = messages.regulator;
 const OBJECTIVES = [
@@ -25,6 +29,7 @@ const OBJECTIVES = [
 const REPLAYED_STEPS = 96;
 
 type Objective = (typeof OBJECTIVES)[number];
+type Policy = Result<'regulator_getPolicy'>;
 type Simulated = Result<'regulator_simulatePolicy'>;
 
 async function replay(objective: Objective): Promise<Simulated> {
@@ -33,14 +38,19 @@ async function replay(objective: Objective): Promise<Simulated> {
   return call('regulator_simulatePolicy', { change: { objective }, ...steps });
 }
 
-function ObjectiveChoice({ value, onChange }: { value: Objective; onChange: (next: Objective) => void }) {
+/** While the chain has no objective, the regulator's node may follow one of its own. */
+const nameObjective = (objective: Objective, { nodePolicy }: Policy): string =>
+  text.objectives[objective === 'none' ? (nodePolicy ?? objective) : objective];
+
+function ObjectiveChoice(given: { policy: Policy; value: Objective; onChange: (next: Objective) => void }) {
+  const { policy, value, onChange } = given;
   return (
     <label>
       {text.replayedObjective}
       <select value={value} onChange={(event) => onChange(event.target.value as Objective)}>
         {OBJECTIVES.map((name) => (
           <option key={name} value={name}>
-            {text.objectives[name]}
+            {nameObjective(name, policy)}
           </option>
         ))}
       </select>
@@ -49,78 +59,82 @@ function ObjectiveChoice({ value, onChange }: { value: Objective; onChange: (nex
 }
 
 export function PolicyLab() {
+  const policy = useRpc('regulator_getPolicy', {});
+  return <Await query={policy}>{(data) => <Lab policy={data} />}</Await>;
+}
+
+function Lab({ policy }: { policy: Policy }) {
   const [objective, setObjective] = useState<Objective>('none');
-  const [state, setState] = useState<{ busy: boolean; found: Simulated | null; failure: RpcFailure | null }>({
-    busy: false,
-    found: null,
-    failure: null,
-  });
+  const replaying = useSubmission(replay);
+  const signing = useProposal();
   const hasEnded = useEnding() !== undefined;
-  const [proposed, setProposed] = useState<string | null>(null);
-  const simulate = async () => {
-    setState({ busy: true, found: null, failure: null });
-    setProposed(null);
-    try {
-      setState({ busy: false, found: await replay(objective), failure: null });
-    } catch (error) {
-      setState({ busy: false, found: null, failure: error as RpcFailure });
-    }
+
+  const name = nameObjective(objective, policy);
+  const replayed = replaying.attempt?.terms === objective ? replaying.attempt : undefined;
+  const isUnchanged = objective === (policy.pending.at(-1)?.policy ?? policy).objective;
+  // Only a policy that was replayed can be signed.
+  const canSign = replayed?.answer !== undefined && !isUnchanged && !signing.isSpent;
+
+  const choose = (next: Objective) => {
+    setObjective(next);
+    signing.release();
   };
-  const propose = async () => {
-    try {
-      const decree = await call('regulator_propose', { action: { kind: 'policy', change: { objective } } });
-      setProposed(text.proposed(decree.status, count(decree.fromStep ?? decree.step)));
-      refresh('all');
-    } catch (error) {
-      setState({ ...state, failure: error as RpcFailure });
-    }
+  const startReplay = () => {
+    replaying.release();
+    replaying.submit(objective);
   };
+  const sign = () =>
+    signing.submit({ action: { kind: 'policy', change: { objective } }, name: text.names.policy(name) });
+
   return (
     <>
       <p className="quiet">{text.simulateHint}</p>
-      <div className="form">
-        <ObjectiveChoice
-          value={objective}
-          onChange={(next) => {
-            setObjective(next);
-            // Only a policy that was simulated can be signed.
-            setState({ busy: false, found: null, failure: null });
-          }}
-        />
+      <div className="form below">
+        <ObjectiveChoice policy={policy} value={objective} onChange={choose} />
         <Button
           className="primary"
-          isAvailable={!state.busy}
-          aria-busy={state.busy}
-          onClick={() => void simulate()}
+          isAvailable={!replaying.isSending}
+          aria-busy={replaying.isSending}
+          onClick={startReplay}
         >
-          {state.busy ? text.replaying : text.simulateNow}
+          {replaying.isSending ? text.replaying : text.simulateNow}
         </Button>
         {!hasEnded && (
           <>
-            <TokenNote />
-            <Button isAvailable={state.found !== null} onClick={() => void propose()}>
+            <OnceButton isAvailable={canSign} aria-busy={signing.isSending} onClick={sign}>
               {text.propose}
-            </Button>
+            </OnceButton>
+            {!signing.attempt?.isReleased && <DecreeResult attempt={signing.attempt} />}
+            <p className="quiet">
+              {isUnchanged && !signing.isSpent && text.unchanged(name)}{' '}
+              {objective === 'none' && policy.nodePolicy && text.nodePolicyStays}{' '}
+              {policy.hasPolicyFile && text.policyFileRules}
+            </p>
+            <TokenNote />
           </>
         )}
       </div>
-      {proposed !== null && (
-        <p role="status" className="notice good">
-          {proposed}
-        </p>
-      )}
-      <Failure failure={state.failure} />
-      {state.found !== null && <Difference found={state.found} />}
+      <Failure failure={replayed?.failure ?? null} />
+      {replayed?.answer && <Difference found={replayed.answer} name={name} />}
     </>
   );
 }
 
-function Difference({ found }: { found: Simulated }) {
+/** A replay knows only the chain, so its savings are against the metered flows, unlike a run's. */
+function nameReplayed(key: FigureKey): string {
+  return /saving|WorseOff/i.test(key) ? text.asMetered(nameFigure(key)) : nameFigure(key);
+}
+
+function Difference({ found, name }: { found: Simulated; name: string }) {
   const { fundNanoEur, bonusesNanoEur, penaltiesNanoEur, kpis, members } = found;
   const then = (given: { actual: string; simulated: string }) =>
     `${money(given.actual)} → ${money(given.simulated)}`;
   return (
     <>
+      <h3>{text.replayOf(name)}</h3>
+      {found.policy.simulated.objective !== found.policy.actual.objective && (
+        <p className="notice">{text.leftOut}</p>
+      )}
       <Figures source={found.asOf}>
         <Figure
           label={text.replayed}
@@ -137,15 +151,23 @@ function Difference({ found }: { found: Simulated }) {
         rows={kpis}
         keyOf={({ key }) => key}
         columns={[
-          { title: text.kpi, cell: ({ key }) => findFigure(key)?.name ?? inWords(key) },
-          { title: text.unit, cell: ({ unit }) => unit },
-          { title: text.actual, numeric: true, cell: ({ actual }) => actual ?? '–' },
-          { title: text.simulated, numeric: true, cell: ({ simulated }) => simulated ?? '–' },
+          { title: text.kpi, cell: ({ key }) => nameReplayed(key as FigureKey) },
+          {
+            title: text.actual,
+            numeric: true,
+            cell: ({ key, actual }) => formatFigure(key as FigureKey, actual),
+          },
+          {
+            title: text.simulated,
+            numeric: true,
+            cell: ({ key, simulated }) => formatFigure(key as FigureKey, simulated),
+          },
         ]}
       />
-      <h3>{text.bills}</h3>
+      <h3>{text.costs}</h3>
+      <p className="quiet">{text.costsHint}</p>
       <Table
-        caption={text.bills}
+        caption={text.costs}
         rows={members}
         keyOf={({ member }) => member}
         columns={[

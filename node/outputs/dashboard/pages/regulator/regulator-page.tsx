@@ -2,14 +2,15 @@
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { formatFigure, nameFigure } from '../../app/figures.ts';
-import { AccountLink, Await, Figure, Figures, HashLink, Panel, Table } from '../../app/parts.tsx';
+import { AccountLink, Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { RangeHeading, useRange } from '../../app/range.tsx';
 import { ledgerHref, POLICY_HREF } from '../../app/urls.ts';
-import { count, factor, inWords, money, price, share } from '../../format.ts';
+import { count, factor, money, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { AuditLog } from './audit-log.tsx';
 import { Decrees } from './decrees.tsx';
 import { AnnouncedIncentives, SettledIncentives } from './incentives.tsx';
 import { PolicyLab } from './policy-lab.tsx';
@@ -48,7 +49,7 @@ export default function RegulatorPage() {
           </Panel>
         )}
         <Panel title={text.log} wide>
-          <Log />
+          <AuditLog />
         </Panel>
       </div>
     </>
@@ -191,35 +192,6 @@ function Members() {
             { title: text.penalty, numeric: true, cell: ({ penaltyBps }) => factor(penaltyBps) },
             { title: messages.member.balance, unit: '€', value: ({ balanceNanoEur }) => balanceNanoEur },
             { title: messages.map.status, cell: ({ status }) => messages.map.statuses[status] },
-          ]}
-        />
-      )}
-    </Await>
-  );
-}
-
-function Log() {
-  const log = useRpc('regulator_listActions', { limit: 100 });
-  return (
-    <Await query={log}>
-      {({ items }) => (
-        <Table
-          caption={text.log}
-          rows={items}
-          keyOf={(_row, place) => place}
-          empty={text.noActs}
-          columns={[
-            { title: text.act, cell: ({ kind }) => inWords(kind) },
-            {
-              title: messages.market.member,
-              cell: ({ member }) => (member === null ? text.everybody : <AccountLink account={member} />),
-            },
-            { title: messages.ledger.fromStep, numeric: true, cell: ({ fromStep }) => count(fromStep) },
-            { title: messages.ledger.untilStep, numeric: true, cell: ({ untilStep }) => count(untilStep) },
-            {
-              title: messages.app.block,
-              cell: ({ blockHash }) => <HashLink what="block" hash={blockHash} />,
-            },
           ]}
         />
       )}

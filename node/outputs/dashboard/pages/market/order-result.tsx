@@ -1,0 +1,65 @@
+/** What the node holds of the order that the form has sent, for as long as that order stands. */
+import type { ReactNode } from 'react';
+import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { HashLink } from '../../app/parts.tsx';
+import { calendar, energy, money, price, toSentence } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import type { OpenStep } from './open-steps.ts';
+import type { Order } from './submission.ts';
+
+const text = messages.market;
+
+type Listed = Result<'market_listOrders'>['items'][number];
+
+const WITHDRAWN: readonly Listed['state'][] = ['cancel-requested', 'cancelled'];
+const LOST: readonly Listed['state'][] = ['expired', 'dropped'];
+
+export const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
+
+export function Notice({ children }: { children: ReactNode }) {
+  return (
+    <p role="status" className="notice">
+      {children}
+    </p>
+  );
+}
+
+export function OrderResult({ order, answer }: { order: Order; answer: Result<'market_submitOrder'> }) {
+  const listed = useRpc('market_listOrders', { step: answer.step, placedBy: 'owner' }).data?.items.find(
+    ({ id }) => id === answer.id,
+  );
+  const { state = 'pending', canCancel = true, note = null } = listed ?? {};
+  if (WITHDRAWN.includes(state)) return null;
+
+  // The sent terms stand in until the node lists the order, and where it hides a sealed one.
+  const terms = {
+    side: listed?.side ?? order.terms.side,
+    energyWh: listed?.energyWh ?? order.terms.energyWh,
+    limitMicroEurPerKwh: listed?.limitMicroEurPerKwh ?? order.terms.limitMicroEurPerKwh,
+  };
+  const what = text.terms[terms.side](energy(terms.energyWh), price(terms.limitMicroEurPerKwh));
+  const step = nameStep({ ...order.target, step: answer.step });
+  const link = <HashLink what="tx" hash={answer.id} />;
+
+  if (LOST.includes(state)) {
+    return (
+      <p role="alert" className="notice bad">
+        {text.lost(step, what)} {toSentence(note ?? '')} {link}
+      </p>
+    );
+  }
+
+  const loss = warnOfLoss(terms, answer.tariff ?? order.target.tariff, { price, money });
+  return (
+    <>
+      <p role="status" className="notice good">
+        {(answer.repeated ? text.sentBefore : text.sent)(step, what)} {link}
+      </p>
+      {loss && canCancel && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
+      {state === 'pending' &&
+        answer.warnings?.map((warning) => <Notice key={warning}>{toSentence(warning)}</Notice>)}
+    </>
+  );
+}

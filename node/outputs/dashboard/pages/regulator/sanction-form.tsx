@@ -1,0 +1,160 @@
+/** Suspends or expels a member, or lifts either. It says beforehand what will happen, and when. */
+import { useState } from 'react';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { MemberChoice } from '../../app/member-choice.tsx';
+import { useDisplayName } from '../../app/names.ts';
+import { shortHash } from '../../format.ts';
+import { Confirm, OnceButton } from '../../forms/controls.tsx';
+import { Field, NumberField } from '../../forms/fields.tsx';
+import { readNumber } from '../../forms/read-number.ts';
+import { handleSubmit } from '../../forms/submission.ts';
+import { messages } from '../../messages.ts';
+import { useMembers } from '../../rpc/members.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { DecreeResult, type Proposal, useProposal } from './decree-result.tsx';
+import { useEvidence } from './evidence.ts';
+
+const text = messages.regulator;
+const KINDS = ['suspend', 'lift', 'expel'] as const;
+/** The chain's limit, `MAX_SUSPENSION_STEPS`. Importing it would add the market's rules to the page. */
+const MAX_STEPS = 672;
+
+type Kind = (typeof KINDS)[number];
+type Policy = Result<'regulator_getPolicy'>;
+
+/** The fields as they were typed. The member and the duration have defaults that come from the node. */
+interface Draft {
+  readonly kind: Kind;
+  readonly member?: string;
+  readonly evidence: string;
+  readonly steps?: string;
+}
+
+function KindChoice({ kind, onChange }: { kind: Kind; onChange(kind: Kind): void }) {
+  return (
+    <label>
+      {text.act}
+      <select value={kind} onChange={({ target }) => onChange(target.value as Kind)}>
+        {KINDS.map((name) => (
+          <option key={name} value={name}>
+            {text.sanctions[name]}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+function LiftPreview({ member, name }: { member: string; name: string }) {
+  const isSuspended = useMembers().data?.find(({ id }) => id === member)?.status === 'suspended';
+  const expulsion = useRpc('regulator_listActions', { limit: 1 }).data?.pending.find(
+    (change) => change.member === member && change.kind.endsWith('expulsion'),
+  );
+
+  const effects = [
+    isSuspended && text.preview.lift(name),
+    expulsion !== undefined && text.preview.cancel(name, expulsion.fromStep),
+  ].filter((effect) => effect !== false);
+  return effects.length > 0 ? effects.join(' ') : text.preview.nothingToLift(name);
+}
+
+/** Reads the fields. `proposal` is undefined while one of them is not ready. */
+function useSanction(draft: Draft, { nextStep, timeLockSteps }: Policy) {
+  const firstMember = useMembers().data?.[0]?.id;
+  const lastOpenStep = useRpc('market_listOpenSteps', {}).data?.items.at(-1)?.step ?? nextStep;
+  const evidence = useEvidence(draft.evidence);
+
+  const { kind, member = firstMember ?? '' } = draft;
+  const who = useDisplayName()(member);
+  // The node refuses a suspension that could be over before a block includes it.
+  const rule = { min: Math.max(1, lastOpenStep + 1 - nextStep), max: MAX_STEPS };
+  const typedSteps = draft.steps ?? String(rule.min);
+  const steps = readNumber(typedSteps, rule).value;
+
+  const build = (): Proposal | undefined => {
+    if (member === '') return undefined;
+    if (kind === 'lift') return { action: { kind, member }, name: text.names.lift(who) };
+    if (evidence.id === undefined) return undefined;
+    if (kind === 'expel')
+      return { action: { kind, member, evidence: evidence.id }, name: text.names.expel(who) };
+    if (steps === undefined) return undefined;
+
+    const untilStep = nextStep + steps;
+    return {
+      action: { kind, member, untilStep, evidence: evidence.id },
+      name: text.names.suspend(who, untilStep),
+    };
+  };
+
+  const preview = {
+    suspend: steps !== undefined && text.preview.suspend(who, nextStep, nextStep + steps),
+    lift: <LiftPreview member={member} name={who} />,
+    expel: text.preview.expel(who, nextStep + timeLockSteps),
+  }[kind];
+  return { member, rule, typedSteps, evidence, preview, proposal: build() };
+}
+
+export function SanctionForm({ policy }: { policy: Policy }) {
+  const [draft, setDraft] = useState<Draft>({ kind: 'suspend', evidence: '' });
+  const [isTried, setIsTried] = useState(false);
+  const [asked, setAsked] = useState<Proposal | null>(null);
+  const { attempt, isSending, isSpent, submit, release } = useProposal();
+  const { member, rule, typedSteps, evidence, preview, proposal } = useSanction(draft, policy);
+  const { kind } = draft;
+
+  const edit = (change: Partial<Draft>) => {
+    setDraft({ ...draft, ...change });
+    release();
+  };
+
+  const send = () => {
+    setIsTried(true);
+    if (proposal === undefined || isSending || isSpent) return;
+    (kind === 'expel' ? setAsked : submit)(proposal);
+  };
+
+  return (
+    <form className="form" aria-label={text.sanction} onSubmit={handleSubmit(send)}>
+      <MemberChoice label={messages.market.member} value={member} onChange={(id) => edit({ member: id })} />
+      <KindChoice kind={kind} onChange={(next) => edit({ kind: next })} />
+      {kind !== 'lift' && (
+        <Field
+          label={text.evidence}
+          placeholder={text.evidenceHint}
+          value={draft.evidence}
+          problem={isTried || draft.evidence !== '' ? evidence.problem : undefined}
+          onChange={(typed) => edit({ evidence: typed })}
+        />
+      )}
+      {kind === 'suspend' && (
+        <NumberField
+          label={text.forSteps}
+          rule={rule}
+          value={typedSteps}
+          onChange={(steps) => edit({ steps })}
+        />
+      )}
+      <OnceButton type="submit" isAvailable={!isSpent} aria-busy={isSending}>
+        {text.sanctions[kind]}
+      </OnceButton>
+      {!isSpent && (
+        <p className="quiet">
+          {preview} {kind !== 'lift' && evidence.id && text.cites(shortHash(evidence.id))}
+        </p>
+      )}
+      <DecreeResult attempt={attempt} />
+      {asked && (
+        <Confirm
+          title={`${asked.name}?`}
+          action={asked.name}
+          onClose={(isConfirmed) => {
+            setAsked(null);
+            if (isConfirmed) submit(asked);
+          }}
+        >
+          <p>{preview}</p>
+        </Confirm>
+      )}
+    </form>
+  );
+}
