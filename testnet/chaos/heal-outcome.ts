@@ -129,7 +129,8 @@ export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[
   const { durationMs, height, sides, droppedBlocks, unreadBlocks, transactions, faults } = outcome;
   const lines = [`One chain after ${(durationMs / 1000).toFixed(1)} s, at height ${height}`];
 
-  if (sides.length < 2) lines.push('The nodes already followed one branch');
+  if (sides.length < 2 || sides.every((side) => !side.won && side.droppedBlocks === 0))
+    lines.push('The nodes already followed one branch');
   else lines.push(...[...sides].sort((a, b) => Number(b.won) - Number(a.won)).map(describeSide));
 
   if (droppedBlocks > 0) lines.push(`The dropped blocks held ${countOf(transactions.length, 'transaction')}`);

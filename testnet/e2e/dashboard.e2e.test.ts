@@ -229,6 +229,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await openPage(asking, running('n12').url, 'regulator');
     await giveToken(asking, token('n12'));
     await asking.getByRole('button', { name: 'Admit' }).click();
+    await asking.getByRole('button', { name: 'Admit this household' }).click();
     await asking.getByText(/^Signed: /).waitFor();
     await asking.close();
     const call = callOf({ url, token: token('x01') });
@@ -242,6 +243,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await openPage(page, running('n12').url, 'regulator');
     const propose = page.getByRole('button', { name: 'Sign and propose' });
     await giveToken(page, token('n12'));
+    await page.getByRole('combobox', { name: 'Objective' }).selectOption('maximum-chaos');
     expect(await propose.isDisabled()).toBe(true);
     await page.getByRole('button', { name: 'Replay' }).click();
     await page.getByText('Steps replayed').waitFor();

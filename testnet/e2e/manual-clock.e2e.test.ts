@@ -120,7 +120,7 @@ it('moves only on request, and for the commands that need time', LIMIT, async ()
     expect(await call('market_getStep', { step }, name)).toMatchObject({ settled: true });
 
   expect((await type('testnet skew n03 +60s')).finalityStall.remedy).toBe(
-    'to restore it: wattmesh testnet skew n02 0',
+    'to secure it: wattmesh testnet skew n02 0',
   );
   const stalled = await run('market order buy --kwh 0.1 --max 0.18 --wait final --node n01');
   expect(stalled.err).toMatch(/finality has stopped.*\n.*testnet skew n02 0/);

@@ -200,6 +200,36 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
     expect(await page.locator('.peers [aria-pressed="true"]').count()).toBe(1);
   });
 
+  it.each([
+    ['mouse', (target: Locator) => target.click({ delay: 100 })],
+    ['keyboard', press],
+  ])('adds a split to a split, says "may stop", and loses no press in the banner, by %s', async (_, use) => {
+    const run = async (target: Locator, command: string) => {
+      await use(target);
+      await page.locator('.action-line .answered summary', { hasText: command }).waitFor();
+    };
+    await openNetwork();
+    for (const name of ['n03', 'n07']) await use(node(name));
+    await run(button('Skew clock 2'), 'skew n03');
+
+    // The selection has been acted on, also after a reload.
+    await page.reload();
+    await use(node('n08'));
+    await run(button('Split off'), 'partition n08');
+    expect(await page.locator('.faults').textContent()).not.toContain('Finality');
+
+    await use(node('n09'));
+    await run(button('Split off'), 'partition n08 n09');
+    expect(await page.locator('.faults').textContent()).toContain('Finality may stop: only 6 of 8 connected');
+    await use(node('n11'));
+    await run(button('Kill'), 'kill n11');
+
+    await run(banner('Heal'), 'heal');
+    await run(banner('Start n11'), 'start n11');
+    await run(banner('Reset the clocks'), 'skew n03 0ms');
+    expect((await survey()).activeFaults).toEqual([]);
+  });
+
   it('advances one step from another page', async () => {
     const call = callOf({ url: findUrl() });
     const { settledSteps } = await call('community_getKpis');

@@ -61,12 +61,11 @@ describe.skipIf(executable === null)("an order's timeline in a browser", { timeo
     await page.getByLabel(/^Limit/).fill('2500');
     await page.getByText('At worst').waitFor();
 
-    const asked = page.waitForEvent('dialog');
-    const clicked = page.getByRole('button', { name: 'Submit order' }).click();
-    const dialog = await asked;
-    await dialog[answer]();
-    await clicked;
-    return dialog.message();
+    await page.getByRole('button', { name: 'Submit order' }).click();
+    const dialog = page.getByRole('dialog');
+    const question = await dialog.innerText();
+    await dialog.getByRole('button', { name: answer === 'accept' ? 'Submit anyway' : 'Cancel' }).click();
+    return question;
   }
 
   /** False if the node refused the bid, or its step began before the cancellation was mined. */

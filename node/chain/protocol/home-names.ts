@@ -11,6 +11,13 @@ export interface HomeNames {
 
 /** Finds a home by any of its names. Node names and member ids ignore case, and `p-2` means `p-0002`. */
 export function findHome<Home extends HomeNames>(homes: readonly Home[], name: string): Home | undefined {
+  // A display name, whose two names must agree.
+  const [, first, second] = /^(\S+) \((\S+)\)$/.exec(name) ?? [];
+  if (first !== undefined) {
+    const home = findHome(homes, first);
+    return home === findHome(homes, second!) ? home : undefined;
+  }
+
   const lower = name.toLowerCase();
 
   // A bare number is no name here: "2" could mean n02 or p-0002, which are different homes.

@@ -21,7 +21,7 @@ const MAX_METER_SILENCE_MS = 7000;
 const ORDINARY_DELAY_MS = 20;
 const ORDINARY_SKEW_MS = 500;
 /** Requests time out after this delay, which makes it a cut. */
-const CUTTING_DELAY_MS = 5000;
+export const CUTTING_DELAY_MS = 5000;
 /** Nodes defer blocks that are further ahead of their clock. */
 export const TOLERATED_SKEW_MS = 10_000;
 /** A link with little bandwidth delays a message by the time that it needs for a block and the messages before it. */
@@ -43,7 +43,12 @@ const nameFault = ({ cause, sizeMs, isBypassed, isClosed, isSave }: Fault): stri
 const isBypassed = ({ name }: LinkRule): boolean => name.endsWith(BYPASSED);
 
 /** The delay that a rule adds to a message, in real time. */
-function measureDelayMs({ delayMs, jitterMs, kbitPerSecond, downloadKbitPerSecond }: LinkRule): number {
+export function measureDelayMs({
+  delayMs,
+  jitterMs,
+  kbitPerSecond,
+  downloadKbitPerSecond,
+}: LinkRule): number {
   const width = Math.min(kbitPerSecond ?? Infinity, downloadKbitPerSecond ?? Infinity);
   return delayMs + jitterMs + (1000 * BURST_KBIT) / width;
 }

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { describeStall, findStall } from './quorum.ts';
 
-const cut = (name, peers, effect = { drop: true }) => ({ name, peers, ...effect });
+const PLAIN = { delayMs: 0, jitterMs: 0, kbitPerSecond: null };
+const cut = (name, peers, effect = { drop: true }) => ({ name, peers, ...PLAIN, ...effect });
 const nameNodes = (count) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
 /** One letter for each node's state. Every node has a seat, unless `seats` says otherwise. */
@@ -95,5 +96,22 @@ it.each([
   const skewsMs = Object.fromEntries(seconds.map((offset, i) => [`n${i + 1}`, 1000 * offset]));
   const sentence = judge(states, { skewsMs });
 
-  expect(sentence?.replace(/.*to restore it: |wattmesh testnet /g, '') ?? null).toBe(remedy);
+  expect(sentence?.replace(/.*to (restore|secure) it: |wattmesh testnet /g, '') ?? null).toBe(remedy);
+});
+
+it('says "may stop" where only clocks or slow links are in the way, and counts them as connected otherwise', () => {
+  const skewsMs = { n1: 14_000, n2: 14_000 };
+  const slow = (effect) => ({ n3: [cut('slow', ['*'], effect)], n4: [cut('slow', ['*'], effect)] });
+
+  expect(judge('rrrr', { skewsMs })).toBe(
+    'finality may stop: only 2 of 4 connected miners have clocks within 10 s, and 3 are needed; to secure it: wattmesh testnet skew n1 0',
+  );
+  expect(judge('rrdd', { skewsMs: { n1: 14_000 } })).toMatch(/^2 miners run, and 3 are needed; to restore/);
+
+  expect(judge('rrrr', { links: slow({ delayMs: 4999 }) })).toBeNull();
+  expect(judge('rrrr', { links: slow({ downloadKbitPerSecond: 52 }) })).toBeNull();
+  for (const effect of [{ delayMs: 5000 }, { downloadKbitPerSecond: 51 }])
+    expect(judge('rrrr', { links: slow(effect) })).toMatch(
+      /may stop: only 2 of 4 .* fast enough links.* heal$/,
+    );
 });

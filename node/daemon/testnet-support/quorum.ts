@@ -1,10 +1,11 @@
 /**
- * Whether a testnet's miners can still make blocks final, and the one sentence that says that they cannot. It judges from
- * what commands have done, not from connections, which take time to form and to close. Pure.
+ * Whether a testnet's miners can still make blocks final, and the one sentence that says that they cannot, or may not. It
+ * judges from what commands have done, not from connections, which take time to form and to close. Pure.
  */
 import { quorumOf } from '../../chain/consensus/finality.ts';
 import { listNames } from '../../platform/util/list-names.ts';
 import type { FinalityStall } from '../rpc/schema/lab.ts';
+import { CUTTING_DELAY_MS, measureDelayMs, TOLERATED_SKEW_MS } from './disturbances.ts';
 import { type Faults, isGuestRule } from './faults-file.ts';
 import { canLink, findComponents, listCutPeers } from './reach.ts';
 
@@ -118,7 +119,7 @@ function listResets({ nodes, seats, skewsMs }: QuorumFacts): Remedy[] {
 }
 
 /** Names the commands that restore a quorum, without any that is not needed. */
-function chooseRemedy(facts: QuorumFacts): string {
+function chooseRemedy(facts: QuorumFacts, purpose: string): string {
   const suffice = (remedies: readonly Remedy[]): boolean =>
     hasQuorum(remedies.reduce((state, { apply }) => apply(state), facts));
 
@@ -133,7 +134,7 @@ function chooseRemedy(facts: QuorumFacts): string {
     const others = needed.filter((other) => other !== remedy);
     if (suffice(others)) needed = others;
   }
-  return `to restore it: ${needed.map(({ command }) => command).join(', then ')}`;
+  return `${purpose}: ${needed.map(({ command }) => command).join(', then ')}`;
 }
 
 /** Such as "6 miners run, and 8 are needed". */
@@ -143,17 +144,42 @@ export function describeCount({ miners, quorum }: MinerCount, isSplit = false): 
   return `${running}${isSplit ? ' in the largest connected group' : ''}, and ${needed}`;
 }
 
-/** Null while a quorum remains. */
+/** Cuts the links on which requests time out. */
+function cutSlowLinks(facts: QuorumFacts): QuorumFacts {
+  const links = Object.entries(facts.links).map(([name, rules]) => [
+    name,
+    rules.map((rule) => (measureDelayMs(rule) >= CUTTING_DELAY_MS ? { ...rule, drop: true } : rule)),
+  ]);
+  return { ...facts, links: Object.fromEntries(links) };
+}
+
+function describeDoubt(facts: QuorumFacts, { miners, quorum }: MinerCount, connected: number): string {
+  const conditions = [
+    countMiners(facts).miners < connected && `clocks within ${TOLERATED_SKEW_MS / 1000} s`,
+    miners < countMiners(facts).miners && 'fast enough links',
+  ].filter((condition) => condition !== false);
+
+  const have = miners === 1 ? 'has' : 'have';
+  return `only ${miners} of ${connected} connected miners ${have} ${conditions.join(' and ')}, and ${quorum} are needed`;
+}
+
+/** Null while a quorum remains that no fault puts in doubt. */
 export function findStall(facts: QuorumFacts): FinalityStall | null {
-  const count = countMiners(facts);
+  const cautious = cutSlowLinks(facts);
+  const count = countMiners(cautious);
   if (count.miners >= count.quorum) return null;
 
-  const isSplit = countByGroup(facts).filter((miners) => miners > 0).length > 1;
-  return {
-    ...count,
-    message: `finality has stopped: ${describeCount(count, isSplit)}`,
-    remedy: chooseRemedy(facts),
-  };
+  // A skewed clock or a slow link only delays blocks. Whether miners still build on each other's is up to chance.
+  const punctual = { ...facts, skewsMs: {} };
+  const connected = countMiners(punctual);
+  if (connected.miners >= connected.quorum) {
+    const message = `finality may stop: ${describeDoubt(facts, count, connected.miners)}`;
+    return { ...count, isCertain: false, message, remedy: chooseRemedy(cautious, 'to secure it') };
+  }
+
+  const isSplit = countByGroup(punctual).filter((miners) => miners > 0).length > 1;
+  const message = `finality has stopped: ${describeCount(connected, isSplit)}`;
+  return { ...connected, isCertain: true, message, remedy: chooseRemedy(cautious, 'to restore it') };
 }
 
 export function describeStall({ message, remedy }: FinalityStall): string {

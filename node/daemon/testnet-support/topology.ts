@@ -52,16 +52,18 @@ export function findGuests(nodes: readonly Pick<LinkedNode, 'name' | 'peerId' | 
   return guests.map(([peerId, ends]) => ({ peerId, nodes: [...new Set(ends.map(({ name }) => name))] }));
 }
 
-/** The partition that a command has set. The nodes of one side are kept from the same peers. */
-function describePartition(nodes: readonly LinkedNode[], links: Faults['links']): string[] {
+/** The sides of the partition that a command has set. The nodes of one side are kept from the same peers. */
+function listSides(nodes: readonly LinkedNode[], links: Faults['links']): string[][] {
   const cut = nodes.flatMap(({ name }) => {
     const rule = links[name]?.find((each) => each.name === 'partition' && each.drop);
     return rule === undefined ? [] : { name, side: rule.peers.join() };
   });
 
-  const sides = [...groupBy(cut, ({ side }) => side).values()].map((side) =>
-    listNames(side.map(({ name }) => name)),
-  );
+  return [...groupBy(cut, ({ side }) => side).values()].map((side) => side.map(({ name }) => name));
+}
+
+function describePartition(nodes: readonly LinkedNode[], links: Faults['links']): string[] {
+  const sides = listSides(nodes, links).map((side) => listNames(side));
   return sides.length === 0 ? [] : [`partition in force: ${sides.join('; ')}`];
 }
 
@@ -109,6 +111,7 @@ export function listActiveFaults(nodes: readonly LinkedNode[], { links, skewsMs 
   const collect = (kind: ActiveFault['kind'], applies: (node: LinkedNode) => boolean): ActiveFault => ({
     kind,
     nodes: nodes.filter(applies).map(({ name }) => name),
+    ...(kind === 'partition' && { sides: listSides(nodes, links) }),
   });
 
   return [

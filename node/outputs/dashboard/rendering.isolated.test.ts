@@ -61,7 +61,7 @@ it("lists the members that need attention under their nodes' names, in place of 
 });
 
 it("says that finality has stopped, in the banner and in the node's health", () => {
-  const finalityStall = { message: 'finality has stopped', remedy: 'start n01' };
+  const finalityStall = { isCertain: true, message: 'finality has stopped', remedy: 'start n01' };
   const answers = {
     lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
     node_health: { ready: true, checks: [] },
@@ -129,7 +129,7 @@ it('does not say "live" while an action holds the node that serves the page', as
   expect(readHeader()).toMatch(/n07\s+live/);
   await other;
 
-  const own = runAction('pause', 'Pause', async () => answer, 'wattmesh testnet resume n07');
+  const own = runAction('pause', 'Pause', async () => answer, { nodes: ['n07'], undo: 'resume n07' });
   expect(readHeader()).toMatch(/n07\s+disconnected/);
   await own;
   expect(readHeader()).toMatch(/n07\s+live/);
@@ -182,7 +182,17 @@ it('names twelve other nodes while its own does not answer', () => {
     pid: 1,
     url: `http://${name}.invalid`,
   }));
-  const answers = { lab_getNodes: { self: 'n0', nodes, faults: [], groups: [names], branches: [] } };
+  const answers = {
+    lab_getNodes: {
+      self: 'n0',
+      nodes,
+      faults: [],
+      activeFaults: [],
+      verbs: [],
+      groups: [names],
+      branches: [],
+    },
+  };
   noteAnswer();
   noteFailure(Date.now());
   onTestFinished(noteAnswer);

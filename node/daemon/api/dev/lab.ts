@@ -51,6 +51,16 @@ function buildCommands(given: Params<'lab_act'>, self: string): string[][] {
   return names.map((name) => [verb, name, ...buildOptions(given)]);
 }
 
+/** By testnet folder, what is being run for a client. A page that was reloaded meanwhile has no other way to know. */
+const running = new Map<string, Set<{ command: string }>>();
+
+async function whileRunning<T>(folder: string, words: readonly string[], work: Promise<T>): Promise<T> {
+  const entry = { command: `wattmesh testnet ${words.join(' ')}` };
+  const entries = running.get(folder) ?? new Set();
+  running.set(folder, entries.add(entry));
+  return work.finally(() => entries.delete(entry));
+}
+
 /** Runs `wattmesh testnet ...` to completion, detached so that it survives killing this node. */
 function runCommand(
   words: readonly string[],
@@ -86,7 +96,11 @@ async function advance(folder: string, given: Params<'lab_advance'>): Promise<Re
     value === undefined ? [] : `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}=${value}`,
   );
   const words = ['advance', ...flags, '--json', '--json-errors', '--dir', folder];
-  const { exitCode, output, stdout } = await runCommand(words, 1000 * given.waitSeconds + ADVANCE_GRACE_MS);
+  const { exitCode, output, stdout } = await whileRunning(
+    folder,
+    ['advance', ...flags],
+    runCommand(words, 1000 * given.waitSeconds + ADVANCE_GRACE_MS),
+  );
 
   if (exitCode !== 0) {
     throw new WattmeshError({
@@ -110,7 +124,7 @@ async function act(folder: string, commands: readonly string[][]): Promise<Resul
 
   for (const words of commands) {
     const leftMs = Math.max(1, Math.round(startedMs + ACT_LIMIT_MS - performance.now()));
-    const result = await runCommand([...words, '--dir', folder], leftMs);
+    const result = await whileRunning(folder, words, runCommand([...words, '--dir', folder], leftMs));
     ran.push(`wattmesh testnet ${words.join(' ')}`);
     output = (output + result.output).slice(-MAX_OUTPUT);
     exitCode = result.exitCode;
@@ -148,7 +162,9 @@ export function surveyHandlers(access: NodeAccess): Surveyor {
       const network = await survey();
       const branches = trimBranches(network.branches, network.finalHeight);
       const verbs = listVerbs(testnet);
-      return { self: access.config.name, atMs: access.nowMs(), ...network, branches, verbs };
+      const [current] = (typeof testnet === 'string' && running.get(testnet)) || [];
+      const activity = current && { runningCommand: current.command };
+      return { self: access.config.name, atMs: access.nowMs(), ...network, branches, verbs, ...activity };
     } finally {
       freshUntilMs = performance.now() + FRESH_MS;
     }

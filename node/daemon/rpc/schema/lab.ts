@@ -83,6 +83,7 @@ function finalityStall() {
   return z.strictObject({
     miners: uint32().describe('the most running miners that reach each other'),
     quorum: uint32(),
+    isCertain: z.boolean().describe('false: skewed clocks or slow links may stop finality, and need not'),
     message: text(),
     remedy: text(8000),
   });
@@ -104,11 +105,15 @@ function labNetwork() {
     finalHeight: uint32().describe('the highest of any node'),
     faults: z.array(z.string()).describe('active faults in words'),
     activeFaults: z
-      .array(z.strictObject({ kind: z.enum(FAULT_KINDS), nodes: z.array(nodeName()) }))
+      .array(
+        z.strictObject({
+          kind: z.enum(FAULT_KINDS),
+          nodes: z.array(nodeName()),
+          sides: z.array(z.array(nodeName())).optional().describe('of a partition that cuts both directions'),
+        }),
+      )
       .describe('each kind of fault in force, with all the nodes that have it'),
-    finalityStall: finalityStall()
-      .optional()
-      .describe('present while too few miners run to make blocks final'),
+    finalityStall: finalityStall().optional().describe('present while faults stop finality, or may stop it'),
   });
 }
 
@@ -142,6 +147,9 @@ export const labMethods = {
         verbs: z
           .array(z.enum(LAB_VERBS))
           .describe('those that lab_act can carry out here; none where it is refused'),
+        runningCommand: text(MAX_COMMAND_LENGTH)
+          .optional()
+          .describe('what this node is running for lab_act or lab_advance'),
       }),
     example: () => ({
       params: {},
@@ -247,7 +255,7 @@ export const labMethods = {
             .describe('name, member id or peer id; this or nodes is required, except for partition and heal'),
           sets: z
             .array(z.array(anyName()).min(1).max(200))
-            .max(8)
+            .max(MAX_NAMED_NODES)
             .optional()
             .describe('partition: groups to split from the rest; default: two halves'),
           oneWay: z.boolean().default(false),

@@ -1,7 +1,8 @@
 /** The button that begins an action on a testnet, and the line at the window's foot that shows its outcome. */
 import { duration, toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
-import { type Action, dismissAction, useAction } from '../rpc/actions.ts';
+import { type Action, dismissAction, type Stop, useAction } from '../rpc/actions.ts';
+import { useTestnet } from '../rpc/testnet.ts';
 import { Button, type ButtonProps } from './button.tsx';
 import { describeFailure } from './parts.tsx';
 import { TokenNote } from './token.tsx';
@@ -23,10 +24,10 @@ export function ActionButton({ actionId, isAvailable = true, ...rest }: ActionBu
   );
 }
 
-function Undo({ command }: { command: string }) {
+function Undo({ stop }: { stop: Stop }) {
   return (
     <>
-      {text.stopsUntil} <code>{command}</code>
+      {text.stopsUntil(stop.nodes)} <code>{stop.undo}</code>
     </>
   );
 }
@@ -36,19 +37,19 @@ function Outcome({ action }: { action: Action }) {
   if (action.state === 'running')
     return (
       <p>
-        {text.working(action.label)} {action.undo && <Undo command={action.undo} />}
+        {text.working(action.label)} {action.stop && <Undo stop={action.stop} />}
       </p>
     );
 
   if (action.state === 'failed') {
-    const { failure, label, undo } = action;
+    const { failure, label, stop } = action;
     if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote />;
 
     const isUnanswered = failure.code === 'NODE_UNREACHABLE';
     return (
       <p>
         <strong>{label}:</strong> {isUnanswered ? toSentence(text.unanswered) : describeFailure(failure)}{' '}
-        {isUnanswered && undo && <Undo command={undo} />}
+        {isUnanswered && stop && <Undo stop={stop} />}
       </p>
     );
   }
@@ -68,10 +69,17 @@ function Outcome({ action }: { action: Action }) {
 /** It lies over the page, so that its arrival moves nothing. */
 export function ActionLine() {
   const action = useAction();
+  // An action that began before a reload, or in another tab.
+  const foreign = useTestnet().data?.runningCommand;
   const isBad = action?.state === 'failed' || (action?.state === 'answered' && !action.answer.ok);
 
   return (
     <div role="status" className="action-line">
+      {action === null && foreign !== undefined && (
+        <div className="running">
+          <p>{text.working(foreign)}</p>
+        </div>
+      )}
       {action !== null && (
         <div className={isBad ? 'bad' : action.state}>
           <Outcome action={action} />

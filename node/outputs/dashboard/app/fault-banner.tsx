@@ -1,10 +1,10 @@
 /** The faults in force on a testnet, each kind with a button that ends it. */
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { Link } from 'wouter';
 import type { ActiveFault } from '../../../daemon/rpc/schema/lab.ts';
 import { toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
-import { type Act, runAction } from '../rpc/actions.ts';
+import { type Act, runAction, useIsStoppingSelf } from '../rpc/actions.ts';
 import { call } from '../rpc/client.ts';
 import { type Testnet, useTestnet } from '../rpc/testnet.ts';
 import { ActionButton } from './action.tsx';
@@ -41,34 +41,51 @@ function listRemedies({ activeFaults, verbs }: Testnet): Remedy[] {
   }));
 }
 
-/** With `keepsPlace`, it has a fixed height and also shows without faults, so that nothing below it moves. */
+/**
+ * The remedies that have had the focus. Their buttons stay after their faults have ended, so that the focus is not lost,
+ * and go once a click or key press elsewhere is complete: any earlier, and its target would move away under the pointer.
+ */
+function useVisited(): [readonly Remedy[], (remedy: Remedy) => void] {
+  const [visited, setVisited] = useState<readonly Remedy[]>([]);
+
+  useEffect(() => {
+    if (visited.length === 0) return;
+
+    const listening = new AbortController();
+    const forget = () => document.activeElement?.closest('.remedies') ?? setVisited([]);
+    for (const type of ['click', 'keyup']) addEventListener(type, forget, { signal: listening.signal });
+    return () => listening.abort();
+  }, [visited]);
+
+  return [visited, (remedy) => setVisited([remedy, ...visited.filter(({ verb }) => verb !== remedy.verb)])];
+}
+
+function listSentences({ faults, finalityStall: stall }: Testnet, hasButtons: boolean): string[] {
+  if (stall === undefined) return faults;
+  return [...faults, hasButtons ? stall.message : `${stall.message}; ${stall.remedy}`];
+}
+
+/** With `keepsPlace`, it also shows without faults and has room for several, so that nothing below it moves. */
 export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
   const testnet = useTestnet().data;
-  const [focused, setFocused] = useState<Remedy | null>(null);
+  const isStoppingSelf = useIsStoppingSelf();
+  const [visited, visit] = useVisited();
   if (testnet === undefined) return null;
 
-  const { faults: causes, finalityStall: stall } = testnet;
-  const faults = stall === undefined ? causes : [...causes, `${stall.message}; ${stall.remedy}`];
-  if (faults.length === 0 && !keepsPlace && focused === null) return null;
-
-  // A button stays after its fault has ended for as long as it has the keyboard's focus.
   const remedies = listRemedies(testnet);
-  const shown = VERBS.flatMap((verb) => [...remedies, focused].find((each) => each?.verb === verb) ?? []);
+  const shown = VERBS.flatMap((verb) => [...remedies, ...visited].find((each) => each.verb === verb) ?? []);
+  const faults = isStoppingSelf ? [text.unknown(testnet.self)] : listSentences(testnet, remedies.length > 0);
+  if (faults.length === 0 && !keepsPlace && visited.length === 0) return null;
 
   return (
     <div className={`notice banner${faults.length > 0 ? ' bad faults' : ''}${keepsPlace ? ' kept' : ''}`}>
-      <section aria-label={text.title} tabIndex={keepsPlace ? 0 : undefined}>
-        {faults.length === 0 ? text.none(testnet.nodes.length) : faults.map(toSentence).join(' ')}{' '}
-        {!keepsPlace && <Link href="/network">{messages.network.see}</Link>}
-      </section>
       <div className="remedies">
         {shown.map((remedy) => (
           <ActionButton
             key={remedy.verb}
             actionId={`end ${remedy.verb}`}
             isAvailable={remedies.includes(remedy)}
-            onFocus={() => setFocused(remedy)}
-            onBlur={() => setFocused(null)}
+            onFocus={() => visit(remedy)}
             onClick={() =>
               void runAction(`end ${remedy.verb}`, remedy.label, () => call('lab_act', remedy.act))
             }
@@ -77,6 +94,10 @@ export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
           </ActionButton>
         ))}
       </div>
+      <section aria-label={text.title}>
+        {faults.length === 0 ? text.none(testnet.nodes.length) : faults.map(toSentence).join(' ')}{' '}
+        {!keepsPlace && <Link href="/network">{messages.network.see}</Link>}
+      </section>
     </div>
   );
 }

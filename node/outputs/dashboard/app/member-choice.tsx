@@ -1,4 +1,5 @@
 /** Member selector. */
+import { messages } from '../messages.ts';
 import { useMembers } from '../rpc/members.ts';
 import { useDraft } from './draft.ts';
 import { useDisplayName } from './names.ts';
@@ -26,6 +27,9 @@ export function MemberChoice(given: {
           onChange(target.value);
         }}
       >
+        {id !== '' && members.data?.some((member) => member.id === id) === false && (
+          <option value={id}>{messages.member.choose}</option>
+        )}
         {nobody !== undefined && <option value="">{nobody}</option>}
         {(members.data ?? []).map((member) => (
           <option key={member.id} value={member.id}>

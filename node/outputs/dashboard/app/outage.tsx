@@ -2,6 +2,7 @@
 import { type ReactNode, useState, useSyncExternalStore } from 'react';
 import { clock } from '../format.ts';
 import { messages } from '../messages.ts';
+import { listStoppedNodes } from '../rpc/actions.ts';
 import { onOutage, readOutage } from '../rpc/outage.ts';
 import { type Testnet, useTestnet } from '../rpc/testnet.ts';
 
@@ -17,6 +18,7 @@ export function listOthers({ nodes, self }: Testnet): Testnet['nodes'] {
 
   return nodes
     .filter(({ name, state, url }) => name !== self && state === 'up' && /^https?:/.test(url ?? ''))
+    .filter(({ name }) => !listStoppedNodes().includes(name))
     .filter(({ pid }) => pid !== null || isAddressed)
     .sort((a, b) => isLight(a) - isLight(b));
 }

@@ -76,7 +76,10 @@ export function Figure(given: {
 /** The node's own words about parameters are for programs. */
 function explainFailure({ code, message, remedy }: RpcFailure): [cause: string, remedy: string] {
   if (code === 'RPC_INVALID_PARAMS') return [messages.app.badValue, messages.app.badValueRemedy];
-  return [toSentence(message), toSentence(remedy)];
+  return [
+    toSentence(message),
+    code === 'PROSUMER_NOT_FOUND' ? messages.app.chooseMember : toSentence(remedy),
+  ];
 }
 
 export const describeFailure = (failure: RpcFailure): string => explainFailure(failure).join(' ');

@@ -16,6 +16,7 @@ export const useHasToken = (): boolean => useTokenState() === 'given';
 export function TokenInput() {
   const state = useTokenState();
   const field = useRef<HTMLInputElement>(null);
+  const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
   if (useEnding() !== undefined) return null;
 
   const forget = () => {
@@ -34,7 +35,10 @@ export function TokenInput() {
         aria-invalid={state === 'refused'}
         placeholder={text.states[state]}
         title={state === 'refused' ? text.refused : text.source()}
-        onChange={(event) => setToken(event.target.value)}
+        // Only "Forget" deletes a token.
+        onChange={({ target }) => target.value.trim() !== '' && setToken(target.value)}
+        // A pasted token replaces what the field has, which its dots make hard to see.
+        onPaste={({ currentTarget }) => currentTarget.select()}
         // The document keeps no copy that would outlast a refusal or "Forget".
         onBlur={(event) => {
           event.target.value = '';
@@ -46,8 +50,8 @@ export function TokenInput() {
         </button>
       )}
       {state === 'refused' && (
-        <span role="alert" className="visually-hidden">
-          {text.refused}
+        <span role="alert" className="problem">
+          {text.refused} {text.source(dataDir)}
         </span>
       )}
     </div>

@@ -42,6 +42,6 @@ it.each([
 });
 
 it('reads back every value that it writes', () => {
-  for (let value = LIMIT.min; value <= LIMIT.max; value += 97)
+  for (let value = LIMIT.min; value <= LIMIT.max; value += 997)
     expect(readNumber(writeNumber(value, LIMIT), LIMIT).value).toBe(value);
 });

@@ -1,4 +1,5 @@
 /** Text of the billing page. */
+import { many } from './many.ts';
 
 export const billing = {
   previous: 'Previous month',
@@ -17,6 +18,7 @@ export const billing = {
   outstanding: 'Open',
   remark: 'Remark',
   finalBill: 'Final bill',
+  estimated: (steps: number) => `${many(String(steps), 'step')} estimated`,
   signs: 'A negative amount is owed to the member. Record payments with:',
   item: 'Item',
 } as const;

@@ -1,4 +1,5 @@
 /** Text that several pages share. */
+import { listNames } from '../../../platform/util/list-names.ts';
 import { many } from './many.ts';
 
 const nameNodes = (names: readonly string[]): string =>
@@ -27,6 +28,7 @@ export const app = {
   cancel: 'Cancel',
   badValue: "The node cannot use a value in this form or in the page's address.",
   badValueRemedy: 'Check it, and try again.',
+  chooseMember: 'Choose a member from the list on the Member page.',
   number: {
     notNumber: (hasDecimals: boolean) =>
       hasDecimals ? 'Enter a number, such as 12.5 or 12,5.' : 'Enter a whole number.',
@@ -98,6 +100,7 @@ export const app = {
     title: 'Faults',
     none: (nodes: number) =>
       `No faults. ${nodes === 1 ? 'The only node is running' : `All ${nodes} nodes are running and connected`}.`,
+    unknown: (node: string) => `${node} serves this page and is being stopped, so the faults are unknown.`,
     remedies: {
       heal: () => 'Heal',
       start: (names: readonly string[]) => `Start ${nameNodes(names)}`,
@@ -110,7 +113,8 @@ export const app = {
     took: (time: string) => `(${time})`,
     failed: '(failed)',
     unanswered: 'this node stopped answering before it gave the result',
-    stopsUntil: 'The page stops until you run:',
+    stopsUntil: (nodes: readonly string[]) =>
+      `${nodes.length > 1 ? `It stops ${listNames(nodes)}. ` : ''}The page stops until you run:`,
     dismiss: 'Close',
   },
   heard: (seconds: number) => (seconds === 0 ? 'now' : `${seconds} s ago`),

@@ -115,6 +115,8 @@ export const ledger = {
   provenBy: (headers: string, ms: string) =>
     `Checked proof of work and signatures of ${many(headers, 'header')}, and the Merkle branch (${ms} ms); block`,
   refused: 'Proof rejected.',
+  otherItem: 'The node sent a proof of something other than what this page asked for.',
+  openTrade: 'Trade',
   refusedAt: (where: string, message: string) => `${where} ${message}`,
   changed: (at: number) => `Character ${at} of the proof was changed before verification.`,
   tamperTitle: 'Tamper with a receipt',

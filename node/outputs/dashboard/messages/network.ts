@@ -78,6 +78,7 @@ export const network = {
   part: 'Component',
   state: 'State',
   works: 'healthy',
+  atRisk: 'at risk',
   waits: 'waiting',
   fails: 'failing',
   detail: 'Detail',

@@ -29,12 +29,23 @@ export const nodes = {
     throttle: 'download throttled',
     skew: 'clock skewed',
   },
+  /** For the picture, which has little room. */
+  faultMarks: {
+    partition: 'split',
+    'black-hole': 'hole',
+    slow: 'slow',
+    throttle: 'throttled',
+    skew: 'skewed',
+  } as Partial<Record<string, string>>,
   verbs: {
     kill: { label: 'Kill', hint: 'Kill the process at once, as in a power cut' },
     start: { label: 'Start', hint: 'Restart the node with its stored data' },
     pause: { label: 'Pause', hint: 'Freeze the process, and keep its connections open' },
     resume: { label: 'Resume', hint: 'Let the paused process continue' },
-    partition: { label: 'Split off', hint: 'Partition the selected nodes from the rest' },
+    partition: {
+      label: 'Split off',
+      hint: 'Partition the selected nodes from the rest, in addition to any earlier split',
+    },
     slow: { label: 'Slow links', hint: 'Delay outgoing traffic by 300 to 350 ms' },
     skew: { label: 'Skew clock', hint: 'Set the clock 14 s ahead' },
     corrupt: { label: 'Corrupt', hint: 'Flip bits in the database; a running node restarts' },

@@ -11,10 +11,15 @@ export type Act = ParamsInput<'lab_act'>;
 export type Advance = { readonly blocks: number } | { readonly steps: number };
 type Answer = Result<'lab_act'>;
 
+/** The nodes that an action takes away, among them this page's, and the command that brings them back. */
+export interface Stop {
+  readonly nodes: readonly string[];
+  readonly undo: string;
+}
+
 interface Unanswered {
   readonly label: string;
-  /** The command that brings this page's node back, if the action takes it away. */
-  readonly undo: string | undefined;
+  readonly stop: Stop | undefined;
 }
 
 /** `id` names the button that began the action. */
@@ -44,8 +49,13 @@ export const useAction = (): Action | null => useSyncExternalStore(subscribe, re
 /** Whether the running action takes this page's node away. A pause runs until the node is resumed. */
 export function useIsStoppingSelf(): boolean {
   const current = useAction();
-  return current?.state === 'running' && current.undo !== undefined;
+  return current?.state === 'running' && current.stop !== undefined;
 }
+
+/** The nodes that went with this page's node, which therefore could not report it. */
+let stoppedNodes: readonly string[] = [];
+
+export const listStoppedNodes = (): readonly string[] => stoppedNodes;
 
 export const dismissAction = (): void => setAction(null);
 
@@ -54,7 +64,11 @@ function dismissFailure(code: string): void {
 }
 
 // A failure leaves the screen with its cause.
-onOutage(() => readOutage() === null && dismissFailure('NODE_UNREACHABLE'));
+onOutage(() => {
+  if (readOutage() !== null) return;
+  stoppedNodes = [];
+  dismissFailure('NODE_UNREACHABLE');
+});
 onToken(() => readToken() !== null && dismissFailure('RPC_UNAUTHORISED'));
 
 /** Does nothing while another action runs. The action ends once the page shows its effect. */
@@ -62,17 +76,18 @@ export async function runAction(
   id: string,
   label: string,
   send: () => Promise<Answer>,
-  undo?: string,
+  stop?: Stop,
 ): Promise<void> {
   if (action?.state === 'running') return;
-  setAction({ state: 'running', id, label, undo });
+  stoppedNodes = stop?.nodes ?? [];
+  setAction({ state: 'running', id, label, stop });
 
   try {
     const answer = await send();
     await queryClient.invalidateQueries();
     setAction({ state: 'answered', answer });
   } catch (error) {
-    setAction({ state: 'failed', label, undo, failure: error as RpcFailure });
+    setAction({ state: 'failed', label, stop, failure: error as RpcFailure });
     void queryClient.invalidateQueries();
   }
 }

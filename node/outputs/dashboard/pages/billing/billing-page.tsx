@@ -2,12 +2,14 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
+import { findHome } from '../../../../chain/protocol/home-names.ts';
 import { sumBy } from '../../../../platform/util/sums.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
 import { type Bill, readBills } from '../../../billing/statements/bills.ts';
 import { Button } from '../../app/button.tsx';
+import { useHomes } from '../../app/names.ts';
 import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
@@ -68,7 +70,8 @@ function MonthChoice({ period }: { period: Period }) {
 }
 
 function Month({ period }: { period: Period }) {
-  const id = usePageQuery().get('id');
+  const asked = usePageQuery().get('id');
+  const id = findHome(useHomes(), asked ?? '')?.member ?? asked;
   // Reading a month is too costly to repeat at every block.
   const query = useQuery<Read, RpcFailure>({
     queryKey: ['bills', period.month],
@@ -117,6 +120,12 @@ function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
   );
 }
 
+function listRemarks({ membershipEnded, estimatedSteps }: Bill): string {
+  return [membershipEnded && text.finalBill, estimatedSteps > 0 && text.estimated(estimatedSteps)]
+    .filter(Boolean)
+    .join('; ');
+}
+
 function Statements({ billed: { bills, currency, month }, paidSinceCents }: Read) {
   const amount = (title: string, cents: (bill: Bill) => number) => ({
     title: `${title} (${currency})`,
@@ -140,7 +149,7 @@ function Statements({ billed: { bills, currency, month }, paidSinceCents }: Read
           amount(text.outstanding, (bill) => -bill.closingCents - paidSinceCents[bill.member]!),
           { title: messages.member.imported, unit: 'kWh', value: ({ importWh }) => importWh },
           { title: messages.member.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
-          { title: text.remark, cell: ({ membershipEnded }) => membershipEnded && text.finalBill },
+          { title: text.remark, cell: listRemarks },
         ]}
       />
       <p className="quiet">

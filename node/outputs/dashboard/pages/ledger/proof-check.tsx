@@ -1,10 +1,12 @@
 /** Fetches a proof and verifies its work, signature and Merkle branch in the browser, using only headers. */
 import { useEffect, useRef, useState } from 'react';
+import { AGGREGATOR, accountFromName, GRID_NAME } from '../../../../chain/protocol/accounts.ts';
 import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
-import { HashLink } from '../../app/parts.tsx';
+import { describeFailure, HashLink } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { call } from '../../rpc/client.ts';
+import { call, RpcFailure } from '../../rpc/client.ts';
+import type { AskedItem } from './asked-item.ts';
 import { Values } from './values.tsx';
 import type { ProofVerdict } from './verify.ts';
 
@@ -14,16 +16,30 @@ const FOLLOWING = 6;
 
 type Asked = ParamsInput<'chain_getProof'>;
 
-/** State is proven at the tip, to match the figures that link here. */
-async function proofOf({ balance, policy, ...asked }: Asked) {
-  if (balance === undefined && policy === undefined) {
-    return call('chain_getProof', { ...asked, headers: FOLLOWING });
-  }
-  const { height } = await call('chain_getInfo', {});
-  return call(
-    'chain_getProof',
-    balance === undefined ? { policy: { height } } : { balance: { ...balance, height } },
+/** Only the node knows which member a home's other names mean. */
+async function findAccount(name: string): Promise<number> {
+  if (name.toLowerCase() === GRID_NAME) return AGGREGATOR;
+  return (
+    accountFromName(name.toLowerCase()) ?? accountFromName((await call('prosumer_get', { id: name })).id)!
   );
+}
+
+/** The request, and the item that its proof must have. State is proven at the tip, like the figures that link here. */
+async function prepare(asked: Asked): Promise<[Asked, AskedItem]> {
+  const { tradeId, transactionId, settlement, balance } = asked;
+  const confirmed = { ...asked, headers: FOLLOWING };
+  if (tradeId) return [confirmed, { subject: 'trade', id: tradeId }];
+  if (transactionId) return [confirmed, { subject: 'transaction', id: transactionId }];
+  if (settlement) {
+    const account = await findAccount(String(settlement.member));
+    return [confirmed, { subject: 'settlement', step: settlement.step, account }];
+  }
+
+  const { height } = await call('chain_getInfo', {});
+  if (!balance) return [{ policy: { height } }, { subject: 'policy', height }];
+
+  const account = await findAccount(String(balance.account));
+  return [{ balance: { ...balance, height } }, { subject: 'balance', account, height }];
 }
 
 type State =
@@ -43,11 +59,12 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
 
     setState({ at: 'working' });
     try {
-      const row = await proofOf(JSON.parse(key));
+      const [request, item] = await prepare(JSON.parse(key));
+      const row = await call('chain_getProof', request);
       const { verifyProof } = await import('./verify.ts');
-      finish({ at: 'done', verdict: verifyProof(row, { tamper }) });
+      finish({ at: 'done', verdict: verifyProof(row, item, { tamper }) });
     } catch (error) {
-      finish({ at: 'failed', why: error instanceof Error ? error.message : String(error) });
+      finish({ at: 'failed', why: error instanceof RpcFailure ? describeFailure(error) : String(error) });
     }
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: the key says all about what is asked

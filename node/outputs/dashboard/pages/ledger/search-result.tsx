@@ -1,12 +1,14 @@
 /** What the node finds for the text of the search field. A single match opens at once. */
 import { useQuery } from '@tanstack/react-query';
 import { Link, Redirect } from 'wouter';
+import { accountFromName } from '../../../../chain/protocol/accounts.ts';
+import { parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { capitalise, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { readOf } from '../../rpc/queries.ts';
+import { readOf, useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { completeHash } from './block-holders.ts';
 import { DetailPage } from './detail-page.tsx';
@@ -34,10 +36,27 @@ export function SearchResult({ query, kind }: { query: string; kind?: 'block' })
   );
 }
 
-/** Opens a block that only other nodes of the testnet have, or had. */
+/** The page of a name that only the dashboard shows: one of the community's accounts, or a statement's number. */
+function locateName(query: string): string | undefined {
+  const wanted = query.toLowerCase();
+  const [account] =
+    Object.entries(messages.accounts).find((names) => names.some((name) => name.toLowerCase() === wanted)) ??
+    [];
+  if (account !== undefined && accountFromName(account) !== null) return ledgerHref('account', account);
+
+  const [, month, member] = /^(\d{4}-\d\d)-(\d{4,5})$/.exec(query) ?? [];
+  return month && `/billing?month=${month}&id=p-${member}`;
+}
+
+/** Opens what the node's search does not know, such as a block that only other nodes of the testnet have, or had. */
 function NoMatch({ query, notes }: { query: string; notes: string }) {
+  const prefix = parseIdPrefix(query);
+  const registrations = useRpc('regulator_listRegistrations', {}, { enabled: prefix !== null }).data?.items;
+  const isRegistration = prefix !== null && registrations?.some(({ id }) => id.startsWith(prefix));
+  const named = isRegistration ? '/regulator' : locateName(query);
   const testnet = useTestnet().data;
   const hash = testnet && completeHash(testnet, query);
+  if (named !== undefined) return <Redirect to={named} replace />;
   if (hash !== undefined) return <Redirect to={ledgerHref('block', hash)} replace />;
 
   return (

@@ -29,6 +29,16 @@ export function useTimelineFormats(): TimelineFormats {
   };
 }
 
+function TradeLinks({ timeline }: { timeline: Result<'tx_getTimeline'> }) {
+  const fills = timeline.trade?.clearing?.lines.filter(({ kind }) => kind !== 'deposit') ?? [];
+
+  return [...new Set(fills.map(({ receiptId }) => receiptId))].map((id) => (
+    <p key={id}>
+      {text.openTrade} <HashLink what="trade" hash={id} />
+    </p>
+  ));
+}
+
 export function Timeline({ timeline }: { timeline: Result<'tx_getTimeline'> }) {
   const { transaction, node, askedNode } = timeline;
   // Another node's blocks and bills are not on this node's pages.
@@ -47,6 +57,7 @@ export function Timeline({ timeline }: { timeline: Result<'tx_getTimeline'> }) {
             // biome-ignore lint/suspicious/noArrayIndexKey: two fills can read the same
             <p key={place}>{line}</p>
           ))}
+          {hasLinks && name === 'filled' && <TradeLinks timeline={timeline} />}
           {hasLinks && name === 'billed' && state === 'done' && transaction !== null && (
             <Link href={`/member?id=${transaction.account}&step=${transaction.step}`}>
               {text.openStatement}

@@ -6,6 +6,8 @@ import { checkProofText, type UnprovenQuorum } from '../../../../chain/protocol/
 import { proofTextOf } from '../../../../daemon/rpc/proof-text.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { toHex } from '../../../../platform/util/bytes.ts';
+import { messages } from '../../messages.ts';
+import { type AskedItem, isAskedItem } from './asked-item.ts';
 import { type Facts, factsOf } from './facts.ts';
 import { browserVerifier } from './signature.ts';
 
@@ -35,21 +37,30 @@ function tampered(text: string): { text: string; at: number } {
   return { text: text.slice(0, at) + digit + text.slice(at + 1), at };
 }
 
-export function verifyProof(row: Result<'chain_getProof'>, { tamper }: { tamper: boolean }): ProofVerdict {
+export function verifyProof(
+  row: Result<'chain_getProof'>,
+  asked: AskedItem,
+  { tamper }: { tamper: boolean },
+): ProofVerdict {
   const text = proofTextOf([row]);
   const { text: given, at } = tamper ? tampered(text) : { text, at: null };
   const startedMs = performance.now();
   const checked = checkProofText(given, RULES);
   const ms = performance.now() - startedMs;
   if (!checked.ok) return { ok: false, where: checked.where, message: checked.message, changed: at };
+
+  const fact = checked.facts[0]!;
+  if (!isAskedItem(fact, asked))
+    return { ok: false, where: '', message: messages.ledger.otherItem, changed: at };
+
   return {
     ok: true,
     ms,
     headers: checked.headers.length,
-    blockHash: row.blockHash,
+    blockHash: toHex(fact.blockId),
     genesisRoot: toHex(checked.genesisRoot),
     vouchedBy: checked.final ? null : accountName(checked.vouchedBy[0]!),
     unprovenQuorum: checked.unprovenQuorum,
-    facts: factsOf(checked.facts[0]!),
+    facts: factsOf(fact),
   };
 }

@@ -43,17 +43,25 @@ function Curve({ meterId, stored }: { meterId: string; stored: Reading | null })
   const drawn = useDeferredValue(arrived);
   const readings = useMemo(() => joined(past.data?.readings ?? [], drawn), [past.data, drawn]);
   const latest = arrived.at(-1) ?? stored;
+  const info = useRpc('chain_getInfo', {}).data;
   if (latest === null) return <p className="quiet">{text.noReading}</p>;
+
+  // Power is a momentary value, unlike the registers. A meter that has missed a whole step no longer has one.
+  const isOld =
+    info !== undefined && latest.atMs < info.calendar.startMs + (info.step - 1) * info.calendar.stepMs;
+
   return (
     <>
       <dl className="figures">
         <Figure
           label={text.powerNow}
-          value={<output data-reading={latest.sequence}>{power(latest.powerW)}</output>}
+          value={isOld ? '–' : <output data-reading={latest.sequence}>{power(latest.powerW)}</output>}
+          hint={(isOld ? text.silentSince : text.readAt)(calendar(latest.atMs))}
+          bad={isOld}
         />
-        <Figure label={text.sun} value={latest.pvW === null ? '–' : power(latest.pvW)} />
+        <Figure label={text.sun} value={latest.pvW === null || isOld ? '–' : power(latest.pvW)} />
         <Figure label={text.imported} value={energy(latest.importWh)} />
-        <Figure label={text.exported} value={energy(latest.exportWh)} hint={calendar(latest.atMs)} />
+        <Figure label={text.exported} value={energy(latest.exportWh)} />
       </dl>
       <p className="quiet">{text.meterOwn}</p>
       {readings.length < 2 ? <p className="quiet">{text.curveLater}</p> : <PowerCurve readings={readings} />}

@@ -14,6 +14,8 @@ interface Check {
   readonly ok: boolean;
   /** Nothing is wrong, but nothing was due yet either. */
   readonly isWaiting?: boolean;
+  /** It works, but a fault may stop it. */
+  readonly isAtRisk?: boolean;
   readonly detail: string;
 }
 
@@ -27,7 +29,16 @@ export function Health() {
         const split = warnings.filter(({ code }) => code === 'NETWORK_SPLIT');
         const rows: Check[] = [
           ...split.map(({ message }) => ({ name: 'network', ok: false, detail: message })),
-          ...(stall ? [{ name: 'finality', ok: false, detail: stall.message }] : []),
+          ...(stall
+            ? [
+                {
+                  name: 'finality',
+                  ok: !stall.isCertain,
+                  isAtRisk: !stall.isCertain,
+                  detail: `${stall.message}; ${stall.remedy}`,
+                },
+              ]
+            : []),
           ...checks,
           ...others,
         ];
@@ -52,11 +63,12 @@ export function Health() {
 }
 
 function summarise(checks: readonly Check[]): string {
-  if (checks.some(({ ok }) => !ok)) return text.readyButFailing;
+  if (checks.some(({ ok, isAtRisk }) => !ok || isAtRisk)) return text.readyButFailing;
   return checks.some(({ isWaiting }) => isWaiting) ? text.readyAndWaiting : text.ready;
 }
 
-function State({ ok, isWaiting }: Check) {
+function State({ ok, isWaiting, isAtRisk }: Check) {
+  if (isAtRisk) return <span className="state down">{text.atRisk}</span>;
   if (isWaiting) return <span className="state quiet">{text.waits}</span>;
   return <span className={ok ? 'state up' : 'state down'}>{ok ? text.works : text.fails}</span>;
 }

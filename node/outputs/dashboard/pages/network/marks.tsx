@@ -16,8 +16,9 @@ export const readCondition = ({ state, paused }: Pick<LabNode, 'state' | 'paused
 export function Legend({ entries }: { entries: readonly (readonly [swatch: string, label: string])[] }) {
   return (
     <p className="legend">
-      {entries.map(([swatch, label]) => (
-        <span key={`${swatch} ${label}`}>
+      {entries.map(([swatch, label], place) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: two branches can have the same description
+        <span key={place}>
           <i className={`swatch ${swatch}`} aria-hidden="true" />
           {label}
         </span>

@@ -7,7 +7,7 @@ import { listOthers } from '../../app/outage.tsx';
 import { useHasToken } from '../../app/token.tsx';
 import { Confirm } from '../../forms/controls.tsx';
 import { nodes as text } from '../../messages/nodes.ts';
-import { type Act, runAction } from '../../rpc/actions.ts';
+import { type Act, runAction, type Stop } from '../../rpc/actions.ts';
 import { call } from '../../rpc/client.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import type { Testnet } from '../../rpc/testnet.ts';
@@ -52,12 +52,24 @@ function listTargets(verb: Verb, names: readonly string[], testnet: Testnet): st
   return targets.map(({ name }) => name);
 }
 
-/** The command that brings the page's own node back after a verb; undefined if none is needed. */
-function buildUndoCommand(verb: Verb, self: string, dataDir: string | undefined): string | undefined {
+/** How to bring the nodes back after a verb; undefined if they return by themselves. */
+function describeStop(verb: Verb, nodes: readonly string[], dataDir: string | undefined): Stop | undefined {
   if (verb !== 'kill' && verb !== 'pause') return undefined;
 
   const dirOption = dataDir ? ` --dir ${shellWord(dataDir.replace(/[\\/]nodes[\\/][^\\/]+$/, ''))}` : '';
-  return `wattmesh testnet ${verb === 'kill' ? 'start' : 'resume'} ${self}${dirOption}`;
+  return {
+    nodes,
+    undo: `wattmesh testnet ${verb === 'kill' ? 'start' : 'resume'} ${nodes.join(' ')}${dirOption}`,
+  };
+}
+
+/** A partition replaces the earlier one, so it names that one's sides too. The largest is the rest, and needs no name. */
+function listSets(nodes: string[], { activeFaults }: Testnet): string[][] {
+  const earlier = (activeFaults.find(({ kind }) => kind === 'partition')?.sides ?? [])
+    .map((side) => side.filter((name) => !nodes.includes(name)))
+    .filter((side) => side.length > 0)
+    .sort((a, b) => b.length - a.length);
+  return [...earlier.slice(1), nodes];
 }
 
 export function NodeActions({ testnet, selection }: { testnet: Testnet; selection: Selection }) {
@@ -69,9 +81,10 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
     const nodes = listTargets(verb, selection.names, testnet);
     if (hasToken) selection.finish();
 
-    const undo = nodes.includes(testnet.self) ? buildUndoCommand(verb, testnet.self, dataDir) : undefined;
-    const send = () => call('lab_act', { ...OPTIONS[verb], verb, nodes });
-    void runAction(verb, text.verbs[verb].label, send, undo);
+    const stop = nodes.includes(testnet.self) ? describeStop(verb, nodes, dataDir) : undefined;
+    const targets = verb === 'partition' ? { sets: listSets(nodes, testnet) } : { nodes };
+    const send = () => call('lab_act', { ...OPTIONS[verb], verb, ...targets });
+    void runAction(verb, text.verbs[verb].label, send, stop);
   };
 
   const drawButton = (verb: Verb) => {
@@ -98,7 +111,7 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
       {asked !== null && (
         <OwnNodeWarning
           verb={asked}
-          undo={buildUndoCommand(asked, testnet.self, dataDir)}
+          undo={describeStop(asked, listTargets(asked, selection.names, testnet), dataDir)?.undo}
           testnet={testnet}
           targets={listTargets(asked, selection.names, testnet)}
           onClose={(isConfirmed) => {

@@ -26,7 +26,7 @@ interface NodeMarkProps {
 
 /** What is wrong with a node; undefined if nothing is. */
 function describeTrouble({ condition, fault }: GraphNode): string | undefined {
-  return condition === 'up' ? fault && nodes.faultKinds[fault] : text.states[condition];
+  return condition === 'up' ? fault && nodes.faultMarks[fault] : text.states[condition];
 }
 
 /** It repeats the visible words in their order, as voice control needs. */
@@ -50,6 +50,12 @@ function makeButton(node: GraphNode, selection: Selection, isTabStop: boolean) {
   };
 }
 
+/** A running node has close neighbours on its ring, so its fault must fit within its own width. */
+function placeTrouble(isRunning: boolean, trouble: string, radius: number, em: number) {
+  if (!isRunning) return { y: radius + 0.75 * em };
+  return { y: 0.85 * radius, style: { fontSize: Math.min(0.7 * em, (3.8 * radius) / trouble.length) } };
+}
+
 export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabStop }: NodeMarkProps) {
   const { name, condition, branch, isMiner } = node;
   const trouble = describeTrouble(node);
@@ -67,7 +73,7 @@ export function NodeMark({ node, place: { x, y, radius }, em, selection, isTabSt
       <circle r={radius} />
       {isLabelled && <text style={{ fontSize }}>{name}</text>}{' '}
       {isLabelled && trouble !== undefined && (
-        <text className="condition" y={radius + 0.75 * em}>
+        <text className="condition" {...placeTrouble(condition === 'up', trouble, radius, em)}>
           {trouble}
         </text>
       )}

@@ -21,6 +21,8 @@ const HEIGHT = 24;
 const HOP_MS = 350;
 const MAX_BOLD_EDGES = 100;
 const MAX_TAB_STOPS = 30;
+/** In em, of a group's title with its margins. */
+const TITLE_WIDTH = 12.5;
 
 export function OwnPeers() {
   const homes = useHomes();
@@ -97,7 +99,11 @@ export function PeerGraph({ graph, note, selection }: { graph: Graph; note: stri
             <g key={rings[i]![0]} className="group">
               <rect {...frame} rx={0.6 * em} />
               {groups.length > 1 && (
-                <text x={frame.x + 0.6 * em} y={frame.y + 1.3 * em}>
+                <text
+                  x={frame.x + 0.6 * em}
+                  y={frame.y + 1.3 * em}
+                  style={{ fontSize: Math.min(0.85 * em, frame.width / TITLE_WIDTH) }}
+                >
                   {text.groupTitle(groups[i]!.length, groups[i]!.filter((name) => miners.has(name)).length)}
                 </text>
               )}

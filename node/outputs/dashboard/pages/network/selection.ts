@@ -1,5 +1,4 @@
 /** The selected nodes. They are in the address, so that a reload or Back returns to them. */
-import { useRef } from 'react';
 import { useSearch } from 'wouter/use-browser-location';
 import { setQuery } from '../../app/urls.ts';
 
@@ -16,16 +15,16 @@ export interface Selection {
 
 /** Names in the address that are not `known` are left out. */
 export function useSelection(known: readonly string[]): Selection {
-  const asked = new URLSearchParams(useSearch()).get('nodes')?.split(',') ?? [];
+  const query = new URLSearchParams(useSearch());
+  const asked = query.get('nodes')?.split(',') ?? [];
   const names = [...new Set(asked)].filter((name) => known.includes(name));
-  const isFinished = useRef(false);
+  const isFinished = query.has('acted');
 
   const replace = (next: readonly string[]): void => {
-    isFinished.current = false;
-    setQuery({ nodes: next.length === 0 ? null : next.join(',') }, 'replace');
+    setQuery({ nodes: next.length === 0 ? null : next.join(','), acted: null }, 'replace');
   };
   const add = (added: readonly string[]): void => {
-    const kept = isFinished.current ? [] : names.filter((name) => !added.includes(name));
+    const kept = isFinished ? [] : names.filter((name) => !added.includes(name));
     replace([...kept, ...added]);
   };
 
@@ -34,11 +33,11 @@ export function useSelection(known: readonly string[]): Selection {
     add,
     replace,
     toggle(name) {
-      if (names.includes(name) && !isFinished.current) replace(names.filter((other) => other !== name));
+      if (names.includes(name) && !isFinished) replace(names.filter((other) => other !== name));
       else add([name]);
     },
     finish() {
-      isFinished.current = true;
+      setQuery({ acted: '1' }, 'replace');
     },
   };
 }

@@ -20,13 +20,13 @@ export function Toolbar({ testnet, selection }: { testnet: Testnet; selection: S
   const selectTyped = (event: FormEvent) => {
     event.preventDefault();
     const input = field.current!;
-    const typed = input.value.split(/[\s,]+/).filter((word) => word !== '');
+    const typed = input.value.split(/[\s,()]+/).filter((word) => word !== '');
     const unknown = typed.find((word) => findNode(testnet, word) === undefined);
 
     input.setCustomValidity(unknown === undefined ? '' : text.unknown(unknown));
     if (!input.reportValidity() || typed.length === 0) return;
 
-    selection.add(typed.map((word) => findNode(testnet, word)!));
+    selection.add([...new Set(typed.map((word) => findNode(testnet, word)!))]);
     input.value = '';
   };
 

@@ -1,0 +1,257 @@
+/** What the dashboard's forms sign, by mouse and by keyboard. The homes place no orders, so every order is a test's. */
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startTestnet, type Testnet } from '../kit/index.ts';
+import { findBrowser, launchBrowser, openPage, seriousFindings, tabTo } from '../testing/browser.ts';
+import { build } from '../testing/daemon.ts';
+
+const executable = findBrowser();
+const REGULATOR = 'n04';
+
+describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000 }, () => {
+  let net: Testnet;
+  let browser: Browser;
+  let page: Page;
+
+  const call = (method, params = {}) => net.node(REGULATOR).call(method, params);
+  const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+  const submit = () => button(/^Submit order for step/);
+  const sanctions = () => page.getByRole('form', { name: 'Sanctions' });
+
+  async function open(address: string, token = net.node(REGULATOR).token) {
+    await page.goto('about:blank');
+    await openPage(page, net.node(REGULATOR).url, `${address}#token=${token}`);
+  }
+
+  /** Begins with an unused quota of orders. */
+  async function openMarket(energy: string, limit: string, token?: string) {
+    await net.advance({ steps: 1 });
+    await open('market', token);
+    await type('Energy (Wh)', energy);
+    await type(/^Limit/, limit);
+  }
+
+  async function type(label: string | RegExp, text: string) {
+    await page.getByLabel(label).first().fill('');
+    await page.keyboard.type(text);
+  }
+
+  async function press(target: Locator) {
+    await tabTo(target);
+    await page.keyboard.press('Enter');
+  }
+
+  async function hold(key: string, repeats: number) {
+    for (let i = 0; i <= repeats; i++) await page.keyboard.down(key);
+    await page.keyboard.up(key);
+  }
+
+  /** The limits of the orders with this energy. Each test has its own. */
+  async function listLimits(energyWh: number) {
+    await page.locator('[aria-busy="true"]').waitFor({ state: 'detached' });
+    const { items } = await call('market_listOrders', { limit: 100 });
+    return items.filter((order) => order.energyWh === energyWh).map((order) => order.limitMicroEurPerKwh);
+  }
+
+  const INPUTS = [
+    ['mouse', (target: Locator) => target.click({ force: true }), 100],
+    ['keyboard', press, 200],
+  ] as const;
+
+  beforeAll(async () => {
+    await build();
+    const size = { miners: 2, prosumers: 2, agents: false, warmUpDays: 0 };
+    net = await startTestnet({ ...size, policy: 'rush-hours', singleProcess: true, seed: 15403 });
+
+    browser = await launchBrowser(executable!);
+    page = await browser.newPage({ viewport: { width: 1366, height: 768 }, locale: 'de-DE' });
+    page.setDefaultTimeout(60_000);
+  }, 300_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    await net?.close();
+  }, 300_000);
+
+  it.each(INPUTS)('signs a decimal comma as typed, and refuses "1.000", by %s', async (_, use, energyWh) => {
+    await openMarket('1.000', '12,5');
+    await use(submit());
+    await page.getByRole('alert').getByText('1.000 can mean 1 or 1000.').waitFor();
+    expect(await page.locator(':focus').getAttribute('name')).toBe('energy');
+    expect(await seriousFindings(page)).toEqual([]);
+
+    await type('Energy (Wh)', String(energyWh));
+    await use(submit());
+    await page.getByText(`buy ${energyWh} Wh for at most 12.50 ct/kWh`).waitFor();
+    expect([await listLimits(energyWh), await listLimits(1), await listLimits(1000)]).toEqual([
+      [125_000],
+      [],
+      [],
+    ]);
+  });
+
+  it.each(INPUTS)('sends again only after an edit or "again", by %s', async (_, use, base) => {
+    const energyWh = base + 1;
+    await openMarket(String(energyWh), '11');
+    await use(submit());
+    await page.getByText('Submitted for step').waitFor();
+    await use(submit());
+    await page.getByLabel(/^Limit/).press('Enter');
+    expect(await listLimits(energyWh)).toEqual([110_000]);
+
+    await use(button(/^Submit the same order again/));
+    await button(/^Submit the same order again/).waitFor();
+    await hold('Enter', 5);
+    expect(await listLimits(energyWh)).toEqual([110_000, 110_000]);
+
+    await page.getByLabel(/^Limit/).press('ArrowUp');
+    await use(submit());
+    await page.getByText('for at most 12.00 ct/kWh').waitFor();
+    expect((await listLimits(energyWh)).sort()).toEqual([110_000, 110_000, 120_000]);
+  });
+
+  it('lets no held Enter confirm a loss, and drops the result with its order', async () => {
+    await openMarket('3', '2500');
+    await hold('Enter', 5);
+    await page.getByRole('dialog').getByText('At worst').waitFor();
+    expect(await listLimits(3)).toEqual([]);
+
+    await press(button('Submit anyway'));
+    await page.getByText('You can cancel it below').waitFor();
+    await page.locator('tr', { hasText: '0.003' }).getByRole('button', { name: 'Cancel order' }).click();
+    await page.getByText('Submitted for step').waitFor({ state: 'detached' });
+    expect(await page.getByText('You can cancel it below').count()).toBe(0);
+  });
+
+  it('repeats an order that lacked the token, whose error goes with its cause', async () => {
+    await openMarket('4', '10', 'wrong');
+    await submit().click();
+    await page.locator('form [role="alert"]').waitFor();
+
+    await page.getByLabel('RPC token').fill(net.node(REGULATOR).token!);
+    await page.locator('form [role="alert"]').waitFor({ state: 'detached' });
+    await submit().click();
+    expect(await listLimits(4)).toEqual([100_000]);
+  });
+
+  it.each(INPUTS)('asks before Expel, names its real step, and lifts it, by %s', async (_, use) => {
+    const { hash } = await call('chain_getInfo');
+    const { nextStep, timeLockSteps } = await call('regulator_getPolicy');
+    await open('regulator');
+    await sanctions().getByLabel('Member').selectOption('p-0002');
+    await sanctions().getByLabel('Action').selectOption('expel');
+    await use(button('Expel'));
+    await sanctions().getByRole('alert').getByText('Enter the ID').waitFor();
+
+    await type('Evidence', hash.slice(0, 10));
+    await sanctions().getByText('The evidence is').waitFor();
+    await use(button('Expel'));
+    await use(button('Expel n03 (p-0002)'));
+    await sanctions()
+      .getByText(`in step ${nextStep + timeLockSteps} at the earliest`)
+      .and(page.getByRole('status'))
+      .waitFor();
+
+    await net.advance({ blocks: 2 });
+    const { pending } = await call('regulator_listActions');
+    expect(pending).toMatchObject([{ kind: 'expulsion', member: 'p-0002' }]);
+    await sanctions().getByText(`It takes effect in step ${pending[0].fromStep}.`).waitFor();
+
+    await sanctions().getByLabel('Action').selectOption('lift');
+    await sanctions().getByText('This cancels the expulsion of n03').waitFor();
+    await use(button('Lift sanctions'));
+    await sanctions().getByText('Signed: Lift the sanctions on n03').waitFor();
+    await net.advance({ blocks: 2 });
+    expect((await call('regulator_listActions')).pending).toEqual([]);
+  });
+
+  it('suspends for the duration that the form proposes', async () => {
+    await open('regulator');
+    await type('Evidence', 'ab'.repeat(32));
+    await hold('Enter', 3);
+    await sanctions().getByText('Signed: Suspend n01').waitFor();
+
+    await net.advance({ blocks: 2 });
+    const { items } = await call('regulator_listActions', { kind: 'suspend' });
+    expect(items).toHaveLength(1);
+    await sanctions()
+      .getByText(new RegExp(`through step ${items[0].untilStep - 1}\\. .* in step ${items[0].fromStep}\\.`))
+      .waitFor();
+  });
+
+  it('signs only the objective that was replayed, and not one that changes nothing', async () => {
+    const objective = page.getByLabel('Objective to replay');
+    await open('regulator');
+    await button('Replay').click();
+    await page.getByText('Replay under "Less grid use in rush hours"').waitFor();
+    expect(await button('Sign and propose').isDisabled()).toBe(true);
+
+    // The answer arrives after another objective was chosen.
+    let resolve;
+    const isChosen = new Promise((done) => {
+      resolve = done;
+    });
+    await page.route('**/', (route) => isChosen.then(() => route.continue()));
+    await objective.selectOption('maximise-p2p');
+    await button('Replay').click();
+    await objective.selectOption('maximum-chaos');
+    resolve(true);
+    await button('Replay').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    expect([
+      await page.getByText('Replay under').count(),
+      await button('Sign and propose').isDisabled(),
+    ]).toEqual([0, true]);
+
+    await button('Replay').click();
+    await page.getByText('leaves out all announced levies').waitFor();
+    await button('Sign and propose').dblclick({ delay: 200 });
+    await page.getByText('Signed: Change the objective to "Chaos"').waitFor();
+    await net.advance({ blocks: 2 });
+    await page.getByRole('region', { name: 'Audit log' }).getByText('objective: Chaos').waitFor();
+    expect((await call('regulator_getPolicy')).pending).toHaveLength(1);
+  });
+
+  it('refuses a valid proof of another item', async () => {
+    await open('ledger?settled=0&member=n01');
+    await page.locator('[data-verdict="proven"]').waitFor();
+
+    await page.route('**/', (route) =>
+      route.continue({ postData: route.request().postData()?.replace('"step":0', '"step":1') }),
+    );
+    await button('Verify in this browser').click();
+    await page.locator('[data-verdict="refused"]').getByText('something other than').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  it('follows a held arrow key with few changes of the history', async () => {
+    await open('market?step=300');
+    await page.evaluate(() => {
+      Object.assign(window, { changes: 0 });
+      addEventListener('replaceState', () => window.changes++);
+    });
+    await page.getByLabel('Step', { exact: true }).focus();
+
+    const startMs = performance.now();
+    await hold('ArrowDown', 199);
+    await page.getByRole('heading', { name: 'Order book of step 100' }).waitFor();
+    const allowed = 2 + ((performance.now() - startMs) * 100) / 30_000;
+    expect(await page.evaluate(() => window.changes)).toBeLessThanOrEqual(allowed);
+  });
+
+  it('works where the browser blocks site data', async () => {
+    await page.addInitScript(() => {
+      const get = () => {
+        throw new DOMException('Access is denied', 'SecurityError');
+      };
+      for (const area of ['localStorage', 'sessionStorage']) Object.defineProperty(window, area, { get });
+    });
+
+    await openMarket('5', '10');
+    await submit().click();
+    expect(await listLimits(5)).toEqual([100_000]);
+
+    await page.getByRole('link', { name: 'My home' }).click();
+    await page.getByRole('heading', { name: 'Mein Zuhause' }).waitFor();
+  });
+});
