@@ -3,7 +3,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { markRunning, runWithNodes } from './testing/fake-node.ts';
 import { enterSandbox } from './testing/sandbox.ts';
 
-const STALL = { message: 'finality has stopped', remedy: 'start n02' };
+const STALL = { isCertain: true, message: 'finality has stopped', remedy: 'start n02' };
 
 beforeEach(() => {
   enterSandbox();
@@ -50,6 +50,7 @@ it.each([
   ['mined', 'pending', {}, 3, 'look for a fault'],
   ['final', 'included', {}, 3 + 5 * 2, 'look for a fault'],
   ['final', 'included', { finalityStall: STALL }, 1, 'start n02'],
+  ['final', 'included', { finalityStall: { ...STALL, isCertain: false } }, 3 + 5 * 2, 'start n02'],
 ])(
   'gives up on an order that is not %s but %s, beside %j',
   async (until, status, advanced, count, remedy) => {

@@ -187,7 +187,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     expect(await button('Sign and propose').isDisabled()).toBe(true);
 
     // The answer arrives after another objective was chosen.
-    let resolve;
+    let resolve = (_value) => {};
     const isChosen = new Promise((done) => {
       resolve = done;
     });

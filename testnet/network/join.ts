@@ -70,7 +70,7 @@ async function findObstacle({ testnet, name, regulator }: Joining): Promise<stri
   }
 
   const stall = await askStall(testnet.dir);
-  return stall && describeStall(stall);
+  return stall?.isCertain ? describeStall(stall) : null;
 }
 
 /**

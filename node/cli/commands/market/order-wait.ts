@@ -36,7 +36,7 @@ async function advanceToOrder(
     // Time is of no use to a node that is cut off, or to a block that too few miners can make final.
     const stall = status === 'pending' ? undefined : last?.finalityStall;
     const isOverdue = last !== undefined && last.settledStep >= step && blocksLeft-- <= 0;
-    if (stall === undefined && !isOverdue && performance.now() <= endMs) continue;
+    if (!stall?.isCertain && !isOverdue && performance.now() <= endMs) continue;
 
     const obstacle = stall?.remedy ?? (isOverdue ? 'look for a fault: wattmesh testnet status' : null);
     throw new WattmeshError({
