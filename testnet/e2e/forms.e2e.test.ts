@@ -6,7 +6,8 @@ import { findBrowser, launchBrowser, openPage, seriousFindings, tabTo } from '..
 import { build } from '../testing/daemon.ts';
 
 const executable = findBrowser();
-const REGULATOR = 'n04';
+/** The last of the two miners. */
+const REGULATOR = 'n02';
 
 describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000 }, () => {
   let net: Testnet;

@@ -22,13 +22,8 @@ import { onVisit, readVisit } from './app/visits.ts';
 import { setCommunityLocale } from './format.ts';
 import { messages } from './messages.ts';
 import { LivePage } from './pages/live/live-page.tsx';
-import { connectLive, reopenLive } from './rpc/live.ts';
-import { refreshAccess, useRpc } from './rpc/queries.ts';
-import { loadSecrets, onSecret } from './rpc/read-key.ts';
-
-loadSecrets();
-onSecret(() => setTimeout(refreshAccess));
-onSecret(reopenLive);
+import { connectLive } from './rpc/live.ts';
+import { useRpc } from './rpc/queries.ts';
 
 /** All pages but the first are loaded lazily. */
 const PAGE_OF: Record<PageName, ComponentType> = {

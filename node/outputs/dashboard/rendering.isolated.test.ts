@@ -42,6 +42,8 @@ function render(element, answers = {}) {
 
 const renderFrame = (page, answers) => render(createElement(Frame, { page }), answers);
 
+const IN_SYNC = { state: 'in-sync' };
+
 it("lists the members that need attention under their nodes' names, in place of the warning", () => {
   const warning = {
     code: 'MEMBERS_UNMETERED',
@@ -50,7 +52,7 @@ it("lists the members that need attention under their nodes' names, in place of 
     members: [{ id: 'p-0001', problem: 'no readings since 00:15' }],
   };
   const text = renderFrame('live', {
-    node_health: { warnings: [warning] },
+    node_health: { sync: IN_SYNC, warnings: [warning] },
     prosumer_listNames: { items: [{ member: 'p-0001', node: 'n02' }] },
   });
 
@@ -64,7 +66,7 @@ it("says that finality has stopped, in the banner and in the node's health", () 
   const finalityStall = { isCertain: true, message: 'finality has stopped', remedy: 'start n01' };
   const answers = {
     lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
-    node_health: { ready: true, checks: [] },
+    node_health: { sync: IN_SYNC, ready: true, checks: [] },
   };
 
   expect(renderFrame('live', answers)).toContain('n01 is down. Finality has stopped; start n01.');

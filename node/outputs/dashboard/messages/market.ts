@@ -65,10 +65,8 @@ export const market = {
   notMember: "This node is not a member. Place orders on the dashboard of a member's node.",
   orderFor: (step: string) => `For ${step}`,
   gridPrices: (buy: string, sell: string) => `The grid charges about ${buy} and pays ${sell}.`,
-  levyOn: {
-    import: (levy: string) => `${levy} on import`,
-    export: (levy: string) => `${levy} on export`,
-  },
+  importLevy: (levy: string) => `${levy} on import`,
+  exportLevy: (levy: string) => `${levy} on export`,
   levies: (named: readonly string[]) =>
     `This step has a levy of ${named.join(' and ')}. It applies to metered energy that is not shared, with or without an order.`,
   noLevy: 'This step has no levy.',

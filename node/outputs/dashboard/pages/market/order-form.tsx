@@ -58,8 +58,8 @@ function StepLevies({ step }: { step: number }) {
   const { importLevyMicroEurPerKwh: onImport = 0, exportLevyMicroEurPerKwh: onExport = 0 } =
     levies.get(step) ?? {};
   const named = [
-    onImport > 0 && text.levyOn.import(price(onImport)),
-    onExport > 0 && text.levyOn.export(price(onExport)),
+    onImport > 0 && text.importLevy(price(onImport)),
+    onExport > 0 && text.exportLevy(price(onExport)),
   ].filter((levy) => levy !== false);
   return named.length === 0 ? text.noLevy : text.levies(named);
 }
