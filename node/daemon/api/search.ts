@@ -2,8 +2,9 @@
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../chain/core/chain.ts';
 import { isSystemAccount } from '../../chain/protocol/accounts.ts';
+import { computeRoots } from '../../chain/protocol/batched-roots.ts';
 import { transactionIdHex } from '../../chain/protocol/codec.ts';
-import { RegulatorAction } from '../../chain/protocol/receipts.ts';
+import { RegulatorAction, SettlementLine } from '../../chain/protocol/receipts.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { tipState } from '../access/node-access.ts';
@@ -88,7 +89,7 @@ function findBlocksByHash(chain: Chain, prefix: string): Omit<Found, 'more'> {
 async function listContents({ access, walk }: Queries, node: HeaderNode): Promise<Match[]> {
   const { transactions } = await readBlock(access, node);
   const { receipts, tradeIds } = await walk.receipts(node);
-  const { trades, actions } = describeReceipts(receipts, tradeIds());
+  const { trades, settlements, actions } = describeReceipts(receipts, tradeIds());
   const blockHeight = node.height;
   const place = { blockHeight, blockHash: node.idHex, final: isFinal(access, node) };
 
@@ -96,6 +97,9 @@ async function listContents({ access, walk }: Queries, node: HeaderNode): Promis
     ...transactions.map((one): Match => ({ kind: 'transaction', id: transactionIdHex(one), blockHeight })),
     ...trades.map(
       (trade): Match => ({ kind: 'trade', id: trade.id, blockHeight, trade: { ...trade, ...place } }),
+    ),
+    ...computeRoots(SettlementLine, receipts.settlements).map(
+      (root, i): Match => ({ kind: 'settlement', id: toHex(root), blockHeight, settlement: settlements[i]! }),
     ),
     ...actions.flatMap((action, i) =>
       [action.bodyRoot, toHex(RegulatorAction.hashTreeRoot(receipts.actions[i]!))]

@@ -100,6 +100,15 @@ it('takes a shortened id wherever it takes a whole one', async () => {
   expect(await read(`chain proof --tx ${id.slice(0, 8)}`)).toMatch(/verified +yes/);
 });
 
+it('leads from the id of a settlement to its amounts', async () => {
+  const { lines } = await node.call('prosumer_getStatement', { id: 'p-0001' });
+  const { receiptId: id, step } = lines.find(({ kind }) => kind === 'netting-purchase');
+
+  const shown = await read(`chain show ${id.slice(0, 8)}`);
+  expect(shown).toMatch(new RegExp(`^settlement +${id}\nmember +p-0001\nstep +${step}\n`));
+  expect(await read(/wattmesh (.*)/.exec(shown)[1])).toMatch(/netting/i);
+});
+
 it('leads from "chain tx" with the id of a trade to that trade', async () => {
   const [{ id }] = (await node.call('market_listTrades', { step: 1, kind: 'AUCTION' })).items;
 

@@ -33,6 +33,23 @@ function tradeLines(trade: NonNullable<Match['trade']>, formats: TimelineFormats
   ]);
 }
 
+function settlementLines({ id, blockHeight, settlement }: Match, formats: TimelineFormats): string[] {
+  const { member, step, importWh, exportWh } = settlement!;
+  const fields = fieldLines([
+    ['settlement', id],
+    ['member', formats.name(member)],
+    ['step', step],
+    ['meter', `import ${formats.energy(importWh)}, export ${formats.energy(exportWh)}`],
+    ['block', blockHeight],
+  ]);
+
+  return [
+    ...fields,
+    '',
+    `Its amounts: wattmesh prosumer statement --member ${member} --from-step ${step} --to-step ${step}`,
+  ];
+}
+
 function actionLines({ id, blockHeight, action }: Match, formats: TimelineFormats): string[] {
   const { kind, member, fromStep, posting } = action!;
 
@@ -82,6 +99,8 @@ async function printMatch(client: RpcClient, match: Match, args: NodeOptions): P
     }
     case 'trade':
       return print(match.trade, tradeLines(match.trade!, formats));
+    case 'settlement':
+      return print(match.settlement, settlementLines(match, formats));
     case 'action':
       return print(match.action, actionLines(match, formats));
   }

@@ -6,7 +6,7 @@ import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH } from './samples.ts';
 import { receipts, trade } from './shared.ts';
 
-const KINDS = ['block', 'transaction', 'trade', 'action', 'member'] as const;
+const KINDS = ['block', 'transaction', 'trade', 'settlement', 'action', 'member'] as const;
 
 function match() {
   return z.strictObject({
@@ -14,13 +14,14 @@ function match() {
     id: text(64).describe('the whole id, or a member such as p-0003'),
     blockHeight: uint32().nullable().describe('null for a member, and for a transaction in no block'),
     trade: trade().optional(),
+    settlement: receipts().shape.settlements.element.optional(),
     action: receipts().shape.actions.element.optional(),
   });
 }
 
 export const searchMethods = {
   chain_search: method({
-    summary: 'Find a block, transaction, trade, regulator action or member',
+    summary: 'Find a block, transaction, trade, settlement, regulator action or member',
     access: 'read',
     light: true,
     params: () =>

@@ -5,7 +5,7 @@ import { accountFromName } from '../../../../chain/protocol/accounts.ts';
 import { parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
-import { ledgerHref } from '../../app/urls.ts';
+import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { capitalise, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf, useRpc } from '../../rpc/queries.ts';
@@ -19,8 +19,9 @@ const FURTHER_DIGITS = 10;
 
 type Found = Result<'chain_search'>;
 
-function locateMatch({ kind, id, blockHeight }: Found['items'][number]): string {
+function locateMatch({ kind, id, blockHeight, settlement }: Found['items'][number]): string {
   if (kind === 'member') return `/member?id=${id}`;
+  if (kind === 'settlement') return settlementHref(settlement!.step, settlement!.member);
   if (kind === 'action') return ledgerHref('block', blockHeight!);
   return ledgerHref(kind === 'transaction' ? 'tx' : kind, id);
 }
