@@ -158,6 +158,13 @@ describe.skipIf(executable === null)('"My home" on the home network', () => {
     await page.unrouteAll();
   });
 
+  it('says beside the button that a logout has failed', async () => {
+    await page.route('**/logout', (route) => route.abort());
+    await page.getByRole('button', { name: 'Log out' }).click();
+    await page.locator('footer').getByRole('alert').getByText('You are still logged in').waitFor();
+    await page.unrouteAll();
+  });
+
   it('removes the figures at logout', async () => {
     await page.getByRole('button', { name: 'Log out' }).click();
     await page.getByLabel('Password').waitFor();

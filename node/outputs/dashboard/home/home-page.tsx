@@ -95,6 +95,28 @@ function LanguageChoice({ language, onChange }: { language: Language; onChange: 
   );
 }
 
+/** Only the node can end a login, so a failure is shown beside the button. */
+function LogOut({ words, onAnswer }: { words: HomeLocale['words']; onAnswer: () => Promise<void> }) {
+  const [hasFailed, setHasFailed] = useState(false);
+  const logOut = async () => {
+    setHasFailed((await post('/logout', {})) !== null);
+    await onAnswer();
+  };
+
+  return (
+    <>
+      {hasFailed && (
+        <p className="banner" role="alert">
+          {words.stillLoggedIn}
+        </p>
+      )}
+      <button type="button" onClick={() => void logOut()}>
+        {words.logOut}
+      </button>
+    </>
+  );
+}
+
 export function HomePage() {
   const [language, setLanguage] = useState(() =>
     languageOf([readStored('localStorage', LANGUAGE_KEY) ?? '', ...navigator.languages]),
@@ -137,11 +159,7 @@ export function HomePage() {
         {needsLogin && (
           <p className="note">{location.protocol === 'https:' ? words.encrypted : words.notEncrypted}</p>
         )}
-        {home?.isLoggedIn === true && (
-          <button type="button" onClick={() => void post('/logout', {}).then(reload)}>
-            {words.logOut}
-          </button>
-        )}
+        {home?.isLoggedIn === true && <LogOut words={words} onAnswer={reload} />}
         {hasKey && (
           <button type="button" onClick={forgetReadKey}>
             {words.logOut}

@@ -19,7 +19,7 @@ export function RunSavingCard({ voice, run }: { voice: HomeLocale; run: HomeRun 
       <p className="note">{words.period(voice.instant(run.fromMs), voice.instant(run.untilMs))}</p>
       <Notes title={words.notes}>
         <p>{words.run.basis}</p>
-        {cents < 0 && <p>{words.lossCauses}</p>}
+        {cents < 0 && <p>{words.run.lossCauses}</p>}
       </Notes>
     </Card>
   );

@@ -89,6 +89,8 @@ export const DE: Words = {
     baseline: 'Gegenüber demselben Haushalt ohne Gemeinschaft.',
     basis:
       'Der Haushalt ohne Gemeinschaft ist simuliert. Energie, die in Batterie, Auto oder Warmwasserspeicher bleibt, zählt mit.',
+    lossCauses:
+      'Das geschieht, wenn Ihre Umlagen höher waren als Ihr Gewinn aus dem Teilen und Ihre Erstattungen, oder wenn im Voraus vereinbarter Strom von Ihren Zählerwerten abwich.',
   },
   lossCauses:
     'Über wenige Tage kann das vorkommen: Umlagen fallen vor Prämien und Erstattungen an, und im Voraus vereinbarter Strom kann von Ihren Zählerwerten abweichen.',
@@ -147,6 +149,8 @@ export const DE: Words = {
   folder: 'ORDNER',
   logIn: 'Anmelden',
   logOut: 'Abmelden',
+  stillLoggedIn:
+    'Sie sind noch angemeldet, weil Ihr Wattmesh-Rechner nicht geantwortet hat. Versuchen Sie es erneut, sobald die Verbindung steht.',
   refused: {
     wrong: 'Das Passwort ist falsch.',
     locked: 'Zu viele Versuche. Versuchen Sie es in fünf Minuten wieder.',

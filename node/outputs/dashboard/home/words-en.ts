@@ -87,6 +87,8 @@ export const EN = {
     baseline: 'Against the same home without a community.',
     basis:
       'The home without a community is simulated. Energy left in a battery, car or water heater counts too.',
+    lossCauses:
+      'This happens if your levies were higher than what you gained from sharing and got back, or if electricity agreed ahead did not match what your meter showed.',
   },
   lossCauses:
     'Over a few days this can happen: levies are charged before rewards and refunds arrive, and electricity agreed ahead may not match what your meter shows.',
@@ -146,6 +148,8 @@ export const EN = {
   folder: 'FOLDER',
   logIn: 'Log in',
   logOut: 'Log out',
+  stillLoggedIn:
+    'You are still logged in, because your Wattmesh computer did not answer. Try again when you are connected.',
   refused: {
     wrong: 'That password is wrong.',
     locked: 'Too many attempts. Try again in five minutes.',

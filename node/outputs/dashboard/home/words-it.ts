@@ -86,6 +86,8 @@ export const IT: Words = {
     baseline: 'Rispetto alla stessa casa senza comunità.',
     basis:
       'La casa senza comunità è simulata. Conta anche l’energia rimasta in batteria, auto o scaldabagno.',
+    lossCauses:
+      'Succede se i contributi hanno superato il guadagno della condivisione e i rimborsi, o se l’energia concordata in anticipo era diversa da quella misurata dal contatore.',
   },
   lossCauses:
     'Su pochi giorni può succedere: i contributi sono addebitati prima di premi e rimborsi, e l’energia concordata in anticipo può differire da quella misurata dal contatore.',
@@ -144,6 +146,8 @@ export const IT: Words = {
   folder: 'CARTELLA',
   logIn: 'Accedi',
   logOut: 'Esci',
+  stillLoggedIn:
+    'La sessione è ancora aperta, perché il suo computer Wattmesh non ha risposto. Riprovi quando è di nuovo in rete.',
   refused: {
     wrong: 'La password è sbagliata.',
     locked: 'Troppi tentativi. Riprovi tra cinque minuti.',
