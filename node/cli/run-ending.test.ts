@@ -34,6 +34,7 @@ const RUN = {
   seed: '91007',
   steps: 24,
   members: 12,
+  ledger: { billsNanoEur: '10240000000' },
   overview: {
     fromMs: Date.UTC(2025, 7, 15, 7),
     untilMs: Date.UTC(2025, 7, 16, 7),
@@ -85,7 +86,7 @@ Energy     Their panels made 89.3 kWh, and the grid gave 48.0.
            Battery levels rose by 0.5 kWh, and battery losses were 2.5.
 Trades     73 trades made in advance: 11.6 kWh negotiated, 12.4 by auction.
 Money      Counting stored energy, they are 2.80 EUR better off than alone.
-           Their bills total 10.27 EUR. 2 homes are up to 0.07 EUR worse off.
+           Their bills total 10.24 EUR. 2 homes are up to 0.07 EUR worse off.
 Regulator  No clear effect on trade: this tariff already rewards sharing.
            It paid 0.10 of 0.25 EUR due in rewards.
 Chain      All 12 nodes agree on 196 final blocks, found by 2 miners.

@@ -7,6 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FIGURES, type FigureKey, type RunFigures } from '../../node/chain/accounting/figures.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { findBrowser, launchBrowser, openPage } from '../testing/browser.ts';
 import { launchWattmesh, wattmesh } from '../testing/daemon.ts';
 import { makeTestnetHome } from '../testing/testnet.ts';
@@ -19,6 +20,7 @@ const read = (name: string) => readFileSync(join(dir, name), 'utf8');
 const readCsv = (name: string) => parse<Record<string, string>>(read(name), { columns: true });
 
 let figures: RunFigures;
+let summary: Summary;
 let printed: string;
 let url: string;
 let opened: ReturnType<typeof launchWattmesh> | undefined;
@@ -29,7 +31,8 @@ beforeAll(async () => {
   const { code, out, err } = await wattmesh('testnet', 'run', ...options);
   expect(code, out + err).toBe(0);
   printed = out.slice(out.indexOf('\nFigures\n'));
-  figures = JSON.parse(read('summary.json')).figures;
+  summary = JSON.parse(read('summary.json'));
+  figures = summary.figures!;
 
   opened = launchWattmesh('testnet', 'open', '--dir', dir, '--json');
   url = JSON.parse(String(await Promise.race([once(opened.child.stdout!, 'data'), opened.exit]))).url;
@@ -114,6 +117,33 @@ it('serves them by RPC', async () => {
   }).toEqual(figures);
 });
 
+it("has the ledger's balances and bills, which differ from the costs by the miners' fees", async () => {
+  const { items } = await callOf({ url, timeoutMs: LIMIT_MS })('prosumer_list');
+  const { balancesNanoEur, billsNanoEur, minerFeesNanoEur } = summary.ledger!;
+
+  expect(balancesNanoEur).toEqual(Object.fromEntries(items.map((row) => [row.id, row.balanceNanoEur])));
+  expect(BigInt(billsNanoEur)).toBe(-items.reduce((sum, row) => sum + BigInt(row.balanceNanoEur), 0n));
+  expect(BigInt(billsNanoEur) + BigInt(minerFeesNanoEur)).toBe(BigInt(figures.settledCostNanoEur!));
+  expect(read('report.html')).toContain(`Member balances total ${(-billsNanoEur / 1e9).toFixed(4)} EUR`);
+});
+
+it('splits the saving of each home that is worse off as the CSV files do', () => {
+  const sumOwn = (id: string, column: string) =>
+    String(
+      readCsv('prosumer_stats.csv').reduce(
+        (sum, row) => sum + (row.id === id ? BigInt(row[column]!) : 0n),
+        0n,
+      ),
+    );
+
+  expect(summary.worseOff).toHaveLength(figures.membersWorseOffWithStores!);
+  for (const { member, leviesNanoEur, rewardsNanoEur, refundsNanoEur } of summary.worseOff!) {
+    expect([leviesNanoEur, rewardsNanoEur, refundsNanoEur]).toEqual(
+      ['penalty', 'bonus', 'refund'].map((name) => sumOwn(member, `${name}_nano_eur`)),
+    );
+  }
+});
+
 it("serves the homes' own use as their rows give it", async () => {
   const expected = Array(STEPS).fill(0);
   for (const { step, load_wh, import_wh, export_wh } of readCsv('prosumer_stats.csv'))
@@ -173,6 +203,35 @@ describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, (
     await follow('market');
     await page.getByRole('heading', { name: /^Order book of step \d+$/ }).waitFor();
     expect(await page.getByLabel('RPC token').count()).toBe(0);
+  });
+
+  it('leads from the number of homes that are worse off to those homes', async () => {
+    await openPage(page, url, 'live');
+    await page
+      .locator('.figure', { hasText: /^Members worse off/ })
+      .locator('a')
+      .click();
+    const homes = page.getByRole('region', { name: 'Homes that are worse off' });
+    await expect
+      .poll(async () => (await homes.boundingBox())!.y)
+      .toBeLessThan(page.viewportSize()!.height - 100);
+    expect(await homes.getByRole('link').count()).toBe(figures.membersWorseOffWithStores);
+
+    await homes.getByRole('link').first().click();
+    const own = page.getByRole('region', { name: 'Why this home is worse off' });
+    expect(await own.getByRole('cell').last().innerText()).toBe(
+      (summary.worseOff![0]!.savingNanoEur / 1e9).toFixed(4),
+    );
+  });
+
+  it("finds a settlement by the id on a member's statement", async () => {
+    await openPage(page, url, 'member');
+    const link = page.locator('a[href*="settled="]:has(code)').first();
+    const href = await link.getAttribute('href');
+
+    await page.getByRole('searchbox').fill(await link.innerText());
+    await page.keyboard.press('Enter');
+    await page.waitForURL(url + href);
   });
 
   it('finds a trade by the shortened id that it shows', async () => {

@@ -43,10 +43,10 @@ it.skipIf(executable === null)('shows report charts offline; script adds tooltip
   await page.goto(url.href);
   await page.getByText('More charts').click();
   expect(await page.locator('svg:visible').count()).toBe(24);
-  const balances = page.getByRole('img', { name: 'Final balance per member' });
+  const balances = page.getByRole('img', { name: 'Net income per member' });
   await balances.hover();
   await balances.locator('.chart-tooltip b').waitFor();
-  expect(await balances.locator('.chart-tooltip').innerText()).toBe(`member: ${NAME}\nbalance: 1.25`);
+  expect(await balances.locator('.chart-tooltip').innerText()).toBe(`member: ${NAME}\nnet income: 1.25`);
   const day = page.getByRole('img', { name: 'Energy over the day' });
   await zoomIn(day);
   expect(await timeLabels(page.getByRole('img', { name: 'PV generation' }))).toEqual(await timeLabels(day));

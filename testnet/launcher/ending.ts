@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { nanoEur, uint32 } from '../../node/daemon/rpc/schema/common.ts';
-import type { Ending } from '../../node/daemon/rpc/schema/ending.ts';
+import { type Ending, homeLoss } from '../../node/daemon/rpc/schema/ending.ts';
 import { createJournalReader } from '../../node/daemon/testnet-support/journal.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
@@ -24,6 +24,7 @@ const Summary = z.object({
   blocksStale: uint32(),
   nodes: z.array(z.object({ height: uint32() })),
   outcome: Saving.extend({ basis: z.string(), withUnusedEnergy: Saving.optional() }).nullish(),
+  worseOff: z.array(homeLoss()).optional(),
 });
 type Summary = z.infer<typeof Summary>;
 
@@ -48,8 +49,9 @@ function readSummary(dir: string, onNote: (text: string) => void): Summary | nul
   }
 }
 
-function describeRun({ steps, blocksMined, blocksStale, outcome }: Summary): Ending['run'] {
-  if (outcome?.basis !== 'own-home') return { steps, blocksMined, blocksStale, saving: null };
+function describeRun({ steps, blocksMined, blocksStale, outcome, worseOff }: Summary): Ending['run'] {
+  const run = { steps, blocksMined, blocksStale, ...(worseOff && { worseOff }) };
+  if (outcome?.basis !== 'own-home') return { ...run, saving: null };
 
   const counted = outcome.withUnusedEnergy ?? outcome;
   const { savingsNanoEur, membersWorseOff, leastSavingNanoEur, memberSavingsNanoEur = {} } = counted;
@@ -59,7 +61,7 @@ function describeRun({ steps, blocksMined, blocksStale, outcome }: Summary): End
   }));
 
   const saving = { savingNanoEur: savingsNanoEur, membersWorseOff, leastSavingNanoEur, members };
-  return { steps, blocksMined, blocksStale, saving };
+  return { ...run, saving };
 }
 
 export async function readEnding(node: StoppedNode, onNote: (text: string) => void): Promise<Ending> {

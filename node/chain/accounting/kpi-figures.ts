@@ -50,7 +50,7 @@ export const KPI_FIGURES = {
   membersCostNanoEur: lower(
     'nanoEUR',
     "members' cost",
-    "The members' bills, with a policy file's rewards and penalties and with their own suppliers' terms.",
+    "What members paid, with a policy file's rewards and penalties and with their own suppliers' terms. Unlike their bills, it leaves out mining income and forfeited deposits.",
   ),
   communityCostNanoEur: lower('nanoEUR', "community's cost", "The members' cost minus the fund's gain."),
   gridOnlyCostNanoEur: neutral('nanoEUR', 'grid-only cost', "The metered flows at the suppliers' prices."),
@@ -142,7 +142,7 @@ export const KPI_FIGURES = {
   standAloneCostNanoEur: neutral(
     'nanoEUR',
     'stand-alone cost',
-    "The bills without a community, if each home's planner ran its devices against its supplier's tariff. A testnet that lacks a home's data uses the metered flows.",
+    "The costs without a community, if each home's planner ran its devices against its supplier's tariff. A testnet that lacks a home's data uses the metered flows.",
   ),
   membersSavingsNanoEur: higher(
     'nanoEUR',

@@ -45,7 +45,7 @@ function expectEnergy(text: string, read: ReadCsv): void {
   );
 }
 
-function expectMoney(text: string, read: ReadCsv): void {
+function expectMoney(text: string, read: ReadCsv, minerFees: number): void {
   const [stats, savings] = [read('prosumer_stats'), read('savings')];
   const eur = (phrase: string) => readNumber(text, phrase);
   const losers = savings.filter(({ loss }) => loss === 'clear');
@@ -58,7 +58,7 @@ function expectMoney(text: string, read: ReadCsv): void {
   const largestLoss = -Math.min(...savings.map((row) => Number(row.saving_with_stores)));
   expectWithin(0.005, {
     saving: [eur('# EUR better') - eur('# EUR worse off than'), sum(savings, 'saving_with_stores')],
-    bills: [eur('Their bills total #') - eur('They earned #'), sum(savings, 'community_cost')],
+    bills: [eur('Their bills total #') - eur('They earned #'), sum(savings, 'community_cost') - minerFees],
     loss: [eur('up to # EUR worse off'), losers.length > 0 ? largestLoss : 0],
   });
 
@@ -74,5 +74,6 @@ export function expectSummaryFromCsv(output: string, folder: string): void {
   const read: ReadCsv = (name) => parse<Row>(readFileSync(join(folder, `${name}.csv`)), { columns: true });
 
   expectEnergy(text, read);
-  expectMoney(text, read);
+  const { ledger } = JSON.parse(readFileSync(join(folder, 'summary.json'), 'utf8'));
+  expectMoney(text, read, ledger.minerFeesNanoEur / 1e9);
 }

@@ -11,9 +11,10 @@ import type { KpiReferences, KpiTable } from '../../home/analytics/kpi/kpi-table
 import { createKpiTally } from '../../home/analytics/kpi/kpi-tally.ts';
 import { createMeteredTally } from '../../home/analytics/kpi/metered.ts';
 import { hasColdStart } from '../../home/analytics/kpi/placebo.ts';
-import { addPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
+import { addPayments, type MemberPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
+import { listLosses } from '../../outputs/reports/losses.ts';
 import {
   outcomeOf,
   type RunOutcome,
@@ -108,7 +109,7 @@ export async function createResultTally(options: ResultOptions) {
   const market = createKpiTally(genesis);
   const metered = createMeteredTally();
   const payments = noPayments();
-  const netPaid = new Map<number, bigint>();
+  const memberPayments = new Map<number, MemberPayments>();
   const gridUse = createGridUseTally(genesis);
   const levels = createLevelTally(options);
   const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
@@ -125,7 +126,7 @@ export async function createResultTally(options: ResultOptions) {
       metered.add(settled, step);
       netChargedWh += sumBy(step.members, (line) => line.chargedWh - line.dischargedWh);
       simulatedExpelledWh += sumExpelled(settled).importWh;
-      addPayments(payments, settled, netPaid);
+      addPayments(payments, settled, memberPayments);
       unpaidRewardsNanoEur += sumUnpaidRewards(settled);
       gridUse.add(settled);
       levels.add(settled);
@@ -165,13 +166,14 @@ export async function createResultTally(options: ResultOptions) {
         }),
         figures,
         outcome,
+        ...(outcome && { worseOff: listLosses(outcome, savings.members, memberPayments) }),
         regulator: regulatorReportOf({
           ...regulation,
           genesis,
           steps,
           payments,
           unpaidRewardsNanoEur,
-          netPaid,
+          memberPayments,
           hasColdStart: hasColdStart(genesis, options.models, steps),
         }),
         gridUse: gridUse.result(),

@@ -15,6 +15,7 @@ import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../outputs/reports/feeder.ts';
+import type { HomeLoss } from '../../outputs/reports/losses.ts';
 import type { RunOutcome, RunOverview } from '../../outputs/reports/outcome.ts';
 import type { PolicyReport } from '../../outputs/reports/policy.ts';
 import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
@@ -54,6 +55,8 @@ export interface MarketOnlySummary {
   figures?: RunFigures;
   overview?: RunOverview;
   outcome: RunOutcome | null;
+  /** The homes that `outcome` counts as worse off. Absent without an outcome. */
+  worseOff?: HomeLoss[];
   regulator?: RegulatorReport;
   gridUse?: GridUse;
   preset: string;

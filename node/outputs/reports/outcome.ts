@@ -62,7 +62,7 @@ export interface RunOverview {
 }
 
 /** A member's saving, and the value of the energy that its stores gained beyond stand-alone. */
-interface MemberEnd {
+export interface MemberEnd {
   readonly id: string;
   readonly savingNanoEur: string;
   readonly storedDifferenceNanoEur: string;
@@ -161,7 +161,7 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
   const { savingsNanoEur: savings, fundChangeNanoEur: fund, withUnusedEnergy: counted } = outcome;
   const amount = (nanoEur: string): string =>
     `${moneyText(nanoEur.replace('-', ''))} ${outcome.locale.currency}`;
-  const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
+  const cost = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
   const saved = (nanoEur: string): string => `${isNegative(nanoEur) ? 'lost' : 'saved'} ${amount(nanoEur)}`;
   const loss = (nanoEur: string): string =>
     amount(nanoEur) === amount('0') ? `under 0.0001 ${outcome.locale.currency}` : amount(nanoEur);
@@ -177,23 +177,23 @@ export function outcomeSentences(outcome: RunOutcome | null): string[] {
   const stored = outcome.storedDifferenceWh;
   const { incentiveNanoEur: incentive, ownDevicesGainNanoEur: own } = outcome;
   const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;
-  const bills = `they ${bill(outcome.costNanoEur)}${received}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}`;
+  const costs = `they ${cost(outcome.costNanoEur)}${received}, and stand-alone would have ${cost(outcome.standAloneCostNanoEur)}`;
   const sentences = [
     ...(counted
       ? [
           `Members ${saved(counted.savingsNanoEur)}, counting the energy in batteries, cars and water heaters at both ends, at the mean pool price.`,
           `Worse off than stand-alone: ${worseOff(counted)}.`,
           ...explainUncertainLosses(outcome),
-          `The bills alone leave that energy out: ${bills}.`,
+          `The costs alone leave that energy out: ${costs}.`,
         ]
-      : [`Members ${saved(savings)}: ${bills}.`, `Worse off than stand-alone: ${worseOff(outcome)}.`]),
+      : [`Members ${saved(savings)}: ${costs}.`, `Worse off than stand-alone: ${worseOff(outcome)}.`]),
     `Shared energy: ${kwhText(outcome.sharedWh)} kWh, as metered.`,
     basisSentence(outcome),
     ...explainUnknownTariffs(outcome),
   ];
   if (own && amount(own) !== amount('0')) {
     sentences.push(
-      `Not counted: planning their own devices ${isNegative(own) ? 'loses' : 'gains'} members ${amount(own)}, with or without a community. That compares bills, and leaves out stored energy.`,
+      `Not counted: planning their own devices ${isNegative(own) ? 'loses' : 'gains'} members ${amount(own)}, with or without a community. That compares costs, and leaves out stored energy.`,
     );
   }
   if (isNegative(fund)) sentences.push(`This includes ${amount(fund)} from the fund's grant.`);

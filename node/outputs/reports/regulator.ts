@@ -7,7 +7,7 @@ import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Genesis, Policy } from '../../chain/protocol/types.ts';
 import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
-import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
+import type { CommunityFlows, MemberPayments } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction, SuspendedTrade } from '../../home/analytics/kpi/sanctions.ts';
 import {
   describeVerdict,
@@ -40,16 +40,17 @@ export interface RegulatorReport extends EffectSource {
   netPayers?: { members: number; withoutBattery: number; mostNanoEur: string; mostMember: string };
 }
 
-/** The regulator's totals, and by member what it paid to the regulator less what it received. */
+/** The regulator's totals, and each member's payments. */
 interface Paid {
   payments: Payments;
   /** Of the rewards at announced rates. */
   unpaidRewardsNanoEur?: bigint;
-  netPaid?: ReadonlyMap<number, bigint>;
+  memberPayments?: ReadonlyMap<number, MemberPayments>;
 }
 
-function findNetPayers({ members }: Genesis, netPaid: Paid['netPaid']): RegulatorReport['netPayers'] {
-  const payers = [...(netPaid ?? [])]
+function findNetPayers({ members }: Genesis, paid: Paid['memberPayments']): RegulatorReport['netPayers'] {
+  const payers = [...(paid ?? [])]
+    .map(([member, { levies, rewards, refunds }]) => [member, levies - rewards - refunds] as const)
     .filter(([, amount]) => amount > 0n)
     .sort(([, a], [, b]) => Number(b - a));
   const [most] = payers;
@@ -108,7 +109,7 @@ export function regulatorReportOf(
       ),
     ),
   ];
-  const netPayers = findNetPayers(genesis, run.netPaid);
+  const netPayers = findNetPayers(genesis, run.memberPayments);
   const unpaidNanoEur = (run.unpaidRewardsNanoEur ?? 0n) + BigInt(customPolicy?.unpaidRewardsNanoEur ?? 0);
 
   const isDecreed = customPolicy !== undefined;
@@ -169,7 +170,7 @@ function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport)
   const who = members === 1 ? '1 member' : `${members} members`;
   const remedy = protectMembers === false ? ' --protect-members limits this, and the effect.' : '';
   return [
-    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${smallAmountText(mostNanoEur)} ${currency} (${mostMember}).${remedy}`,
+    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${smallAmountText(mostNanoEur)} ${currency} (${mostMember}). They can still gain from sharing.${remedy}`,
   ];
 }
 

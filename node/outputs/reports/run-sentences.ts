@@ -11,7 +11,7 @@ import type { RunOutcome } from './outcome.ts';
 export interface RunResult
   extends Pick<
     Summary,
-    'preset' | 'seed' | 'overview' | 'figures' | 'regulator' | 'controller' | 'feeder' | 'gridUse'
+    'preset' | 'seed' | 'overview' | 'figures' | 'regulator' | 'controller' | 'feeder' | 'gridUse' | 'ledger'
   > {
   readonly outcome?: RunOutcome | null;
 }
@@ -173,7 +173,7 @@ function describeLosses(outcome: RunOutcome): string {
 
 /** The saving with its baseline, the bills and the losses. */
 export function describeMoney(result: RunResult): string[] {
-  const { outcome } = result;
+  const { outcome, ledger } = result;
   if (!outcome) return [];
 
   const { savingsNanoEur, costNanoEur, incentiveNanoEur, basis } = countStores(outcome);
@@ -181,7 +181,9 @@ export function describeMoney(result: RunResult): string[] {
   const baseline = basis === 'metered' ? 'at grid prices' : 'alone';
   const opening = outcome.withUnusedEnergy ? 'Counting stored energy,' : 'Together';
 
-  const bills = `${costNanoEur.startsWith('-') ? 'They earned' : 'Their bills total'} ${formatSize(costNanoEur, outcome)}`;
+  // Only the ledger's amount is a bill.
+  const [name, total] = ledger ? ['bills', ledger.billsNanoEur] : ['costs', costNanoEur];
+  const bills = `${total.startsWith('-') ? 'They earned' : `Their ${name} total`} ${formatSize(total, outcome)}`;
   const incentive =
     incentiveNanoEur === '0' ? '' : `, and they got an incentive of ${formatSize(incentiveNanoEur, outcome)}`;
 

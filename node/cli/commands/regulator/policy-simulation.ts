@@ -26,7 +26,7 @@ export interface SimulatePolicyArguments extends NodeOptions {
 
 /** Executing a long chain twice is slow. */
 const LEAST_TIMEOUT_S = 600;
-/** The text table shows the members whose bills change most. */
+/** The text table shows the members whose costs change most. */
 const SHOWN_MEMBERS = 10;
 
 /** Parses the argument as an objective name or the path of a partial policy. Throws USAGE. */
@@ -134,7 +134,7 @@ function linesOf(answer: Answer): string[] {
     ...tableLines(
       [
         'MEMBER',
-        `>BILL ${currency}`,
+        `>COST ${currency}`,
         '>SIMULATED',
         '>DIFFERENCE',
         '>COUNTS, FACTORS',

@@ -12,6 +12,17 @@ function saving() {
   });
 }
 
+export function homeLoss() {
+  return z.strictObject({
+    member: accountName(),
+    savingNanoEur: nanoEur().describe('sharing - levies + rewards + refunds'),
+    sharingNanoEur: nanoEur().describe("the saving without the fund's payments"),
+    leviesNanoEur: nanoEur().describe('with penalties'),
+    rewardsNanoEur: nanoEur().describe('with bonuses'),
+    refundsNanoEur: nanoEur(),
+  });
+}
+
 export function ending() {
   return z.strictObject({
     run: z
@@ -20,6 +31,10 @@ export function ending() {
         blocksMined: uint32(),
         blocksStale: uint32(),
         saving: saving().nullable().describe('null: the run has only the saving on metered flows'),
+        worseOff: z
+          .array(homeLoss())
+          .optional()
+          .describe('the homes that are worse off; absent: not recorded'),
       })
       .nullable()
       .describe('from summary.json; null: there is none, or the testnet went on after it'),

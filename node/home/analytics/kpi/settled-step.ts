@@ -66,7 +66,7 @@ export function isBetweenMembers(trade: Pick<Trade, 'kind'>): boolean {
   return trade.kind === P2P || trade.kind === AUCTION;
 }
 
-/** Builds the KPI input from receipts and behind-the-meter flows. Mining income is not part of a member's bill. */
+/** Builds the KPI input from receipts and behind-the-meter flows. Mining income is not part of a member's cost. */
 export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'>): CommunityStep {
   const { step, prices, trades, lines, flows } = settled;
   const tradesOf = indexTrades(trades);

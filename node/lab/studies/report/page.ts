@@ -20,6 +20,7 @@ import {
   drawPrices,
   drawTiers,
 } from '../../../outputs/reports/html/run-charts.ts';
+import { tabulateLosses } from '../../../outputs/reports/losses.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { formatPairedRow } from '../../../outputs/reports/paired.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
@@ -50,7 +51,7 @@ import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import type { ReportInput } from './input.ts';
 import { keyFiguresHtml } from './key-figures.ts';
-import { createNamer, withNames } from './names.ts';
+import { createNamer, type NameOf, withNames } from './names.ts';
 import { negotiationHtml } from './negotiation.ts';
 import { regulatorHtml, sanctionsHtml } from './regulator.ts';
 import { verdictHtml } from './verdict.ts';
@@ -66,7 +67,7 @@ const HOMES_UNKNOWN =
 
 /** Summary derived from the chart data. */
 function energySentences(data: ChartData, withTotals = true): string[] {
-  const { steps, members, blocks, areBlocksRaced } = data;
+  const { steps, members, blocks, areBlocksRaced, minerFeesNanoEur } = data;
   const sum = (of: (step: ChartData['steps'][number]) => number) => sumBy(steps, of);
   const localWh = sum(({ localWh: wh }) => wh);
   const nettedWh = sum((step) => step.nettedWh ?? 0);
@@ -94,7 +95,12 @@ function energySentences(data: ChartData, withTotals = true): string[] {
   ];
   return [
     ...(withTotals ? totals : [`${traded}.`]),
-    `Member balances total ${money(total, data)} and range from ${money(balances[0] ?? 0, data)} to ${money(balances.at(-1) ?? 0, data)}; ${never} members made no local purchases.`,
+    `${minerFeesNanoEur === undefined ? "Members' net incomes" : 'Member balances'} total ${money(total, data)} and range from ${money(balances[0] ?? 0, data)} to ${money(balances.at(-1) ?? 0, data)}; ${never} members made no local purchases.`,
+    ...(minerFeesNanoEur
+      ? [
+          `Bills and balances include ${money(minerFeesNanoEur, data)} of network fees that miners earned; costs and savings do not.`,
+        ]
+      : []),
     ...mined,
     ...(isHomeKnown ? [] : [HOMES_UNKNOWN]),
   ];
@@ -283,6 +289,16 @@ function countStoresInCharts({ summary, figures }: RunInput): ChartData {
   return { ...figures, members, countsStores: true };
 }
 
+function lossesHtml({ summary: { worseOff } }: RunInput, data: ChartData, nameOf: NameOf): string {
+  if (!worseOff?.length) return '';
+
+  const note =
+    'The gain from sharing is the saving without the payments to and from the community fund. It is negative where a home lost money on its trades, or on the use of its battery.';
+  return `<section class="whole"><h2>Homes that are worse off</h2>
+${tableHtml(tabulateLosses(worseOff, currencyOf(data), nameOf))}
+${paragraphs([note])}</section>`;
+}
+
 function controllerHtml({ summary: { controller } }: RunInput): string {
   if (!controller?.effect) return '';
   return `<h2>Controller: ${escapeMarkup(controller.name)}</h2>\n${tableHtml(tabulateController(controller.effect))}`;
@@ -315,6 +331,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     input.kind === 'run' ? verdictHtml(input.summary) : '',
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
     leadHtml(input),
+    lossesHtml(input, data, nameOf),
     controllerHtml(input),
     show(drawTiers(data)),
     regulatorHtml(regulator && { ...regulator, ...payers }, data, show),

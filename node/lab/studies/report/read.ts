@@ -57,6 +57,17 @@ function readStudy(folder: string, stored: StudySummary, feeder: FeederDrawing |
   return { kind: 'market-only', summary, figures, kpis, kpiSaving: findKpiSaving(stored, kpis), feeder };
 }
 
+/** The CSV file's balances lack the miners' fees and forfeited deposits. */
+function applyLedger(data: ChartData, { ledger }: RunSummary): ChartData {
+  if (ledger === undefined) return data;
+
+  const members = data.members.map((member) => ({
+    ...member,
+    balanceNanoEur: Number(ledger.balancesNanoEur[member.id] ?? 0),
+  }));
+  return { ...data, members, minerFeesNanoEur: Number(ledger.minerFeesNanoEur) };
+}
+
 function readRun(folder: string, stored: RunSummary, feeder: FeederDrawing | undefined): ReportInput {
   if (!Array.isArray(stored.checks))
     throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
@@ -75,7 +86,13 @@ function readRun(folder: string, stored: RunSummary, feeder: FeederDrawing | und
   return {
     kind: 'run',
     summary,
-    figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner, hasSeedLabels },
+    figures: {
+      ...applyLedger(figures, summary),
+      locale: outcome?.locale,
+      forecasts,
+      blocksPerMiner,
+      hasSeedLabels,
+    },
     kpis,
     kpiSaving: findKpiSaving(stored, kpis),
     negotiation: existsSync(join(folder, 'negotiation.json'))

@@ -200,6 +200,16 @@ export const outcome = {
   largestLoss: (amount: string) => `in the whole community; largest loss ${amount}`,
   lossCauses: (fund: string) =>
     `Levies and penalties are charged at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member can also lose money on energy that it traded in advance and then did not use or deliver.`,
+  losses: {
+    title: 'Homes that are worse off',
+    ownTitle: 'Why this home is worse off',
+    hint: 'The amounts of a row add up to its saving. The gain from sharing is negative where a home lost money on its trades, or on the use of its battery.',
+    sharing: 'Gain from sharing',
+    levies: 'Levies and penalties',
+    rewards: 'Rewards and bonuses',
+    refunds: 'Refunds',
+    saving: 'Saving',
+  },
   of: (part: string, whole: string) => `${part} of ${whole}`,
   basis: (actual: string, atGridPrices: string) =>
     `The totals cover all settled steps: ${actual}, against ${atGridPrices} at grid prices.`,

@@ -11,6 +11,7 @@ import { messages } from '../messages.ts';
 import { useEnding } from '../rpc/ended.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useDay } from './use-day.ts';
+import { WORSE_OFF_HREF } from './worse-off.tsx';
 
 const text = messages.outcome;
 
@@ -66,6 +67,7 @@ export function OutcomeNotes({ children, ...subject }: Subject & { children?: Re
   const outcome = useOverview(subject).data?.outcome;
   const community = useOverview({}).data;
   const hasRunSaving = useRunSaving(subject) !== undefined;
+  const hasEnded = useEnding() !== undefined;
   if (!outcome?.members) return null;
 
   const { costNanoEur, standAloneNanoEur, estimatedReadings } = outcome;
@@ -77,7 +79,7 @@ export function OutcomeNotes({ children, ...subject }: Subject & { children?: Re
           <p>{text.basis(costText(costNanoEur), costText(standAloneNanoEur))}</p>
         )}
         {estimatedReadings > 0 && <p>{text.estimated(count(estimatedReadings))}</p>}
-        {community?.outcome.membersWorseOff && community.fundNanoEur !== null ? (
+        {!hasEnded && community?.outcome.membersWorseOff && community.fundNanoEur !== null ? (
           <p>{text.lossCauses(money(community.fundNanoEur))}</p>
         ) : null}
         {children}
@@ -111,6 +113,7 @@ function WorseOff({ isOfRun }: { isOfRun: boolean }) {
       value={text.of(count(members), count(community.outcome.members))}
       hint={members === 0 ? text.worseOffHint : text.largestLoss(formatLoss(lossNanoEur))}
       bad={Number(lossNanoEur) >= HALF_CENT_NANO_EUR}
+      {...(ending?.run?.worseOff?.length && { href: WORSE_OFF_HREF })}
     />
   );
 }

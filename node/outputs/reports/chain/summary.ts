@@ -15,6 +15,7 @@ import type { FeederReport } from '../feeder.ts';
 import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type ChartForecast, listForecasts } from '../html/data.ts';
+import type { HomeLoss } from '../losses.ts';
 import { outcomeLines, type RunOutcome, type RunOverview } from '../outcome.ts';
 import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
@@ -26,6 +27,7 @@ import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import type { Coverage } from './coverage.ts';
 import type { RunFaults } from './faults.ts';
+import type { RunLedger } from './ledger.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
 import type { ChainVerdict, NodeVerdict } from './verdict.ts';
@@ -61,6 +63,10 @@ export interface Summary {
   /** Absent without a complete chain. */
   overview?: RunOverview;
   outcome: RunOutcome | null;
+  /** Absent unless a node has all steps in final blocks. */
+  ledger?: RunLedger;
+  /** The homes that `outcome` counts as worse off. Absent without an outcome. */
+  worseOff?: HomeLoss[];
   regulator?: RegulatorReport;
   /** Absent without a complete chain. */
   gridUse?: GridUse;
@@ -163,8 +169,9 @@ function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
 export interface SummaryInput {
   /** The fields that follow from the settled steps; absent without a complete chain. */
   results?:
-    | Pick<Summary, 'overview' | 'figures' | 'outcome' | 'regulator' | 'gridUse' | 'feeder'>
+    | Pick<Summary, 'overview' | 'figures' | 'outcome' | 'worseOff' | 'regulator' | 'gridUse' | 'feeder'>
     | undefined;
+  ledger?: RunLedger | undefined;
   customPolicy?: PolicyReport | undefined;
   preset: string;
   seed: string;
@@ -199,6 +206,7 @@ export function summarise(input: SummaryInput): Summary {
     ok: checks.every((check) => check.ok),
     outcome: null,
     ...input.results,
+    ...(input.ledger && { ledger: input.ledger }),
     priceMaeMicroEurPerKwh: priceMae === null ? null : Math.round(Number(priceMae)),
     ...(customPolicy && { customPolicy }),
     preset: input.preset,

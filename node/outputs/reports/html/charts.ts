@@ -168,15 +168,16 @@ function drawBalance(data: ChartData): ReportChart {
     colour: colourAt(zoneOf(member)),
   }));
   const legend = neighbourhoods.map((name, i) => `${name} (${PALETTE[i % PALETTE.length]![0]})`).join(', ');
+  const isOfLedger = data.minerFeesNanoEur !== undefined;
   return drawChart(
     '03-balances',
-    'Final balance per member',
-    `Income minus payments. Neighbourhoods: ${legend}.`,
+    isOfLedger ? 'Final balance per member' : 'Net income per member',
+    `Income minus payments, ${isOfLedger ? 'with' : 'without'} the fees that miners earned. Neighbourhoods: ${legend}.`,
     {
       kind: 'xy',
       x: { name: 'member', categories: ordered.map(({ id }) => id) },
       y: { name: currencyOf(data) },
-      series: [{ name: 'balance', shape: 'bar', colour: colourAt(0), points }],
+      series: [{ name: isOfLedger ? 'balance' : 'net income', shape: 'bar', colour: colourAt(0), points }],
       zero: true,
     },
   );

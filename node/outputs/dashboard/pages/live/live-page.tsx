@@ -12,6 +12,7 @@ import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
 import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
+import { WorseOffHomes } from '../worse-off.tsx';
 import { AllFigures } from './all-figures.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
 import { NodesAtWork } from './nodes-at-work.tsx';
@@ -53,6 +54,7 @@ export function LivePage() {
           const step = stepOf(query, latest) ?? opening ?? settled ?? latest;
           return (
             <div className="grid">
+              <WorseOffHomes />
               <Panel title={text.flows} wide>
                 <StepChoice
                   step={step}

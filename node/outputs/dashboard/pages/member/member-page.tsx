@@ -15,6 +15,7 @@ import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Fields } from '../ledger/fields.tsx';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
+import { WorseOffHomes } from '../worse-off.tsx';
 import { Decisions } from './decisions.tsx';
 import { LiveMeter } from './live-meter.tsx';
 import { Registration } from './registration.tsx';
@@ -93,6 +94,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             <BonusNote member={data} />
           </OutcomeNotes>
           <div className="grid">
+            <WorseOffHomes member={data.id} />
             <DayPanel member={id} />
             <Panel title={text.household} wide>
               <Fields

@@ -1,0 +1,39 @@
+/** A run's bills and balances, as the ledger has them. Unlike costs and savings, they include the miners' fees. */
+import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
+
+/** Money is decimal nanoEUR. */
+export interface RunLedger {
+  /** What all members were charged, less what they were credited. Payments of bills do not count. */
+  billsNanoEur: string;
+  /** The miners' part of the network fees, which lowers their bills. */
+  minerFeesNanoEur: string;
+  /** After the last step, by member id. */
+  balancesNanoEur: Record<string, string>;
+}
+
+/** Undefined unless all the steps are final, since a node bills no others. */
+export async function readRunLedger(call: RpcCall, steps: number): Promise<RunLedger | undefined> {
+  const { finalUntilStep } = await call('billing_getPeriod', {});
+  if (steps === 0 || finalUntilStep < steps) return undefined;
+
+  const balances = new Map<string, bigint>();
+  let [bills, minerFees] = [0n, 0n];
+  let cursor: string | undefined;
+  do {
+    const page = await call('billing_getActivity', { fromStep: 0, untilStep: steps, cursor });
+    for (const { member, totals } of page.items) {
+      balances.set(member, (balances.get(member) ?? 0n) + BigInt(totals.amountNanoEur));
+      for (const { kind, amountNanoEur } of totals.kinds) {
+        if (kind !== 'payment' && kind !== 'payout') bills -= BigInt(amountNanoEur);
+        if (kind === 'network-fee-share') minerFees += BigInt(amountNanoEur);
+      }
+    }
+    cursor = page.nextCursor ?? undefined;
+  } while (cursor !== undefined);
+
+  return {
+    billsNanoEur: String(bills),
+    minerFeesNanoEur: String(minerFees),
+    balancesNanoEur: Object.fromEntries([...balances].map(([member, balance]) => [member, String(balance)])),
+  };
+}
