@@ -93,8 +93,7 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
   it('explains a missing token, keeps one across a reload, and deletes it when refused or forgotten', async () => {
     const readStored = () =>
       page.evaluate(() => [Object.values(sessionStorage), Object.values(localStorage)]);
-    await openNetwork('lab');
-    expect(page.url()).toBe(`${findUrl()}/network`);
+    await openNetwork('network');
 
     await button('+1 block').click();
     await page.locator('.action-line').getByText(`${home.dir}/nodes/n01/token`).waitFor();
@@ -102,7 +101,7 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
     await page.getByPlaceholder('Token refused').waitFor();
     expect((await readStored()).flat()).not.toContain('wrong');
 
-    await openNetwork(`lab#token=${findToken()}`);
+    await openNetwork();
     expect(page.url()).toBe(`${findUrl()}/network`);
     await openPage(page, findUrl(), 'member');
     const decisions = page
