@@ -1,12 +1,19 @@
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { post, type Refusal } from './client.ts';
 import type { Words } from './words-en.ts';
 
 export function LoginForm({ words, onLogin }: { words: Words; onLogin: () => void }) {
   const [password, setPassword] = useState('');
   const [refusal, setRefusal] = useState<Refusal | null>(null);
+  const isSending = useRef(false);
+
+  // Each wrong attempt counts towards a lockout.
   const submit = async (): Promise<void> => {
+    if (isSending.current) return;
+    isSending.current = true;
     const refused = await post('/login', { password });
+    isSending.current = false;
+
     setRefusal(refused);
     if (refused === null) onLogin();
   };
