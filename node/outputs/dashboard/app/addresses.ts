@@ -5,6 +5,7 @@ export const LEDGER_SUBJECTS = ['find', 'block', 'tx', 'trade', 'account', 'poli
 
 /** The parameters that name what a page is about. All others are steps, ranges and filters. */
 const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
+  '/live': ['show'],
   '/ledger': [...LEDGER_SUBJECTS, 'member'],
   '/member': ['id'],
   '/billing': ['id'],
