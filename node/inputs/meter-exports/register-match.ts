@@ -1,5 +1,5 @@
 /** Finds the register that counts a channel's energy, and joins its readings over all of the meter's files. */
-import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { mean, nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { withoutGlitches } from './registers.ts';
 import {
@@ -77,6 +77,16 @@ function roundFactor(factor: number): number {
   return Math.abs(fine! / factor - 1) < 0.01 ? fine! : factor;
 }
 
+/** From 0 to 1, reading by reading. Blocks are too long to show at which end of its rows a coarse register is read. */
+function measureError(readings: readonly RegisterReading[], series: Series, factor: number): number {
+  const errors = readings.slice(1).map((to, i) => {
+    const riseWh = factor * Math.abs(to.wh - readings[i]!.wh);
+    const { wh } = measure(series, readings[i]!.atMs, to.atMs);
+    return riseWh === wh ? 0 : Math.abs(riseWh - wh) / (riseWh + wh);
+  });
+  return mean(errors);
+}
+
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
 function compare({ readings, kind }: Register, series: Series) {
   const digit = findDigit(readings.map(({ wh }) => wh));
@@ -107,10 +117,7 @@ function compare({ readings, kind }: Register, series: Series) {
 
   const factor =
     unitFactor ?? roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
-  return {
-    factor,
-    error: sumBy(blocks, (own) => Math.min(1, findError(own, factor) / own.wh)) / blocks.length,
-  };
+  return { factor, error: measureError(readings, series, factor) };
 }
 
 /** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */

@@ -205,8 +205,12 @@ describe('a register beside the values', () => {
     expect(Math.abs(june.read('similar-days').wh - TRUE_WH)).toBeLessThan(600);
   });
 
-  it('counts as read in whole kWh, beside values that are often zero', () => {
-    const flow = (hour) => (hour % 3 === 0 ? 0 : [700, 300][(hour % 3) - 1] + (hour % 5));
+  it.each([
+    [[6, 20], 1],
+    [[6, 20], 2],
+    [[9, 16], 2],
+  ])('in whole kWh gives no stop and no warning beside daily zeros at %j, scale %i', (sunny, scale) => {
+    const flow = (hour) => (isIn(hour % 24, sunny) ? 0 : scale * use(hour));
     const { stop, warnings } = read(writeBoth({ flow, show: (wh) => Math.floor(wh / 1000) }));
     expect([stop, warnings]).toEqual(['', []]);
   });
