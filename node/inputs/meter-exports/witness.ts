@@ -119,6 +119,7 @@ function placeLacking(comparison: Comparison, episode: Episode): Interval[] {
 function resolveEpisode(
   comparison: Comparison,
   episode: Episode,
+  fillsIdle: boolean,
 ): { intervals: Interval[]; isIdle: boolean } {
   const { startMs, endMs, lackingWh, riseWh, valuesWh, isOwn, followsChange } = episode;
 
@@ -129,10 +130,13 @@ function resolveEpisode(
   const missing = listMissing(comparison, { startMs, endMs });
   if (missing.length === 0 || lackingWh < 0 || followsChange) return { intervals: [], isIdle: false };
 
-  // A coarse register would have stood still in a short gap anyway.
   const { digitWh, meanW, overloads } = comparison;
+  const hasOverload = overloads.some((own) => startMs < own.endMs && own.startMs < endMs);
+  if (!fillsIdle && !hasOverload) return { intervals: [], isIdle: false };
+
+  // A coarse register would have stood still in a short gap anyway.
   const wouldMove = digitWh <= FINE_DIGIT_WH || (meanW * sumLengths(missing)) / HOUR_MS > 2 * digitWh;
-  const isIdle = wouldMove && !overloads.some((own) => startMs < own.endMs && own.startMs < endMs);
+  const isIdle = wouldMove && !hasOverload;
   return {
     intervals: isIdle ? missing : spread(comparison, missing, Math.max(0, riseWh - valuesWh)),
     isIdle,
@@ -141,7 +145,7 @@ function resolveEpisode(
 
 /**
  * Compares a meter's merged series with the register in its files. Undefined if they have none. Without `fillsIdle`, a gap
- * in which the register counted nothing stays a gap.
+ * in which the register counted nothing, within its rounding, stays a gap.
  */
 export function consultRegister(
   series: Series,
@@ -170,12 +174,12 @@ export function consultRegister(
   };
 
   const episodes = listEpisodes(witness.steps, register.digitWh);
-  const resolved = episodes.map((episode) => resolveEpisode(comparison, episode));
+  const resolved = episodes.map((episode) => resolveEpisode(comparison, episode, fillsIdle));
   const select = (wanted: boolean) =>
     resolved.flatMap(({ intervals, isIdle }) => (isIdle === wanted ? intervals : []));
 
   // The standstill after an episode may have received its energy, although it seems idle by itself.
-  const filled = replaceIntervals(replaceIntervals(series, fillsIdle ? select(true) : []), select(false));
+  const filled = replaceIntervals(replaceIntervals(series, select(true)), select(false));
   const counted = joinPeriods(select(false));
 
   return {

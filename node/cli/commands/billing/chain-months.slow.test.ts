@@ -318,6 +318,18 @@ describe('official files that cannot be right', () => {
     await expectToBook(['-0.10', '0.80'], '--no-check-totals');
   });
 
+  it('keep a gap in which a register of whole kWh shows nothing, as earlier releases do', async () => {
+    const flow = (hour: number) => (hour % 24 >= 10 && hour % 24 < 15 ? 0 : 2 * use(hour));
+    let wh = 5_000_000;
+    writeJanuary('Meter reading (kWh),Import (kWh)', (hour) => {
+      wh += flow(hour);
+      return `${Math.floor(wh / 1000)},${flow(hour) / 1000 || ''}`;
+    });
+
+    // Each day has a gap, so each keeps the flat's own reading.
+    await expectToBook([]);
+  });
+
   it('are not booked with a constant column, which does not block a proposal that was made with it', async () => {
     writeJanuary('Import (kWh)', () => 1);
     expect((await tryBooking()).err).toMatch(/error: the import of p-0001 is 1\.000 kWh in nearly every row/);
