@@ -34,10 +34,10 @@ function serverError(error: Record<string, unknown>): WattmeshError {
   });
 }
 
-/** Names both versions if the node, by its answer to `web3_clientVersion`, is of another release. */
+/** Names both versions if the node, by its answer to `node_info`, is of another release. */
 export function explainMissingMethod(error: WattmeshError, answer: CallOutcome<unknown>): WattmeshError {
-  const nodeVersion = answer.ok ? /^wattmesh\/(\d[\w.-]*)$/.exec(String(answer.result))?.[1] : undefined;
-  if (nodeVersion === undefined || nodeVersion === VERSION) return error;
+  const nodeVersion = answer.ok ? (answer.result as { version?: unknown } | null)?.version : undefined;
+  if (typeof nodeVersion !== 'string' || nodeVersion === VERSION) return error;
 
   const isOlder = nodeVersion.localeCompare(VERSION, 'en', { numeric: true }) < 0;
   return new WattmeshError({

@@ -72,7 +72,8 @@ describe('createRpcClient', () => {
     ['99.0.0', `: the node runs 99.0.0, and this client ${VERSION}`, 'rpc_methods'],
     [VERSION, '', 'rpc_methods'],
   ])('explains a method that a node of %s lacks', async (version, versions, remedy) => {
-    const handlers = exampleHandlers({ web3_clientVersion: () => `wattmesh/${version}` });
+    const info = exampleHandlers().node_info();
+    const handlers = exampleHandlers({ node_info: () => ({ ...info, version }) });
     const { url } = await startTestServer({ handlers });
 
     await expect(client({ url }).callAny('no_such')).rejects.toMatchObject({

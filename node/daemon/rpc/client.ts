@@ -120,7 +120,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     if (outcome.ok) return outcome.result;
     if (outcome.error.code !== 'RPC_METHOD_NOT_FOUND') throw outcome.error;
 
-    throw explainMissingMethod(outcome.error, await ask('web3_clientVersion'));
+    throw explainMissingMethod(outcome.error, await ask('node_info'));
   };
 
   const openSocket = (): Promise<ClientSocket> => {

@@ -180,7 +180,7 @@ export const nodeMethods = {
     summary: 'Get the client name and version, for generic Ethereum clients',
     access: 'read',
     exposes: 'nothing',
-    light: false,
+    light: true,
     params: () => z.strictObject({}),
     result: () => text(80),
     example: () => ({ params: {}, result: `wattmesh/${VERSION}` }),
