@@ -3,7 +3,7 @@ import pRetry from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { hasCode } from '../../node/platform/util/errors.ts';
-import { waitUntil } from '../launcher/wait.ts';
+import { waitUntil } from '../setup/wait.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
 /** Several keep-alive connections in a row may be stale; only repeated failure means that a node is down. */

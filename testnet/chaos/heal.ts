@@ -5,10 +5,10 @@ import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts'
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { waitUntil } from '../launcher/wait.ts';
 import { createTimeSource, type TimeSource } from '../network/clock/manual-clock.ts';
 import type { Network } from '../network/network.ts';
 import { askOutcome, type TransactionOutcome } from '../network/outcomes.ts';
+import { waitUntil } from '../setup/wait.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
 
 const ONE_CHAIN_LIMIT_MS = 120_000;

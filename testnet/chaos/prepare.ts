@@ -5,9 +5,9 @@ import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import { ignoreSilence } from '../checks/patient-call.ts';
-import { type Finding, waitUntil } from '../launcher/wait.ts';
 import { askFullTips } from '../network/clock/advance.ts';
 import type { Network } from '../network/network.ts';
+import { type Finding, waitUntil } from '../setup/wait.ts';
 
 export const PREPARED = 'transactions were final before the first fault';
 

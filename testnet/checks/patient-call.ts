@@ -1,9 +1,9 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
-import { setMaxListeners } from 'node:events';
 import pRetry, { type RetryContext } from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { hasCode, type WattmeshError } from '../../node/platform/util/errors.ts';
+import { raceSignal } from '../setup/wait.ts';
 
 export interface Patience {
   signal: AbortSignal;
@@ -18,19 +18,6 @@ const PARALLEL_NODES = 16;
 const RETRY_MS = 1000;
 /** Long enough for a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
-
-/** Waits for `work`, but rejects as soon as the signal aborts, and leaves `work` to end by itself. */
-export function raceSignal<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason);
-    if (signal.aborted) abort();
-
-    // Many calls wait on one signal.
-    setMaxListeners(0, signal);
-    signal.addEventListener('abort', abort);
-    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
-}
 
 /** Makes a rejection handler that gives null for these errors. */
 export function ignoreCodes(...codes: WattmeshError['code'][]): (error: unknown) => null {

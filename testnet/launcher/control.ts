@@ -10,6 +10,7 @@ import { readRunningFile, readToken } from '../../node/inputs/config/running-fil
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
+import { waitUntil } from '../setup/wait.ts';
 import { isResponding, type StartOptions, startNode } from './launcher.ts';
 import { requireNode } from './locate.ts';
 import { hasMeters, runningMeters, startMeters, waitForMeters } from './meters.ts';
@@ -36,7 +37,6 @@ import {
 } from './state.ts';
 import { stopNodes } from './stop-nodes.ts';
 import { stopUnverifiedNodes } from './unverified-stop.ts';
-import { waitUntil } from './wait.ts';
 
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;

@@ -6,11 +6,11 @@ import { clearStopMark } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
 import { createFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { waitUntil } from '../setup/wait.ts';
 import type { StartOptions } from './launcher.ts';
 import { readLogTail } from './log-lines.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
-import { waitUntil } from './wait.ts';
 
 const POLL_MS = 50;
 const CRASH_LINES = 5;

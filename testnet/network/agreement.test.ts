@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import * as waiting from '../launcher/wait.ts';
+import * as waiting from '../setup/wait.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
 import { findAgreedBlock } from './agreement.ts';
 
@@ -13,7 +13,9 @@ it.each([
     nodes.n04.isSilent = pause.mock.calls.length < times;
   });
   const { waitUntil } = waiting;
-  const spy = vi.spyOn(waiting, 'waitUntil').mockImplementation((ask, wait) => waitUntil(ask, { ...wait, pause }));
+  const spy = vi
+    .spyOn(waiting, 'waitUntil')
+    .mockImplementation((ask, wait) => waitUntil(ask, { ...wait, pause }));
   onTestFinished(() => spy.mockRestore());
 
   expect(await findAgreedBlock({ testnet, start: new AbortController() })).toEqual(block);

@@ -1,7 +1,7 @@
 /** Finds how far the running nodes agree on their chain. */
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { ignoreSilence } from '../checks/patient-call.ts';
-import { waitUntil } from '../launcher/wait.ts';
+import { waitUntil } from '../setup/wait.ts';
 import { listLacking } from './conditions.ts';
 import { askTips } from './observer.ts';
 import { listRunning, type NetworkParts } from './parts.ts';

@@ -6,7 +6,7 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { ignoreSilence, mapNodes } from '../checks/patient-call.ts';
-import type { Condition, Finding } from '../launcher/wait.ts';
+import type { Condition, Finding } from '../setup/wait.ts';
 import type { BlockRef } from './ledger.ts';
 import { askTips, ignoreMissingTip, type Tip } from './observer.ts';
 

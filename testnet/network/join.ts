@@ -12,7 +12,7 @@ import { ignoreSilence } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
 import { updateNode } from '../launcher/members.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import { waitUntil } from '../launcher/wait.ts';
+import { waitUntil } from '../setup/wait.ts';
 import { describeOutage, hasFullNode, listRunning } from './parts.ts';
 import { listSides } from './sides.ts';
 

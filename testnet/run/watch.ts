@@ -14,10 +14,10 @@ import type { StartOptions } from '../launcher/launcher.ts';
 import { type NodeView, observe, type TestnetView } from '../launcher/observe.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { ViewFrame } from '../launcher/view.ts';
-import { type Condition, type Finding, waitUntil } from '../launcher/wait.ts';
 import { finalEverywhere, findStepFinal } from '../network/conditions.ts';
 import { listCrashed } from '../network/failures.ts';
 import { listRunning } from '../network/parts.ts';
+import { type Condition, type Finding, waitUntil } from '../setup/wait.ts';
 import { askPolicyComplete } from './policy.ts';
 
 export interface RunOutput {

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { waitUntil } from '../launcher/wait.ts';
+import { waitUntil } from './wait.ts';
 
 const HOST = '127.0.0.1';
 /** Below the ephemeral port range. */

@@ -5,7 +5,8 @@ import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
 import type { MiningLimits } from '../../../node/platform/time/launcher-link.ts';
 import type { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { usageError } from '../../../node/platform/util/usage-error.ts';
-import { mapNodes, raceSignal } from '../../checks/patient-call.ts';
+import { mapNodes } from '../../checks/patient-call.ts';
+import { raceSignal } from '../../setup/wait.ts';
 import { listRunning, type NetworkParts } from '../parts.ts';
 import { listSides } from '../sides.ts';
 

@@ -8,7 +8,7 @@ import { hasManualClock } from '../../../node/daemon/testnet-support/paced-file.
 import { presetOf } from '../../../node/inputs/community/configured.ts';
 import { ignoreSilence, mapNodes } from '../../checks/patient-call.ts';
 import type { Testnet } from '../../launcher/state.ts';
-import { waitUntil } from '../../launcher/wait.ts';
+import { waitUntil } from '../../setup/wait.ts';
 import { askTips } from '../observer.ts';
 import { hasFullNode, listRunning } from '../parts.ts';
 import { listSides } from '../sides.ts';

@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { mapPool } from '../../../node/daemon/rpc/concurrency.ts';
 import { METERS } from '../../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { raceSignal } from '../../checks/patient-call.ts';
 import { listAwaited } from '../../launcher/awaited.ts';
 import { stopTestnet } from '../../launcher/control.ts';
 import { type StartOptions, waitForPeers } from '../../launcher/launcher.ts';
@@ -16,6 +15,7 @@ import { hasMeters, runningMeters } from '../../launcher/meters.ts';
 import { supervisorLogPath } from '../../launcher/paced-mark.ts';
 import { livingSupervisor, runningNodes, type Testnet } from '../../launcher/state.ts';
 import { listUpNodes, type Opened, STOP_GRACE_MS, type UpNode } from '../../launcher/up.ts';
+import { raceSignal } from '../../setup/wait.ts';
 import { ownNetwork } from '../network.ts';
 import type { StartMessage } from '../supervisor.ts';
 

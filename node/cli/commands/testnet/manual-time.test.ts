@@ -4,9 +4,9 @@ import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { markPaced } from '../../../../testnet/launcher/paced-mark.ts';
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { writeState } from '../../../../testnet/launcher/state.ts';
-import * as waiting from '../../../../testnet/launcher/wait.ts';
 import * as requests from '../../../../testnet/network/clock/clock-requests.ts';
 import * as injector from '../../../../testnet/network/injector.ts';
+import * as waiting from '../../../../testnet/setup/wait.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as quorumFacts from '../../../daemon/testnet-support/quorum-facts.ts';
 import * as survey from '../../../daemon/testnet-support/survey.ts';
@@ -99,7 +99,7 @@ it('a report takes no time, and names the advance after which its steps are fina
   const { dir, manifest } = net.testnet;
   const urls = net.addresses.map(({ url }) => url);
   net.nodes.n01.answers = {
-    lab_getTestnet: () => ({ manifest, urls, steps: null, withheldTariffs: 0 }),
+    lab_getTestnet: () => ({ manifest, urls, steps: null, stopped: [], withheldTariffs: 0 }),
     node_info: () => ({ pacedClock: { nowMs: 80_000, testnet: { dir, manualClock: true } } }),
   };
 

@@ -1,6 +1,7 @@
 /** The one wait in real time: it asks again until a condition holds. A node's own waits follow `chainClock` instead. */
+
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { raceSignal } from '../checks/patient-call.ts';
 
 const POLL_MS = 250;
 
@@ -22,6 +23,19 @@ export interface Wait<F> {
   limitMs?: number;
   /** Called after each poll in which the condition does not hold; true ends the wait. */
   givesUp?(finding: F): Promise<boolean> | boolean;
+}
+
+/** Waits for `work`, but rejects as soon as the signal aborts, and leaves `work` to end by itself. */
+export function raceSignal<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    if (signal.aborted) abort();
+
+    // Many calls wait on one signal.
+    setMaxListeners(0, signal);
+    signal.addEventListener('abort', abort);
+    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
 }
 
 /**
