@@ -37,8 +37,11 @@ describe.each([true, false])('with singleProcess: %s', (singleProcess) => {
 
     for (const depth of [1, 2, 3, 4, 5]) {
       const { height: forkHeight } = await net.advance({ blocks: 6 });
-      await net.partition([['n03']]);
+      await net.partition([['n02', 'n03']]);
       await net.advance({ blocks: depth + 1, by: ['n01'] });
+      await net
+        .node('n03')
+        .call('market_submitOrder', { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 180_000 });
       await net.advance({ blocks: depth, by: ['n03'] });
       await net.heal();
       await net.advance({ blocks: 0, by: ['n01'] });
