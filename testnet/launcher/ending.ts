@@ -14,7 +14,7 @@ const Saving = z.object({
   savingsNanoEur: nanoEur(),
   membersWorseOff: uint32(),
   leastSavingNanoEur: nanoEur(),
-  memberSavingsNanoEur: z.record(z.string(), nanoEur()).optional(),
+  memberSavingsNanoEur: z.record(z.string(), nanoEur()).default({}),
 });
 
 /** The fields of `summary.json` that the view of a run needs. Release 0.1.0 wrote no outcome. */
@@ -54,7 +54,7 @@ function describeRun({ steps, blocksMined, blocksStale, outcome, worseOff }: Sum
   if (outcome?.basis !== 'own-home') return { ...run, saving: null };
 
   const counted = outcome.withUnusedEnergy ?? outcome;
-  const { savingsNanoEur, membersWorseOff, leastSavingNanoEur, memberSavingsNanoEur = {} } = counted;
+  const { savingsNanoEur, membersWorseOff, leastSavingNanoEur, memberSavingsNanoEur } = counted;
   const members = Object.entries(memberSavingsNanoEur).map(([member, savingNanoEur]) => ({
     member,
     savingNanoEur,

@@ -150,7 +150,7 @@ async function awaitSync(joining: Joining): Promise<void> {
   await waitFor(joining, { awaited: `${name} to be in sync`, remaining }, async () => {
     const call = adminCall(testnet, name);
     const [info, { sync }] = await Promise.all([call('chain_getInfo', {}), call('node_health', {})]);
-    return info.height >= height && sync?.state === 'in-sync';
+    return info.height >= height && sync.state === 'in-sync';
   });
 }
 
