@@ -18,7 +18,7 @@ const REQUESTS = [
   ['chain block 9 --full', 'chain_getBlock', { height: 9, transactions: 'full' }],
   [`chain tx ${ID}`, 'tx_getTimeline', { id: ID }],
   ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
-  ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
+  ['chain reorgs --limit 5 --min-depth 2 --full', 'chain_getReorgs', { limit: 5, minDepth: 2, blocks: true }],
   ['chain verify --from 2 --to 9', 'chain_verify', { from: 2, to: 9 }],
   [`chain proof ${ID}`, 'chain_getProof', { tradeId: ID }],
   [`chain proof --tx ${ID}`, 'chain_getProof', { transactionId: ID }],

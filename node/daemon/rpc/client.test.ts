@@ -5,6 +5,7 @@ import { VERSION } from '../../platform/util/version.ts';
 import { createRpcClient, type RpcClientOptions } from './client.ts';
 import { isOutage } from './client-errors.ts';
 import { notFound } from './errors.ts';
+import { findMethod, type Result } from './schema/methods.ts';
 import { SAMPLE_SUMMARY } from './schema/samples.ts';
 import { exampleHandlers, startTestServer } from './testing/server.ts';
 
@@ -72,7 +73,7 @@ describe('createRpcClient', () => {
     ['99.0.0', `: the node runs 99.0.0, and this client ${VERSION}`, 'rpc_methods'],
     [VERSION, '', 'rpc_methods'],
   ])('explains a method that a node of %s lacks', async (version, versions, remedy) => {
-    const info = exampleHandlers().node_info();
+    const info = findMethod('node_info')!.example().result as Result<'node_info'>;
     const handlers = exampleHandlers({ node_info: () => ({ ...info, version }) });
     const { url } = await startTestServer({ handlers });
 
