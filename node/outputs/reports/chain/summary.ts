@@ -25,6 +25,7 @@ import { terminalWidth } from '../terminal/paragraph.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
+import { describeConsensus, type TestnetConsensus } from './consensus.ts';
 import type { Coverage } from './coverage.ts';
 import type { RunFaults } from './faults.ts';
 import type { RunLedger } from './ledger.ts';
@@ -54,7 +55,8 @@ export interface StepSummary {
   localMicroEurPerKwh: number | null;
 }
 
-export interface Summary {
+/** Only a testnet has `staleShare` and `timeToFinality`, which leave out the start. */
+export interface Summary extends Partial<TestnetConsensus> {
   /** Present with a policy file. */
   customPolicy?: PolicyReport;
   ok: boolean;
@@ -327,6 +329,7 @@ export function summaryLines(summary: Summary): string[] {
     ...stepLines(summary.priceByStep, currency),
     `Blocks: ${summary.blocks}${spacing}; stale rate ${(100 * summary.staleRate).toFixed(1)} % (${summary.blocksStale} of ${summary.blocksMined} mined)`,
     `  ${minedText(summary)}`,
+    ...describeConsensus(summary).map((line) => `  ${line}`),
     `  ${miners.join('  ')}`,
     ...propagationLines(summary),
   ];
