@@ -43,6 +43,7 @@ function serve(seen) {
     market_getStep: ({ step }) => ({ calendarMs: step * 3_600_000 }),
     regulator_listActions: () => ({ items: [], nextCursor: null }),
     price_getHistory: () => ({ items: [], nextToStep: null }),
+    billing_getActivity: () => ({ items: [], nextCursor: null }),
   };
   vi.spyOn(pool, 'callOf').mockReturnValue(async (method, params) => ({
     ...readExample(method),
