@@ -289,14 +289,21 @@ function countStoresInCharts({ summary, figures }: RunInput): ChartData {
   return { ...figures, members, countsStores: true };
 }
 
+/** The table stands near the top, and a large community can have hundreds. */
+const MAX_LISTED_LOSSES = 20;
+
 function lossesHtml({ summary: { worseOff } }: RunInput, data: ChartData, nameOf: NameOf): string {
   if (!worseOff?.length) return '';
 
   const note =
     'The gain from sharing is the saving without the payments to and from the community fund. It is negative where a home lost money on its trades, or on the use of its battery.';
+  const more =
+    worseOff.length > MAX_LISTED_LOSSES
+      ? [`These are the ${MAX_LISTED_LOSSES} largest losses; summary.json has all.`]
+      : [];
   return `<section class="whole"><h2>Homes that are worse off</h2>
-${tableHtml(tabulateLosses(worseOff, currencyOf(data), nameOf))}
-${paragraphs([note])}</section>`;
+${tableHtml(tabulateLosses(worseOff.slice(0, MAX_LISTED_LOSSES), currencyOf(data), nameOf))}
+${paragraphs([...more, note])}</section>`;
 }
 
 function controllerHtml({ summary: { controller } }: RunInput): string {
