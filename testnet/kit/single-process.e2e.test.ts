@@ -27,9 +27,25 @@ it('runs and verifies a testnet, and says how', async () => {
   expect(code, out + err).toBe(0);
   expect(out).toMatch(/^All nodes share one process[\s\S]*^Chain +All 3 nodes agree/m);
   expect(out).not.toContain('not mining');
-  expect(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')).singleProcess).toBe(true);
+  expect(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8'))).toMatchObject({
+    singleProcess: true,
+    staleShare: null,
+    timeToFinality: null,
+  });
   expect(new Set(pidsOf(dir)).size).toBe(1);
   expect(pidsOf(dir).filter(birthOf)).toEqual([]);
+});
+
+it('gives the stale share without the start, and the time to finality, in a longer run', async () => {
+  const longDir = `${dir}-long`;
+  onTestFinished(() => wattmesh('testnet', 'down', '--dir', longDir));
+  const size = '--miners 2 --prosumers 0 --no-agents --steps 32 --warm-up-days 0'.split(' ');
+  const summary = await ask('testnet', 'run', '--single-process', ...size, '--dir', longDir);
+
+  expect(summary.staleShare).toBeTypeOf('number');
+  expect(summary.staleShare * (summary.blocks - 100)).toBeLessThanOrEqual(summary.blocksStale);
+  expect(summary.timeToFinality.medianMs).toBeGreaterThan(0);
+  expect(summary.timeToFinality.p95Ms).toBeGreaterThan(summary.timeToFinality.medianMs);
 });
 
 it('passes its checks after each fault, and refuses a pause', async () => {
