@@ -209,6 +209,7 @@ const ACCEPTED = [
   ],
   ['advance --steps 3 --wait-seconds 7', 'requestAdvance', ANY, { steps: 3 }, { limitMs: 7000 }],
   ['advance --blocks 3', 'requestAdvance', ANY, { blocks: 3 }],
+  ['advance --blocks 3 --by n01 n02', 'requestAdvance', ANY, { blocks: 3, by: ['n01', 'n02'] }],
   ['advance --to-step 0', 'requestAdvance', ANY, { settledStep: 0 }],
   ['advance --seconds 0.5', 'requestAdvance', ANY, { seconds: 0.5 }],
   [
