@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
+import type { RunLedger } from '../../outputs/reports/chain/ledger.ts';
 
 type Row = Record<string, string>;
 type ReadCsv = (name: string) => Row[];
@@ -45,9 +46,11 @@ function expectEnergy(text: string, read: ReadCsv): void {
   );
 }
 
-function expectMoney(text: string, read: ReadCsv, minerFees: number): void {
+function expectMoney(text: string, read: ReadCsv, ledger: RunLedger | undefined): void {
   const [stats, savings] = [read('prosumer_stats'), read('savings')];
   const eur = (phrase: string) => readNumber(text, phrase);
+  const minerFees = Number(ledger?.minerFeesNanoEur ?? 0) / 1e9;
+  const total = ledger ? 'Their bills total #' : 'Their costs total #';
   const losers = savings.filter(({ loss }) => loss === 'clear');
   const isNegative = savings.map((row) => Number(row.saving_with_stores) < 0);
 
@@ -58,7 +61,7 @@ function expectMoney(text: string, read: ReadCsv, minerFees: number): void {
   const largestLoss = -Math.min(...savings.map((row) => Number(row.saving_with_stores)));
   expectWithin(0.005, {
     saving: [eur('# EUR better') - eur('# EUR worse off than'), sum(savings, 'saving_with_stores')],
-    bills: [eur('Their bills total #') - eur('They earned #'), sum(savings, 'community_cost') - minerFees],
+    bills: [eur(total) - eur('They earned #'), sum(savings, 'community_cost') - minerFees],
     loss: [eur('up to # EUR worse off'), losers.length > 0 ? largestLoss : 0],
   });
 
@@ -75,5 +78,5 @@ export function expectSummaryFromCsv(output: string, folder: string): void {
 
   expectEnergy(text, read);
   const { ledger } = JSON.parse(readFileSync(join(folder, 'summary.json'), 'utf8'));
-  expectMoney(text, read, ledger.minerFeesNanoEur / 1e9);
+  expectMoney(text, read, ledger);
 }
