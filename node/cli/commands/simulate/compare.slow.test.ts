@@ -52,7 +52,8 @@ function compared(): Compared {
 async function compare(change: Partial<CompareChoice> = {}) {
   const choice = { ...CHOICE, ...change };
   const comparison = await runComparison(choice, never, () => {});
-  return { comparison, document: compareDocument(choice, comparison) };
+  const document = { ...compareDocument(choice, comparison), policyDifferences: [], warnings: [] };
+  return { comparison, document };
 }
 
 const measure = (document: Awaited<Compared>['document'], name: string, key: string) =>
