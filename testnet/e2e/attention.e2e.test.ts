@@ -180,9 +180,16 @@ test('the operator sees the three absences until they end, and a change of key i
   expect(await run('healthy', 'status')).not.toContain('need attention');
 
   meter.isSilent = false;
+  const resumedHeight = await readHeight();
   await nodes.miner.call('mining_start');
   await start('off');
   await watchList('an empty list', absent, async () => (await readList()).length === 0);
+
+  // The silent miner stalled finality, and homes rightly say so until it has caught up.
+  await watchList('finality', absent, async () => {
+    const { finalHeight } = await nodes.key.call('chain_getInfo');
+    return finalHeight > resumedHeight;
+  });
 
   // The home with the new key has reported in every step since its one restart, and orders again.
   expect(await run('key', 'key', 'rotate')).toContain('the old key was removed');
