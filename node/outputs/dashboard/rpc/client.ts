@@ -64,6 +64,16 @@ async function callOnce<M extends MethodName>(method: M, params: ParamsInput<M>)
     return result;
   } catch (error) {
     const { code } = error as RpcFailure;
+
+    // The node's own remedy is for programs, and does not say that a reload loses the request id.
+    if (code === 'WRITE_PENDING') {
+      throw new RpcFailure(
+        code,
+        'The node is still waiting for its disk, so the request may still take effect.',
+        'Send it again later, unchanged and without reloading this page: the node submits it at most once.',
+      );
+    }
+
     if (code !== 'NODE_UNREACHABLE' && code !== 'RPC_BAD_RESPONSE') throw error;
 
     throw new RpcFailure(

@@ -11,7 +11,8 @@ export interface Order {
   readonly target: OpenStep;
 }
 
-const UNANSWERED_CODES = ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE'];
+/** `WRITE_PENDING` can be the first failure, because a browser repeats a request by itself. */
+const UNANSWERED_CODES = ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE', 'WRITE_PENDING'];
 const STEP_REFUSAL_CODES = [
   'NODE_NOT_IN_SYNC',
   'ORDER_BOTH_SIDES',
