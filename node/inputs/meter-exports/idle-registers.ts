@@ -4,7 +4,7 @@ import type { Column, ProfileFile } from './file.ts';
 import { namesRegister } from './headings.ts';
 import { formOf, numbersOf } from './relations.ts';
 import type { ProfileSource } from './source.ts';
-import { isPower, type ProfileUnit, scaleOf } from './units.ts';
+import { isPower, scaleOf } from './units.ts';
 
 const MIN_STILL_READINGS = 24;
 /** A day of equal values above this energy is no home's use. */
@@ -12,6 +12,8 @@ export const MIN_REGISTER_WH = 20_000;
 /** Zeros are stray in this share of the rows, or in a few outages. A load that is switched daily has more. */
 const STRAY_SHARE = 0.3;
 const MAX_FALLS = 3;
+/** Values that are rounded to whole kWh have the coarsest last digit. */
+const MAX_DIGIT_WH = 1000;
 
 export const findFirstReadingWh = (column: Column): number | undefined =>
   namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
@@ -24,13 +26,6 @@ function isPlainlyIdle(file: ProfileFile, options: ProfileSource, column: Column
   const { known, rises, falls } = trendOf(column);
   const isStill = known.length >= MIN_STILL_READINGS && rises.length + falls === 0;
   return isStill && (findFirstReadingWh(column) ?? 0) > MIN_REGISTER_WH && formOf(file, column) === 'energy';
-}
-
-/** "Total" also names the sum of phases or tariffs, which may be a small constant load, or one that is switched daily. */
-function isIdleTotal(column: Column, readings: Float64Array, unit: ProfileUnit): boolean {
-  const { known, falls } = trendOf(column);
-  const areZerosStray = readings.length >= (1 - STRAY_SHARE) * known.length || falls <= MAX_FALLS;
-  return areZerosStray && readings[0]! * scaleOf(unit) > MIN_REGISTER_WH;
 }
 
 /** Puts the reading before each zero in its place. */
@@ -65,9 +60,15 @@ export function findQuietRegister(
   if (file.acceptsGuesses || isEnergy || !(namesRegister(column.name) || options.cumulative))
     return undefined;
 
-  const { known } = trendOf(column);
+  const { known, falls } = trendOf(column);
   const readings = known.filter((value) => value !== 0);
   if (known.length < MIN_STILL_READINGS || readings.length === 0 || readings.some((value) => value < 0))
+    return undefined;
+
+  // "Reading" also names energy per interval, which in a vacant home switches between zero and its last digit.
+  const scale = scaleOf(options.unit ?? column.unit ?? 'kWh');
+  const areZerosStray = readings.length >= (1 - STRAY_SHARE) * known.length || falls <= MAX_FALLS;
+  if (!options.cumulative && !areZerosStray && readings.every((value) => value * scale <= MAX_DIGIT_WH))
     return undefined;
 
   const isNamed = options.cumulative || namesRegister(column.name.replace(/total/gi, ''));
@@ -77,11 +78,13 @@ export function findQuietRegister(
 
   // Energy per interval falls about as often as it rises. A register falls only at a glitch or a new meter.
   if (!isIdle) {
-    const falls = readings.filter((value, i) => value < readings[i - 1]!).length;
-    const seldomFalls = readings.length >= MIN_STILL_READINGS && falls <= MAX_FALLS;
+    const lower = readings.filter((value, i) => value < readings[i - 1]!);
+    const seldomFalls = readings.length >= MIN_STILL_READINGS && lower.length <= MAX_FALLS;
     return isNamed && !isRecognised && seldomFalls ? quiet : undefined;
   }
 
   if (isRecognised && readings.length === known.length) return undefined;
-  return isNamed || isIdleTotal(column, readings, options.unit ?? column.unit ?? 'kWh') ? quiet : undefined;
+
+  // "Total" also names the sum of phases or tariffs, which may be a small constant load, or one that is switched daily.
+  return isNamed || (areZerosStray && readings[0]! * scale > MIN_REGISTER_WH) ? quiet : undefined;
 }

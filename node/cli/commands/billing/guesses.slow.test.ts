@@ -136,6 +136,11 @@ describe('one value in every row', () => {
     expect(read(flat)).toMatchObject(closesWith(wh));
   });
 
+  it.each([10, 1000])('is energy under "reading" if it is %i Wh in every other hour, and else zero', (wh) => {
+    const flat = writeRows('Import reading (kWh)', (hour) => kwh((hour % 2) * wh));
+    expect(read(flat)).toMatchObject(closesWith(360 * wh));
+  });
+
   it('stops in one tariff, although the other varies', () => {
     const flat = writeRows('Import T1 (kWh),Import T2 (kWh)', (hour) => `14.2,${kwh(use(hour))}`);
     expect(read(flat).stop).toContain('14.200 kWh in nearly every row');
