@@ -26,6 +26,8 @@ const DIRECTION_HEADING =
   /^(?:[dc] ?[dck]|s ?h|e a|i o|(?:dr cr|cr dr|cdt dbt)(?: ind\w*)?|soll haben(?: kennz\w*)?|af bij|bij af|entrat[ae] uscit[ae]|ein\w* aus\w*|income expense|in (?:out|uit)|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|vorzeichen|direction|direzione|richt[iu]ng|kierunek|flow)$/;
 const KIND_HEADING =
   /\b(?:\w*typ\w?|tipo(?:logia)?|(?:\w+ungs|\w+ions|umsatz)?art|kind|\w*soort|rodzaj|nature)\b|^vorgang$/;
+/** German banks give the kind under this heading, and Austrian ones the whole text. */
+const KIND_AS_TEXT = 'buchungstext';
 const OTHER_KIND = /account|konto|conto|rekening|currency/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
@@ -52,6 +54,8 @@ const listValues = (rows: readonly Row[], column: number): string[] => [
 
 const readHeading = ({ header }: BankTable, column: number): string =>
   header.line > 0 ? wordsOf(textAt(header, column).replace(/^\+ ?\/? ?-$/, 'sign')) : '';
+
+const namesKind = (heading: string): boolean => KIND_HEADING.test(heading) && !OTHER_KIND.test(heading);
 
 /** A single letter says too little by itself. */
 const seemsDebit = (text: string): boolean =>
@@ -155,12 +159,10 @@ export function checkUnmarked(
   for (const { column, heading, values, isIncoming, isDirection } of columns) {
     if (isIncoming || values.join('') === '' || (isSettled && !isDirection)) continue;
 
-    const isKind = KIND_HEADING.test(heading) && !OTHER_KIND.test(heading);
-    if (isDirection || isKind || values.toSorted().join() === ',CR')
+    if (isDirection || namesKind(heading) || values.toSorted().join() === ',CR')
       throw askForMarks(table, rows, column, options);
 
-    // German banks give the kind as "Buchungstext", and Austrian ones the whole text.
-    if (TEXT_HEADING.test(heading) && heading !== 'buchungstext') continue;
+    if (TEXT_HEADING.test(heading) && heading !== KIND_AS_TEXT) continue;
 
     const isPair =
       values.length === 2 &&
@@ -179,10 +181,16 @@ export function checkUnmarked(
 /** That one download had only money in says nothing of a later one whose kinds name money out. Throws TableError. */
 export function checkSavedSign(table: BankTable, all: readonly Row[], options: BankOptions): void {
   const rows = selectNonZero(table, all);
-  const column = listPositions(rows).find(
-    (own) =>
-      [DIRECTION_HEADING, KIND_HEADING].some((pattern) => pattern.test(readHeading(table, own))) &&
-      listValues(rows, own).some(seemsDebit),
-  );
+  const namesDebit = (text: string) => seemsDebit(text) || readMark(text, options) < 0;
+
+  const column = listPositions(rows).find((own) => {
+    const [heading, values] = [readHeading(table, own), listValues(rows, own)];
+    if (!DIRECTION_HEADING.test(heading))
+      return (namesKind(heading) || heading === KIND_AS_TEXT) && values.some(namesDebit);
+
+    // Of two directions, in whatever words, one is money out.
+    const areTwo = values.length > 1 && values.some((text) => readMark(text, options) === 0);
+    return areTwo || values.some((text) => text === '-' || namesDebit(text));
+  });
   if (column !== undefined) throw askForMarks(table, rows, column, options);
 }

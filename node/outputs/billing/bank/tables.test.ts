@@ -251,6 +251,20 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     expect(() => read(write('Payment out'), {}, saved)).toThrow('"Type" does not say whether');
   });
 
+  it.each([
+    ['Umsatzart', 'Dauerauftrag', 'Belastung'],
+    ['Buchungstext', 'Dauerauftrag', 'Kartenzahlung'],
+    ['Tipo', 'Bonifico', 'Addebito'],
+    ['Einnahme/Ausgabe', 'E', 'A'],
+    ['+/-', '+', '-'],
+  ])('stop under "%s", saved as money in for "%s", at "%s"', (heading, usual, out) => {
+    const write = (kind) => `Date,${heading},Amount\n2026-05-07,${usual},30\n2026-05-08,${kind},20`;
+    const saved = [read(write(usual), { creditSign: 'positive' }).guess.choice];
+
+    expect(read(write(usual), {}, saved).cents).toEqual([3000, 2000]);
+    expect(() => read(write(out), {}, saved)).toThrow(`"${heading}" does not say whether`);
+  });
+
   /** A table of unsigned amounts of 10.00, with these cells before each. */
   const readUnsigned = (headings: string, ...rows: string[]) =>
     read([`Date,${headings},Amount`, ...rows.map((cells) => `2026-05-07,${cells},10.00`)].join('\n')).cents;
