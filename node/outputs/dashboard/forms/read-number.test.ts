@@ -36,7 +36,11 @@ it.each([
   ['1000001', ENERGY, 'from 1 to 1000000'],
   ['9'.repeat(400), ENERGY, 'from 1 to 1000000'],
   ['-1000,01', LIMIT, 'from -1000 to 1000'],
-  ...['', ' ', '-', ',', '1e3', '0x10', '12 ct', 'Infinity'].map((typed) => [typed, LIMIT, 'Enter a number']),
+  ...['', ' ', '-', ',', '1e3', '0x10', '12 ct', '15²', 'Infinity'].map((typed) => [
+    typed,
+    LIMIT,
+    'Enter a number',
+  ]),
 ])('refuses %j', (typed, rule, words) => {
   expect(readNumber(typed, rule)).toEqual({ problem: expect.stringContaining(words) });
 });

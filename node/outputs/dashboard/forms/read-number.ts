@@ -21,6 +21,9 @@ export const writeNumber = (value: number, { decimals = 0 }: NumberRule): string
 /** The value is an integer, in units of the rule's last decimal. */
 export function readNumber(typed: string, rule: NumberRule): Reading {
   const { min, max, decimals = 0 } = rule;
+
+  // Normalising turns a superscript into a digit, and 15² into 152.
+  if (/\p{No}/u.test(typed)) return { problem: text.notNumber(decimals > 0) };
   const plain = typed.normalize('NFKC').trim().replace('−', '-');
 
   const parts = /^([+-]?)(\d*)(?:[.,](\d*))?$/.exec(plain);
