@@ -1,5 +1,6 @@
 /** The outbox lacks the reveal, as after a restart if the reveal was sent while the disk was full. */
 import { expect, it, vi } from 'vitest';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { startWritingNode } from '../api/testing/writing-node.ts';
 import { createSealedOrders } from '../roles/member/sealed-orders.ts';
@@ -56,3 +57,15 @@ it('says that the outcome is unknown if the blocks are pruned', async () => {
     /may not be on the chain: .* has an unknown outcome: .* full node with those blocks/,
   );
 });
+
+it.each(['HISTORY_NOT_KEPT', 'STORE_RECORD_DAMAGED'])(
+  'says that the outcome is unknown if an archived header fails with %s',
+  async (code) => {
+    const access = await passStep({ isRevealed: true });
+    vi.spyOn(access.core.chain, 'mainChainAt').mockImplementation(() => {
+      throw new WattmeshError({ code, message: 'cannot read the header', remedy: 'none' });
+    });
+
+    expect(readWarning(access)).toMatch(/has an unknown outcome/);
+  },
+);

@@ -1,5 +1,6 @@
 /** Looks for a sealed order's reveal on the chain. The outbox may lack one that was sent while the disk was full. */
 import { type HeaderNode, marketClockMs } from '../../chain/consensus/header-chain.ts';
+import { ifReadable } from '../../chain/core/header-archive.ts';
 import type { OutboxEntry } from '../../chain/core/outbox/entry.ts';
 import { revealWindow } from '../../chain/market/windows.ts';
 import { kindOf } from '../../chain/protocol/codec.ts';
@@ -58,7 +59,7 @@ export function searchReveal(access: NodeAccess, commitment: OutboxEntry): Findi
   const stored = storedFindings.get(body);
   if (stored !== undefined) return stored;
 
-  const nodes = listRevealBlocks(access, commitment);
+  const nodes = ifReadable(() => listRevealBlocks(access, commitment)) ?? null;
   if (nodes === null) return 'unknown';
 
   const blocks = nodes.map(({ idHex }) => access.core.chain.block(idHex) ?? null);
