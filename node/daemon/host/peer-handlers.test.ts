@@ -31,14 +31,14 @@ describe('a light node among its peers', () => {
 
     handlers.onPeerIntroduced('neighbour', ['negotiate']);
     handlers.onPeerSilence('neighbour', false);
-    handlers.onPeerIntroduced('full', ['headers', 'follow']);
+    handlers.onPeerIntroduced('full', ['headers', 'follow-packed']);
     handlers.onPeerDown('full');
     expect(takeEvents()).toEqual(['peerUp full', 'peerDown full']);
   });
 
   it('avoids a silent full node until it answers, unless all are silent', () => {
     const { handlers, takeEvents } = createLightSide();
-    for (const peer of ['a', 'b']) handlers.onPeerIntroduced(peer, ['follow']);
+    for (const peer of ['a', 'b']) handlers.onPeerIntroduced(peer, ['follow-packed']);
     takeEvents();
 
     handlers.onPeerSilence('a', true);

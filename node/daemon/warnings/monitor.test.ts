@@ -32,7 +32,7 @@ async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const chain = { rules: { genesis }, checkpoints, ...blocks, execution: () => ({ state }) };
   const core = { chain: { ...chain, doubleSigned: () => new Map() }, sync: { status } };
   const store = { raw: {}, waiting: () => null };
-  const idle = { dataDir: 'no-such-folder', store, network: { peers: () => [] } };
+  const idle = { dataDir: 'no-such-folder', store, network: { peers: () => [] }, miner: null };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const access = { config: configOf(null), core, nowMs, ...idle, ...given } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);

@@ -51,6 +51,7 @@ it('kills several nodes, and the command, the status and the dashboard say that 
   expect((await type('status')).out).not.toContain('finality has stopped');
   expect((await type('kill n01,n02 n04')).lines).toEqual([
     ...['n01', 'n02', 'n04'].map((name) => `Killed ${name} (pid 70)`),
+    `The dashboard of n01 is unavailable; use that of n03: ${net.addresses[2].url}/network`,
     stall,
   ]);
   expect((await type('status')).lines).toContain(stall);

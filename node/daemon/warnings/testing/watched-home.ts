@@ -68,6 +68,7 @@ function imitateNode({ market, pendingWrites }: World, nowMs: () => number) {
     core: { chain, sync: { status }, clockMs: nowMs },
     store: { raw: {}, waiting: () => null },
     network: { peers: () => [] },
+    miner: null,
     listPendingWrites: () => pendingWrites,
     nowMs,
   };
