@@ -20,6 +20,7 @@ async function report({ testnet, addresses, nodes }, options, served) {
   nodes.n01.answers.lab_getTestnet = () => ({
     manifest: testnet.manifest,
     urls,
+    stopped: [],
     withheldTariffs: 0,
     ...served,
   });

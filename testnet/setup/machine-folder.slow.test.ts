@@ -98,8 +98,8 @@ describe('the data folder of a machine', () => {
       steps: undefined,
     });
     await ports.releaseAll();
-    // A single-machine testnet starts at its creation time.
-    const genesis = buildGenesis({ ...testnet.manifest, timeMs });
+    // A single-machine testnet starts at its creation time, and with less hash power.
+    const genesis = buildGenesis({ ...testnet.manifest, timeMs, hashUnit: undefined });
     await writeMachineFolder(optionsOf('0', { preset }));
     expect(readFileSync(dataFolder(join(dir, '0')).genesis, 'utf8')).toBe(
       genesisFileText(genesis, { development: false }),

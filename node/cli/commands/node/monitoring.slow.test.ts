@@ -1,6 +1,7 @@
 /** What `status`, `peers`, `mine`, `top`, `community kpis` and `doctor` make of a node's answers. */
 
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { findMethod } from '../../../daemon/rpc/schema/methods.ts';
 import { initNode } from '../../../daemon/setup/init.ts';
 import { ask, failWith, markRunning, NODE_URL, readExample, runWithNodes } from '../../testing/fake-node.ts';
 import { enterSandbox } from '../../testing/sandbox.ts';
@@ -93,7 +94,6 @@ describe('status', () => {
   });
 
   it.each([
-    [undefined, true],
     [{ state: 'in-sync' }, true],
     [{ state: 'stuck', cause: 'no-peers' }, true],
     [{ state: 'stuck', cause: 'silent-peers' }, true],
@@ -203,10 +203,15 @@ describe('community kpis', () => {
       { member: 'p-0002', blocks: 5 },
       { member: 'p-0004', blocks: 1 },
     ];
+    const { figures } = findMethod('community_getKpis').example().result;
     const kpis = {
       toStep: 4,
-      penaltiesNanoEur: '2000000',
-      bonusesNanoEur: '3000000',
+      figures: {
+        ...figures,
+        rewardsNanoEur: '2000000',
+        bonusesNanoEur: '3000000',
+        refundsNanoEur: '4100000',
+      },
       residualWh: 6,
       blocksPerMiner,
     };
@@ -215,9 +220,9 @@ describe('community kpis', () => {
 
     expect(lines[0]).toContain('steps 0 to 4, 3 ');
     expect(lines.slice(-8)).toEqual([
-      'network fees and sharing charges 0.0041 CHF',
-      'levies and penalties 0.0020 CHF',
-      'rewards and bonuses 0.0030 CHF',
+      'rewards 0.0020 CHF',
+      'bonuses 0.0030 CHF',
+      'refunds 0.0041 CHF',
       'trades 14',
       'community price 0.2213 CHF/kWh',
       'fund 1.0000 CHF',
