@@ -136,7 +136,7 @@ describe('the command line', () => {
     [['frobnicate', 'now'], 'See: wattmesh --help'],
     [['testnt'], 'Did you mean: wattmesh testnet'],
     [['chain', 'blok'], 'Did you mean: wattmesh chain block'],
-    [['chain'], 'expected a subcommand: info, show, blocks, block, tx, mempool, pending, verify, proof'],
+    [['chain'], 'expected a subcommand: info, show, blocks, block, reorgs, tx, mempool, verify, proof'],
     [['chain', 'tx'], 'missing argument'],
     [['status', '--jsno'], 'unknown argument: jsno'],
     [['market', 'step', 'x'], 'step is not a number'],

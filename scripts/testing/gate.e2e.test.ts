@@ -43,7 +43,7 @@ it.each([
   [[], 2, ['first ok', 'even ok']],
   [['--all'], 0, ['first ok', 'even ok', 'odd ok']],
   [['odd'], 0, ['odd ok']],
-  [['edges', 'odd'], 0, ['commands ok', 'odd ok']],
+  [['commands', 'odd'], 0, ['commands ok', 'odd ok']],
 ])('with %j at turn %i, gives %j', (argv, turn, rows) => {
   expect(runGate(argv, { turn })).toMatchObject({ status: 0, rows });
 });

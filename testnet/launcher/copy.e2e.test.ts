@@ -44,6 +44,7 @@ async function start(dir: string, options: Partial<UpOptions>, chainMs?: number)
 }
 
 async function settle({ pacer, call }: Awaited<ReturnType<typeof start>>, step: number): Promise<void> {
+  pacer.limitMining({});
   pacer.setMaxRate(16);
   await expect.poll(async () => (await call('market_getStep', { step })).settled).toBe(true);
   pacer.setMaxRate(0);

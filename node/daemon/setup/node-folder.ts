@@ -32,7 +32,7 @@ export interface NodeFiles {
 /** Creates an empty data folder that only its owner can enter, or restricts one as a start does. */
 export function createDataFolder(root: string): void {
   // The parents keep the usual mode, so that the folder can still be given to a service's user.
-  mkdirSync(dirname(root), { recursive: true });
+  if (!existsSync(dirname(root))) mkdirSync(dirname(root), { recursive: true });
   mkdirSync(root, { recursive: true, mode: 0o700 });
   writeAsOwner(root, () => restrictToOwner(root));
 }
