@@ -1,80 +1,25 @@
-/** No guess becomes an amount, in June 2026. All values are invented: the flat uses 287.72 kWh, and 297.68 in July. */
+/** No guess becomes an amount. */
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { appendEntry, listIssues } from '../../../outputs/billing/books/journal.ts';
-import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
-import { openBooks } from './books.ts';
-import { testLane } from './testing/test-lane.ts';
-
-const [JUNE, BOTH, TRUE_WH] = [720, 1464, 287_720];
-const range = (from: number, until: number) => Array.from({ length: until - from }, (_, i) => from + i);
-const time = (hour: number) => new Date(Date.UTC(2026, 5, 1, hour)).toISOString();
-const kwh = (wh: number) => (wh / 1000).toFixed(3);
-const use = (hour: number) => 200 + ((hour * 37) % 11) * 40;
-const isIn = (hour: number, [from, until]: number[]) => hour >= from && hour < until;
-
-const writeRows = (headings: string, toCells, [from, until] = [0, JUNE]) =>
-  [`Start,${headings}`, ...range(from, until).map((hour) => `${time(hour)},${toCells(hour)}`)].join('\n');
-const writeImport = (toWh) => writeRows('Import (kWh)', (hour) => kwh(toWh(hour)));
-
-/** The readings at the start of each hour. During the outage the portal repeats the last one. */
-function listReadings(flow = use, outage = [0, 0]) {
-  const readings = [5_000_000];
-  for (const hour of range(0, BOTH)) readings.push(readings[hour] + flow(hour));
-  return readings.map((wh, hour) => (isIn(hour - 1, outage) ? readings[outage[0]] : wh));
-}
-
-/** Rows with the reading at their end, and their value. */
-function writeBoth({
-  outage = [0, 0],
-  blank = '0.000',
-  flow = use,
-  show = kwh,
-  unit = ' (kWh)',
-  hours = [0, JUNE],
-}) {
-  const readings = listReadings(flow, outage);
-  const rows = range(...hours).map((hour) =>
-    [time(hour + 1), show(readings[hour + 1], hour), isIn(hour, outage) ? blank : kwh(flow(hour))].join(),
-  );
-  return [`End,Meter reading${unit},Import (kWh)`, ...rows].join('\n');
-}
-
-function startJune(flat: string, member = {}, settings = {}) {
-  const lane = testLane();
-  lane.write('d/flat-2026-06.csv', flat);
-  const community = lane.write(
-    'community.json5',
-    JSON.stringify({
-      name: 'One',
-      timeZone: 'UTC',
-      stepMinutes: 60,
-      readings: 'd',
-      tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.05 },
-      billing: { model: 'community', issuer: { address: '1 Main Street' } },
-      members: [{ name: 'Flat', meter: 'flat', ...member }],
-      ...settings,
-    }),
-  );
-  const open = () => openBooks({ community, json: false });
-
-  function read(estimate?: string, month = '2026-06') {
-    const { totals, errors, missing, warnings } = monthFromFiles(open(), month, { estimate });
-    return { wh: totals.members[0].importWh, stop: [...errors, ...missing].join('\n'), warnings, totals };
-  }
-
-  async function book(estimate?: string, month = '2026-06') {
-    const { totals, stop, wh } = read(estimate, month);
-    expect(stop).toBe('');
-    await appendEntry(open().books, prepareIssue(open(), totals).issue);
-    return wh;
-  }
-  return { ...lane, open, read, book };
-}
+import {
+  BOTH,
+  closesWith,
+  isIn,
+  JUNE,
+  kwh,
+  listReadings,
+  range,
+  startJune,
+  TRUE_WH,
+  use,
+  writeBoth,
+  writeImport,
+  writeRows,
+} from './testing/flat.ts';
 
 const read = (flat: string, ...rest) => startJune(flat, ...rest).read();
-const closesWith = (wh: number) => ({ wh, stop: '' });
 const withPeak = (wh: number, hours = [300, 301]) =>
   writeImport((hour) => (isIn(hour, hours) ? wh : use(hour)));
 
@@ -312,16 +257,6 @@ describe('the next close', () => {
       expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
     },
   );
-
-  it('names the revision that takes back what a register counted before it was put right', async () => {
-    const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
-    const lane = startJune(writeBoth({ show }));
-    expect(await lane.book('similar-days')).toBe(TRUE_WH + 7000);
-
-    lane.write('d/flat-2026-07.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
-    expect(lane.read(undefined, '2026-07').stop).toMatch(/7\.000 kWh less.*--month 2026-06 --revise/);
-    expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([TRUE_WH, 297_680]);
-  });
 
   it('demands no revision that would change no amount', async () => {
     const lane = startJune(writeBoth(layout), {}, { tariff: { buyPerKwh: 0, feedInPerKwh: 0 } });

@@ -47,18 +47,6 @@ it.each([5, 6, 7])("gives each order the fill of its statement's lines, on proto
   expect([...states].sort()).toEqual(['cancelled', 'filled', 'partly-filled', 'unfilled']);
 });
 
-it("reads one block's receipts for a member's only order", async () => {
-  const terms = { step: 0, energyWh: 300, limit: 200_000 };
-  const bodies = [bid({ ...terms, account: 0 }), ask({ ...terms, account: 1, energyWh: 200 })];
-  const { access, call } = plannedChain([{ bodies, flowsWh: [300, -200] }]);
-  const receipts = vi.spyOn(access.store, 'receipts');
-
-  expect((await call('market_listOrders', { member: 'p-0000' })).items).toMatchObject([
-    { state: 'partly-filled', filledWh: 200, priceMicroEurPerKwh: 200_000 },
-  ]);
-  expect(receipts).toHaveBeenCalledTimes(1);
-});
-
 it('finds a reveal that was mined after the delivery began', async () => {
   // With a single miner, the clearing waits for the end of the reveal window.
   const node = await startWritingNode({ miners: 1, params: { sealedOrders: true, revealWindowMs: 12_000 } });

@@ -64,6 +64,21 @@ it('stays within 1 MiB, and lets races push out only races', () => {
   expect(listTimes(openReorgLog(file))).toEqual(listTimes(log));
 });
 
+it('lists the orphaned blocks oldest first, between the fork and the old tip', () => {
+  const extend = (parent, id) => ({ height: parent.height + 1, idHex: hash(id), author: 2, parent });
+  const fork = { height: 7, idHex: hash(70) };
+  const lower = extend(fork, 80);
+  const disconnected = [extend(lower, 90), lower].map((node) => ({ node, transactions: [] }));
+
+  expect(describeNotice({ connected: [{ node: extend(fork, 81) }], disconnected }, 5)).toMatchObject({
+    depth: 2,
+    fork: { height: 7, hash: hash(70) },
+    blocks: [{ hash: hash(80) }, { hash: hash(90) }],
+    oldTip: { height: 9, hash: hash(90) },
+    newTip: { height: 8, hash: hash(81) },
+  });
+});
+
 it('keeps every block of the largest reorganisation, and counts the ids that it leaves out', () => {
   const transactions = Array(1000).fill({
     body: bid({ step: 0, account: 1, energyWh: 1, limit: 1 }),

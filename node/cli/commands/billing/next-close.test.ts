@@ -1,0 +1,13 @@
+/** A close checks the month before it. `guesses.slow.test.ts` has more cases. */
+import { expect, it } from 'vitest';
+import { BOTH, isIn, JUNE, kwh, startJune, TRUE_WH, writeBoth } from './testing/flat.ts';
+
+it('names the revision that takes back what a register counted before it was put right', async () => {
+  const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
+  const lane = startJune(writeBoth({ show }));
+  expect(await lane.book('similar-days')).toBe(TRUE_WH + 7000);
+
+  lane.write('d/flat-2026-07.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
+  expect(lane.read(undefined, '2026-07').stop).toMatch(/7\.000 kWh less.*--month 2026-06 --revise/);
+  expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([TRUE_WH, 297_680]);
+});
