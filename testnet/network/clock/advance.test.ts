@@ -69,6 +69,13 @@ it("counts from a named miner's lower tip, and gives it the whole network's hash
   ]);
 });
 
+it('divides that hash rate among several named miners, and lets them decide a tie', async () => {
+  parts.testnet.manifest.nodes = parts.testnet.manifest.nodes.map((node) => ({ ...node, hashPower: 0.5 }));
+
+  await advance(parts, { blocks: 2, by: ['n01', 'n03'] });
+  expect(listGoals()).toEqual([{ height: 42, only: { members: [0, 2], hashesPerSecond: 16_875 } }]);
+});
+
 it.each([
   ['in real time', ['n01'], () => (parts.clock.pacer = undefined), /in real time/],
   ['on two sides', ['n01', 'n03'], isolateN03, /n01 and n03 cannot mine together/],
