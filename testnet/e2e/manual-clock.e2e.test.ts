@@ -65,6 +65,7 @@ it('goes back to a saved order after five miners were killed, and bills it', LIM
     `testnet up --dir ${saved}`,
     `testnet start n01 --dir ${saved}`,
     `start --data-dir ${saved}/nodes/n01`,
+    ...['heal', 'partition n01', 'corrupt n01', 'rm n01'].map((fault) => `testnet ${fault} --dir ${saved}`),
   ])
     expect((await run(line)).err).toContain(`wattmesh testnet up --from ${saved}`);
 
@@ -122,12 +123,16 @@ it('moves only on request, and for the commands that need time', LIMIT, async ()
   expect((await type('testnet skew n03 +60s')).finalityStall.remedy).toBe(
     'to secure it: wattmesh testnet skew n02 0',
   );
-  const stalled = await run('market order buy --kwh 0.1 --max 0.18 --wait final --node n01');
-  expect(stalled.err).toMatch(/finality has stopped.*\n.*testnet skew n02 0/);
-
-  // The kit opens what the command has saved.
   await type('testnet skew n02 0');
   await type('testnet skew n03 0');
+
+  // Skewed clocks only put finality in doubt. Missing miners stop it, so that waiting is of no use.
+  await type('testnet kill n03 n04');
+  const stalled = await run('market order buy --kwh 0.1 --max 0.18 --wait final --node n01');
+  expect(stalled.err).toMatch(/finality has stopped.*\n.*testnet start n0[34]/);
+  await type('testnet start n03 n04');
+
+  // The kit opens what the command has saved.
   await type(`testnet save ${beside('by-command')}`);
   await run('testnet down');
 

@@ -2,7 +2,7 @@
 
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { readRealMs } from '../../node/daemon/testnet-support/journal.ts';
-import { readPacedMark } from '../../node/daemon/testnet-support/paced-file.ts';
+import { readPacedMark, refuseSaved } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listSeats } from '../../node/daemon/testnet-support/seats.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type Action, appendAction } from '../launcher/history/record.ts';
@@ -76,11 +76,13 @@ function listMinorities(testnet: Testnet): Action['minorities'] {
 
 /**
  * Takes the time of an action that is about to begin, because its effects may come before it has ended. Returns the
- * function that records it. A failed write only gives a note.
+ * function that records it. A failed write only gives a note. Throws USAGE for a saved testnet.
  */
 export async function beginAction(parts: Actor): Promise<(deed: Deed) => void> {
-  const stamp = { atMs: await readChainMs(parts), realMs: readRealMs() };
   const { testnet, start } = parts;
+  refuseSaved(testnet.dir);
+
+  const stamp = { atMs: await readChainMs(parts), realMs: readRealMs() };
 
   return (action) => {
     try {

@@ -29,12 +29,12 @@ export function formatResume(dir: string): string {
   return `wattmesh testnet up ${readPacedMark(dir)?.saved ? '--from' : '--dir'} ${shellWord(dir)}`;
 }
 
-/** Refuses to run a saved testnet. Throws USAGE. */
+/** Refuses to run or change a saved testnet. Throws USAGE. */
 export function refuseSaved(dir: string): void {
   if (!readPacedMark(dir)?.saved) return;
 
   throw usageError(
-    `${dir} holds a saved testnet, which running it would change`,
+    `${dir} holds a saved testnet, which must stay as it is`,
     `start a copy of it: ${formatResume(dir)}`,
   );
 }

@@ -279,6 +279,18 @@ describe('stops and starts', () => {
     ]);
   });
 
+  it('show no crash of a node that had stopped with the testnet', () => {
+    const net = createFolder();
+    net.act(20, 'down', 'stopped with the testnet', ALL);
+    net.act(30, 'exit', 'had exited', ['n01']);
+    net.note(['n01'], 30, { event: 'started' });
+
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:20 n01-n04 stopped with the testnet',
+      '12:00:30 n01 started',
+    ]);
+  });
+
   it('of removed nodes stay, also if their name is used again', () => {
     const net = createFolder();
     for (const seconds of [20, 40]) {

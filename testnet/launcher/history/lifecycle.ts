@@ -42,6 +42,9 @@ function onAction(states: States, action: Action & Stamp): Sighting[] {
   // A node's own journal has its start, however it was started.
   if (kind === 'start' && !nodes.includes(METERS)) return [];
 
+  // A start finds no process after the whole testnet has stopped, either.
+  if (kind === 'exit' && nodes.every((node) => states.get(node) === 'down')) return [];
+
   const sightings: Sighting[] = [];
   if (kind === 'down') {
     const gone = [...states].flatMap(([node, state]) =>
