@@ -61,6 +61,6 @@ it('bills an order, stops finality, forks and heals, in sight of the printed das
 
   expect(await type('testnet heal')).toMatch(/^Lost: .* dropped \d+ blocks? /m);
   await type('testnet down');
-  expect(await type('testnet history')).toMatch(/killed.*stalled.*partition.*heal.*dropped \d+ blocks? /s);
+  expect(await type('testnet history')).toMatch(/killed.*stalled.*partition.*heal.*dropped (\d+ )?block/s);
   expect(lines).toEqual([]);
 });

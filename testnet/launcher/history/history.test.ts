@@ -178,6 +178,21 @@ it("shows a race of one block only on request, or if it undid a client's write",
   ]);
 });
 
+it('shows a single block that a heal undid, but no later race', () => {
+  const net = createFolder();
+  net.tip(['n03'], 5, 'b', 4);
+  net.act(30, 'end', 'heal');
+  net.reorg(['n03'], 30, 3, 1);
+  net.tip(['n03'], 40, 'b', 20);
+  net.reorg(['n03'], 41, 19, 1);
+
+  expect(net.tell().slice(1)).toEqual([
+    '12:00:30 heal',
+    '12:00:30 n03 dropped block 4 (000b000004) for a better branch; mined by n03',
+  ]);
+  expect(net.read().omitted.races).toBe(1);
+});
+
 it('tells a deep fork once, although the node notes it at each start', () => {
   const net = createFolder();
   const entry = { event: 'abandoned', forkHeight: 5, oldHeight: 805, oldHash: hashOf('b', 805) };

@@ -1,6 +1,7 @@
 /** Tells what happened in a testnet, from its folder alone. The command, the test kit and a chaos report all use this. */
 import { MIN_PREFIX_DIGITS, parseIdPrefix } from '../../../node/daemon/rpc/block-names.ts';
 import type { Manifest } from '../../../node/inputs/community/manifest.ts';
+import { partitionPoint } from '../../../node/platform/util/binary-search.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { listNames } from '../../../node/platform/util/list-names.ts';
 import { sum } from '../../../node/platform/util/sums.ts';
@@ -20,7 +21,7 @@ import { listStalls } from './finality.ts';
 import { listLifecycle } from './lifecycle.ts';
 import { mergeSightings, type Sighting } from './merge.ts';
 import { shortenId } from './names.ts';
-import { type Entry, listEntries, readSources, type Sources } from './sources.ts';
+import { compareStamps, type Entry, listEntries, readSources, type Sources } from './sources.ts';
 
 export interface HistoryOptions {
   /** The id of a block, a client's write or an orphaned transaction, or its first digits: tell only its life. */
@@ -83,6 +84,17 @@ function findSubject(sources: Sources, query: string): { id: string; kind: 'bloc
 
 function listReorgs(sources: Sources, writes: Followed): Sighting[] {
   return listReorgEntries(sources).map((each) => describeReorg(sources, each, writes));
+}
+
+/** Whether a node held its dropped tip while a fault ended. Then that fault undid the block, and no race. */
+function followsFault({ actions, journals }: Sources, { stamp, nodes, content }: Sighting): boolean {
+  const end = actions.findLast((action) => action.kind === 'end' && compareStamps(action, stamp) <= 0);
+  if (end === undefined) return false;
+
+  const entries = journals.findLast(({ node }) => node === nodes[0])!.entries;
+  const count = partitionPoint(0, entries.length, (i) => compareStamps(entries[i]!, end) < 0);
+  const before = entries.slice(0, count);
+  return before.findLast((entry) => entry.event === 'tip')?.hash === content.reorg!.blocks.at(-1)?.hash;
 }
 
 function tellLife(sources: Sources, query: string): TestnetEvent[] {
@@ -148,8 +160,10 @@ export function readHistory(
   const writeIds = listWriteIds(sources);
   const writes = followTransactions(sources, writeIds);
   const reorgs = listReorgs(sources, writes);
-  const isShown = ({ content: { reorg } }: Sighting): boolean =>
-    all || reorg!.depth > 1 || reorg!.writes.length > 0;
+  const isNotable = (each: Sighting): boolean =>
+    each.content.reorg!.depth > 1 || each.content.reorg!.writes.length > 0 || followsFault(sources, each);
+  const shown = new Set(reorgs.flatMap((each) => (all || isNotable(each) ? each.key : [])));
+  const isShown = ({ key }: Sighting): boolean => shown.has(key);
   const races = new Set(reorgs.flatMap((each) => (isShown(each) ? [] : each.key))).size;
 
   const events = mergeSightings([
