@@ -381,7 +381,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       expect.poll(() => page.locator(selector).count(), { timeout: WAIT_MS });
     await page.setViewportSize({ width: 1280, height: 720 });
     await page.goto('about:blank');
-    await openPage(page, origin, `lab#token=${token('n01')}`);
+    await openPage(page, origin, `network#token=${token('n01')}`);
     expect(page.url()).toBe(`${origin}/network`);
 
     try {

@@ -160,7 +160,7 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
 
   it('keeps the range in the address, from page to page, and the focus in its field', async () => {
     const toStep = page.getByLabel('to', { exact: true });
-    await open('member');
+    await open('member?steps=0-9');
     await toStep.fill('5');
     await page.waitForURL('**/member?steps=0-5');
     expect(await hasFocus(toStep)).toBe(true);

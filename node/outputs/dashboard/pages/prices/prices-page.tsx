@@ -37,10 +37,10 @@ export default function PricesPage() {
         <Panel title={text.history} wide>
           {range && <ForecastChart member={member} range={range} />}
         </Panel>
-        <Panel title={text.cheapest}>
+        <Panel title={text.cheapest} wide>
           <Cheapest member={member} />
         </Panel>
-        <Panel title={text.accuracy}>
+        <Panel title={text.accuracy} wide>
           <Accuracy member={member} />
         </Panel>
         <Panel title={text.explain} wide>
