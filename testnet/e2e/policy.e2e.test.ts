@@ -51,7 +51,9 @@ it('announces rush-hours again after a restart, and every node names it', async 
 
   await net.kill('n02');
   await net.start('n02');
-  await net.advance({ steps: 1 });
+
+  // An advance ends on the block that settles its step, and the announcement that follows needs another.
+  await net.advance({ steps: 2 });
   expect(await findLastLevy()).toBe(52);
 
   for (const name of ['n01', 'n02']) {
