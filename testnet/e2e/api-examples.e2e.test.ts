@@ -86,12 +86,12 @@ it('has an example for every exported value, and a checkout exports what the pac
 });
 
 it('runs WattmeshError', async () => {
-  expect(await runNode([saveExample('WattmeshError')])).toMatch(/^USAGE: use the url/);
+  expect(await runNode([saveExample('WattmeshError')])).toMatch(/^USAGE: pass the node's data folder/);
 });
 
 it('imports a checkout where Node cannot require an ES module, as 22.11', async () => {
   const argv = ['--no-experimental-require-module', saveExample('WattmeshError')];
-  expect(await runNode(argv)).toMatch(/^USAGE: use the url/);
+  expect(await runNode(argv)).toMatch(/^USAGE: pass the node's data folder/);
 });
 
 it('runs verifyProof', async () => {
