@@ -29,6 +29,8 @@ const BLOCK_DIGITS = 20;
 /** Fewer comparisons prove only a factor that a unit explains. */
 const MIN_BLOCKS = 3;
 const MIN_AGREEING_BLOCKS = 0.75;
+/** The energy of a single movement may differ from the others by this share. */
+const MOVEMENT_SHARE = 0.15;
 /** Values exceed their own register only where it was late. */
 const MAX_EXCEEDING_BLOCKS = 0.05;
 
@@ -120,6 +122,31 @@ function compare({ readings, kind }: Register, series: Series) {
   return { factor, error: measureError(readings, series, factor) };
 }
 
+/** The times from one movement of a register to the next. Only the row in which it moves blurs them. */
+function listMovements({ readings }: Register, series: Series): Omit<Block, 'roundingWh'>[] {
+  const moves = readings.filter(({ wh }, i) => i > 0 && wh !== readings[i - 1]!.wh);
+
+  return moves
+    .slice(1)
+    .map((to, i) => ({ rise: to.wh - moves[i]!.wh, wh: measure(series, moves[i]!.atMs, to.atMs).wh }))
+    .filter(({ rise, wh }) => rise > 0 && wh > 0);
+}
+
+/** The factor of a transformer whose register is too coarse for `compare`; 1 unless its movements agree on one. */
+function findCoarseFactor(movements: readonly Omit<Block, 'roundingWh'>[]): number {
+  if (movements.length < MIN_BLOCKS) return 1;
+
+  const median = nearestRankQuantile(
+    movements.map(({ rise, wh }) => wh / rise),
+    0.5,
+  );
+  const agreeing = movements.filter(({ rise, wh }) => Math.abs(wh / rise / median - 1) <= MOVEMENT_SHARE);
+  if (median < 1 || findUnitFactor(median) || agreeing.length < MIN_AGREEING_BLOCKS * movements.length)
+    return 1;
+
+  return roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
+}
+
 /** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */
 function chooseRegisters(files: readonly FileSeries[]) {
   const judged = files.map(({ registers = [], series }) =>
@@ -135,13 +162,20 @@ function chooseRegisters(files: readonly FileSeries[]) {
   );
   const provenKeys = new Set(proven.map((own) => own?.register.key));
 
-  const registers = judged.flatMap((all, i) => {
+  const chosen = judged.map((all, i) => {
     const open = all.filter(({ match }) => match === undefined).map(({ register }) => register);
     const assumed = open.find(({ key }) => provenKeys.has(key)) ?? open.find(({ kind }) => kind !== 'other');
-    return proven[i]?.register ?? assumed ?? [];
+    return proven[i]?.register ?? assumed;
   });
+  const registers = chosen.flatMap((register) => register ?? []);
+
   const factors = proven.flatMap((own) => own?.match?.factor ?? []);
-  return { registers, factor: factors.length === 0 ? 1 : nearestRankQuantile(factors, 0.5) };
+  if (factors.length > 0) return { registers, factor: nearestRankQuantile(factors, 0.5) };
+
+  const movements = chosen.flatMap((register, i) =>
+    register?.kind === 'named' ? listMovements(register, files[i]!.series) : [],
+  );
+  return { registers, factor: findCoarseFactor(movements) };
 }
 
 const findPeriod = ({ readings }: Register): Period => ({

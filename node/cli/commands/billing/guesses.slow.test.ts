@@ -114,6 +114,7 @@ describe('a register beside the values', () => {
     ['in kWh', {}, 0],
     ['in Wh without saying so', { show: String, unit: '' }, 0],
     ['behind a current transformer', { show: (wh) => (wh / 40_000).toFixed(3) }, 40],
+    ['in whole kWh behind a current transformer', { show: (wh) => Math.floor(wh / 20_000) }, 20_000],
     ['with a cell that is no number', { show: (wh, hour) => (hour === 5 ? '#DIV/0!' : kwh(wh)) }, 0],
     ['in whole kWh', { show: (wh) => Math.floor(wh / 1000) }, 1000],
   ])('gives the total of written zeros, and no stop without them: %s', (_, layout, roundingWh) => {
