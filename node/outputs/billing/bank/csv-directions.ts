@@ -190,7 +190,10 @@ export function checkSavedSign(table: BankTable, all: readonly Row[], options: B
 
     // Of two directions, in whatever words, one is money out.
     const areTwo = values.length > 1 && values.some((text) => readMark(text, options) === 0);
-    return areTwo || values.some((text) => text === '-' || namesDebit(text));
+    if (areTwo || values.some((text) => text === '-' || namesDebit(text))) return true;
+
+    // A lone "A" may be either.
+    return !areMarks(table, values, own, options);
   });
   if (column !== undefined) throw askForMarks(table, rows, column, options);
 }

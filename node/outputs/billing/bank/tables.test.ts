@@ -265,6 +265,15 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     expect(() => read(write(out), {}, saved)).toThrow(`"${heading}" does not say whether`);
   });
 
+  it('stop at a later download whose only direction is "A", until that mark is given', () => {
+    const write = (mark) => `Date,Af Bij,Amount\n2026-05-07,${mark},30`;
+    const saved = [read(write('B'), { creditSign: 'positive' }).guess.choice];
+
+    expect(() => read(write('A'), {}, saved)).toThrow('"Af Bij" does not say whether');
+    const marks = { directionColumn: 'Af Bij', debitMarks: 'A', creditMarks: 'B' };
+    expect(read(write('A'), marks, saved).cents).toEqual([-3000]);
+  });
+
   /** A table of unsigned amounts of 10.00, with these cells before each. */
   const readUnsigned = (headings: string, ...rows: string[]) =>
     read([`Date,${headings},Amount`, ...rows.map((cells) => `2026-05-07,${cells},10.00`)].join('\n')).cents;
