@@ -16,6 +16,8 @@ export interface MatchedRegister {
   readonly readings: readonly RegisterReading[];
   /** Of a current transformer, or of a unit that the file does not state. */
   readonly factor: number;
+  /** The register has moved too seldom to show its factor, which is then 1. */
+  readonly isFactorAssumed: boolean;
   /** The last digit of the readings, after `factor`. */
   readonly digitWh: number;
   /** The times whose series was computed from these readings. */
@@ -31,6 +33,8 @@ const MIN_BLOCKS = 3;
 const MIN_AGREEING_BLOCKS = 0.75;
 /** The energy of a single movement may differ from the others by this share. */
 const MOVEMENT_SHARE = 0.15;
+/** A register that moves in more of its rows is not coarse, and its movements would agree with any values. */
+const MAX_MOVING_ROWS = 0.25;
 /** Values exceed their own register only where it was late. */
 const MAX_EXCEEDING_BLOCKS = 0.05;
 
@@ -90,7 +94,8 @@ function measureError(readings: readonly RegisterReading[], series: Series, fact
 }
 
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
-function compare({ readings, kind }: Register, series: Series) {
+function compare(register: Register, series: Series) {
+  const { readings, kind } = register;
   const digit = findDigit(readings.map(({ wh }) => wh));
   const blocks = listBlocks(readings, series, digit);
   if (blocks.length === 0) return undefined;
@@ -113,38 +118,52 @@ function compare({ readings, kind }: Register, series: Series) {
   const exceeding = blocks.filter(({ rise, wh }) => wh > (unitFactor ?? median) * rise);
   const isShort =
     kind === 'named' &&
-    unitFactor !== undefined &&
+    (unitFactor !== undefined || 2 * agreeing.length > blocks.length) &&
     exceeding.filter((block) => !agrees(block)).length <= MAX_EXCEEDING_BLOCKS * blocks.length;
-  if (!isAgreeing && !isShort) return null;
+
+  // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
+  if (!isAgreeing && !isShort) return findCoarseFactor(listMovements(register, series)) ? undefined : null;
 
   const factor =
     unitFactor ?? roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
   return { factor, error: measureError(readings, series, factor) };
 }
 
-/** The times from one movement of a register to the next. Only the row in which it moves blurs them. */
-function listMovements({ readings }: Register, series: Series): Omit<Block, 'roundingWh'>[] {
-  const moves = readings.filter(({ wh }, i) => i > 0 && wh !== readings[i - 1]!.wh);
+/** The times from one movement of a register to the next. Only the rows in which it moves blur them. */
+function listMovements({ readings, kind }: Register, series: Series): Block[] {
+  // They are too weak to show that an unnamed column is a register.
+  if (kind !== 'named') return [];
 
-  return moves
-    .slice(1)
-    .map((to, i) => ({ rise: to.wh - moves[i]!.wh, wh: measure(series, moves[i]!.atMs, to.atMs).wh }))
-    .filter(({ rise, wh }) => rise > 0 && wh > 0);
+  const moves = readings.flatMap((reading, i) => {
+    const before = readings[i - 1];
+    if (before === undefined || before.wh === reading.wh) return [];
+    return { ...reading, rowWh: measure(series, before.atMs, reading.atMs).wh };
+  });
+  if (moves.length > MAX_MOVING_ROWS * readings.length) return [];
+
+  return moves.slice(1).flatMap((to, i) => {
+    const from = moves[i]!;
+    const [rise, { wh }] = [to.wh - from.wh, measure(series, from.atMs, to.atMs)];
+    return rise > 0 && wh > 0 ? { rise, wh, roundingWh: Math.max(from.rowWh, to.rowWh) } : [];
+  });
 }
 
-/** The factor of a transformer whose register is too coarse for `compare`; 1 unless its movements agree on one. */
-function findCoarseFactor(movements: readonly Omit<Block, 'roundingWh'>[]): number {
-  if (movements.length < MIN_BLOCKS) return 1;
+/** The factor of a register that is too coarse for `compare`, as behind a transformer. Undefined unless most movements agree. */
+function findCoarseFactor(movements: readonly Block[]): number | undefined {
+  if (movements.length < MIN_BLOCKS) return undefined;
 
   const median = nearestRankQuantile(
     movements.map(({ rise, wh }) => wh / rise),
     0.5,
   );
-  const agreeing = movements.filter(({ rise, wh }) => Math.abs(wh / rise / median - 1) <= MOVEMENT_SHARE);
-  if (median < 1 || findUnitFactor(median) || agreeing.length < MIN_AGREEING_BLOCKS * movements.length)
-    return 1;
+  const agreeing = movements.filter(
+    ({ rise, wh, roundingWh }) => Math.abs(wh - median * rise) <= MOVEMENT_SHARE * wh + roundingWh,
+  );
+  if (2 * agreeing.length <= movements.length) return undefined;
 
-  return roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
+  const factor = sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise);
+  if (findUnitFactor(factor) === 1) return 1;
+  return factor < 1 || findUnitFactor(factor) ? undefined : roundFactor(factor);
 }
 
 /** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */
@@ -173,7 +192,7 @@ function chooseRegisters(files: readonly FileSeries[]) {
   if (factors.length > 0) return { registers, factor: nearestRankQuantile(factors, 0.5) };
 
   const movements = chosen.flatMap((register, i) =>
-    register?.kind === 'named' ? listMovements(register, files[i]!.series) : [],
+    register ? listMovements(register, files[i]!.series) : [],
   );
   return { registers, factor: findCoarseFactor(movements) };
 }
@@ -198,13 +217,15 @@ function joinReadings(registers: readonly Register[]): RegisterReading[] {
 
 /** Undefined if no file has a register that counts its series. */
 export function matchRegister(files: readonly FileSeries[]): MatchedRegister | undefined {
-  const { registers, factor } = chooseRegisters(files);
+  const { registers, factor: found } = chooseRegisters(files);
   const readings = joinReadings(registers);
   if (readings.length < 2) return undefined;
 
+  const factor = found ?? 1;
   return {
     readings,
     factor,
+    isFactorAssumed: found === undefined && registers.every(({ kind }) => kind !== 'own'),
     digitWh: factor * findDigit(readings.map(({ wh }) => wh)),
     ownPeriods: registers.filter(({ kind }) => kind === 'own').map(findPeriod),
   };

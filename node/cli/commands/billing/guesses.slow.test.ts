@@ -126,6 +126,17 @@ describe('a register beside the values', () => {
       expect(Math.abs(june.read(method).wh - TRUE_WH)).toBeLessThanOrEqual(roundingWh);
   });
 
+  it.each([5, 20, 40])("finds an outage between a car's charges, behind a transformer of %i", (factor) => {
+    const flow = (hour) => use(hour) + (hour % 72 === 18 || hour % 72 === 19 ? 11_000 : 0);
+    const show = (wh) => Math.floor(wh / 1000 / factor);
+    const trueWh = TRUE_WH + 20 * 11_000;
+    expect(read(writeBoth({ flow, show }))).toMatchObject(closesWith(trueWh));
+
+    const june = startJune(writeBoth({ flow, show, outage }));
+    expect(june.read().stop).toContain('the register counted');
+    expect(Math.abs(june.read('similar-days').wh - trueWh)).toBeLessThanOrEqual(1000 * factor);
+  });
+
   it('sees no gap in values that are rounded to zero, or beside readings that are taken late', () => {
     const standby = (hour) => (hour % 24 < 12 ? 30 + (hour % 7) : 70 + ((hour * 37) % 11) * 13);
     const exact = listReadings(standby);

@@ -11,3 +11,12 @@ it('names the revision that takes back what a register counted before it was put
   expect(lane.read(undefined, '2026-07').stop).toMatch(/7\.000 kWh less.*--month 2026-06 --revise/);
   expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([TRUE_WH, 297_680]);
 });
+
+it('does not stop for a transformer whose coarse register has not yet shown its factor', async () => {
+  const show = (wh) => Math.floor(wh / 100_000);
+  const lane = startJune(writeBoth({ show }));
+  expect(await lane.book()).toBe(TRUE_WH);
+
+  lane.write('d/flat-2026-06.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
+  expect(lane.read(undefined, '2026-07')).toMatchObject({ stop: '', wh: 297_680 });
+});

@@ -105,7 +105,12 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closin
   if (isReplaced(closing.readingWh, opening.wh)) return 0;
 
   const billedWh = closing.laterWh + sumBilledWh(month, flow, startMs, opening.atMs);
-  const unbilledWh = witness.factor * (opening.wh - closing.readingWh) - billedWh;
+  const riseWh = witness.factor * (opening.wh - closing.readingWh);
+
+  // Behind a transformer whose factor is not known yet, the values are a multiple of the rise.
+  if (witness.isFactorAssumed && riseWh > 0 && billedWh > 2 * riseWh) return 0;
+
+  const unbilledWh = riseWh - billedWh;
   const roundingWh = witness.digitWh + 2 * (step?.roundingWh ?? 1);
   const isNewMeter = unbilledWh > computeCapacityWh(witness, opening.atMs - closing.atMs);
   return isNewMeter || Math.abs(unbilledWh) <= roundingWh ? 0 : Math.round(unbilledWh);
