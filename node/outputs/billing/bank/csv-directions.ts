@@ -94,10 +94,13 @@ function askForMarks(
   const unknown = rows.filter((row) => readMark(textAt(row, column), options) === 0);
   const shown = unknown.length > 0 ? unknown : rows;
   const name = nameColumn(header, column);
+
+  // A saved sign does not settle a lone "A", but a saved mark does.
+  const option = /^a$/i.test(listValues(rows, column).join()) ? '--credit-marks A' : '--credit-sign positive';
   return new TableError(
     shown[0]!.line,
     `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(shown, column).map((text) => text || 'empty'))}`,
-    `give --direction-column ${shellWord(name)} with --debit-marks and --credit-marks. If all of it is money in, give --credit-sign positive`,
+    `give --direction-column ${shellWord(name)} with --debit-marks and --credit-marks. If all of it is money in, give ${option}`,
   );
 }
 

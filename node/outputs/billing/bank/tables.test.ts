@@ -274,6 +274,16 @@ Kontostand;31.05.2026;;;126,00;EUR`;
     expect(read(write('A'), marks, saved).cents).toEqual([-3000]);
   });
 
+  it('stop at an Italian download with only "A" once, if the remedy is saved', () => {
+    const table = 'Data,Segno,Importo\n2026-05-07,A,30';
+    expect(() => read(table)).toThrow(
+      expect.objectContaining({ remedy: expect.stringContaining('give --credit-marks A') }),
+    );
+
+    const saved = [read(table, { creditMarks: 'A' }).guess.choice];
+    expect(read(table, {}, saved).cents).toEqual([3000]);
+  });
+
   /** A table of unsigned amounts of 10.00, with these cells before each. */
   const readUnsigned = (headings: string, ...rows: string[]) =>
     read([`Date,${headings},Amount`, ...rows.map((cells) => `2026-05-07,${cells},10.00`)].join('\n')).cents;
