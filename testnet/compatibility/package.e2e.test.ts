@@ -138,19 +138,12 @@ it('simulates with the bundled worker and solver', async () => {
   expect(await node(['--input-type=module', '-e', program])).toMatch(/^0\.\d+\n$/);
 });
 
-it('exports five values, also to require(), and keeps the file paths of the release', async () => {
+it('exports its values, also to require(), and of its files only package.json', async () => {
   const exported = await node(['--input-type=commonjs', '-p', "Object.keys(require('wattmesh')).join()"]);
   expect(exported).toBe('WattmeshError,createClient,plan,simulate,simulateNetwork,verifyProof\n');
   const { resolve } = createRequire(join(project, 'package.json'));
-  for (const path of [
-    'package.json',
-    'scripts/wattmesh.mjs',
-    'dist/wattmesh.mjs',
-    'dist/node.mjs',
-    'docs/LICENSE',
-  ]) {
-    expect(readFileSync(resolve(`wattmesh/${path}`), 'utf8')).toBe(shipped(path));
-  }
+  expect(readFileSync(resolve('wattmesh/package.json'), 'utf8')).toBe(shipped('package.json'));
+  expect(() => resolve('wattmesh/dist/node.mjs')).toThrow('is not defined by "exports"');
 });
 
 it('contains every document that the help and the error messages cite', () => {
