@@ -3,7 +3,7 @@ import { groupBy } from '../../platform/util/maps.ts';
 import { trendOf } from './cumulative.ts';
 import { isDraw, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { namesRegister } from './headings.ts';
+import { namesRegister, namesSubflow } from './headings.ts';
 import { withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
 import type { Register, RegisterReading, Series } from './series.ts';
@@ -85,8 +85,16 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
   const isAlike = (column: Column) =>
     column.role === values.role ||
     (!hasFeed && [column, values].every((own) => isDraw(own) || isUnnamed(own)));
+
+  // An appliance has a meter of its own, and a register without a direction counts the import if the file has one.
+  const isForeign = (column: Column) =>
+    (namesSubflow(column.name) && !namesSubflow(values.name)) ||
+    (isUnnamed(column) && values.role === 'export' && others.some(isDraw));
   const registers = others.filter(
-    (column) => (isAlike(column) || isUnnamed(column) || isUnnamed(values)) && isRegister(file, column),
+    (column) =>
+      (isAlike(column) || isUnnamed(column) || isUnnamed(values)) &&
+      !isForeign(column) &&
+      isRegister(file, column),
   );
 
   const tariffs = [...groupBy(registers.filter(isPart), ({ role }) => role).values()];
@@ -105,7 +113,7 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
     const sides = ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
     return sides.map((side): Register => {
       const key = [...group.map(({ name }) => name), side].join('\n');
-      return { key, kind, readings: sumReadings(group, side) };
+      return { key, kind, tariffs: group.length, readings: sumReadings(group, side) };
     });
   });
 }

@@ -18,7 +18,7 @@ export interface MatchedRegister {
   readonly factor: number;
   /** The register has moved too seldom to show its factor, which is then 1. */
   readonly isFactorAssumed: boolean;
-  /** The last digit of the readings, after `factor`. */
+  /** The last digit of the readings, after `factor`; that of each tariff, if they are coarse. */
   readonly digitWh: number;
   /** The times whose series was computed from these readings. */
   readonly ownPeriods: readonly Period[];
@@ -26,6 +26,8 @@ export interface MatchedRegister {
 
 /** Values may differ from their register by this share, as through losses or a reading that is taken a moment late. */
 export const AGREEING_SHARE = 0.03;
+/** A register with such a last digit moves in any interval with use. */
+export const FINE_DIGIT_WH = 10;
 /** A rise of this many digits is hardly distorted by rounding. */
 const BLOCK_DIGITS = 20;
 /** Fewer comparisons prove only a factor that a unit explains. */
@@ -114,15 +116,19 @@ function compare(register: Register, series: Series) {
   const isAgreeing = agreeing.length >= MIN_AGREEING_BLOCKS * blocks.length;
   if (blocks.length < MIN_BLOCKS && !(isAgreeing && unitFactor)) return undefined;
 
+  const moves = readings.filter(({ wh }, i) => i > 0 && wh !== readings[i - 1]!.wh);
+  const isCoarse = moves.length <= MAX_MOVING_ROWS * readings.length;
+
   // A register that its heading names stays the witness, however often the values fall short of it.
   const exceeding = blocks.filter(({ rise, wh }) => wh > (unitFactor ?? median) * rise);
   const isShort =
     kind === 'named' &&
-    (unitFactor !== undefined || 2 * agreeing.length > blocks.length) &&
+    (unitFactor !== undefined || (2 * agreeing.length > blocks.length && isCoarse)) &&
     exceeding.filter((block) => !agrees(block)).length <= MAX_EXCEEDING_BLOCKS * blocks.length;
 
   // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
-  if (!isAgreeing && !isShort) return findCoarseFactor(listMovements(register, series)) ? undefined : null;
+  if (!isAgreeing && !isShort)
+    return isCoarse && findCoarseFactor(listMovements(register, series)) ? undefined : null;
 
   const factor =
     unitFactor ?? roundFactor(sumBy(agreeing, ({ wh }) => wh) / sumBy(agreeing, ({ rise }) => rise));
@@ -139,7 +145,6 @@ function listMovements({ readings, kind }: Register, series: Series): Block[] {
     if (before === undefined || before.wh === reading.wh) return [];
     return { ...reading, rowWh: measure(series, before.atMs, reading.atMs).wh };
   });
-  if (moves.length > MAX_MOVING_ROWS * readings.length) return [];
 
   return moves.slice(1).flatMap((to, i) => {
     const from = moves[i]!;
@@ -222,11 +227,15 @@ export function matchRegister(files: readonly FileSeries[]): MatchedRegister | u
   if (readings.length < 2) return undefined;
 
   const factor = found ?? 1;
+  const digitWh = factor * findDigit(readings.map(({ wh }) => wh));
+
+  // The values' own allowance covers the rounding of fine tariff registers.
+  const digits = digitWh > FINE_DIGIT_WH ? Math.max(...registers.map(({ tariffs = 1 }) => tariffs)) : 1;
   return {
     readings,
     factor,
     isFactorAssumed: found === undefined && registers.every(({ kind }) => kind !== 'own'),
-    digitWh: factor * findDigit(readings.map(({ wh }) => wh)),
+    digitWh: digits * digitWh,
     ownPeriods: registers.filter(({ kind }) => kind === 'own').map(findPeriod),
   };
 }

@@ -2,7 +2,7 @@
 import { partitionPoint } from '../../platform/util/binary-search.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { AGREEING_SHARE, findDigit, type MatchedRegister } from './register-match.ts';
+import { AGREEING_SHARE, FINE_DIGIT_WH, findDigit, type MatchedRegister } from './register-match.ts';
 import { MIN_JUMP_WH } from './registers.ts';
 import { measure, type Period, type Series } from './series.ts';
 
@@ -26,8 +26,6 @@ export interface PowerBounds {
   readonly usualPeakW: number;
 }
 
-/** A register with such a last digit moves in any interval with use. */
-export const FINE_DIGIT_WH = 10;
 /** A home that was vacant so far may begin to heat with this much. */
 const MIN_LASTING_W = 3000;
 /** Fewer steps that differ from their values are outages, and no noise. */

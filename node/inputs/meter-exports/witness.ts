@@ -5,10 +5,9 @@
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { computePowerW, findLimitW, findUsualPeakW, listOverloads } from './connection.ts';
-import { type MatchedRegister, matchRegister } from './register-match.ts';
+import { FINE_DIGIT_WH, type MatchedRegister, matchRegister } from './register-match.ts';
 import {
   type Episode,
-  FINE_DIGIT_WH,
   findNextEnergyMs,
   listEpisodes,
   listSteps,

@@ -137,6 +137,45 @@ describe('a register beside the values', () => {
     expect(Math.abs(june.read('similar-days').wh - trueWh)).toBeLessThanOrEqual(1000 * factor);
   });
 
+  /** Rows of a day, with its use. */
+  const writeDays = (headings, toCells) =>
+    [
+      `End,${headings}`,
+      ...range(0, 30).map((day) => `${new Date(Date.UTC(2026, 5, day + 2)).toISOString()},${toCells(day)}`),
+    ].join('\n');
+  const dailyWh = (day) => 8100 + ((day * 37) % 11) * 180 + day;
+  const sumUntil = (day, flow = dailyWh) => range(0, day + 1).reduce((sum, each) => sum + flow(each), 0);
+
+  it('finds an outage in daily rows behind a transformer', () => {
+    const toCells = (day) => [
+      5000 + Math.floor(sumUntil(day) / 20_000),
+      kwh(isIn(day, [10, 16]) ? 0 : dailyWh(day)),
+    ];
+    expect(read(writeDays('Import meter reading (kWh),Import (kWh)', toCells)).stop).toContain(
+      'the register counted',
+    );
+  });
+
+  it('allows for the rounding of each tariff', () => {
+    // On one day, both registers pass a whole kWh by a hair.
+    const half = (day) => 4000 + 1000 * (day % 3) + (day === 10 ? 10 : 0);
+    const show = (day) => Math.floor((5_000_995 + sumUntil(day, half)) / 1000);
+    const file = writeDays('Meter reading T1 (kWh),Meter reading T2 (kWh),Import (kWh)', (day) => [
+      show(day),
+      show(day) - 2000,
+      kwh(2 * half(day)),
+    ]);
+    expect(read(file)).toMatchObject(closesWith(300_020));
+  });
+
+  it("is not a heat pump's own", () => {
+    const heat = (day) => 9000 + ((day * 7) % 5) * 2500;
+    const toCells = (day) => [5_000_000 + sumUntil(day, heat), dailyWh(day)].map(kwh);
+    expect(read(writeDays('Heat pump meter reading (kWh),Import (kWh)', toCells))).toMatchObject(
+      closesWith(sumUntil(29)),
+    );
+  });
+
   it('sees no gap in values that are rounded to zero, or beside readings that are taken late', () => {
     const standby = (hour) => (hour % 24 < 12 ? 30 + (hour % 7) : 70 + ((hour * 37) % 11) * 13);
     const exact = listReadings(standby);

@@ -1,6 +1,6 @@
 /** A close checks the month before it. `guesses.slow.test.ts` has more cases. */
 import { expect, it } from 'vitest';
-import { BOTH, isIn, JUNE, kwh, startJune, TRUE_WH, writeBoth } from './testing/flat.ts';
+import { BOTH, isIn, JUNE, kwh, startJune, TRUE_WH, use, writeBoth } from './testing/flat.ts';
 
 it('names the revision that takes back what a register counted before it was put right', async () => {
   const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
@@ -19,4 +19,15 @@ it('does not stop for a transformer whose coarse register has not yet shown its 
 
   lane.write('d/flat-2026-06.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
   expect(lane.read(undefined, '2026-07')).toMatchObject({ stop: '', wh: 297_680 });
+});
+
+it('notices an estimate after the tenant has left, although the register has hardly moved since', async () => {
+  const flow = (hour) => (hour < 480 ? use(hour) : hour % 400 === 0 ? 1000 : 0);
+  const show = (wh) => Math.floor(wh / 1000);
+  const write = (hours) => writeBoth({ flow, show, hours }).replace('Meter reading', 'Import meter reading');
+  const lane = startJune(write([0, 480]));
+  await lane.book('similar-days');
+
+  lane.write('d/flat-2026-06.csv', write([JUNE, BOTH]));
+  expect(lane.read(undefined, '2026-07').stop).toContain('less than was billed');
 });

@@ -108,7 +108,10 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closin
   const riseWh = witness.factor * (opening.wh - closing.readingWh);
 
   // Behind a transformer whose factor is not known yet, the values are a multiple of the rise.
-  if (witness.isFactorAssumed && riseWh > 0 && billedWh > 2 * riseWh) return 0;
+  const [first, last] = [witness.readings[0]!, witness.readings.at(-1)!];
+  const valuesWh = measure(flow.series!, first.atMs, last.atMs).wh;
+  const isMultiple = valuesWh > 2 * (last.wh - first.wh + witness.digitWh) && billedWh > 2 * riseWh;
+  if (witness.isFactorAssumed && isMultiple && riseWh > 0) return 0;
 
   const unbilledWh = riseWh - billedWh;
   const roundingWh = witness.digitWh + 2 * (step?.roundingWh ?? 1);
