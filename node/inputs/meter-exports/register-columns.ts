@@ -86,10 +86,13 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
     column.role === values.role ||
     (!hasFeed && [column, values].every((own) => isDraw(own) || isUnnamed(own)));
 
-  // An appliance has a meter of its own, and a register without a direction counts the import if the file has one.
+  // A register without a direction counts the import, unless that has its own.
+  const draws = others.filter(isDraw);
   const isForeign = (column: Column) =>
-    (namesSubflow(column.name) && !namesSubflow(values.name)) ||
-    (isUnnamed(column) && values.role === 'export' && others.some(isDraw));
+    isUnnamed(column) &&
+    values.role === 'export' &&
+    draws.length > 0 &&
+    !draws.some((own) => isRegister(file, own));
   const registers = others.filter(
     (column) =>
       (isAlike(column) || isUnnamed(column) || isUnnamed(values)) &&
@@ -108,7 +111,9 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
 
     // One tariff's register does not count the whole.
     const isWhole = group.length > 1 || !isPart(group[0]!);
-    const kind = isStated && isWhole && timeline === values.timeline ? 'named' : 'other';
+    const isNamed = isStated && isWhole && timeline === values.timeline;
+    const isAppliance = group.some(({ name }) => namesSubflow(name)) && !namesSubflow(values.name);
+    const kind = isAppliance ? 'appliance' : isNamed ? 'named' : 'other';
 
     const sides = ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
     return sides.map((side): Register => {

@@ -113,6 +113,9 @@ function compare(register: Register, series: Series) {
     AGREEING_SHARE * block.wh + 2 * median * digit + block.roundingWh;
   const agreeing = blocks.filter(agrees);
 
+  // An appliance with a steady share of the use would pass for a transformer.
+  if (kind === 'appliance' && (unitFactor !== 1 || agreeing.length < MIN_BLOCKS)) return null;
+
   const isAgreeing = agreeing.length >= MIN_AGREEING_BLOCKS * blocks.length;
   if (blocks.length < MIN_BLOCKS && !(isAgreeing && unitFactor)) return undefined;
 
@@ -123,7 +126,7 @@ function compare(register: Register, series: Series) {
   const exceeding = blocks.filter(({ rise, wh }) => wh > (unitFactor ?? median) * rise);
   const isShort =
     kind === 'named' &&
-    (unitFactor !== undefined || (2 * agreeing.length > blocks.length && isCoarse)) &&
+    (unitFactor !== undefined || 2 * agreeing.length > blocks.length) &&
     exceeding.filter((block) => !agrees(block)).length <= MAX_EXCEEDING_BLOCKS * blocks.length;
 
   // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
@@ -188,7 +191,9 @@ function chooseRegisters(files: readonly FileSeries[]) {
 
   const chosen = judged.map((all, i) => {
     const open = all.filter(({ match }) => match === undefined).map(({ register }) => register);
-    const assumed = open.find(({ key }) => provenKeys.has(key)) ?? open.find(({ kind }) => kind !== 'other');
+    const assumed =
+      open.find(({ key }) => provenKeys.has(key)) ??
+      open.find(({ kind }) => kind === 'own' || kind === 'named');
     return proven[i]?.register ?? assumed;
   });
   const registers = chosen.flatMap((register) => register ?? []);

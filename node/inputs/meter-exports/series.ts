@@ -38,7 +38,7 @@ export interface Register {
   /** The same for the same columns in another file. */
   readonly key: string;
   /** The series was computed from its `own` register. Of the others, the headings show only a `named` one to count it. */
-  readonly kind: 'own' | 'named' | 'other';
+  readonly kind: 'own' | 'named' | 'appliance' | 'other';
   /** How many registers beside the values were added. Each is rounded by itself. */
   readonly tariffs?: number;
   /** In order of time. Without a unit, they are taken for kWh. */

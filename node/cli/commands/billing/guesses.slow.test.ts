@@ -112,6 +112,7 @@ describe('a register beside the values', () => {
 
   it.each([
     ['in kWh', {}, 0],
+    ['that includes an appliance', { unit: ' incl. heat pump (kWh)' }, 0],
     ['in Wh without saying so', { show: String, unit: '' }, 0],
     ['behind a current transformer', { show: (wh) => (wh / 40_000).toFixed(3) }, 40],
     ['in whole kWh behind a current transformer', { show: (wh) => Math.floor(wh / 20_000) }, 20_000],
