@@ -18,7 +18,14 @@ async function loadServer(answerLast) {
   });
 
   const url = `http://127.0.0.1:${server.address().port}`;
-  await sendLoad({ url, request: '"€"', answer: ANSWER, connections: 2, requestsPerConnection: 3 });
+  await sendLoad({
+    url,
+    readKey: 'key',
+    request: '"€"',
+    answer: ANSWER,
+    connections: 2,
+    requestsPerConnection: 3,
+  });
   return requests;
 }
 

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 
 export interface Load {
   url: string;
+  readKey: string;
   /** The body of every request. */
   request: string;
   /** The body that every response must have, so that no refusal counts as an answer. */
@@ -13,9 +14,15 @@ export interface Load {
 
 const HEADER_END = Buffer.from('\r\n\r\n');
 
-function encodeRequest(url: URL, body: string): Buffer {
-  const head = ['POST / HTTP/1.1', `Host: ${url.host}`, 'Content-Type: application/json'];
-  return Buffer.from([...head, `Content-Length: ${Buffer.byteLength(body)}`, '', body].join('\r\n'));
+function encodeRequest(url: URL, { readKey, request }: Load): Buffer {
+  const head = [
+    'POST / HTTP/1.1',
+    `Host: ${url.host}`,
+    `Authorization: Bearer ${readKey}`,
+    'Content-Type: application/json',
+    `Content-Length: ${Buffer.byteLength(request)}`,
+  ];
+  return Buffer.from([...head, '', request].join('\r\n'));
 }
 
 /** Extracts the body of an HTTP response; null while it is incomplete. */
@@ -33,7 +40,7 @@ function extractBody(response: Buffer): Buffer | null {
 /** Sends the requests of one connection, each after the answer to the last. */
 async function runConnection(load: Load): Promise<void> {
   const url = new URL(load.url);
-  const request = encodeRequest(url, load.request);
+  const request = encodeRequest(url, load);
   const answer = Buffer.from(load.answer);
 
   const socket = connect(Number(url.port), url.hostname);

@@ -1,6 +1,8 @@
 /** Counts the calls that a warm, idle node answers per CPU second, beside a bare server with the same answers. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { loadReadKey } from '../../node/daemon/rpc/read-key.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { BLOCKS_PER_DAY, STEPS_PER_DAY } from './ageing-community.ts';
 import { withNode } from './ageing-node.ts';
@@ -21,13 +23,17 @@ interface Server {
   pid: number;
 }
 
+interface Node extends Server {
+  readKey: string;
+}
+
 interface Workload {
   name: string;
   description: string;
   callsPerRequest: number;
   /** In one round. It must take many of the 10 ms ticks in which Linux counts CPU time. */
   requestsPerConnection: number;
-  buildRequest(url: string): string | Promise<string>;
+  buildRequest(node: Node): string | Promise<string>;
 }
 
 const formatCall = (method: string, params = {}, id = 1): string =>
@@ -88,10 +94,10 @@ async function withBareServer<T>(answer: string, use: (server: Server) => Promis
 }
 
 /** Fetches the text of an answer. Throws if any of its calls failed. */
-async function fetchAnswer(url: string, body: string): Promise<string> {
+async function fetchAnswer({ url, readKey }: Node, body: string): Promise<string> {
   const response = await fetch(url, {
     method: 'POST',
-    headers: { 'Content-Type': 'application/json' },
+    headers: { Authorization: `Bearer ${readKey}`, 'Content-Type': 'application/json' },
     body,
   });
   const text = await response.text();
@@ -101,11 +107,11 @@ async function fetchAnswer(url: string, body: string): Promise<string> {
 }
 
 /** Finds the request with the longest answer among the blocks of one step, most of which are empty. */
-async function findLargestBlockRequest(url: string): Promise<string> {
+async function findLargestBlockRequest(node: Node): Promise<string> {
   let largest = { request: '', length: 0 };
   for (let height = OLD_HEIGHT; height < OLD_HEIGHT + BLOCKS_PER_DAY / STEPS_PER_DAY; height++) {
     const request = formatCall('chain_getBlock', { height, transactions: 'full' });
-    const { length } = await fetchAnswer(url, request);
+    const { length } = await fetchAnswer(node, request);
     if (length > largest.length) largest = { request, length };
   }
   return largest.request;
@@ -115,7 +121,7 @@ async function findLargestBlockRequest(url: string): Promise<string> {
 async function measureRates(
   servers: readonly Server[],
   { callsPerRequest, requestsPerConnection }: Workload,
-  texts: { request: string; answer: string },
+  texts: { readKey: string; request: string; answer: string },
 ): Promise<number[]> {
   const runRounds = async (count: number): Promise<void> => {
     for (let done = 0; done < count; done++) {
@@ -132,12 +138,12 @@ async function measureRates(
   return servers.map(({ pid }, i) => (1000 * calls) / (cpuMsOf(pid) - startsMs[i]!));
 }
 
-async function measureWorkload(node: Server, workload: Workload): Promise<Benchmark> {
-  const request = await workload.buildRequest(node.url);
-  const answer = await fetchAnswer(node.url, request);
+async function measureWorkload(node: Node, workload: Workload): Promise<Benchmark> {
+  const request = await workload.buildRequest(node);
+  const answer = await fetchAnswer(node, request);
 
   const [rate, bareRate] = await withBareServer(answer, (bare) =>
-    measureRates([node, bare], workload, { request, answer }),
+    measureRates([node, bare], workload, { readKey: node.readKey, request, answer }),
   );
 
   const unit = 'calls per CPU second';
@@ -162,8 +168,9 @@ export async function benchRpc(
     // A node sums its receipts after its first start. This call returns when it has done so, and is idle.
     await running.client.call('community_getKpis', {});
 
+    const server = { ...running, readKey: loadReadKey(dataFolder(root).readKey)! };
     const benchmarks: Benchmark[] = [];
-    for (const workload of workloads) benchmarks.push(await measureWorkload(running, workload));
+    for (const workload of workloads) benchmarks.push(await measureWorkload(server, workload));
     return benchmarks;
   });
 }
