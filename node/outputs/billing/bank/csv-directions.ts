@@ -29,6 +29,9 @@ const KIND_HEADING =
 /** German banks give the kind under this heading, and Austrian ones the whole text. */
 const KIND_AS_TEXT = 'buchungstext';
 const OTHER_KIND = /account|konto|conto|rekening|currency/;
+/** Headings that group payments by who paid, where, or for what. */
+const GROUP_HEADING =
+  /\b(?:member|tenant|mieter|customer|kunde|cliente|flat|apartment|unit|house|haus|building|gebaude|edificio|block|stair\w*|stiege|scala|floor|city|town|ort|stadt|citta|bank|banca|branch|filiale|account|konto|conto|[ck]ategor\w+|tarif\w*|month|monat|mese)\b/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 
@@ -137,14 +140,9 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
 
 /**
  * For amounts without a sign or a mark of money out, which are read as money in. Throws TableError if a column of kind or
- * direction is not understood. Two words under another heading may as well be two categories, and give a warning.
+ * direction is not understood. So it does for two words under an unknown heading, which may be the two directions.
  */
-export function checkUnmarked(
-  table: BankTable,
-  all: readonly Row[],
-  options: BankOptions,
-  warnings: string[],
-): void {
+export function checkUnmarked(table: BankTable, all: readonly Row[], options: BankOptions): void {
   const rows = selectNonZero(table, all);
   if (rows.length === 0) return;
 
@@ -171,13 +169,13 @@ export function checkUnmarked(
       values.length === 2 &&
       values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text)) &&
       (heading === '' || rows.length > 3 || values.every(({ length }) => length <= 3));
-    if (values.some((text) => seemsDebit(text) || (isPair && SEEMS_DEBIT.test(text.normalize()))))
-      throw askForMarks(table, rows, column, options);
-
-    if (isPair && !TEXT_HEADING.test(heading) && !columns.some((other) => other.isIncoming))
-      warnings.push(
-        `${listOf(values)} are both read as money in. Confirm that with --credit-sign positive, or give --direction-column ${column + 1} with --debit-marks and --credit-marks`,
-      );
+    const namesDebit = (text: string) => seemsDebit(text) || (isPair && SEEMS_DEBIT.test(text.normalize()));
+    const mayBeDirections =
+      isPair &&
+      !TEXT_HEADING.test(heading) &&
+      !GROUP_HEADING.test(heading) &&
+      !columns.some((other) => other.isIncoming);
+    if (mayBeDirections || values.some(namesDebit)) throw askForMarks(table, rows, column, options);
   }
 }
 

@@ -245,7 +245,7 @@ function checkReading(
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isUnmarked = amount >= 0 && direction < 0 && !isSigned && !isProven;
   const isAssumed = isUnmarked && options.creditSign === undefined;
-  if (isAssumed) checkUnmarked(table, rows, options, warnings);
+  if (isAssumed) checkUnmarked(table, rows, options);
   else if (isUnmarked && isSignSaved) checkSavedSign(table, rows, options);
 
   const notes = [

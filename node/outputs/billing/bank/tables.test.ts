@@ -87,6 +87,15 @@ describe('without options', () => {
     );
   });
 
+  it('asks about two unknown words, unless their heading groups the payments', () => {
+    const write = (heading, words) =>
+      [`Date,Amount,${heading}`, ...[0, 1, 0, 0].map((i, day) => `2025-04-1${day},5,${words[i]}`)].join('\n');
+
+    expect(() => read(write('Suund', ['Laekumine', 'Makse']))).toThrow(refusal('"Suund" does not say'));
+    expect(read(write('Suund', ['Laekumine', 'Makse']), { creditSign: 'positive' }).cents).toHaveLength(4);
+    expect(read(write('Gebäude', ['Nord', 'Ost']))).toMatchObject({ cents: [500, 500, 500, 500] });
+  });
+
   it('does not take rows beside one marked CR for money in', () => {
     expect(() => read('Date,Amount,\n2025-04-14,5,CR\n2025-04-15,2,')).toThrow('it has "empty"');
   });
