@@ -4,14 +4,17 @@ import { trendOf } from './cumulative.ts';
 import { isDraw, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesRegister, namesSubflow } from './headings.ts';
+import { measureMisfits } from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
-import type { Register, RegisterReading, Series } from './series.ts';
+import { type Register, type RegisterReading, type Series, seriesOf } from './series.ts';
 import { isPerKwp, isPower, type ProfileUnit, scaleOf } from './units.ts';
 
 /** Glitches and resets. A counter of the day's yield or of a net flow falls more often, and proves nothing. */
 const FREE_FALLS = 5;
 const ROWS_PER_FALL = 200;
+/** Chance seldom halves a misfit. */
+const CLEAR_MISFIT_SHARE = 0.5;
 
 function seldomFalls(column: Column): boolean {
   const { known, falls } = trendOf(column);
@@ -66,6 +69,28 @@ function isRegister(file: ProfileFile, column: Column): boolean {
   return namesRegister(column.name) && trendOf(column).rises.length <= FREE_FALLS;
 }
 
+const listSides = ({ timeline }: Column) =>
+  ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
+
+/** A column's numbers as they are written, which is enough to compare their shape. */
+function readShape(column: Column): Series[] {
+  const { startMs, endMs } = column.timeline;
+  const intervals = Array.from(numbersOf(column), (value, i) => ({
+    startMs: startMs[i]!,
+    endMs: endMs[i]!,
+    wh: 1000 * Math.abs(value),
+  })).filter(({ startMs: own, wh }, i) => Number.isFinite(wh) && own !== startMs[i - 1]);
+  return intervals.length > 0 ? [seriesOf(intervals)] : [];
+}
+
+/** The position of the flow that a register follows clearly better than the other, or -1. A flow's columns are added. */
+function findFollowed(register: Column, flows: readonly (readonly Column[])[]): number {
+  const shapes = flows.map((columns) => columns.flatMap(readShape));
+  const bySide = listSides(register).map((side) => measureMisfits(sumReadings([register], side), shapes));
+  const misfits = flows.map((_, k) => Math.min(...bySide.map((own) => own[k]!)));
+  return misfits.findIndex((misfit, k) => misfit < CLEAR_MISFIT_SHARE * misfits[1 - k]!);
+}
+
 /** Each register beside the values, and each group of tariffs, as read at either end of its rows. */
 export function listRegistersBeside(file: ProfileFile, columns: readonly Column[]): Register[] {
   const values = columns[0]!;
@@ -86,19 +111,18 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
     column.role === values.role ||
     (!hasFeed && [column, values].every((own) => isDraw(own) || isUnnamed(own)));
 
-  // A register without a direction counts the import, unless that has its own.
-  const draws = others.filter(isDraw);
-  const isForeign = (column: Column) =>
-    isUnnamed(column) &&
-    values.role === 'export' &&
-    draws.length > 0 &&
-    !draws.some((own) => isRegister(file, own));
-  const registers = others.filter(
-    (column) =>
-      (isAlike(column) || isUnnamed(column) || isUnnamed(values)) &&
-      !isForeign(column) &&
-      isRegister(file, column),
+  // The other direction has a claim to a register without a direction, unless it has its own.
+  const isExport = values.role === 'export';
+  const opposite = others.filter((own) => (isExport ? isDraw(own) : isDraw(values) && own.role === 'export'));
+  const isContested = opposite.length > 0 && !opposite.some((own) => isRegister(file, own));
+
+  // It counts the direction that it follows, and in doubt the import.
+  const candidates = others.filter(
+    (column) => (isAlike(column) || isUnnamed(column) || isUnnamed(values)) && isRegister(file, column),
   );
+  const contested = isContested ? candidates.filter(isUnnamed) : [];
+  const followed = new Map(contested.map((column) => [column, findFollowed(column, [columns, opposite])]));
+  const registers = candidates.filter((column) => followed.get(column) !== 1);
 
   const tariffs = [...groupBy(registers.filter(isPart), ({ role }) => role).values()];
   const groups = [...tariffs.filter(({ length }) => length > 1), ...registers.map((column) => [column])];
@@ -106,19 +130,21 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
   return groups.flatMap((group) => {
     const { timeline } = group[0]!;
     const isAlone = group.length === registers.length && timeline === values.timeline;
-    const isStated =
-      group.every(({ role }) => role === values.role) || (isAlone && others.length === group.length);
+    const isFollowing = group.every((column) => followed.get(column) === 0);
+    const isOnly = others.length === group.length + (isFollowing ? opposite.length : 0);
+    const isStated = group.every(({ role }) => role === values.role) || (isAlone && isOnly);
 
     // One tariff's register does not count the whole.
     const isWhole = group.length > 1 || !isPart(group[0]!);
     const isNamed = isStated && isWhole && timeline === values.timeline;
     const isAppliance = group.some(({ name }) => namesSubflow(name)) && !namesSubflow(values.name);
-    const kind = isAppliance ? 'appliance' : isNamed ? 'named' : 'other';
+    const isInDoubt = group.some((column) => followed.get(column) === -1);
+    const kind = isInDoubt && isExport ? 'foreign' : isAppliance ? 'appliance' : isNamed ? 'named' : 'other';
+    const doubt = isInDoubt && isAlone && !isAppliance && { opposite: opposite.flatMap(readShape) };
 
-    const sides = ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
-    return sides.map((side): Register => {
+    return listSides(group[0]!).map((side): Register => {
       const key = [...group.map(({ name }) => name), side].join('\n');
-      return { key, kind, tariffs: group.length, readings: sumReadings(group, side) };
+      return { key, kind, tariffs: group.length, readings: sumReadings(group, side), ...doubt };
     });
   });
 }

@@ -2,7 +2,8 @@
 import { partitionPoint } from '../../platform/util/binary-search.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { AGREEING_SHARE, FINE_DIGIT_WH, findDigit, type MatchedRegister } from './register-match.ts';
+import { AGREEING_SHARE, findDigit, listMoves } from './register-factor.ts';
+import { FINE_DIGIT_WH, type MatchedRegister } from './register-match.ts';
 import { MIN_JUMP_WH } from './registers.ts';
 import { measure, type Period, type Series } from './series.ts';
 
@@ -69,7 +70,7 @@ function allowForLateReadings(steps: RegisterStep[], digitsWh: number): Register
 export function listSteps(series: Series, register: MatchedRegister, bounds: PowerBounds): RegisterStep[] {
   const { readings, factor, digitWh, ownPeriods } = register;
   const valueDigitWh = findDigit(series.wh);
-  const moves = readings.filter(({ wh }, i) => i === 0 || Math.abs(wh - readings[i - 1]!.wh) > 1e-3);
+  const moves = listMoves(readings);
 
   const steps = moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
     const startMs = moves[i]!.atMs;

@@ -37,8 +37,13 @@ export interface RegisterReading {
 export interface Register {
   /** The same for the same columns in another file. */
   readonly key: string;
-  /** The series was computed from its `own` register. Of the others, the headings show only a `named` one to count it. */
-  readonly kind: 'own' | 'named' | 'appliance' | 'other';
+  /**
+   * The series was computed from its `own` register. A `named` one is meant to count it, and any other must prove that.
+   * A `foreign` one is taken for the other direction's.
+   */
+  readonly kind: 'own' | 'named' | 'appliance' | 'other' | 'foreign';
+  /** The shape of the other direction's values, if the register may as well count those. */
+  readonly opposite?: readonly Series[];
   /** How many registers beside the values were added. Each is rounded by itself. */
   readonly tariffs?: number;
   /** In order of time. Without a unit, they are taken for kWh. */
@@ -64,6 +69,7 @@ export const periodOf = (series: Series): Period => ({
   startMs: series.startMs[0]!,
   endMs: series.endMs.at(-1)!,
 });
+export const overlaps = (a: Period, b: Period): boolean => a.startMs < b.endMs && b.startMs < a.endMs;
 export const totalWh = ({ wh }: Pick<Series, 'wh'>): number => wh.reduce((sum, value) => sum + value, 0);
 
 export const intervalsOf = ({ startMs, endMs, wh }: Series): Interval[] =>

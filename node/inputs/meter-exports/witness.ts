@@ -5,7 +5,13 @@
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { computePowerW, findLimitW, findUsualPeakW, listOverloads } from './connection.ts';
-import { FINE_DIGIT_WH, type MatchedRegister, matchRegister } from './register-match.ts';
+import { listDoubtedZeros } from './doubted-zeros.ts';
+import {
+  FINE_DIGIT_WH,
+  findUnmatchedRegister,
+  type MatchedRegister,
+  matchRegister,
+} from './register-match.ts';
 import {
   type Episode,
   findNextEnergyMs,
@@ -42,9 +48,12 @@ export interface Witness extends MatchedRegister, PowerBounds {
 export interface Witnessed {
   /** With the register's totals in the gaps, which are `interpolated`. */
   readonly series: Series;
-  readonly witness: Witness;
+  /** Absent if no register is known to count the series. */
+  readonly witness?: Witness;
   /** Those gaps. */
   readonly counted: readonly Period[];
+  /** Zeros that the register contradicts, by an amount that is unknown. They are gaps in `series`. */
+  readonly doubted: readonly Period[];
   /** Times in which the values hold more than the register counted, with the excess. */
   readonly surplus: readonly Interval[];
 }
@@ -142,6 +151,17 @@ function resolveEpisode(
   };
 }
 
+/** A series keeps at least one interval, so the first of nothing but zeros stays. */
+function dropZeros(series: Series, zeros: readonly Interval[]): Witnessed {
+  const dropped = zeros.length < series.wh.length ? zeros : zeros.slice(1);
+  return {
+    series: withoutIntervals(series, dropped),
+    counted: [],
+    doubted: joinPeriods(dropped),
+    surplus: [],
+  };
+}
+
 /**
  * Compares a meter's merged series with the register in its files. Undefined if they have none. Without `fillsIdle`, a gap
  * in which the register counted nothing, within its rounding, stays a gap.
@@ -152,13 +172,22 @@ export function consultRegister(
   limitW: number,
   fillsIdle = true,
 ): Witnessed | undefined {
-  const register = matchRegister(files);
-  const overloads = register ? listOverloads(series, limitW) : [];
-  if (register === undefined || overloads.length === series.wh.length) return undefined;
+  const register = matchRegister(files, series);
+  if (register === undefined) {
+    const unmatched = findUnmatchedRegister(files, series);
+    return unmatched && dropZeros(series, listDoubtedZeros(series, unmatched, unmatched.opposite));
+  }
+
+  const overloads = listOverloads(series, limitW);
+  if (overloads.length === series.wh.length) return undefined;
 
   const sound = withoutIntervals(series, overloads);
   const bounds = { limitW, usualPeakW: findUsualPeakW(sound) };
   const witness = { ...register, ...bounds, steps: listSteps(sound, register, bounds) };
+
+  // Behind a transformer of an unknown factor, the register can contradict zeros, but gives no total.
+  if (register.isFactorAssumed && register.factor > 1)
+    return { ...dropZeros(series, listDoubtedZeros(series, register)), witness };
 
   const { startMs, endMs } = periodOf(sound);
   const stepMs = resolutionsOf(sound)[0]!.lengthMs;
@@ -185,6 +214,7 @@ export function consultRegister(
     series: { ...filled, interpolated: [...series.interpolated, ...counted] },
     witness,
     counted,
+    doubted: [],
     surplus: episodes
       .filter(({ lackingWh, isOwn }) => !isOwn && -lackingWh >= MIN_DIFFERENCE_WH)
       .map((own) => ({ startMs: own.startMs, endMs: own.endMs, wh: -own.lackingWh })),

@@ -31,3 +31,17 @@ it('notices an estimate after the tenant has left, although the register has har
   lane.write('d/flat-2026-06.csv', write([JUNE, BOTH]));
   expect(lane.read(undefined, '2026-07').stop).toContain('less than was billed');
 });
+
+it.each([
+  ['closes', [0, 0], ''],
+  ['finds an outage', [480, JUNE], expect.stringContaining('more than was billed')],
+])('keeps the factor of a transformer for a nearly vacant month, and %s', async (_, outage, stop) => {
+  const flow = (hour) => (hour < JUNE ? use(hour) : 20 + (hour % 7));
+  const show = (wh) => Math.floor(wh / 20_000);
+  const write = (part) => writeBoth({ flow, show, ...part }).replace('Meter reading', 'Import meter reading');
+  const lane = startJune(write({ outage }));
+  await lane.book();
+
+  lane.write('d/flat-2026-06.csv', write({ hours: [JUNE, BOTH] }));
+  expect(lane.read(undefined, '2026-07').stop).toEqual(stop);
+});

@@ -69,6 +69,16 @@ function findLastMovement({ steps, readings }: Witness, untilMs: number) {
 
 const isSame = (a: number, b: number): boolean => Math.abs(a - b) < 1;
 
+/** A quiet month does not show the factor that an earlier one did. */
+function chooseFactor(witness: Witness, closing: ClosingReading | undefined) {
+  const isKnownBetter =
+    closing !== undefined &&
+    witness.isFactorAssumed &&
+    (!closing.isFactorAssumed || closing.factor > witness.factor);
+  const { factor, isFactorAssumed } = isKnownBetter ? closing : witness;
+  return { factor, isFactorAssumed };
+}
+
 export function listClosingReadings(month: BilledMonth): ClosingReading[] {
   const { startMs, endMs } = month.period;
 
@@ -77,11 +87,15 @@ export function listClosingReadings(month: BilledMonth): ClosingReading[] {
     if (flow.span.endMs < endMs || atMs > endMs) return [];
 
     // What earlier months billed since that reading is still unconfirmed.
-    const earlier = month.previous.find((own) => own.register === register && isSame(own.readingWh, wh));
+    const previous = month.previous.find((own) => own.register === register);
+    const earlier = previous !== undefined && isSame(previous.readingWh, wh) ? previous : undefined;
     const laterWh = earlier
       ? earlier.laterWh + sumBilledWh(month, flow, startMs, endMs)
       : sumBilledWh(month, flow, atMs, endMs);
-    const closing = { register, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
+
+    const isSameMeter = previous !== undefined && !isReplaced(previous.readingWh, wh);
+    const factor = chooseFactor(witness, isSameMeter ? previous : undefined);
+    const closing = { register, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, ...factor, laterWh };
 
     const gap = flow.counted?.find((own) => own.startMs < endMs && flow.span.startMs < own.endMs);
     if (gap === undefined) return closing;
@@ -105,16 +119,13 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closin
   if (isReplaced(closing.readingWh, opening.wh)) return 0;
 
   const billedWh = closing.laterWh + sumBilledWh(month, flow, startMs, opening.atMs);
-  const riseWh = witness.factor * (opening.wh - closing.readingWh);
+  const { factor, isFactorAssumed } = chooseFactor(witness, closing);
+  const unbilledWh = factor * (opening.wh - closing.readingWh) - billedWh;
 
-  // Behind a transformer whose factor is not known yet, the values are a multiple of the rise.
-  const [first, last] = [witness.readings[0]!, witness.readings.at(-1)!];
-  const valuesWh = measure(flow.series!, first.atMs, last.atMs).wh;
-  const isMultiple = valuesWh > 2 * (last.wh - first.wh + witness.digitWh) && billedWh > 2 * riseWh;
-  if (witness.isFactorAssumed && isMultiple && riseWh > 0) return 0;
+  // A transformer's true factor may be larger than the assumed one.
+  if (isFactorAssumed && factor > 1 && unbilledWh < 0 && opening.wh > closing.readingWh) return 0;
 
-  const unbilledWh = riseWh - billedWh;
-  const roundingWh = witness.digitWh + 2 * (step?.roundingWh ?? 1);
+  const roundingWh = (witness.digitWh * factor) / witness.factor + 2 * (step?.roundingWh ?? 1);
   const isNewMeter = unbilledWh > computeCapacityWh(witness, opening.atMs - closing.atMs);
   return isNewMeter || Math.abs(unbilledWh) <= roundingWh ? 0 : Math.round(unbilledWh);
 }

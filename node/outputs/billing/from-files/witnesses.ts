@@ -13,7 +13,7 @@ import { MIN_JUMP_WH } from '../../../inputs/meter-exports/registers.ts';
 import {
   type Interval,
   joinPeriods,
-  type Period,
+  overlaps,
   type Series,
   sliceSeries,
   withoutIntervals,
@@ -36,8 +36,6 @@ interface Context {
 const MAX_ISOLATED_RUN = 2;
 const MAX_ISOLATED_SHARE = 0.01;
 
-const overlaps = (a: Period, b: Period): boolean => a.startMs < b.endMs && b.startMs < a.endMs;
-
 function areIsolated(overloads: readonly Interval[], { wh }: Series): boolean {
   if (overloads.length >= wh.length) return false;
   if (overloads.length > Math.max(MAX_ISOLATED_RUN, MAX_ISOLATED_SHARE * wh.length)) return false;
@@ -46,8 +44,18 @@ function areIsolated(overloads: readonly Interval[], { wh }: Series): boolean {
   );
 }
 
-function warnOfRegister(flow: Flow, { witness, surplus }: Witnessed, { timeZone, warn }: Context): void {
+function warnOfRegister(
+  flow: Flow,
+  { witness, doubted, surplus }: Witnessed,
+  { timeZone, warn }: Context,
+): void {
   const format = (ms: number) => minuteText(ms, timeZone);
+
+  const zeros = doubted.find((own) => overlaps(own, flow.span));
+  if (zeros !== undefined)
+    warn(
+      `the ${nameFlow(flow)} is zero from ${format(zeros.startMs)} to ${format(zeros.endMs)}, although its register moved; that counts as a gap`,
+    );
 
   const excess = surplus.find((own) => overlaps(own, flow.span));
   if (excess !== undefined)
@@ -56,7 +64,7 @@ function warnOfRegister(flow: Flow, { witness, surplus }: Witnessed, { timeZone,
     );
 
   // An interval above the limit has an error of its own.
-  const change = witness.steps.find(
+  const change = witness?.steps.find(
     (step) =>
       step.isChange &&
       overlaps(step, flow.span) &&
