@@ -10,6 +10,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { compactRange, openDb } from '../../node/platform/storage/level-walk.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { BLOCKS_PER_DAY, createSigners, MINERS } from './ageing-community.ts';
@@ -92,6 +93,13 @@ export function bytesIn(folder: string): number {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((name) => statSync(join(folder, name)))
     .reduce((sum, stat) => sum + (stat.isFile() ? stat.size : 0), 0);
+}
+
+/** After a fast sync, deleted records still take up to half of a store. */
+async function compactStore(folder: string): Promise<void> {
+  const db = await openDb(join(folder, 'data'));
+  await compactRange(db, Uint8Array.of(0), Uint8Array.of(0xff, 0xff));
+  await db.close();
 }
 
 /** Estimates the time to verify a chain's signatures: the lower bound for a fully validating node. */
@@ -215,13 +223,14 @@ async function measure(
     );
   }
   if (wanted('disk-bytes')) {
+    await compactStore(join(whole, 'chain'));
     const [stored, encoded] = [bytesIn(join(whole, 'chain')), await peers.blockBytes()].map(
       (bytes) => bytes / height,
     );
     benchmarks.push({
       name: 'disk-bytes',
       value: round(stored!),
-      unit: 'bytes of LevelDB per block',
+      unit: 'bytes of LevelDB per block, after a compaction',
       yardstick: { name: 'the encoded block', value: round(encoded!), unit: 'bytes' },
       ratio: round(stored! / encoded!),
     });
