@@ -1,5 +1,6 @@
 /** A register whose factor or direction is unknown gives no total, but it can still show that zeros are an outage. */
 import { partitionPoint } from '../../platform/util/binary-search.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { findDigit } from './register-factor.ts';
 import { FINE_DIGIT_WH, type MatchedRegister } from './register-match.ts';
@@ -11,10 +12,19 @@ import {
   overlaps,
   type Period,
   type Series,
+  totalWh,
 } from './series.ts';
 
+/** Allows for losses, and for readings that are missing at a file's ends. */
+const LIKE_SHARE = 0.5;
+
 /** Whether a register moved during a run of zeros, or jumped at its end, by more than the values explain. */
-function contradicts({ readings, factor, digitWh }: MatchedRegister, series: Series, run: Period): boolean {
+function contradicts(
+  { readings, factor, digitWh }: MatchedRegister,
+  series: Series,
+  opposite: readonly Series[],
+  run: Period,
+): boolean {
   const findFrom = (atMs: number) => partitionPoint(0, readings.length, (i) => readings[i]!.atMs < atMs);
   const read = (i: number) => readings[Math.min(i, readings.length - 1)]!;
 
@@ -26,9 +36,16 @@ function contradicts({ readings, factor, digitWh }: MatchedRegister, series: Ser
   const valueDigitWh = series.wh.some(Boolean) ? findDigit(series.wh) : 1;
   if (valueDigitWh <= FINE_DIGIT_WH && first < end && read(end - 1).wh > read(first).wh) return true;
 
-  const roundingWh = digitWh + (end - first) * valueDigitWh;
-  const { wh } = measure(series, run.endMs, read(end + 2).atMs);
-  return factor * (read(end + 1).wh - read(first).wh) > wh + roundingWh;
+  const measureNextWh = (own: Series) => measure(own, run.endMs, read(end + 2).atMs).wh;
+  const rise = read(end + 1).wh - read(first).wh;
+
+  // The other direction explains the jump, whatever the factor, if it has a like share of its energy there.
+  const digit = digitWh / factor;
+  const riseShare = (rise - digit) / (readings.at(-1)!.wh - readings[0]!.wh + digit);
+  const oppositeWh = sumBy(opposite, measureNextWh);
+  if (oppositeWh > 0 && oppositeWh >= LIKE_SHARE * riseShare * sumBy(opposite, totalWh)) return false;
+
+  return factor * rise > measureNextWh(series) + digitWh + (end - first) * valueDigitWh;
 }
 
 /**
@@ -44,7 +61,7 @@ export function listDoubtedZeros(
     ({ startMs, endMs, wh }) => wh === 0 && opposite.every((own) => measure(own, startMs, endMs).wh === 0),
   );
   const runs = joinPeriods(zeros).filter(
-    (run) => run.endMs - run.startMs >= DAY_MS && contradicts(register, series, run),
+    (run) => run.endMs - run.startMs >= DAY_MS && contradicts(register, series, opposite, run),
   );
   return zeros.filter((zero) => runs.some((run) => overlaps(zero, run)));
 }

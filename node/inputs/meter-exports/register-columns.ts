@@ -1,10 +1,11 @@
 /** Lists the cumulative registers of a file that may count a channel's energy. */
 import { groupBy } from '../../platform/util/maps.ts';
+import { DAY_MS } from '../../platform/util/time.ts';
 import { trendOf } from './cumulative.ts';
 import { isDraw, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesRegister, namesSubflow } from './headings.ts';
-import { measureMisfits } from './register-factor.ts';
+import { isReadDaily, measureMisfits } from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
 import { type Register, type RegisterReading, type Series, seriesOf } from './series.ts';
@@ -72,6 +73,20 @@ function isRegister(file: ProfileFile, column: Column): boolean {
 const listSides = ({ timeline }: Column) =>
   ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
 
+/** A register is read at either end of its rows. A day's rows may also all repeat the reading at that day's end. */
+function listTimings(group: readonly Column[]): Pick<Register, 'key' | 'readings'>[] {
+  return listSides(group[0]!).flatMap((side) => {
+    const [key, readings] = [[...group.map(({ name }) => name), side].join('\n'), sumReadings(group, side)];
+    if (!isReadDaily(readings)) return { key, readings };
+
+    const later = readings.map(({ atMs, wh }) => ({ atMs: atMs + DAY_MS, wh }));
+    return [
+      { key, readings },
+      { key: `${key}\nlater`, readings: later },
+    ];
+  });
+}
+
 /** A column's numbers as they are written, which is enough to compare their shape. */
 function readShape(column: Column): Series[] {
   const { startMs, endMs } = column.timeline;
@@ -130,21 +145,27 @@ export function listRegistersBeside(file: ProfileFile, columns: readonly Column[
   return groups.flatMap((group) => {
     const { timeline } = group[0]!;
     const isAlone = group.length === registers.length && timeline === values.timeline;
-    const isFollowing = group.every((column) => followed.get(column) === 0);
-    const isOnly = others.length === group.length + (isFollowing ? opposite.length : 0);
-    const isStated = group.every(({ role }) => role === values.role) || (isAlone && isOnly);
+    const isStated =
+      group.every(({ role }) => role === values.role) || (isAlone && others.length === group.length);
 
     // One tariff's register does not count the whole.
     const isWhole = group.length > 1 || !isPart(group[0]!);
-    const isNamed = isStated && isWhole && timeline === values.timeline;
     const isAppliance = group.some(({ name }) => namesSubflow(name)) && !namesSubflow(values.name);
     const isInDoubt = group.some((column) => followed.get(column) === -1);
-    const kind = isInDoubt && isExport ? 'foreign' : isAppliance ? 'appliance' : isNamed ? 'named' : 'other';
-    const doubt = isInDoubt && isAlone && !isAppliance && { opposite: opposite.flatMap(readShape) };
+    const isShared = isAlone && isWhole && !isAppliance && group.every((column) => followed.has(column));
 
-    return listSides(group[0]!).map((side): Register => {
-      const key = [...group.map(({ name }) => name), side].join('\n');
-      return { key, kind, tariffs: group.length, readings: sumReadings(group, side), ...doubt };
-    });
+    const chooseKind = (): Register['kind'] => {
+      if (isInDoubt && isExport) return 'foreign';
+      if (isAppliance) return 'appliance';
+      if (isStated && isWhole && timeline === values.timeline) return 'named';
+      return isShared && !isInDoubt ? 'following' : 'other';
+    };
+    const shared = isShared && { opposite: opposite.flatMap(readShape) };
+    return listTimings(group).map((timing) => ({
+      ...timing,
+      kind: chooseKind(),
+      tariffs: group.length,
+      ...shared,
+    }));
   });
 }

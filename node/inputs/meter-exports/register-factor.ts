@@ -1,6 +1,7 @@
 /** Finds the factor between a register and the values beside it, and so whether it counts them. */
 import { mean, nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { sumBy } from '../../platform/util/sums.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { measure, type Register, type RegisterReading, type Series } from './series.ts';
 
 /** Values may differ from their register by this share, as through losses or a reading that is taken a moment late. */
@@ -12,10 +13,12 @@ const MIN_BLOCKS = 3;
 const MIN_AGREEING_BLOCKS = 0.75;
 /** The energy of a single movement may differ from the others by this share. */
 const MOVEMENT_SHARE = 0.15;
-/** Fewer movements may follow the wrong flow by chance. */
+/** Fewer movements may follow a flow, or a time of day, by chance. */
 const MIN_TELLING_MOVEMENTS = 6;
 /** A register that moves in more of its rows is not coarse, and its movements would agree with any values. */
 const MAX_MOVING_ROWS = 0.25;
+/** At dawn and dusk, a register that is read late moves beside the other direction's values. */
+const MAX_OPPOSITE_MOVES = 0.25;
 /** Values exceed their own register only where it was late. */
 const MAX_EXCEEDING_BLOCKS = 0.05;
 
@@ -29,6 +32,14 @@ export function findDigit(values: readonly number[] | Float64Array): number {
 /** The first reading, and each that differs from the one before. */
 export const listMoves = (readings: readonly RegisterReading[]): RegisterReading[] =>
   readings.filter(({ wh }, i) => i === 0 || Math.abs(wh - readings[i - 1]!.wh) > 1e-3);
+
+/** Whether shorter rows repeat a reading that changes at one time of day. The clocks may shift that by an hour. */
+export function isReadDaily(readings: readonly RegisterReading[]): boolean {
+  const moves = listMoves(readings).slice(1);
+  if (moves.length < MIN_TELLING_MOVEMENTS || moves.length > MAX_MOVING_ROWS * readings.length) return false;
+
+  return moves.every(({ atMs }) => (atMs - moves[0]!.atMs + HOUR_MS) % DAY_MS <= 2 * HOUR_MS);
+}
 
 /** A register's rise and the values' energy in one time, each with what it may be off by. */
 interface Block {
@@ -61,8 +72,8 @@ function listBlocks(readings: readonly RegisterReading[], series: Series): Block
 
 /** The times from one movement of a register to the next. Only the rows in which it moves blur them. */
 export function listMovements({ readings, kind }: Register, series: Series): Block[] {
-  // They are too weak to show that an unnamed column is a register.
-  if (kind !== 'named') return [];
+  // They are too weak to show that just any column is a register.
+  if (kind !== 'named' && kind !== 'following') return [];
 
   const moves = readings.flatMap((reading, i) => {
     const before = readings[i - 1];
@@ -119,12 +130,25 @@ export function fitMovements(movements: readonly Block[]): number | undefined {
 const measureDifference = (a: number, b: number): number => (a === b ? 0 : Math.abs(a - b) / (a + b));
 
 /** From 0 to 1, reading by reading. Blocks are too long to show at which end of its rows a coarse register is read. */
-function measureError(readings: readonly RegisterReading[], series: Series, factor: number): number {
+function measureError(all: readonly RegisterReading[], series: Series, factor: number): number {
+  const readings = isReadDaily(all) ? listMoves(all) : all;
   const errors = readings.slice(1).map((to, i) => {
     const { wh } = measure(series, readings[i]!.atMs, to.atMs);
     return measureDifference(factor * Math.abs(to.wh - readings[i]!.wh), wh);
   });
   return mean(errors);
+}
+
+/** Whether a register often moves while only the other direction has energy, as one that adds up both does. */
+function countsOpposite({ readings, opposite }: Register, series: Series): boolean {
+  if (opposite === undefined) return false;
+
+  const moves = listMoves(readings);
+  const foreign = moves.slice(1).filter(({ atMs }, i) => {
+    const hasEnergy = (own: Series) => measure(own, moves[i]!.atMs, atMs).wh > 0;
+    return !hasEnergy(series) && opposite.some(hasEnergy);
+  });
+  return foreign.length > MAX_OPPOSITE_MOVES * moves.length;
 }
 
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
@@ -133,13 +157,18 @@ export function compare(
   series: Series,
 ): { factor: number; error: number } | null | undefined {
   const { readings, kind } = register;
-  const blocks = listBlocks(readings, series);
-  if (blocks.length === 0) return undefined;
+  if (countsOpposite(register, series)) return null;
 
   // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
   const isCoarse = listMoves(readings).length - 1 <= MAX_MOVING_ROWS * readings.length;
   const coarse = isCoarse ? fitMovements(listMovements(register, series)) : undefined;
-  if (coarse !== undefined) return { factor: coarse, error: measureError(readings, series, coarse) };
+
+  // A register of the load or the generation follows a flow with a factor near 1, and only the blocks tell it apart.
+  if (coarse !== undefined && (kind === 'named' || coarse > 1))
+    return { factor: coarse, error: measureError(readings, series, coarse) };
+
+  const blocks = listBlocks(readings, series);
+  if (blocks.length === 0) return undefined;
 
   const { factor, isUnit, agreeing, exceeding } = fitFactor(blocks);
 

@@ -39,9 +39,9 @@ export interface Register {
   readonly key: string;
   /**
    * The series was computed from its `own` register. A `named` one is meant to count it, and any other must prove that.
-   * A `foreign` one is taken for the other direction's.
+   * Of two directions, a `following` one fits this better, and a `foreign` one is taken for the other's.
    */
-  readonly kind: 'own' | 'named' | 'appliance' | 'other' | 'foreign';
+  readonly kind: 'own' | 'named' | 'appliance' | 'following' | 'foreign' | 'other';
   /** The shape of the other direction's values, if the register may as well count those. */
   readonly opposite?: readonly Series[];
   /** How many registers beside the values were added. Each is rounded by itself. */

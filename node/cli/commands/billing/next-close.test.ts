@@ -1,6 +1,6 @@
 /** A close checks the month before it. `guesses.slow.test.ts` has more cases. */
 import { expect, it } from 'vitest';
-import { BOTH, isIn, JUNE, kwh, startJune, TRUE_WH, use, writeBoth } from './testing/flat.ts';
+import { BOTH, isIn, JUNE, kwh, listReadings, startJune, TRUE_WH, use, writeBoth } from './testing/flat.ts';
 
 it('names the revision that takes back what a register counted before it was put right', async () => {
   const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
@@ -44,4 +44,16 @@ it.each([
 
   lane.write('d/flat-2026-06.csv', write({ hours: [JUNE, BOTH] }));
   expect(lane.read(undefined, '2026-07').stop).toEqual(stop);
+});
+
+it('takes a register that is read once a month for no transformer', async () => {
+  const flow = (hour) => 20 + (hour % 7);
+  const readings = listReadings(flow);
+  const write = (hours) => writeBoth({ flow, hours, show: () => Math.floor(readings[hours[0]] / 1000) });
+  const fileChoices = [{ files: '*.csv', importColumn: 'Import (kWh)' }];
+  const lane = startJune(write([0, JUNE]), {}, { fileChoices });
+  await lane.book();
+
+  lane.write('d/flat-2026-06.csv', write([JUNE, BOTH]));
+  expect(lane.read(undefined, '2026-07').stop).toBe('');
 });

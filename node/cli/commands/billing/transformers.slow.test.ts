@@ -1,7 +1,17 @@
 /** A register is the witness of its values, whatever its factor, its last digit and its heading. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { startJune } from './testing/flat.ts';
+import {
+  closesWith,
+  isIn,
+  JUNE,
+  kwh,
+  listReadings,
+  range,
+  startJune,
+  use,
+  writeRows,
+} from './testing/flat.ts';
 import { meters, outages, writeMeter } from './testing/transformer.ts';
 
 const RUNS = { numRuns: 60, endOnFailure: true };
@@ -73,4 +83,49 @@ it('doubts the zeros of both directions if the register may count either', () =>
   const meter = { ...METER, home: 'roof', noise: 97_146, factor: 40, digitWh: 1000, isNamed: false };
   const { stop } = startJune(writeMeter(meter, { from: 256, hours: 400, isStale: true }).file).read();
   expect(stop).toMatch(/no import of meter flat.*no export of meter flat/s);
+});
+
+const readSun = (hour) => Math.max(0, Math.sin((((hour % 24) - 6) / 12) * Math.PI));
+const sumJune = (flow) => listReadings(flow)[JUNE] - 5_000_000;
+
+function readBoth(counted, draw, feed, show = kwh) {
+  const readings = listReadings(counted);
+  const toCells = (hour) => [show(readings[hour]), kwh(draw(hour)), kwh(feed(hour))];
+  const { stop, totals } = startJune(
+    writeRows('Meter reading (kWh),Import (kWh),Export (kWh)', toCells),
+  ).read();
+  expect([stop, totals.members[0].importWh, totals.members[0].exportWh]).toEqual([
+    '',
+    sumJune(draw),
+    sumJune(feed),
+  ]);
+}
+
+it.each([
+  ['load', 600, kwh],
+  ['load', 600, (wh) => Math.floor(wh / 1000)],
+  ['sum', 6000, kwh],
+  ['generation', 6000, kwh],
+  ['generation', 6000, (wh) => Math.floor(wh / 1000)],
+])('takes no register of the %s for a witness, beside %i W of PV', (counted, peakW, show) => {
+  const pv = (hour) => Math.round(peakW * readSun(hour) * (0.6 + (hour % 7) / 15));
+  const [draw, feed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * (use(hour) - pv(hour))));
+  readBoth({ load: use, generation: pv, sum: (hour) => draw(hour) + feed(hour) }[counted], draw, feed, show);
+});
+
+it("doubts no export for a jump of the import's register after a vacancy", () => {
+  const draw = (hour) => (isIn(hour, [480, 484]) ? 3 * use(hour) : 0);
+  readBoth(draw, draw, (hour) => (isIn(hour, [240, 490]) ? 0 : Math.round(3000 * readSun(hour))));
+});
+
+it.each([0, 24])("closes beside a day's one reading that is taken %i hours after its first row", (lead) => {
+  for (const seed of range(1, 9)) {
+    const draws = fc.sample(fc.noBias(fc.integer({ min: 100, max: 600 })), { seed, numRuns: JUNE });
+    const flow = (hour) => draws[hour] ?? 0;
+    const readings = listReadings(flow);
+    const toCells = (hour) => [readings[hour - (hour % 24) + lead], flow(hour)].map(kwh);
+
+    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+    expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
+  }
 });

@@ -93,7 +93,10 @@ describe('without options', () => {
 
     expect(() => read(write('Suund', ['Laekumine', 'Makse']))).toThrow(refusal('"Suund" does not say'));
     expect(read(write('Suund', ['Laekumine', 'Makse']), { creditSign: 'positive' }).cents).toHaveLength(4);
-    expect(read(write('Gebäude', ['Nord', 'Ost']))).toMatchObject({ cents: [500, 500, 500, 500] });
+    for (const heading of ['Category', 'Bank transaction'])
+      expect(() => read(write(heading, ['Receipt', 'Spending']))).toThrow(refusal('does not say'));
+    for (const heading of ['Gebäude', 'Sender', 'Payment method'])
+      expect(read(write(heading, ['Nord', 'Ost']))).toMatchObject({ cents: [500, 500, 500, 500] });
   });
 
   it('does not take rows beside one marked CR for money in', () => {

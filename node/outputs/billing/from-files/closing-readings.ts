@@ -1,5 +1,6 @@
 /** The books keep where each register stood at a month's end, so that the next close can check what was billed on trust. */
 import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { AGREEING_SHARE } from '../../../inputs/meter-exports/register-factor.ts';
 import { computeCapacityWh } from '../../../inputs/meter-exports/register-steps.ts';
 import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
@@ -120,12 +121,15 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, witness: Witness, closin
 
   const billedWh = closing.laterWh + sumBilledWh(month, flow, startMs, opening.atMs);
   const { factor, isFactorAssumed } = chooseFactor(witness, closing);
-  const unbilledWh = factor * (opening.wh - closing.readingWh) - billedWh;
+  const rise = opening.wh - closing.readingWh;
+  const unbilledWh = factor * rise - billedWh;
 
-  // A transformer's true factor may be larger than the assumed one.
-  if (isFactorAssumed && factor > 1 && unbilledWh < 0 && opening.wh > closing.readingWh) return 0;
+  // A transformer's true factor may be larger than the assumed one. A register that is seldom read only seemed to have one.
+  const digitWh = witness.digitWh / witness.factor;
+  const isExplained = unbilledWh < 0 || Math.abs(rise - billedWh) <= digitWh + AGREEING_SHARE * billedWh;
+  if (isFactorAssumed && factor > 1 && rise > 0 && isExplained) return 0;
 
-  const roundingWh = (witness.digitWh * factor) / witness.factor + 2 * (step?.roundingWh ?? 1);
+  const roundingWh = factor * digitWh + 2 * (step?.roundingWh ?? 1);
   const isNewMeter = unbilledWh > computeCapacityWh(witness, opening.atMs - closing.atMs);
   return isNewMeter || Math.abs(unbilledWh) <= roundingWh ? 0 : Math.round(unbilledWh);
 }
