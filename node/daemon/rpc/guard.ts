@@ -6,16 +6,15 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { bindHost, canonicalHost } from '../../platform/util/hosts.ts';
 import { KEY_PROTOCOL } from './key-protocol.ts';
 import type { PrivateReads } from './private-reads.ts';
-import { loadReadKey } from './read-key.ts';
 import type { Access } from './schema/method.ts';
-import { isSameSecret, type Token } from './token.ts';
+import type { Token } from './token.ts';
 
 export interface GuardOptions {
   /** The address the server is bound to. */
   host: string;
   token: Token;
-  /** The file is read at each use, so that replacing the key takes effect at once. */
-  readKeyPath: string;
+  /** It follows the key's file, so that replacing the key takes effect at once. */
+  isReadKey(given: string): boolean;
   privateReads: PrivateReads;
   /** Accept any IP address in Host: DNS rebinding only affects names. */
   nonLoopback: boolean;
@@ -37,7 +36,7 @@ export interface Caller {
 
 type Refusal = { status: number; error: WattmeshError };
 export type AccessDecision = Caller | Refusal;
-type HostOptions = Omit<GuardOptions, 'token' | 'readKeyPath' | 'privateReads'>;
+type HostOptions = Omit<GuardOptions, 'token' | 'isReadKey' | 'privateReads'>;
 
 /** As `checkSource`, and refuses a wrong token or read key. */
 export function checkHeaders(
@@ -133,10 +132,7 @@ function identifyCaller(headers: IncomingHttpHeaders, options: GuardOptions): Ac
   const given = String(explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '');
   if (options.token.matches(given)) return { access: 'admin', withheld: 'none' };
 
-  const isRevoked = (): boolean => {
-    const key = loadReadKey(options.readKeyPath);
-    return key === null || !isSameSecret(given, key);
-  };
+  const isRevoked = (): boolean => !options.isReadKey(given);
   if (!isRevoked()) return { access: 'read', withheld: 'none', isRevoked };
 
   return refuse(401, {

@@ -1,8 +1,9 @@
 /** The secret that unlocks private reads, in an owner-only file. Unlike the token, it lasts until it is replaced. */
 import { randomBytes } from 'node:crypto';
+import { statIfReachable } from '../../platform/files/folder-owner.ts';
 import { readTextFile } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { writeSecret } from './token.ts';
+import { isSameSecret, writeSecret } from './token.ts';
 
 /** Too long to guess, and fit for a header, a link and a WebSocket's subprotocol. */
 export const READ_KEY_TEXT = /^[\w-]{32,128}$/;
@@ -17,6 +18,19 @@ export function loadReadKey(path: string): string | null {
     if (error instanceof WattmeshError || (error as NodeJS.ErrnoException).syscall !== undefined) return null;
     throw error;
   }
+}
+
+/** Returns a test for the key that the file holds at that moment. Reading it for every request would double a call's cost. */
+export function watchReadKey(path: string): (given: string) => boolean {
+  let key: string | null = null;
+  let loaded = '';
+
+  return (given) => {
+    const file = statIfReachable(path);
+    const version = `${file?.ino} ${file?.size} ${file?.ctimeMs}`;
+    if (key === null || version !== loaded) [key, loaded] = [loadReadKey(path), version];
+    return key !== null && isSameSecret(given, key);
+  };
 }
 
 /** Writes a new key and returns it. A running node refuses the earlier one from then on. Throws RPC_TOKEN_FILE. */

@@ -1,5 +1,5 @@
 /** The secret required for writes, stored in an owner-only file. It is new at every start, except after a testnet's save. */
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
@@ -50,11 +50,8 @@ export function writeSecret(path: string, text: string): void {
   }
 }
 
-/** Compares in constant time. */
+/** Compares in constant time. Only the secret's length shows, which its format tells anyway. */
 export function isSameSecret(given: string, secret: string): boolean {
-  return timingSafeEqual(sha256(given), sha256(secret));
-}
-
-function sha256(text: string): Buffer {
-  return createHash('sha256').update(text).digest();
+  const [a, b] = [Buffer.from(given), Buffer.from(secret)];
+  return a.length === b.length && timingSafeEqual(a, b);
 }
