@@ -180,6 +180,36 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
       .waitFor();
   });
 
+  it('signs no second suspension for a lost answer, and says when a repeated one is over', async () => {
+    const listSuspensions = async () => (await call('regulator_listActions', { kind: 'suspend' })).items;
+    const before = (await listSuspensions()).length;
+    await open('regulator');
+    await type('Evidence', 'cd'.repeat(32));
+    await type('Duration (steps)', '20');
+
+    await page.route('**/', async (route) => {
+      if (!route.request().postData()?.includes('regulator_propose')) return route.continue();
+      await route.fetch();
+      return route.abort();
+    });
+    await button('Suspend').click();
+    await sanctions().getByText('the request may have arrived').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+
+    const preview = await sanctions().locator('p.quiet').last().innerText();
+    await net.advance({ steps: 1 });
+    await call('regulator_propose', {
+      action: { kind: 'lift', member: (await listSuspensions())[0].member },
+    });
+    await net.advance({ blocks: 2 });
+    await sanctions().getByText(preview).waitFor({ state: 'detached' });
+
+    await button('Suspend').click();
+    await sanctions().getByText('This repeated a request whose answer was lost').waitFor();
+    await net.advance({ blocks: 2 });
+    expect(await listSuspensions()).toHaveLength(before + 1);
+  });
+
   it('signs only the objective that was replayed, and not one that changes nothing', async () => {
     const objective = page.getByLabel('Objective to replay');
     await open('regulator');

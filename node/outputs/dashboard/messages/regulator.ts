@@ -129,6 +129,8 @@ export const regulator = {
       'in force': (step: number) => `It took effect in step ${step}.`,
     },
     dropped: (action: string) => `No block included this action, and the node has dropped it: ${action}.`,
+    repeated: (action: string) =>
+      `This repeated a request whose answer was lost, and that action is over: ${action}. To sign it anew, reload the page and send it again.`,
     needs: (missing: number, step: number) =>
       `It needs ${many(String(missing), 'more signature')} before step ${step} begins.`,
     cosign: 'The next signer runs:',

@@ -20,6 +20,10 @@ export class RpcFailure extends Error {
   }
 }
 
+/** Whether a write may have arrived. `WRITE_PENDING` can be the first failure, because a browser repeats a request by itself. */
+export const isUnanswered = ({ code }: RpcFailure): boolean =>
+  ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE', 'WRITE_PENDING'].includes(code);
+
 interface Waiting {
   id: number;
   method: string;
@@ -74,7 +78,7 @@ async function callOnce<M extends MethodName>(method: M, params: ParamsInput<M>)
       );
     }
 
-    if (code !== 'NODE_UNREACHABLE' && code !== 'RPC_BAD_RESPONSE') throw error;
+    if (!isUnanswered(error as RpcFailure)) throw error;
 
     throw new RpcFailure(
       code,

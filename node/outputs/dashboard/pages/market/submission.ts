@@ -1,7 +1,7 @@
 /** Sends an order, and remembers one that the node may have received without answering. */
 import type { Params, Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { messages } from '../../messages.ts';
-import { call, RpcFailure } from '../../rpc/client.ts';
+import { call, isUnanswered, RpcFailure } from '../../rpc/client.ts';
 import type { OpenStep } from './open-steps.ts';
 
 export type Terms = Pick<Params<'market_submitOrder'>, 'side' | 'energyWh' | 'limitMicroEurPerKwh'>;
@@ -11,8 +11,6 @@ export interface Order {
   readonly target: OpenStep;
 }
 
-/** `WRITE_PENDING` can be the first failure, because a browser repeats a request by itself. */
-const UNANSWERED_CODES = ['NODE_UNREACHABLE', 'RPC_BAD_RESPONSE', 'WRITE_PENDING'];
 const STEP_REFUSAL_CODES = [
   'NODE_NOT_IN_SYNC',
   'ORDER_BOTH_SIDES',
@@ -59,11 +57,10 @@ export async function sendOrder(order: Order): Promise<Result<'market_submitOrde
     return answer;
   } catch (error) {
     const failure = error as RpcFailure;
-    const isUnanswered = UNANSWERED_CODES.includes(failure.code);
 
     // Any other failure, such as a missing token, does not tell whether an earlier attempt arrived.
-    if (isUnanswered || isStepRefusal(failure)) forget();
-    if (isUnanswered) unanswered = [...unanswered, order];
+    if (isUnanswered(failure) || isStepRefusal(failure)) forget();
+    if (isUnanswered(failure)) unanswered = [...unanswered, order];
     throw reword(failure);
   }
 }

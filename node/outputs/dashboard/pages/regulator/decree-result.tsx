@@ -34,7 +34,16 @@ function Submitted({ proposal, decree, id }: { proposal: Proposal; decree: Decre
   const link = <HashLink what="tx" hash={id} />;
 
   const fate = log && nextStep !== undefined ? followDecree(id, log, nextStep) : undefined;
-  if (fate?.state === 'over') return null;
+  if (fate?.state === 'over' && !decree.repeated) return null;
+
+  // The form sent the id of an earlier request whose answer was lost.
+  if (fate?.state === 'over') {
+    return (
+      <p role="status" className="notice">
+        {text.repeated(proposal.name)} {link}
+      </p>
+    );
+  }
 
   if (fate && 'entry' in fate) {
     return (

@@ -9,6 +9,7 @@ import { Field, NumberField } from '../../forms/fields.tsx';
 import { readNumber } from '../../forms/read-number.ts';
 import { handleSubmit } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
+import { isUnanswered } from '../../rpc/client.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DecreeResult, type Proposal, useProposal } from './decree-result.tsx';
@@ -110,7 +111,10 @@ export function SanctionForm({ policy }: { policy: Policy }) {
   const send = () => {
     setIsTried(true);
     if (proposal === undefined || isSending || isSpent) return;
-    (kind === 'expel' ? setAsked : submit)(proposal);
+
+    // A suspension's end moves with the steps, and the node recognises only the same request as a repetition.
+    const isRepeated = attempt?.failure !== undefined && isUnanswered(attempt.failure);
+    (kind === 'expel' ? setAsked : submit)(isRepeated ? attempt.terms : proposal);
   };
 
   return (
