@@ -27,6 +27,9 @@ it('a node from "testnet add" bridges no partition, and a contract is submitted 
   const { code, err } = await wattmesh('testnet', 'add', '--dir', net.dir);
   expect(code, err).toBe(0);
   expect(await net.node('x01').call('node_info')).toMatchObject({ name: 'x01' });
+  expect((await wattmesh('testnet', 'history', '--dir', net.dir)).out).toMatch(
+    /^(?!.*exited).*x01 +started/s,
+  );
   const { height } = await net.advance({ blocks: 20 });
 
   await net.partition([['n01']]);

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import pRetry from 'p-retry';
 import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { journalPath } from '../../node/daemon/testnet-support/journal.ts';
 import {
   clearCorruptionMark,
   clearStopMark,
@@ -145,9 +146,13 @@ async function stopNode(state: State, name: string): Promise<void> {
 async function startNode(state: State, name: string, resync: boolean): Promise<string> {
   const { testnet } = state;
   const report = await prepareReport(state);
-  if (listExited(testnet).includes(name)) report({ fault: 'exit', text: `${name} had exited`, node: name });
-
   const folder = processFolder(testnet.dir, name);
+
+  // A node that was just added has no process either.
+  const hasRun = name === METERS || existsSync(journalPath(folder));
+  if (hasRun && listExited(testnet).includes(name))
+    report({ fault: 'exit', text: `${name} had exited`, node: name });
+
   const cutOff = faults.listCutOff(testnet);
   const launch = (): Promise<string> =>
     retry(state, 'PORT_BUSY', () => startStoppedNode(testnet, name, state.start));

@@ -1,6 +1,8 @@
 /** Records what is done to a testnet, for its history. */
 
+import { existsSync } from 'node:fs';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
 import { readRealMs } from '../../node/daemon/testnet-support/journal.ts';
 import { readPacedMark, refuseSaved } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listSeats } from '../../node/daemon/testnet-support/seats.ts';
@@ -100,6 +102,7 @@ export async function beginAction(parts: Actor): Promise<(deed: Deed) => void> {
 /** Records that all running nodes are about to stop: for good, or for a save. */
 export async function recordHalt(parts: Actor, kind: 'down' | 'save'): Promise<void> {
   const nodes = [...runningNodes(parts.testnet.dir, parts.testnet.manifest).keys()];
-  const text = kind === 'save' ? 'restarted for a save' : 'stopped with the testnet';
+  const ending = existsSync(faultsPath(parts.testnet.dir)) ? ', which ends all faults' : '';
+  const text = kind === 'save' ? 'restarted for a save' : `stopped with the testnet${ending}`;
   if (nodes.length > 0) (await beginAction(parts))({ kind, nodes, text });
 }

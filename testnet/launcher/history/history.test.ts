@@ -193,6 +193,15 @@ it('shows a single block that a heal undid, but no later race', () => {
   expect(net.read().omitted.races).toBe(1);
 });
 
+it('shows a single block that was undone because a stop of the testnet ended a partition', () => {
+  const net = createFolder();
+  net.tip(['n03'], 5, 'b', 4);
+  net.act(30, 'down', 'stopped with the testnet, which ends all faults', ['n03']);
+  net.reorg(['n03'], 35, 3, 1);
+
+  expect(net.tell().at(-1)).toContain('n03 dropped block 4');
+});
+
 it('tells a deep fork once, although the node notes it at each start', () => {
   const net = createFolder();
   const entry = { event: 'abandoned', forkHeight: 5, oldHeight: 805, oldHash: hashOf('b', 805) };

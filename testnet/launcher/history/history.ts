@@ -88,7 +88,9 @@ function listReorgs(sources: Sources, writes: Followed): Sighting[] {
 
 /** Whether a node held its dropped tip while a fault ended. Then that fault undid the block, and no race. */
 function followsFault({ actions, journals }: Sources, { stamp, nodes, content }: Sighting): boolean {
-  const end = actions.findLast((action) => action.kind === 'end' && compareStamps(action, stamp) <= 0);
+  const end = actions.findLast(
+    (action) => (action.kind === 'end' || action.kind === 'down') && compareStamps(action, stamp) <= 0,
+  );
   if (end === undefined) return false;
 
   const entries = journals.findLast(({ node }) => node === nodes[0])!.entries;
