@@ -2,13 +2,15 @@
  * Prints a member's balance, then verifies the member's latest trade against the community's genesis.
  *
  * Usage: npx tsx library.ts http://127.0.0.1:8645 genesis.json p-0003
+ *
+ * A members-only node needs its read key in WATTMESH_READ_KEY.
  */
 import { readFileSync } from 'node:fs';
 import { createClient, verifyProof, WattmeshError } from 'wattmesh';
 
 const [url = 'http://127.0.0.1:8645', genesisFile = 'genesis.json', member = 'p-0000'] =
   process.argv.slice(2);
-const client = createClient({ url });
+const client = createClient({ url, readKey: process.env.WATTMESH_READ_KEY });
 try {
   const statement = await client.call('prosumer_getStatement', { id: member });
   console.log(`balance: ${statement.balanceNanoEur} nanoEUR`);
