@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { genesisRoot } from '../chain/consensus/genesis.ts';
 import { genesisFromJson } from '../chain/protocol/genesis-file.ts';
-import { writeFileAtomic } from '../platform/files/atomic-write.ts';
+import { type AtomicWriteOptions, writeFileAtomic } from '../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../platform/files/read-file.ts';
 import { fromHex } from '../platform/util/bytes.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
@@ -26,7 +26,7 @@ export function readText(path: string, maxBytes = MAX_BYTES.records): string {
 }
 
 /** Writes text to a file, or to stdout if no path is given. Throws FILE_UNWRITABLE. */
-export function writeText(path: string | undefined, text: string, options: { mode?: number } = {}): void {
+export function writeText(path: string | undefined, text: string, options: AtomicWriteOptions = {}): void {
   if (path === undefined) {
     process.stdout.write(process.stdout.isTTY ? escapeControls(text) : text);
     return;

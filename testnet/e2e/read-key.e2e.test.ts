@@ -149,12 +149,16 @@ it('serves the commands that know the folder or are given the key', async () => 
     ['status', ...here],
     ['meters', 'list', ...keyFile],
     ['export', 'csv', '--out', join(root, 'csv'), ...keyFile],
+    ['prosumer', 'statement', '--format', 'csv', '--out', join(root, 'statement.csv'), ...here],
     ['key', 'rotate', ...here],
   ]) {
     const { code, out, err } = await wattmesh(...argv);
     expect(code, `${argv}: ${err}`).toBe(0);
     expect(out + err).not.toContain(readKey());
   }
+
+  for (const name of ['csv/prosumer_stats.csv', 'statement.csv'])
+    expect(modeOf(join(root, name)), name).toBe(0o600);
 
   const { findings } = JSON.parse((await wattmesh('doctor', '--json', ...here)).out);
   expect(findings.map(({ name }) => name)).toContain('sync');

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { buildSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { IS_WINDOWS } from '../util/testing/platform.ts';
@@ -46,6 +46,19 @@ describe.skipIf(IS_WINDOWS)('a short write (needs ulimit)', () => {
 });
 
 describe('writeFileAtomic', () => {
+  it.skipIf(IS_WINDOWS)(
+    'closes a new private file to others, but not one that was opened (needs file modes)',
+    () => {
+      const { path } = scratchFile();
+      writeFileAtomic(path, 'first', { isPrivate: true });
+      expect(statSync(path).mode & 0o777).toBe(0o600);
+
+      chmodSync(path, 0o640);
+      writeFileAtomic(path, 'second', { isPrivate: true });
+      expect(statSync(path).mode & 0o777).toBe(0o640);
+    },
+  );
+
   it.skipIf(IS_WINDOWS)(
     'replaces the target of a link, and keeps its mode unless one is given (needs file modes)',
     () => {

@@ -31,6 +31,8 @@ import { atEntry, changeIfSupported, type Ids, removeFile } from './stand-in.ts'
 export interface AtomicWriteOptions {
   /** Permissions before the umask. Default: those of the replaced file, or 0o666. */
   mode?: number;
+  /** Only the owner can read a new file. Unlike `mode`, this keeps the permissions of a replaced one. */
+  isPrivate?: boolean;
   /** Fail with EEXIST instead of replacing a file. */
   exclusive?: boolean;
 }
@@ -127,7 +129,8 @@ function openFor(owner: Ids | null, path: string, options: AtomicWriteOptions): 
   if (isProtected && !isDirect && mode === undefined) accessSync(path, constants.W_OK);
   const written = isDirect ? path : `${target}.${randomBytes(4).toString('hex')}.tmp`;
   const flags = isDirect && !exclusive ? 'w' : 'wx';
-  const fd = naming(path, () => openSync(written, flags, mode ?? (replaced?.mode ?? 0o666) & 0o777));
+  const newMode = options.isPrivate ? 0o600 : 0o666;
+  const fd = naming(path, () => openSync(written, flags, mode ?? (replaced?.mode ?? newMode) & 0o777));
 
   function commit(): void {
     if (isDirect) return;

@@ -131,7 +131,7 @@ function exportCommand(y: Argv): Argv {
         issuedStep: args.step,
         member: args.member,
       });
-      writeText(args.out, bundle);
+      writeText(args.out, bundle, { isPrivate: true });
       if (args.out === undefined) return;
       if (args.json) printJson({ ...result, file: args.out, bytes: bundle.length });
       printNote(

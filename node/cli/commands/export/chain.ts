@@ -71,7 +71,7 @@ async function writeBlocks(
   first: object,
   { store, nodes }: { store: ChainStore; nodes: Iterable<{ height: number; id: Uint8Array }> },
 ): Promise<number> {
-  const output = openAtomicFile(file);
+  const output = openAtomicFile(file, { isPrivate: true });
   let withoutReceipts = 0;
   try {
     output.write(`${JSON.stringify(first)}\n`);

@@ -6,6 +6,7 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import * as launcher from '../../../../testnet/launcher/state.ts';
 import { type MadeChain, makeChain, writeChainFolder } from '../../../../testnet/testing/chain-folder.ts';
 import * as proofs from '../../../outputs/proofs/verify.ts';
+import { isOpenToOthers } from '../../../platform/files/private-folder.ts';
 import { ask, failWith } from '../../testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from '../../testing/sandbox.ts';
 import { stoppedFolder } from './folder.ts';
@@ -26,6 +27,7 @@ describe("a stopped node's chain", () => {
   async function exportChain(flags) {
     const { out } = await runTyped(`export chain --data-dir node --out chain.jsonl --json ${flags}`);
     const lines = readFileSync('chain.jsonl', 'utf8').trimEnd().split('\n');
+    expect(isOpenToOthers('chain.jsonl')).toBe(false);
 
     return { result: JSON.parse(out), records: lines.map((line) => JSON.parse(line)) };
   }

@@ -92,7 +92,7 @@ function statementCommand(y: Argv): Argv {
       if (args.proofs !== undefined) {
         const { statementProofs } = await import('../../../outputs/reports/statement/proofs.ts');
         const { text, count, notes } = await statementProofs(client, statement);
-        writeText(args.proofs, text);
+        writeText(args.proofs, text, { isPrivate: true });
         printNote(
           `${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${shellWord(args.proofs)}`,
         );
@@ -104,7 +104,7 @@ function statementCommand(y: Argv): Argv {
       const isRetitled = format !== 'json' && toStep !== undefined && covered.toStep >= 0;
       const named = addDisplayNames(isRetitled ? covered : statement, await listHomeNames(client));
       if (format === 'text' && args.out === undefined) await printStatement(named);
-      else writeText(args.out, await textOf(named, format));
+      else writeText(args.out, await textOf(named, format), { isPrivate: true });
       noteCoveredSteps(args, covered);
 
       if (statement.residualNanoEur === '0') return;
