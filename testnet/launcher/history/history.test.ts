@@ -252,6 +252,23 @@ describe('finality', () => {
     ]);
   });
 
+  it('resumes before its next stall, which another node met first', () => {
+    const net = createFolder();
+    const short = (nodes) => [{ nodes, miners: 2, quorum: 3 }];
+    net.tip(ALL, 1, 'a', 20, 5);
+    net.act(10, 'kill', 'killed', ['n03'], short(['n02']));
+    net.act(40, 'start', 'started', ['n03']);
+    net.act(41, 'partition', 'partition', [], short(['n01', 'n02']));
+    net.tip(['n01', 'n02'], 42, 'a', 21, 15);
+    net.act(70, 'end', 'heal');
+
+    expect(listStalls(net).filter((line) => line.includes('n02'))).toEqual([
+      expect.stringContaining('stalled at block 5'),
+      expect.stringContaining('resumed'),
+      expect.stringContaining('stalled at block 15'),
+    ]);
+  });
+
   it('stays stalled across a recorded start that restores no quorum', () => {
     const net = createFolder();
     const minorities = [{ nodes: ['n01', 'n02'], miners: 2, quorum: 3 }];

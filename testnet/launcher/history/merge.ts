@@ -58,6 +58,9 @@ export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
       }
       // A write between two kills must stay between them.
       if (content.type === 'accepted') open.delete(lastActionKey);
+      // A node's next stall must not join a line above the end of its last one.
+      if (content.type === 'finalityResumed')
+        for (const [own, { best }] of open) if (best.content.type === 'finalityStalled') open.delete(own);
 
       group = { atMs: stamp.atMs, lastAtMs: stamp.atMs, nodes: new Set(), best: sighting };
       groups.push(group);
