@@ -210,6 +210,32 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     expect(await listSuspensions()).toHaveLength(before + 1);
   });
 
+  it('sends what the form shows if it was edited while a request got no answer', async () => {
+    const kinds = [];
+    let loseAnswer = (_value) => {};
+    const isEdited = new Promise((done) => {
+      loseAnswer = done;
+    });
+    await open('regulator');
+    await page.route('**/', async (route) => {
+      const kind = /regulator_propose.*?"kind":"(\w+)"/.exec(route.request().postData() ?? '')?.[1];
+      if (kind === undefined) return route.continue();
+      kinds.push(kind);
+      await isEdited;
+      return route.abort();
+    });
+
+    await type('Evidence', 'ef'.repeat(32));
+    await button('Suspend').click();
+    await sanctions().getByLabel('Action').selectOption('lift');
+    loseAnswer(true);
+    await sanctions().getByText('the request may have arrived').waitFor();
+    await sanctions().locator('button[type="submit"]').click();
+
+    await expect.poll(() => kinds).toEqual(['suspend', 'lift']);
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
   it('signs only the objective that was replayed, and not one that changes nothing', async () => {
     const objective = page.getByLabel('Objective to replay');
     await open('regulator');

@@ -55,7 +55,7 @@ export function useSubmission<Terms, Answer>(
     void send(terms)
       .then(
         (answer) => update({ ...latest.current, terms, answer }),
-        (failure: RpcFailure) => update({ terms, failure }),
+        (failure: RpcFailure) => update({ ...latest.current, terms, failure }),
       )
       .then(() => refresh('all'));
   };

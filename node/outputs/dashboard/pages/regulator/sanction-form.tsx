@@ -113,7 +113,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
     if (proposal === undefined || isSending || isSpent) return;
 
     // A suspension's end moves with the steps, and the node recognises only the same request as a repetition.
-    const isRepeated = attempt?.failure !== undefined && isUnanswered(attempt.failure);
+    const isRepeated = attempt?.failure !== undefined && !attempt.isReleased && isUnanswered(attempt.failure);
     (kind === 'expel' ? setAsked : submit)(isRepeated ? attempt.terms : proposal);
   };
 
