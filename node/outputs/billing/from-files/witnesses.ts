@@ -12,10 +12,13 @@ import {
 import { MIN_JUMP_WH } from '../../../inputs/meter-exports/registers.ts';
 import {
   type Interval,
+  intervalsOf,
   joinPeriods,
   overlaps,
+  type Period,
   type Series,
   sliceSeries,
+  totalWh,
   withoutIntervals,
 } from '../../../inputs/meter-exports/series.ts';
 import { consultRegister, type Witnessed } from '../../../inputs/meter-exports/witness.ts';
@@ -35,6 +38,8 @@ interface Context {
 /** A spike and its correction take two intervals. More than that, or many of them, are no glitch of the portal. */
 const MAX_ISOLATED_RUN = 2;
 const MAX_ISOLATED_SHARE = 0.01;
+/** For a shorter time, one direction is often zero while the other has energy. */
+const MIN_SHARED_OUTAGE_MS = DAY_MS / 2;
 
 function areIsolated(overloads: readonly Interval[], { wh }: Series): boolean {
   if (overloads.length >= wh.length) return false;
@@ -107,7 +112,14 @@ function checkLimit(flow: Flow, series: Series, limitW: number, context: Context
   };
 }
 
-function checkFlow(flow: Flow, isBehindMeter: boolean, context: Context): { flow: Flow; errors: string[] } {
+interface Checked {
+  readonly flow: Flow;
+  readonly errors: readonly string[];
+  /** The gaps that its register shows. */
+  readonly outages?: readonly Period[] | undefined;
+}
+
+function checkFlow(flow: Flow, isBehindMeter: boolean, context: Context): Checked {
   const { series, byFile = [], span } = flow;
   if (series === undefined) return { flow, errors: [] };
 
@@ -126,7 +138,29 @@ function checkFlow(flow: Flow, isBehindMeter: boolean, context: Context): { flow
   return {
     flow: { ...flow, series: checked.series, witness: found?.witness, counted: found?.counted },
     errors: checked.errors,
+    outages: found && [...found.counted, ...found.doubted],
   };
+}
+
+/** An outage hits both directions of a meter. One without a register has it too, where it stays zero. */
+function shareOutages(flow: Flow, all: readonly Checked[], { timeZone, warn }: Context): Flow {
+  const { series, witness, meter, span } = flow;
+  if (series === undefined || witness !== undefined || totalWh(series) === 0) return flow;
+
+  const shared = all
+    .flatMap((other) => (other.flow !== flow && other.flow.meter === meter ? (other.outages ?? []) : []))
+    .flatMap((outage) => {
+      const during = sliceSeries(series, outage);
+      return during === undefined ? [] : joinPeriods(intervalsOf(during).filter(({ wh }) => wh === 0));
+    })
+    .filter(({ startMs, endMs }) => endMs - startMs >= MIN_SHARED_OUTAGE_MS);
+
+  const first = shared.find((own) => overlaps(own, span));
+  if (first !== undefined)
+    warn(
+      `the ${nameFlow(flow)} is zero from ${minuteText(first.startMs, timeZone)} to ${minuteText(first.endMs, timeZone)}, while the other direction's values were lost; that counts as a gap`,
+    );
+  return { ...flow, series: withoutIntervals(series, joinPeriods(shared)) };
 }
 
 /** Returns the flows with the energy that their registers counted, and an error for each that cannot be right. */
@@ -134,5 +168,8 @@ export function witnessFlows(flows: readonly Flow[], context: Context): { flows:
   const isBehindMeter =
     flows.length > 1 && flows.some(({ channel }) => channel === 'load' || channel === 'pv');
   const checked = flows.map((flow) => checkFlow(flow, isBehindMeter, context));
-  return { flows: checked.map(({ flow }) => flow), errors: checked.flatMap(({ errors }) => errors) };
+  return {
+    flows: checked.map(({ flow }) => shareOutages(flow, checked, context)),
+    errors: checked.flatMap(({ errors }) => errors),
+  };
 }
