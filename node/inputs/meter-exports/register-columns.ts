@@ -1,11 +1,12 @@
 /** Lists the cumulative registers of a file that may count a channel's energy. */
+import { partitionPoint } from '../../platform/util/binary-search.ts';
 import { groupBy } from '../../platform/util/maps.ts';
-import { DAY_MS } from '../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { trendOf } from './cumulative.ts';
 import { isDraw, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { namesRegister, namesSubflow } from './headings.ts';
-import { isReadDaily, measureMisfits } from './register-factor.ts';
+import { isReadDaily, listMoves, measureMisfits } from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
 import { type Register, type RegisterReading, type Series, seriesOf } from './series.ts';
@@ -73,16 +74,29 @@ function isRegister(file: ProfileFile, column: Column): boolean {
 const listSides = ({ timeline }: Column) =>
   ['stampMs', timeline.stampMs === timeline.endMs ? 'startMs' : 'endMs'] as const;
 
+/** For rows that repeat their day's closing reading. When the clocks change, a day ends after 23 or 25 hours. */
+function moveToDayEnds(readings: readonly RegisterReading[]): RegisterReading[] {
+  const ends = listMoves(readings).map(({ atMs, wh }, i, moves) => {
+    const nextMs = moves[i + 1]?.atMs ?? Number.NaN;
+    return { atMs: Math.abs(nextMs - atMs - DAY_MS) <= HOUR_MS ? nextMs : atMs + DAY_MS, wh };
+  });
+
+  return readings.flatMap((reading) => {
+    const atMs = reading.atMs + DAY_MS;
+    const end = ends[partitionPoint(0, ends.length, (i) => ends[i]!.atMs <= atMs) - 1];
+    return end === undefined ? [] : { atMs, wh: end.wh };
+  });
+}
+
 /** A register is read at either end of its rows. A day's rows may also all repeat the reading at that day's end. */
 function listTimings(group: readonly Column[]): Pick<Register, 'key' | 'readings'>[] {
   return listSides(group[0]!).flatMap((side) => {
     const [key, readings] = [[...group.map(({ name }) => name), side].join('\n'), sumReadings(group, side)];
     if (!isReadDaily(readings)) return { key, readings };
 
-    const later = readings.map(({ atMs, wh }) => ({ atMs: atMs + DAY_MS, wh }));
     return [
       { key, readings },
-      { key: `${key}\nlater`, readings: later },
+      { key: `${key}\nlater`, readings: moveToDayEnds(readings) },
     ];
   });
 }

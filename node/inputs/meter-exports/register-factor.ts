@@ -17,8 +17,8 @@ const MOVEMENT_SHARE = 0.15;
 const MIN_TELLING_MOVEMENTS = 6;
 /** A register that moves in more of its rows is not coarse, and its movements would agree with any values. */
 const MAX_MOVING_ROWS = 0.25;
-/** At dawn and dusk, a register that is read late moves beside the other direction's values. */
-const MAX_OPPOSITE_MOVES = 0.25;
+/** Over many rows, late readings and rounding leave less than this share. */
+const MAX_TOTAL_EXCESS = 0.01;
 /** Values exceed their own register only where it was late. */
 const MAX_EXCEEDING_BLOCKS = 0.05;
 
@@ -139,16 +139,28 @@ function measureError(all: readonly RegisterReading[], series: Series, factor: n
   return mean(errors);
 }
 
-/** Whether a register often moves while only the other direction has energy, as one that adds up both does. */
-function countsOpposite({ readings, opposite }: Register, series: Series): boolean {
-  if (opposite === undefined) return false;
+/**
+ * Whether a register without a direction counts more than the values, as one of the load, the generation or both
+ * directions does. A movement with a row in which neither direction has energy may hold an outage, and is left out.
+ */
+function countsMore({ readings, opposite }: Register, series: Series, factor: number): boolean {
+  // A transformer's factor is fitted to the values, and would hide the difference.
+  if (opposite === undefined || findUnitFactor(factor) === undefined) return false;
 
-  const moves = listMoves(readings);
-  const foreign = moves.slice(1).filter(({ atMs }, i) => {
-    const hasEnergy = (own: Series) => measure(own, moves[i]!.atMs, atMs).wh > 0;
-    return !hasEnergy(series) && opposite.some(hasEnergy);
-  });
-  return foreign.length > MAX_OPPOSITE_MOVES * moves.length;
+  let [from, isSilent] = [readings[0]!, false];
+  let [rise, wh, stretches] = [0, 0, 1];
+  for (const [i, to] of readings.slice(1).entries()) {
+    isSilent ||= [series, ...opposite].every((own) => measure(own, readings[i]!.atMs, to.atMs).wh === 0);
+    if (to.wh === from.wh) continue;
+
+    if (isSilent || to.wh < from.wh) stretches++;
+    else [rise, wh] = [rise + to.wh - from.wh, wh + measure(series, from.atMs, to.atMs).wh];
+    [from, isSilent] = [to, false];
+  }
+
+  // The rounding of separate stretches cancels in part.
+  const roundingWh = factor * findDigit(readings.map((own) => own.wh)) * Math.sqrt(stretches);
+  return factor * rise > (1 + MAX_TOTAL_EXCESS) * wh + roundingWh;
 }
 
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
@@ -157,15 +169,13 @@ export function compare(
   series: Series,
 ): { factor: number; error: number } | null | undefined {
   const { readings, kind } = register;
-  if (countsOpposite(register, series)) return null;
+  const accept = (factor: number) =>
+    countsMore(register, series, factor) ? null : { factor, error: measureError(readings, series, factor) };
 
   // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
   const isCoarse = listMoves(readings).length - 1 <= MAX_MOVING_ROWS * readings.length;
   const coarse = isCoarse ? fitMovements(listMovements(register, series)) : undefined;
-
-  // A register of the load or the generation follows a flow with a factor near 1, and only the blocks tell it apart.
-  if (coarse !== undefined && (kind === 'named' || coarse > 1))
-    return { factor: coarse, error: measureError(readings, series, coarse) };
+  if (coarse !== undefined) return accept(coarse);
 
   const blocks = listBlocks(readings, series);
   if (blocks.length === 0) return undefined;
@@ -183,7 +193,7 @@ export function compare(
     kind === 'named' &&
     (isUnit || 2 * agreeing > blocks.length) &&
     exceeding <= MAX_EXCEEDING_BLOCKS * blocks.length;
-  return isAgreeing || isShort ? { factor, error: measureError(readings, series, factor) } : null;
+  return isAgreeing || isShort ? accept(factor) : null;
 }
 
 /**

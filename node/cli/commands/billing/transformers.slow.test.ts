@@ -53,6 +53,7 @@ it('stops at an outage of more than two last digits', () => {
 it.each([
   ['of the export, without a direction', { home: 'roof', register: 'export', isNamed: false }],
   ['of the import, without a direction', { home: 'roof', isNamed: false, factor: 5, digitWh: 1000 }],
+  ['in whole kWh, without a direction', { home: 'roof', isNamed: false, digitWh: 1000 }],
   ['with one long block', { home: 'roof and car', noise: 671_828, factor: 5, digitWh: 1000, stamp: 'Start' }],
 ])('bills the total of an outage by a register %s', (_, own) => {
   const meter = { ...METER, ...own };
@@ -104,6 +105,7 @@ function readBoth(counted, draw, feed, show = kwh) {
 it.each([
   ['load', 600, kwh],
   ['load', 600, (wh) => Math.floor(wh / 1000)],
+  ['sum', 600, kwh],
   ['sum', 6000, kwh],
   ['generation', 6000, kwh],
   ['generation', 6000, (wh) => Math.floor(wh / 1000)],
@@ -128,4 +130,30 @@ it.each([0, 24])("closes beside a day's one reading that is taken %i hours after
     const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
     expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
   }
+});
+
+it("closes beside a day's closing reading when a day has 25 hours", () => {
+  const flow = (hour) => (isIn(hour % 24, [8, 17]) ? 0 : use(hour) + 7 * (Math.floor(hour / 24) % 13));
+  const readings = listReadings(flow);
+  const findDayEnd = (hour) =>
+    hour < 240 ? hour - (hour % 24) + 24 : Math.max(265, hour - ((hour - 1) % 24) + 24);
+  const toCells = (hour) => [readings[findDayEnd(hour)], flow(hour)].map(kwh);
+
+  const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells, [0, JUNE + 1]));
+  expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
+});
+
+it("estimates the export for an outage that only the import's register shows", () => {
+  const feed = (hour) => Math.round(3000 * readSun(hour));
+  const draw = (hour) => (feed(hour) > 0 ? 0 : use(hour));
+  const readings = listReadings(draw, [240, 312]);
+  const toCells = (hour) =>
+    [readings[hour], ...[draw, feed].map((flow) => (isIn(hour, [240, 312]) ? 0 : flow(hour)))].map(kwh);
+  const june = startJune(writeRows('Import meter reading (kWh),Import (kWh),Export (kWh)', toCells));
+
+  expect(june.read().stop).toContain('no export of meter flat from 2026-06-11 00:00 to 2026-06-14 00:00');
+  expect(june.read('similar-days').totals.members[0]).toMatchObject({
+    importWh: sumJune(draw),
+    exportWh: sumJune(feed),
+  });
 });

@@ -31,7 +31,7 @@ const KIND_AS_TEXT = 'buchungstext';
 const OTHER_KIND = /account|konto|conto|rekening|currency/;
 /** Headings that group payments by who paid, where, how or for what. A category may be income or expense. */
 const GROUP_HEADING =
-  /\b(?:member|tenant|mieter|customer|kunde|cliente|(?:ab)?sender|mittente|flat|apartment|house|haus|building|gebaude|edificio|block|stair\w*|stiege|scala|floor|city|town|ort|stadt|citta|country|land|paese|branch|filiale|method|channel|kanal|canale|tarif\w*|month|monat|mese|notes?|betreff|reconciled)\b|^(?:from|von|unit|bank|banca|account|konto|conto)$/;
+  /\b(?:member|tenant|mieter|customer|kunde|cliente|(?:ab)?sender|mittente|flat|apartment|house|haus|building|gebaude|edificio|block|stair\w*|stiege|scala|floor|city|town|ort|stadt|citta|country|land|paese|branch|filiale|method|channel|kanal|canale|tarif\w*|month|monat|mese|notes?|betreff|reconciled)\b|^(?:from|von|bank|banca)$|\b(?:unit|account|konto|conto)$/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 

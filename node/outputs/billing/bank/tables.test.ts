@@ -95,7 +95,7 @@ describe('without options', () => {
     expect(read(write('Suund', ['Laekumine', 'Makse']), { creditSign: 'positive' }).cents).toHaveLength(4);
     for (const heading of ['Category', 'Bank transaction'])
       expect(() => read(write(heading, ['Receipt', 'Spending']))).toThrow(refusal('does not say'));
-    for (const heading of ['Gebäude', 'Sender', 'Payment method'])
+    for (const heading of ['Gebäude', 'Sender', 'Bank account', 'Payment method'])
       expect(read(write(heading, ['Nord', 'Ost']))).toMatchObject({ cents: [500, 500, 500, 500] });
   });
 
