@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { run } from '../../node/cli/testing/served-chain.ts';
 import { readDescription } from '../../node/daemon/testnet-support/description.ts';
 import { faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { journalPath } from '../../node/daemon/testnet-support/journal.ts';
 import { listStopped, wasCorrupted } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
@@ -567,6 +568,8 @@ describe("a program's faults", () => {
   it.each(['n03', 'meters'])('include %s, if it exited without a command', async (node) => {
     const events = [];
     const { faults, testnet } = takeCharge((seen) => events.push(seen));
+    // A real node opens its journal at every start.
+    writeFileSync(journalPath(nodeFolder(testnet.dir, 'n03')), '');
     await killNode(testnet, node);
     expect(faults.isActive()).toBe(true);
 
