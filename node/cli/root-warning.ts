@@ -7,6 +7,9 @@ import { printCommand, printWarning } from './output.ts';
 import { defaultDataDir } from './paths.ts';
 import { findSelectedFolder } from './selection.ts';
 
+/** Linux stamps files with the time of its last tick, and ticks at least 100 times a second. */
+const FILE_CLOCK_LAG_MS = 20;
+
 /** Prints nothing unless this is root in another user's folder. */
 export function warnOfRoot(dataDir: string): void {
   const owner = findOtherOwner(dataDir);
@@ -44,7 +47,7 @@ function listChangedFolders(argv: readonly string[], startMs: number): string[] 
 /** Never throws: the command has ended, and its exit code must stay true. */
 export function warnOfRootFiles(argv: readonly string[], startMs: number): void {
   try {
-    for (const dir of listChangedFolders(argv, startMs)) warnOfRoot(dir);
+    for (const dir of listChangedFolders(argv, startMs - FILE_CLOCK_LAG_MS)) warnOfRoot(dir);
   } catch (error) {
     printWarning(
       `cannot tell whether root has left files in another user's folder: ${(error as Error).message}`,

@@ -218,6 +218,17 @@ describe.runIf(IS_ROOT).each(RUNS)(
       );
     });
 
+    it.each([
+      [10, true],
+      [1000, false],
+    ])("takes root's file with a stamp %i ms before the command for its work: %s", async (lagMs, isNamed) => {
+      await succeed('init --data-dir node');
+      writeFiles({ 'node/new.json': {} });
+      vi.spyOn(Date, 'now').mockReturnValue(Math.floor(fs.statSync('node/new.json').ctimeMs) + lagMs);
+
+      expect((await succeed('config check --data-dir node')).includes('chown -R')).toBe(isNamed);
+    });
+
     describe('with a link planted by that user', () => {
       beforeEach(async () => {
         // Root's group may write here, and the folder is in that group, as after `install -d -o USER`.
