@@ -16,7 +16,7 @@ const IS_INCOMING =
 const INITIALS = ['dc', 'sh', 'da'];
 /** Signs, initials and words that seem to mean money out, but not surely enough to book it so. */
 const SEEMS_DEBIT =
-  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|outbound|sent|refund|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
+  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|outbound|sent|refund(?:ed)?|returned|revers(?:al|ed)|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
 /** Words that name money out within a longer kind, such as "Bonifico in uscita". As `wordsOf` gives them. */
 const NAMES_DEBIT =
   /\b(?:out(?:going|bound)|(?:payment|transfer) out|in uscita|emis|emitid[ao]|wychodzac\w+|uitgaande?|ausgehende?|\w+ausgang|kartenzahlung)\b/;
@@ -29,9 +29,13 @@ const KIND_HEADING =
 /** German banks give the kind under this heading, and Austrian ones the whole text. */
 const KIND_AS_TEXT = 'buchungstext';
 const OTHER_KIND = /account|konto|conto|rekening|currency/;
-/** Headings that group payments by who paid, where, how or for what. A category may be income or expense. */
+/** Headings that group payments by who paid, where or for what. A category or a note may say income or expense. */
 const GROUP_HEADING =
-  /\b(?:member|tenant|mieter|customer|kunde|cliente|(?:ab)?sender|mittente|flat|apartment|house|haus|building|gebaude|edificio|block|stair\w*|stiege|scala|floor|city|town|ort|stadt|citta|country|land|paese|branch|filiale|method|channel|kanal|canale|tarif\w*|month|monat|mese|notes?|betreff|reconciled)\b|^(?:from|von|bank|banca)$|\b(?:unit|account|konto|conto)$/;
+  /\b(?:member|tenant|mieter|customer|kunde|cliente|(?:ab)?sender|mittente|flat|apartment|house|haus|building|gebaude|edificio|block|stair\w*|stiege|scala|floor|city|town|ort|stadt|citta|country|land|paese|branch|filiale|tarif\w*|month|monat|mese|betreff|reconciled)\b|^(?:from|von|bank|banca)$|\b(?:unit|account|konto|conto)$/;
+/** Under a heading such as "Payment method", one known method shows that the other word is a method too. */
+const METHOD_HEADING = /\b(?:method|channel|kanal|canale)\b/;
+const IS_METHOD =
+  /^(?:cash|card|che(?:ck|que)|transfer|wire|bank|sepa|paypal|online|web|app|mobile|branch|counter|bar|karte|uberweisung|dauerauftrag|filiale|schalter|contanti|carta|bonifico|sportello)$/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 
@@ -170,8 +174,10 @@ export function checkUnmarked(table: BankTable, all: readonly Row[], options: Ba
       values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text)) &&
       (heading === '' || rows.length > 3 || values.every(({ length }) => length <= 3));
     const namesDebit = (text: string) => seemsDebit(text) || (isPair && SEEMS_DEBIT.test(text.normalize()));
+    const areMethods = METHOD_HEADING.test(heading) && values.some((text) => IS_METHOD.test(wordsOf(text)));
     const mayBeDirections =
       isPair &&
+      !areMethods &&
       !TEXT_HEADING.test(heading) &&
       !GROUP_HEADING.test(heading) &&
       !columns.some((other) => other.isIncoming);

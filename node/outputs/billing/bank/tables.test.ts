@@ -93,10 +93,17 @@ describe('without options', () => {
 
     expect(() => read(write('Suund', ['Laekumine', 'Makse']))).toThrow(refusal('"Suund" does not say'));
     expect(read(write('Suund', ['Laekumine', 'Makse']), { creditSign: 'positive' }).cents).toHaveLength(4);
-    for (const heading of ['Category', 'Bank transaction'])
+    for (const heading of ['Category', 'Bank transaction', 'Notes', 'Payment method'])
       expect(() => read(write(heading, ['Receipt', 'Spending']))).toThrow(refusal('does not say'));
-    for (const heading of ['Gebäude', 'Sender', 'Bank account', 'Payment method'])
+    for (const heading of ['Gebäude', 'Sender', 'Bank account'])
       expect(read(write(heading, ['Nord', 'Ost']))).toMatchObject({ cents: [500, 500, 500, 500] });
+    expect(read(write('Payment method', ['Überweisung', 'Twint'])).cents).toEqual([500, 500, 500, 500]);
+  });
+
+  it.each(['Returned', 'Refunded', 'Reversal'])('asks about one note "%s" among empty ones', (note) => {
+    expect(() => read(`Date,Amount,Notes\n2025-04-14,5,\n2025-04-15,2,${note}`)).toThrow(
+      refusal('does not say'),
+    );
   });
 
   it('does not take rows beside one marked CR for money in', () => {
