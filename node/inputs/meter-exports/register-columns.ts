@@ -115,8 +115,8 @@ function readShape(column: Column): Series[] {
 /** The position of the flow that a register follows clearly better than the other, or -1. A flow's columns are added. */
 function findFollowed(register: Column, flows: readonly (readonly Column[])[]): number {
   const shapes = flows.map((columns) => columns.flatMap(readShape));
-  const bySide = listSides(register).map((side) => measureMisfits(sumReadings([register], side), shapes));
-  const misfits = flows.map((_, k) => Math.min(...bySide.map((own) => own[k]!)));
+  const byTiming = listTimings([register]).map(({ readings }) => measureMisfits(readings, shapes));
+  const misfits = flows.map((_, k) => Math.min(...byTiming.map((own) => own[k]!)));
   return misfits.findIndex((misfit, k) => misfit < CLEAR_MISFIT_SHARE * misfits[1 - k]!);
 }
 

@@ -144,8 +144,10 @@ function measureError(all: readonly RegisterReading[], series: Series, factor: n
  * directions does. A movement with a row in which neither direction has energy may hold an outage, and is left out.
  */
 function countsMore({ readings, opposite }: Register, series: Series, factor: number): boolean {
-  // A transformer's factor is fitted to the values, and would hide the difference.
-  if (opposite === undefined || findUnitFactor(factor) === undefined) return false;
+  if (opposite === undefined) return false;
+
+  // A transformer's factor is fitted to the values, and would hide the difference. None is below 1.
+  if (findUnitFactor(factor) === undefined) return factor < 1;
 
   let [from, isSilent] = [readings[0]!, false];
   let [rise, wh, stretches] = [0, 0, 1];
@@ -163,6 +165,15 @@ function countsMore({ readings, opposite }: Register, series: Series, factor: nu
   return factor * rise > (1 + MAX_TOTAL_EXCESS) * wh + roundingWh;
 }
 
+/** Whether a register without a direction moves wherever only the other direction has energy, however little that is. */
+function countsOpposite({ readings, opposite = [] }: Register, series: Series): boolean {
+  const moved = readings.slice(1).flatMap((to, i) => {
+    const hasEnergy = (own: Series) => measure(own, readings[i]!.atMs, to.atMs).wh > 0;
+    return opposite.some(hasEnergy) && !hasEnergy(series) ? to.wh > readings[i]!.wh : [];
+  });
+  return moved.length >= MIN_TELLING_MOVEMENTS && moved.every(Boolean);
+}
+
 /** Null if the values contradict the register, and undefined if they are too few to tell. */
 export function compare(
   register: Register,
@@ -170,7 +181,9 @@ export function compare(
 ): { factor: number; error: number } | null | undefined {
   const { readings, kind } = register;
   const accept = (factor: number) =>
-    countsMore(register, series, factor) ? null : { factor, error: measureError(readings, series, factor) };
+    countsOpposite(register, series) || countsMore(register, series, factor)
+      ? null
+      : { factor, error: measureError(readings, series, factor) };
 
   // One outage can spoil most of a coarse register's few blocks, but only two of its movements.
   const isCoarse = listMoves(readings).length - 1 <= MAX_MOVING_ROWS * readings.length;

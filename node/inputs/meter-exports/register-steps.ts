@@ -119,18 +119,33 @@ function sumSteps(steps: readonly RegisterStep[], before: RegisterStep | undefin
   };
 }
 
+/**
+ * A home with PV has zeros or gaps in most steps, and the allowance of such a long run would hide an outage. So only the
+ * steps next to a difference are judged with it. The others form runs of their own, in which small losses add up.
+ */
+function classifySteps(steps: readonly RegisterStep[], digitWh: number): ('sound' | 'gap' | 'difference')[] {
+  const differ = (...run: RegisterStep[]) =>
+    Math.abs(sumBy(run, (own) => own.riseWh - own.valuesWh)) > digitWh + sumBy(run, (own) => own.roundingWh);
+  const isOff = steps.map((step) => !step.isChange && (step.valuesWh === 0 || differ(step)));
+  const hasGap = steps.map((step) => !step.isChange && step.hasGap);
+
+  return steps.map((step, i) => {
+    if (isOff[i]) return 'difference';
+    if (!hasGap[i]) return 'sound';
+
+    const isBeside = [i - 1, i + 1].some((k) => isOff[k] || (hasGap[k] && differ(step, steps[k]!)));
+    return isBeside ? 'difference' : 'gap';
+  });
+}
+
 export function listEpisodes(steps: readonly RegisterStep[], digitWh: number): Episode[] {
-  const isSuspect = ({ riseWh, valuesWh, roundingWh, hasGap, isChange }: RegisterStep) =>
-    !isChange && (hasGap || valuesWh === 0 || Math.abs(riseWh - valuesWh) > digitWh + roundingWh);
+  const classes = classifySteps(steps, digitWh);
 
   const episodes: ReturnType<typeof sumSteps>[] = [];
-  for (let first = 0; first < steps.length; first++) {
-    if (!isSuspect(steps[first]!)) continue;
-
-    let end = first + 1;
-    while (end < steps.length && isSuspect(steps[end]!)) end++;
-    episodes.push(sumSteps(steps.slice(first, end), steps[first - 1], digitWh));
-    first = end;
+  for (let first = 0, end = 1; first < steps.length; first = end++) {
+    while (classes[end] === classes[first]) end++;
+    if (classes[first] !== 'sound')
+      episodes.push(sumSteps(steps.slice(first, end), steps[first - 1], digitWh));
   }
 
   // A register that was off by some amount for a while, and was put right, has counted nothing more.

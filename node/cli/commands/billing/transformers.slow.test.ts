@@ -143,6 +143,52 @@ it("closes beside a day's closing reading when a day has 25 hours", () => {
   expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
 });
 
+it.each([
+  ['import', 'Import meter reading', 0, 1000],
+  ['import', 'Meter reading', 24, 1000],
+  ['export', 'Export meter reading', 24, 100],
+  ['export', 'Meter reading', 24, 1000],
+])(
+  "bills a short outage of a roof's %s by a daily %s, read after %i hours in %i Wh",
+  (way, name, lead, digit) => {
+    const net = (hour) =>
+      use(hour) - Math.round((2000 + 450 * ((5 * Math.floor(hour / 24)) % 9)) * readSun(hour));
+    const [draw, feed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * net(hour)));
+    const [counted, lost] = way === 'import' ? [draw, [257, 268]] : [feed, [250, 253]];
+    const readings = listReadings(counted);
+    const toCells = (hour) =>
+      [
+        digit * Math.floor(readings[hour - (hour % 24) + lead] / digit),
+        ...[draw, feed].map((flow) => (isIn(hour, lost) ? 0 : flow(hour))),
+      ].map(kwh);
+    const june = startJune(writeRows(`${name} (kWh),Import (kWh),Export (kWh)`, toCells));
+
+    expect(june.read().stop).toMatch(new RegExp(`no valid ${way} of meter flat from 2026-06-1[01]`));
+    const billedWh = june.read('similar-days').totals.members[0][`${way}Wh`];
+    expect(Math.abs(billedWh - sumJune(counted))).toBeLessThanOrEqual(digit);
+  },
+);
+
+it('takes no register of both directions for a witness, although a battery leaves little import', () => {
+  const feed = (hour) => Math.round(6000 * readSun(hour));
+  const draw = (hour) => (hour < 6 || isIn(hour, [24, 28]) ? use(hour) : 0);
+  readBoth((hour) => draw(hour) + feed(hour), draw, feed);
+});
+
+it("takes no register of a balcony's generation for the export's, by a factor below 1", () => {
+  const pv = (hour) => Math.round(800 * readSun(hour));
+  const feed = (hour) => (hour % 24 < 11 && hour > 240 && hour < 280 ? 0 : Math.round(0.4 * pv(hour)));
+  readBoth(pv, (hour) => (feed(hour) > 0 ? 0 : use(hour)), feed);
+});
+
+it.each([
+  [true, 40],
+  [false, 40],
+])('does not call a register unread that is the witness; named: %s, factor %i', (isNamed, factor) => {
+  const { file } = writeMeter({ ...METER, home: 'roof', isNamed, factor, digitWh: 100 });
+  expect(startJune(file).read().warnings).toEqual([]);
+});
+
 it("estimates the export for an outage that only the import's register shows", () => {
   const feed = (hour) => Math.round(3000 * readSun(hour));
   const draw = (hour) => (feed(hour) > 0 ? 0 : use(hour));
