@@ -269,6 +269,33 @@ describe('finality', () => {
     ]);
   });
 
+  it('ends a long pause above the shortage that follows it', () => {
+    const net = createFolder();
+    for (let i = 0; i <= 72; i++) net.tip(['n01'], 1 + 2 * i, 'a', 20 + i, 5);
+    net.act(146, 'partition', 'partition', [], [{ nodes: ['n01'], miners: 2, quorum: 3 }]);
+    net.tip(['n01'], 147, 'a', 93, 80);
+    net.act(170, 'end', 'heal');
+
+    expect(listStalls(net)).toEqual([
+      expect.stringContaining('stalled at block 5'),
+      expect.stringContaining('resumed'),
+      expect.stringContaining('stalled at block 80'),
+    ]);
+  });
+
+  it('resumes below its own stall on a node that catches up later', () => {
+    const net = createFolder();
+    for (let i = 0; i <= 72; i++) net.tip(['n01'], 1 + 2 * i, 'a', 20 + i, 5);
+    net.tip(['n01'], 147, 'a', 93, 80);
+    for (let i = 0; i <= 72; i++) net.tip(['n02'], 150, 'a', 20 + i, 5);
+    net.tip(['n02'], 151, 'a', 93, 80);
+
+    expect(listStalls(net).filter((line) => line.includes('n02'))).toEqual([
+      expect.stringContaining('stalled at block 5'),
+      expect.stringContaining('resumed'),
+    ]);
+  });
+
   it('stays stalled across a recorded start that restores no quorum', () => {
     const net = createFolder();
     const minorities = [{ nodes: ['n01', 'n02'], miners: 2, quorum: 3 }];

@@ -25,6 +25,7 @@ const SPREAD_MS = 30_000;
 const ACTIONS: readonly TestnetEvent['type'][] = ['fault', 'faultEnded', 'start', 'stop', 'save'];
 
 interface Group {
+  readonly place: number;
   readonly atMs: number;
   lastAtMs: number;
   readonly nodes: Set<string>;
@@ -45,28 +46,37 @@ function compareSightings({ stamp: a }: Sighting, { stamp: b }: Sighting): numbe
 export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
   const groups: Group[] = [];
   const open = new Map<string, Group>();
+  const lastFinalityPlaces = new Map<string, number>();
   let lastActionKey = '';
 
   for (const sighting of sightings.toSorted(compareSightings)) {
     const { stamp, nodes, key, detail = 0, content } = sighting;
     let group = open.get(key);
 
-    if (group === undefined || !canJoin(group, sighting)) {
+    // A node's stalls and resumptions must not join a line above its last one.
+    const isFinality = content.type === 'finalityStalled' || content.type === 'finalityResumed';
+    const minPlace = isFinality ? (lastFinalityPlaces.get(nodes[0]!) ?? 0) : 0;
+
+    if (group === undefined || group.place < minPlace || !canJoin(group, sighting)) {
       if (ACTIONS.includes(content.type)) {
         open.clear();
         lastActionKey = key;
       }
       // A write between two kills must stay between them.
       if (content.type === 'accepted') open.delete(lastActionKey);
-      // A node's next stall must not join a line above the end of its last one.
-      if (content.type === 'finalityResumed')
-        for (const [own, { best }] of open) if (best.content.type === 'finalityStalled') open.delete(own);
 
-      group = { atMs: stamp.atMs, lastAtMs: stamp.atMs, nodes: new Set(), best: sighting };
+      group = {
+        place: groups.length,
+        atMs: stamp.atMs,
+        lastAtMs: stamp.atMs,
+        nodes: new Set(),
+        best: sighting,
+      };
       groups.push(group);
       open.set(key, group);
     }
 
+    if (isFinality) lastFinalityPlaces.set(nodes[0]!, group.place);
     group.lastAtMs = stamp.atMs;
     for (const node of nodes) group.nodes.add(node);
     if (detail > (group.best.detail ?? 0)) group.best = sighting;
