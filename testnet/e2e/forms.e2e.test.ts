@@ -47,6 +47,20 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await page.keyboard.up(key);
   }
 
+  /** Decrees get no answer, once `gate` has opened. */
+  const loseAnswers = ({ arrives, gate = Promise.resolve() }) =>
+    page.route('**/', async (route) => {
+      if (!route.request().postData()?.includes('regulator_propose')) return route.continue();
+      if (arrives) await route.fetch();
+      await gate;
+      return route.abort();
+    });
+
+  async function awaitLostAnswer() {
+    await page.getByText('the request may have arrived').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+  }
+
   /** The limits of the orders with this energy. Each test has its own. */
   async function listLimits(energyWh: number) {
     await page.locator('[aria-busy="true"]').waitFor({ state: 'detached' });
@@ -187,14 +201,9 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await type('Evidence', 'cd'.repeat(32));
     await type('Duration (steps)', '20');
 
-    await page.route('**/', async (route) => {
-      if (!route.request().postData()?.includes('regulator_propose')) return route.continue();
-      await route.fetch();
-      return route.abort();
-    });
+    await loseAnswers({ arrives: true });
     await button('Suspend').click();
-    await sanctions().getByText('the request may have arrived').waitFor();
-    await page.unrouteAll({ behavior: 'wait' });
+    await awaitLostAnswer();
 
     const preview = await sanctions().locator('p.quiet').last().innerText();
     await net.advance({ steps: 1 });
@@ -208,6 +217,63 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await sanctions().getByText('This repeated a request whose answer was lost').waitFor();
     await net.advance({ blocks: 2 });
     expect(await listSuspensions()).toHaveLength(before + 1);
+  });
+
+  it.each([
+    ['arrived', 'p-0003', true],
+    ['was lost', 'p-0002', false],
+  ])(
+    'signs the shown end once after a visit to another page, if the request %s',
+    async (_, member, arrives) => {
+      const fill = async () => {
+        await sanctions().getByLabel('Member').selectOption(member);
+        await type('Evidence', '12'.repeat(32));
+        await type('Duration (steps)', '20');
+      };
+      const { nextStep } = await call('regulator_getPolicy');
+      await open('regulator');
+      await fill();
+      await loseAnswers({ arrives });
+      await button('Suspend').click();
+      await awaitLostAnswer();
+
+      await page.locator('nav a[href^="/market"]').first().click();
+      await submit().waitFor();
+      await net.advance({ steps: 1 });
+      await page.goBack();
+      await fill();
+      const later = (await call('regulator_getPolicy')).nextStep;
+      await sanctions()
+        .getByText(new RegExp(`step ${later}\\b.*again in step ${nextStep + 20}\\.`))
+        .waitFor();
+
+      await button('Suspend').click();
+      await sanctions().getByRole('status').waitFor();
+      await net.advance({ blocks: 2 });
+      const { items } = await call('regulator_listActions', { kind: 'suspend', member });
+      expect(items.map(({ untilStep }) => untilStep)).toEqual([nextStep + 20]);
+    },
+  );
+
+  it('shows the failure of a policy although another objective was chosen meanwhile', async () => {
+    const objective = page.getByLabel('Objective to replay');
+    let openGate = () => {};
+    await open('regulator');
+    await objective.selectOption('maximum-chaos');
+    await button('Replay').click();
+    await page.getByText('Replay under').waitFor();
+
+    await loseAnswers({
+      arrives: false,
+      gate: new Promise((done) => {
+        openGate = done;
+      }),
+    });
+    await button('Sign and propose').click();
+    await objective.selectOption('maximise-p2p');
+    openGate();
+    await awaitLostAnswer();
+    expect(await page.getByText('the request may have arrived').count()).toBe(1);
   });
 
   it('sends what the form shows if it was edited while a request got no answer', async () => {

@@ -104,7 +104,7 @@ function Lab({ policy }: { policy: Policy }) {
             <OnceButton isAvailable={canSign} aria-busy={signing.isSending} onClick={sign}>
               {text.propose}
             </OnceButton>
-            {!signing.attempt?.isReleased && <DecreeResult attempt={signing.attempt} />}
+            <DecreeResult attempt={signing.attempt} />
             <p className="quiet">
               {isUnchanged && !signing.isSpent && text.unchanged(name)}{' '}
               {objective === 'none' && policy.nodePolicy && text.nodePolicyStays}{' '}

@@ -7,12 +7,12 @@ import { shortHash } from '../../format.ts';
 import { Confirm, OnceButton } from '../../forms/controls.tsx';
 import { Field, NumberField } from '../../forms/fields.tsx';
 import { readNumber } from '../../forms/read-number.ts';
-import { handleSubmit } from '../../forms/submission.ts';
+import { handleSubmit, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { isUnanswered } from '../../rpc/client.ts';
+import { call, isUnanswered, type RpcFailure } from '../../rpc/client.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { DecreeResult, type Proposal, useProposal } from './decree-result.tsx';
+import { DecreeResult, type Proposal } from './decree-result.tsx';
 import { useEvidence } from './evidence.ts';
 
 const text = messages.regulator;
@@ -29,6 +29,26 @@ interface Draft {
   readonly member?: string;
   readonly evidence: string;
   readonly steps?: string;
+}
+
+/** `key` names a suspension as it was typed. */
+type Sanction = Proposal & { readonly key?: string };
+
+/** The ends of the suspensions without an answer. They outlast the form, as their request ids do. */
+const unansweredEnds = new Map<string, number>();
+
+async function sendSanction({ action, key = '' }: Sanction) {
+  try {
+    const decree = await call('regulator_propose', { action });
+    unansweredEnds.delete(key);
+    return decree;
+  } catch (error) {
+    const failure = error as RpcFailure;
+    if (action.kind === 'suspend' && isUnanswered(failure)) unansweredEnds.set(key, action.untilStep);
+    // That end has passed. Other refusals do not tell whether an earlier attempt arrived.
+    if (failure.code === 'RPC_INVALID_PARAMS') unansweredEnds.delete(key);
+    throw failure;
+  }
 }
 
 function KindChoice({ kind, onChange }: { kind: Kind; onChange(kind: Kind): void }) {
@@ -72,23 +92,27 @@ function useSanction(draft: Draft, { nextStep, timeLockSteps }: Policy) {
   const typedSteps = draft.steps ?? String(rule.min);
   const steps = readNumber(typedSteps, rule).value;
 
-  const build = (): Proposal | undefined => {
+  // The end moves with the steps, and the node recognises only the same request as a repetition.
+  const key = JSON.stringify([member, evidence.id, draft.steps && steps]);
+  const untilStep = steps === undefined ? undefined : (unansweredEnds.get(key) ?? nextStep + steps);
+
+  const build = (): Sanction | undefined => {
     if (member === '') return undefined;
     if (kind === 'lift') return { action: { kind, member }, name: text.names.lift(who) };
     if (evidence.id === undefined) return undefined;
     if (kind === 'expel')
       return { action: { kind, member, evidence: evidence.id }, name: text.names.expel(who) };
-    if (steps === undefined) return undefined;
+    if (untilStep === undefined) return undefined;
 
-    const untilStep = nextStep + steps;
     return {
+      key,
       action: { kind, member, untilStep, evidence: evidence.id },
       name: text.names.suspend(who, untilStep),
     };
   };
 
   const preview = {
-    suspend: steps !== undefined && text.preview.suspend(who, nextStep, nextStep + steps),
+    suspend: untilStep !== undefined && text.preview.suspend(who, nextStep, untilStep),
     lift: <LiftPreview member={member} name={who} />,
     expel: text.preview.expel(who, nextStep + timeLockSteps),
   }[kind];
@@ -99,7 +123,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
   const [draft, setDraft] = useState<Draft>({ kind: 'suspend', evidence: '' });
   const [isTried, setIsTried] = useState(false);
   const [asked, setAsked] = useState<Proposal | null>(null);
-  const { attempt, isSending, isSpent, submit, release } = useProposal();
+  const { attempt, isSending, isSpent, submit, release } = useSubmission(sendSanction);
   const { member, rule, typedSteps, evidence, preview, proposal } = useSanction(draft, policy);
   const { kind } = draft;
 
@@ -112,9 +136,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
     setIsTried(true);
     if (proposal === undefined || isSending || isSpent) return;
 
-    // A suspension's end moves with the steps, and the node recognises only the same request as a repetition.
-    const isRepeated = attempt?.failure !== undefined && !attempt.isReleased && isUnanswered(attempt.failure);
-    (kind === 'expel' ? setAsked : submit)(isRepeated ? attempt.terms : proposal);
+    (kind === 'expel' ? setAsked : submit)(proposal);
   };
 
   return (
