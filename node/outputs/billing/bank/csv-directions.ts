@@ -16,7 +16,7 @@ const IS_INCOMING =
 const INITIALS = ['dc', 'sh', 'da'];
 /** Signs, initials and words that seem to mean money out, but not surely enough to book it so. */
 const SEEMS_DEBIT =
-  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|outbound|sent|refund(?:ed)?|returned|revers(?:al|ed)|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
+  /^(?:\p{L}|[+-]|db|wn|(?:(?:payment|money|paid|transfer) |pay)?out|out(?:going|flow)|u[dt]|uit\p{L}*|outbound|sent|refund(?:ed)?|returned|revers(?:al|ed)|chargeback|storno|rück(?:lastschrift|zahlung|buchung|überweisung)|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
 /** Words that name money out within a longer kind, such as "Bonifico in uscita". As `wordsOf` gives them. */
 const NAMES_DEBIT =
   /\b(?:out(?:going|bound)|(?:payment|transfer) out|in uscita|emis|emitid[ao]|wychodzac\w+|uitgaande?|ausgehende?|\w+ausgang|kartenzahlung)\b/;

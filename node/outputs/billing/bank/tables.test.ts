@@ -100,6 +100,14 @@ describe('without options', () => {
     expect(read(write('Payment method', ['Überweisung', 'Twint'])).cents).toEqual([500, 500, 500, 500]);
   });
 
+  it.each(['Rücklastschrift', 'Rückzahlung', 'Chargeback', 'Storno'])(
+    'asks about the method "%s"',
+    (method) => {
+      const table = `Date,Amount,Payment method\n2025-04-14,5,Transfer\n2025-04-15,2,${method}`;
+      expect(() => read(table)).toThrow(refusal('does not say'));
+    },
+  );
+
   it.each(['Returned', 'Refunded', 'Reversal'])('asks about one note "%s" among empty ones', (note) => {
     expect(() => read(`Date,Amount,Notes\n2025-04-14,5,\n2025-04-15,2,${note}`)).toThrow(
       refusal('does not say'),
