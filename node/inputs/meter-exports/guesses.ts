@@ -4,6 +4,7 @@ import { DAY_MS } from '../../platform/util/time.ts';
 import { ChoiceError } from './choices.ts';
 import { trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
+import { findLargerPower } from './repetitions.ts';
 import { periodOf, ROUNDING_WH, type Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
 
@@ -66,6 +67,25 @@ function doubtCode(file: ProfileFile, column: Column): ChoiceError | undefined {
   );
 }
 
+/** Behind a current transformer, a register shows a fraction of the energy that the load profile beside it has. */
+export function doubtRegister(
+  file: ProfileFile,
+  column: Column,
+  options: ProfileSource,
+): ChoiceError | undefined {
+  if (file.acceptsGuesses || column.statedBy === 'user' || options.checkTotals === false) return undefined;
+
+  const power = findLargerPower(file, column);
+  if (power === undefined) return undefined;
+
+  const option = column.role === 'export' ? 'exportColumn' : 'importColumn';
+  return new ChoiceError(
+    file.headerLine,
+    `"${power.name}" has many times the energy of the register "${column.name}", as behind a current transformer`,
+    (nameOf) => `choose the column that holds the whole energy with ${nameOf(option)}`,
+  );
+}
+
 export function findGuess(
   file: ProfileFile,
   column: Column,
@@ -75,7 +95,8 @@ export function findGuess(
   if (file.acceptsGuesses) return undefined;
 
   const unit = options.unit ?? column.unit;
-  const mayHaveCode = !isRegister && options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
+  const mayHaveCode = options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
   const doubt = unit === undefined ? doubtUnit(file, column, isRegister) : undefined;
+  if (isRegister) return doubt ?? doubtRegister(file, column, options);
   return doubt ?? (mayHaveCode ? doubtCode(file, column) : undefined);
 }
