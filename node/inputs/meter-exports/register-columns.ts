@@ -78,7 +78,7 @@ const listSides = ({ timeline }: Column) =>
 function moveToDayEnds(readings: readonly RegisterReading[]): RegisterReading[] {
   const ends = listMoves(readings).map(({ atMs, wh }, i, moves) => {
     const nextMs = moves[i + 1]?.atMs ?? Number.NaN;
-    return { atMs: Math.abs(nextMs - atMs - DAY_MS) <= HOUR_MS ? nextMs : atMs + DAY_MS, wh };
+    return { atMs: nextMs - atMs <= DAY_MS + HOUR_MS ? nextMs : atMs + DAY_MS, wh };
   });
 
   return readings.flatMap((reading) => {

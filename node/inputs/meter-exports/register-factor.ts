@@ -2,7 +2,7 @@
 import { mean, nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
-import { measure, type Register, type RegisterReading, type Series } from './series.ts';
+import { combine, measure, type Register, type RegisterReading, type Series } from './series.ts';
 
 /** Values may differ from their register by this share, as through losses or a reading that is taken a moment late. */
 export const AGREEING_SHARE = 0.03;
@@ -35,7 +35,10 @@ export const listMoves = (readings: readonly RegisterReading[]): RegisterReading
 
 /** Whether shorter rows repeat a reading that changes at one time of day. The clocks may shift that by an hour. */
 export function isReadDaily(readings: readonly RegisterReading[]): boolean {
-  const moves = listMoves(readings).slice(1);
+  // After missing rows, a change shows whenever they resume.
+  const moves = readings.filter(
+    ({ atMs, wh }, i) => i > 0 && wh !== readings[i - 1]!.wh && atMs - readings[i - 1]!.atMs <= HOUR_MS,
+  );
   if (moves.length < MIN_TELLING_MOVEMENTS || moves.length > MAX_MOVING_ROWS * readings.length) return false;
 
   return moves.every(({ atMs }) => (atMs - moves[0]!.atMs + HOUR_MS) % DAY_MS <= 2 * HOUR_MS);
@@ -141,7 +144,7 @@ function measureError(all: readonly RegisterReading[], series: Series, factor: n
 
 /**
  * Whether a register without a direction counts more than the values, as one of the load, the generation or both
- * directions does. A movement with a row in which neither direction has energy may hold an outage, and is left out.
+ * directions does. A movement with a row that is missing, or without any energy, may hold an outage and is left out.
  */
 function countsMore({ readings, opposite }: Register, series: Series, factor: number): boolean {
   if (opposite === undefined) return false;
@@ -149,15 +152,15 @@ function countsMore({ readings, opposite }: Register, series: Series, factor: nu
   // A transformer's factor is fitted to the values, and would hide the difference. None is below 1.
   if (findUnitFactor(factor) === undefined) return factor < 1;
 
-  let [from, isSilent] = [readings[0]!, false];
-  let [rise, wh, stretches] = [0, 0, 1];
-  for (const [i, to] of readings.slice(1).entries()) {
-    isSilent ||= [series, ...opposite].every((own) => measure(own, readings[i]!.atMs, to.atMs).wh === 0);
-    if (to.wh === from.wh) continue;
+  const silence = combine([series, ...opposite], (whs) => Number(!whs.some(Boolean)));
+  const moves = listMoves(readings);
 
-    if (isSilent || to.wh < from.wh) stretches++;
+  let [rise, wh, stretches] = [0, 0, 1];
+  for (const [i, to] of moves.slice(1).entries()) {
+    const from = moves[i]!;
+    const { wh: silentRows, coveredMs } = measure(silence, from.atMs, to.atMs);
+    if (silentRows > 0 || coveredMs < to.atMs - from.atMs || to.wh < from.wh) stretches++;
     else [rise, wh] = [rise + to.wh - from.wh, wh + measure(series, from.atMs, to.atMs).wh];
-    [from, isSilent] = [to, false];
   }
 
   // The rounding of separate stretches cancels in part.

@@ -1,7 +1,14 @@
 /** Finds the register that counts a channel's energy, and joins its readings over all of the meter's files. */
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { sum } from '../../platform/util/sums.ts';
-import { compare, findDigit, fitMovements, listMovements } from './register-factor.ts';
+import {
+  compare,
+  findDigit,
+  fitMovements,
+  isReadDaily,
+  listMovements,
+  listMoves,
+} from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
 import {
   type FileSeries,
@@ -30,6 +37,14 @@ export const FINE_DIGIT_WH = 10;
 /** Values that exceed their register by less show no transformer. */
 const MIN_TRANSFORMER_FACTOR = 2;
 
+/** How far a daily register strays from its values, which shows at which end of the day it is read. */
+function measureDriftWh({ readings }: Register, series: Series): number {
+  if (!isReadDaily(readings)) return 0;
+
+  const offsets = listMoves(readings).map(({ atMs, wh }) => wh - measure(series, readings[0]!.atMs, atMs).wh);
+  return Math.max(...offsets) - Math.min(...offsets);
+}
+
 /** The register of each file that has one. A file of zeros relies on the other files, or else on its headings. */
 function chooseRegisters(files: readonly FileSeries[]) {
   const judged = files.map(({ registers = [], series }) =>
@@ -46,7 +61,10 @@ function chooseRegisters(files: readonly FileSeries[]) {
   const provenKeys = new Set(proven.map((own) => own?.register.key));
 
   const chosen = judged.map((all, i) => {
-    const open = all.filter(({ match }) => match === undefined).map(({ register }) => register);
+    const open = all
+      .filter(({ match }) => match === undefined)
+      .map(({ register }) => register)
+      .sort((a, b) => measureDriftWh(a, files[i]!.series) - measureDriftWh(b, files[i]!.series));
     const assumed =
       open.find(({ key }) => provenKeys.has(key)) ??
       open.find(({ kind }) => kind === 'own' || kind === 'named');

@@ -6,6 +6,7 @@ import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { computePowerW, findLimitW, findUsualPeakW, listOverloads } from './connection.ts';
 import { listDoubtedZeros } from './doubted-zeros.ts';
+import { AGREEING_SHARE } from './register-factor.ts';
 import {
   FINE_DIGIT_WH,
   findUnmatchedRegister,
@@ -64,11 +65,18 @@ interface Comparison extends Witness {
   readonly overloads: readonly Interval[];
   readonly stepMs: number;
   readonly meanW: number;
+  /** An outage only puts a register ahead of its values. One that is often behind is not read with its rows. */
+  readonly isNoisy: boolean;
   estimate(fromMs: number): number;
 }
 
-/** Between values that all have energy, a smaller difference is noise. */
+/** Between values that all have energy, or beside a noisy register, a smaller difference is noise. */
 export const MIN_DIFFERENCE_WH = 1000;
+/** Fewer steps may hold false values. */
+const MIN_STEPS_BEHIND = 3;
+
+const isBehind = ({ valuesWh, riseWh, isOwn, isChange }: RegisterStep, digitWh: number): boolean =>
+  !isOwn && !isChange && valuesWh - riseWh > digitWh + AGREEING_SHARE * valuesWh;
 
 const sumLengths = (periods: readonly Period[]): number => sumBy(periods, (own) => own.endMs - own.startMs);
 
@@ -113,10 +121,13 @@ function placeLacking(comparison: Comparison, episode: Episode): Interval[] {
   const after = { startMs: endMs, endMs: findNextEnergyMs(comparison.sound, endMs) };
   const [own, following] = [episode, after].map((period) => listHoles(comparison, period));
 
+  const isSmall = Math.abs(lackingWh) < MIN_DIFFERENCE_WH && !isOwn;
+  if (isSmall && comparison.isNoisy && listMissing(comparison, episode).length === 0) return [];
+
   const holes = own!.length > 0 || isOwn ? own! : following!;
   const fits = lackingWh <= (comparison.limitW * sumLengths(holes)) / HOUR_MS;
   if (lackingWh > 0 && fits) return spread(comparison, holes, lackingWh);
-  if (Math.abs(lackingWh) < MIN_DIFFERENCE_WH && !isOwn) return [];
+  if (isSmall) return [];
 
   const whole = [...listValues(comparison, episode), ...listMissing(comparison, { startMs, endMs })];
   whole.sort((a, b) => a.startMs - b.startMs);
@@ -144,7 +155,9 @@ function resolveEpisode(
 
   // A coarse register would have stood still in a short gap anyway.
   const wouldMove = digitWh <= FINE_DIGIT_WH || (meanW * sumLengths(missing)) / HOUR_MS > 2 * digitWh;
-  const isIdle = wouldMove && !hasOverload;
+
+  // The allowance excuses values that are there. It does not show that missing ones were zero.
+  const isIdle = wouldMove && !hasOverload && riseWh - valuesWh < digitWh + MIN_DIFFERENCE_WH;
   return {
     intervals: isIdle ? missing : spread(comparison, missing, Math.max(0, riseWh - valuesWh)),
     isIdle,
@@ -198,6 +211,7 @@ export function consultRegister(
     overloads,
     stepMs,
     meanW,
+    isNoisy: witness.steps.filter((step) => isBehind(step, register.digitWh)).length >= MIN_STEPS_BEHIND,
     estimate: createEstimator(sound, stepMs),
   };
 

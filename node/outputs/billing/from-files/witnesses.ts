@@ -151,7 +151,10 @@ function shareOutages(flow: Flow, all: readonly Checked[], { timeZone, warn }: C
     .flatMap((other) => (other.flow !== flow && other.flow.meter === meter ? (other.outages ?? []) : []))
     .flatMap((outage) => {
       const during = sliceSeries(series, outage);
-      return during === undefined ? [] : joinPeriods(intervalsOf(during).filter(({ wh }) => wh === 0));
+      const runs = during === undefined ? [] : joinPeriods(intervalsOf(during).filter(({ wh }) => wh === 0));
+
+      // Beside a battery, the gap may span weeks in which this direction was measured, and was zero each night.
+      return runs.sort((a, b) => b.endMs - b.startMs - (a.endMs - a.startMs)).slice(0, 1);
     })
     .filter(({ startMs, endMs }) => endMs - startMs >= MIN_SHARED_OUTAGE_MS);
 
