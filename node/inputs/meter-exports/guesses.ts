@@ -82,7 +82,8 @@ export function doubtRegister(
   return new ChoiceError(
     file.headerLine,
     `"${power.name}" has many times the energy of the register "${column.name}", as behind a current transformer`,
-    (nameOf) => `choose the column that holds the whole energy with ${nameOf(option)}`,
+    (nameOf) =>
+      `if the power is right, choose it with ${nameOf(option)}; if the register is, set false with ${nameOf('checkTotals')}`,
   );
 }
 

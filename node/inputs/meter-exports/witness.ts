@@ -65,7 +65,7 @@ interface Comparison extends Witness {
   readonly overloads: readonly Interval[];
   readonly stepMs: number;
   readonly meanW: number;
-  /** An outage only puts a register ahead of its values. One that is often behind is not read with its rows. */
+  /** Whether late readings explain the small differences. */
   readonly isNoisy: boolean;
   estimate(fromMs: number): number;
 }
@@ -77,6 +77,15 @@ const MIN_STEPS_BEHIND = 3;
 
 const isBehind = ({ valuesWh, riseWh, isOwn, isChange }: RegisterStep, digitWh: number): boolean =>
   !isOwn && !isChange && valuesWh - riseWh > digitWh + AGREEING_SHARE * valuesWh;
+
+/** A late reading takes from one step what it gives to the next. Short outages are never behind, and add up. */
+function isNoisy({ steps, digitWh }: Witness, episodes: readonly Episode[]): boolean {
+  if (steps.filter((step) => isBehind(step, digitWh)).length < MIN_STEPS_BEHIND) return false;
+
+  const large = episodes.filter(({ lackingWh }) => Math.abs(lackingWh) >= MIN_DIFFERENCE_WH);
+  const totalLackingWh = sumBy(steps, (step) => (step.isChange ? 0 : step.riseWh - step.valuesWh));
+  return totalLackingWh - sumBy(large, (own) => own.lackingWh) < digitWh + MIN_DIFFERENCE_WH;
+}
 
 const sumLengths = (periods: readonly Period[]): number => sumBy(periods, (own) => own.endMs - own.startMs);
 
@@ -205,17 +214,17 @@ export function consultRegister(
   const { startMs, endMs } = periodOf(sound);
   const stepMs = resolutionsOf(sound)[0]!.lengthMs;
   const meanW = (totalWh(sound) * HOUR_MS) / measure(sound, startMs, endMs).coveredMs;
+  const episodes = listEpisodes(witness.steps, register.digitWh);
   const comparison = {
     ...witness,
     sound,
     overloads,
     stepMs,
     meanW,
-    isNoisy: witness.steps.filter((step) => isBehind(step, register.digitWh)).length >= MIN_STEPS_BEHIND,
+    isNoisy: isNoisy(witness, episodes),
     estimate: createEstimator(sound, stepMs),
   };
 
-  const episodes = listEpisodes(witness.steps, register.digitWh);
   const resolved = episodes.map((episode) => resolveEpisode(comparison, episode, fillsIdle));
   const select = (wanted: boolean) =>
     resolved.flatMap(({ intervals, isIdle }) => (isIdle === wanted ? intervals : []));

@@ -125,6 +125,9 @@ it.each([
 
   expect(() => startJune(file).read()).toThrow('"Import (kW)" has many times the energy of the register');
   expect(startJune(file, {}, { fileChoices }).read().wh).toBe(TRUE_WH);
+
+  const unchecked = [{ files: 'flat-*.csv', checkTotals: false }];
+  expect(startJune(file, {}, { fileChoices: unchecked }).read().stop).toBe('');
 });
 
 it('bills a register beside the peak power of each hour', () => {
@@ -133,4 +136,26 @@ it('bills a register beside the peak power of each hour', () => {
   const file = writeRows('Import meter reading (kWh),Import (kW)', toCells, [0, JUNE + 1]);
 
   expect(startJune(file).read()).toMatchObject(closesWith(TRUE_WH));
+});
+
+it.each([
+  ['Import peak power (kW)', '4.2'],
+  ['Höchstleistung Bezug (kW)', '4.2'],
+  ['Import power (W)', '3'],
+])('bills a vacant flat nothing beside "%s" of %s', (heading, power) => {
+  const file = writeRows(`Import meter reading (kWh),${heading}`, () => ['5000.123', power], [0, JUNE + 1]);
+  expect(startJune(file).read()).toMatchObject(closesWith(0));
+});
+
+it('adds up short outages beside a register that is read late now and then', () => {
+  const readings = listReadings();
+  const toCells = (hour) =>
+    [
+      readings[hour] + (hour < 200 && hour % 48 === 3 ? 80 : 0),
+      hour > 240 && hour % 24 === 20 ? 0 : use(hour),
+    ].map(kwh);
+  const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+
+  expect(june.read().stop).toContain('no valid import');
+  expect(june.read('similar-days').wh).toBe(TRUE_WH);
 });
