@@ -32,7 +32,7 @@ function createNode(state = STATE) {
         status: () => ({ state: 'catching-up', cause: null, isBehind: true, gap: null, targetHeight: 110 }),
       },
       mempool: { stats: () => ({ count: 21, bytes: 2200 }) },
-      stats: () => ({ reorganisations: 11, deepestReorganisation: 12, blocksMined: 14, blocksStale: 13 }),
+      stats: () => ({ reorganisations: 11, deepestReorganisation: 12, blocksMined: 14, blocksOrphaned: 13 }),
       clockMs: () => 1_800_000_000_500,
       omissions: () => ({ authors: [{ author: 7, blocks: 9, omittedTransactions: 34 }] }),
     },
