@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listDelaysMs, measurePropagationMs } from './records.ts';
+import { measurePropagationMs } from './records.ts';
 import { listSent } from './sent.ts';
 
 describe('records of a run', () => {
@@ -8,8 +8,8 @@ describe('records of a run', () => {
       tips: Object.entries(times).map(([hash, atMs]) => ({ hash, atMs })),
     });
     const nodes = [saw({ a: 100, b: 1000 }), saw({ a: 130, b: 990 }), saw({ a: 150 }), saw({})];
-    expect(measurePropagationMs(listDelaysMs(nodes))).toBe((30 + 50 + 10) / 3);
-    expect(measurePropagationMs(listDelaysMs([saw({ a: 100 })]))).toBeNull();
+    expect(measurePropagationMs(nodes)).toBe((30 + 50 + 10) / 3);
+    expect(measurePropagationMs([saw({ a: 100 })])).toBeNull();
   });
 
   it('list each expired transaction once, as the first node had it', () => {

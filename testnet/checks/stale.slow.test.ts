@@ -42,25 +42,17 @@ describe('the rate of stale blocks', () => {
   });
 
   it('allows for the quick blocks of the start, and for nothing at a steady pace', () => {
-    const isOk = (blocks, stale) =>
-      staleCheck({ mined: 100, stale, propagationMs: 250, meanBlockMs: 1500, blocks }, null).ok;
-    const times = (timeOf, delayOf = (_height) => 250) =>
-      Array.from({ length: 71 }, (_, height) => ({
-        timestampMs: timeOf(height),
-        delaysMs: [delayOf(height)],
-      }));
+    const isOk = (blockTimesMs, stale) =>
+      staleCheck({ mined: 100, stale, propagationMs: 250, meanBlockMs: 1500, blockTimesMs }, null).ok;
+    const times = (timeOf) => Array.from({ length: 71 }, (_, height) => timeOf(height));
 
     // 250 ms in 1.5 s predicts 13.9 %: 16.9 % + 11.2 % of 100 blocks is 28.2.
     const steady = times((height) => 1500 * height);
     expect([28, 29].map((stale) => isOk(steady, stale))).toEqual([true, false]);
 
     // Ten blocks in 0.3 s each predict 52.8 %, and sixty in 1.7 s 12.4 %, together 18.2 %: 21.2 % + 12.3 % is 33.4.
-    const quickly = (height) => (height <= 10 ? 300 * height : 1700 * height - 14_000);
-    expect([33, 34].map((stale) => isOk(times(quickly), stale))).toEqual([true, false]);
-
-    // With 550 ms at first and 200 ms later, they predict 80.8 % and 10.0 %, together 20.2 %: 23.2 % + 12.7 % is 35.8.
-    const coldStart = times(quickly, (height) => (height < 10 ? 550 : 200));
-    expect([35, 36].map((stale) => isOk(coldStart, stale))).toEqual([true, false]);
+    const quickStart = times((height) => (height <= 10 ? 300 * height : 1700 * height - 14_000));
+    expect([33, 34].map((stale) => isOk(quickStart, stale))).toEqual([true, false]);
   });
 
   it('is not checked without measurements', () => {

@@ -2,7 +2,6 @@
 
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { staleRateAt } from '../../node/outputs/reports/chain/stale-rate.ts';
-import { mean } from '../../node/platform/util/statistics.ts';
 
 /** Allowed deviation from the rate that the delay predicts. */
 const TOLERANCE = 0.03;
@@ -15,33 +14,25 @@ export interface StaleFigures {
   /** Mean time to the other full nodes, and between blocks; null: not measured. */
   propagationMs: number | null;
   meanBlockMs: number | null;
-  /** The final blocks, in order. Without them, the pace and the delay count as steady. */
-  blocks?: readonly TimedBlock[];
-}
-
-interface TimedBlock {
-  timestampMs: number;
-  /** To each other node that followed it. */
-  delaysMs: readonly number[];
+  /** The timestamps of the final blocks, in order. Without them, the pace counts as steady. */
+  blockTimesMs?: readonly number[];
 }
 
 const FIRST_STRETCH_BLOCKS = 10;
 
 /**
- * Predicts the rate of stale blocks for each stretch of blocks by its own pace and delay; each stretch is twice as long
- * as the last. Miners begin at the lowest difficulty, while their code is still cold, so the first blocks come several
- * times faster and travel more slowly. The means hide that in a short run.
+ * Predicts the rate of stale blocks for each stretch of blocks by its own pace; each stretch is twice as long as the
+ * last. Miners begin at the lowest difficulty, so the first blocks come several times faster and fork more often. The
+ * mean spacing hides that in a short run.
  */
-function predictByStretch(propagationMs: number, blocks: readonly TimedBlock[]): number {
-  const spans = blocks.length - 1;
+function predictByPace(propagationMs: number, timesMs: readonly number[]): number {
+  const spans = timesMs.length - 1;
   let rate = 0;
 
   for (let from = 0; from < spans; from = 2 * from + FIRST_STRETCH_BLOCKS) {
     const to = Math.min(2 * from + FIRST_STRETCH_BLOCKS, spans);
-    const spacingMs = Math.max(1, (blocks[to]!.timestampMs - blocks[from]!.timestampMs) / (to - from));
-    const delaysMs = blocks.slice(from, to).flatMap((block) => block.delaysMs);
-    const delayMs = delaysMs.length > 0 ? mean(delaysMs) : propagationMs;
-    rate += (staleRateAt(delayMs, spacingMs) * (to - from)) / spans;
+    const spacingMs = Math.max(1, (timesMs[to]! - timesMs[from]!) / (to - from));
+    rate += (staleRateAt(propagationMs, spacingMs) * (to - from)) / spans;
   }
   return rate;
 }
@@ -55,7 +46,7 @@ function predictByStretch(propagationMs: number, blocks: readonly TimedBlock[]):
  * `exemption` says why the prediction may not apply to this run.
  */
 export function staleCheck(
-  { mined, stale, propagationMs, meanBlockMs, blocks = [] }: StaleFigures,
+  { mined, stale, propagationMs, meanBlockMs, blockTimesMs = [] }: StaleFigures,
   maxRate: number | null,
   exemption?: string,
 ): Check {
@@ -69,7 +60,7 @@ export function staleCheck(
 
   const explained = staleRateAt(propagationMs, meanBlockMs);
   const chance = (rate: number) => STANDARD_ERRORS * Math.sqrt((rate * (1 - rate)) / mined);
-  const withStart = Math.max(explained, predictByStretch(propagationMs, blocks));
+  const withStart = Math.max(explained, predictByPace(propagationMs, blockTimesMs));
   const high = Math.min(maxRate ?? 1, withStart + TOLERANCE);
   const low = maxRate === null ? 0 : Math.max(0, explained - TOLERANCE);
 

@@ -9,7 +9,7 @@ import { canFork, describeDisturbance, isLight, type MarketEvidence } from '../c
 import { type Evidence, skipIfPruned } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
-import { listDelaysMs, measurePropagationMs } from '../checks/records.ts';
+import { measurePropagationMs } from '../checks/records.ts';
 import { type StaleFigures, staleCheck } from '../checks/stale.ts';
 import { startCheck } from '../checks/start.ts';
 
@@ -21,16 +21,12 @@ export interface RunEvidence extends Evidence {
 }
 
 export function measureMining({ nodes, data }: Evidence): StaleFigures {
-  const delaysByHash = listDelaysMs(nodes);
   return {
     mined: nodes.reduce((sum, { blocksMined }) => sum + blocksMined, 0),
     stale: nodes.reduce((sum, { blocksStale }) => sum + blocksStale, 0),
-    propagationMs: measurePropagationMs(delaysByHash),
+    propagationMs: measurePropagationMs(nodes),
     meanBlockMs: meanBlockMsOf(data.blocks),
-    blocks: data.blocks.map(({ timestampMs, hash }) => ({
-      timestampMs,
-      delaysMs: delaysByHash.get(hash) ?? [],
-    })),
+    blockTimesMs: data.blocks.map(({ timestampMs }) => timestampMs),
   };
 }
 
