@@ -131,7 +131,9 @@ describe.skipIf(executable === null)('trading in a browser', { timeout: 600_000 
 
     await chart.tap({ position: { x: 55, y: 100 } });
     expect(await values.textContent()).toMatch(/^Fri 15 Aug, 03:00/);
-    expect(await values.textContent()).toContain(`Grid import ${(gridWh / 1000).toFixed(2)} kWh`);
+    expect(await values.textContent()).toContain(
+      `Grid import ${(Math.round(gridWh / 10) / 100).toFixed(2)} kWh`,
+    );
 
     await page.keyboard.press('ArrowRight');
     await values.getByText('Fri 15 Aug, 04:00').waitFor();
