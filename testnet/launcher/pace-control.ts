@@ -36,6 +36,7 @@ export function createPaceControl(
   const blockBudgetMs = Math.min(BUDGET_MS.block, BLOCK_DELAY_SHARE * spacingMs);
   const firstSeenMs = createLru<string, number>(KEPT_BLOCKS);
   let propagationMs = 0;
+  let delays = 0;
   let rate = 1;
 
   const recordTip = ({ hash, realMs }: PaceReport['tips'][number]): void => {
@@ -43,7 +44,10 @@ export function createPaceControl(
     if (firstMs === undefined) return void firstSeenMs.set(hash, realMs);
 
     const delayMs = Math.abs(realMs - firstMs);
-    if (delayMs < CATCH_UP_MS) propagationMs += ((delayMs - propagationMs) * BLOCK_WEIGHT) / fullNodes;
+    if (delayMs >= CATCH_UP_MS) return;
+
+    // The first delays count in full. A mean that crept up from zero would let the clock race while the nodes are cold.
+    propagationMs += (delayMs - propagationMs) * Math.max(1 / ++delays, BLOCK_WEIGHT / fullNodes);
   };
 
   return ({ responseMs, reports, maxRate, hasFaults }) => {
