@@ -159,3 +159,12 @@ it('adds up short outages beside a register that is read late now and then', () 
   expect(june.read().stop).toContain('no valid import');
   expect(june.read('similar-days').wh).toBe(TRUE_WH);
 });
+
+it.each([
+  ['in a weekly file', '', 7 * 24],
+  ['whose headings name a person', 'Max Roth ', JUNE],
+])('bills no still register instead of the power %s', (_, name, hours) => {
+  const headings = `${name}Import meter reading (kWh),${name}Import (kW)`;
+  const file = writeRows(headings, (hour) => ['5000.123', kwh(use(hour))], [0, hours]);
+  expect(() => startJune(file).read()).toThrow('has many times the energy');
+});
