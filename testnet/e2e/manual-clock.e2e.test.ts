@@ -83,7 +83,9 @@ it('goes back to a saved order after five miners were killed, and bills it', LIM
 });
 
 it('moves only on request, and for the commands that need time', LIMIT, async () => {
-  const net = await startTestnet({ miners: 4, prosumers: 0, warmUpDays: 0, seed: 1272, singleProcess: true });
+  // The timed advance below ends at any hour, and an agent that sells then would block the test's order.
+  const size = { miners: 4, prosumers: 0, warmUpDays: 0, agents: false };
+  const net = await startTestnet({ ...size, seed: 1272, singleProcess: true });
   await net.save(beside('by-kit')).finally(() => net.close());
   const { nodes } = await type(`testnet up --from ${beside('by-kit')} --single-process`);
   expect((await run('testnet status')).out).toContain('The manual clock is before step 0');
