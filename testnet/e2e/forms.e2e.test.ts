@@ -227,8 +227,9 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     async (_, member, arrives) => {
       const fill = async () => {
         await sanctions().getByLabel('Member').selectOption(member);
-        await type('Evidence', '12'.repeat(32));
-        await type('Duration (steps)', '20');
+        // A page takes the focus on arrival, so single keys could miss their field.
+        await sanctions().getByLabel('Evidence').fill('12'.repeat(32));
+        await sanctions().getByLabel('Duration (steps)').fill('20');
       };
       const { nextStep } = await call('regulator_getPolicy');
       await open('regulator');
@@ -243,9 +244,9 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
       await page.goBack();
       await fill();
       const later = (await call('regulator_getPolicy')).nextStep;
-      await sanctions()
-        .getByText(new RegExp(`step ${later}\\b.*again in step ${nextStep + 20}\\.`))
-        .waitFor();
+      await expect
+        .poll(() => sanctions().innerText(), { timeout: 15_000 })
+        .toMatch(new RegExp(`step ${later}\\b.*again in step ${nextStep + 20}\\.`));
 
       await button('Suspend').click();
       await sanctions().getByRole('status').waitFor();
