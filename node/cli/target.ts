@@ -41,6 +41,11 @@ export interface Target extends Candidate {
   secret: string | null;
 }
 
+export interface Search {
+  /** The command takes no testnet's node by default: without a named node, it uses the default data folder. */
+  ownByDefault?: boolean;
+}
+
 const PROBE_MS = 2000;
 
 /** All that is needed of a manifest. Its whole schema takes longer to load than a query takes to run. */
@@ -164,7 +169,18 @@ function listDefaults(): Candidate[] {
   return process.env.WATTMESH_DATA_DIR ? [...own, ...recent, ...opened] : [...recent, ...own, ...opened];
 }
 
-async function choose(options: NodeOptions): Promise<Candidate> {
+/** The user's own node. Throws USAGE or NODE_NONE. */
+function inDefaultFolder({ dir }: NodeOptions): Candidate {
+  if (dir !== undefined) throw usageError('--dir selects no node for this command', 'add --node NAME');
+  if (existsSync(dataFolder(defaultDataDir()).config)) return inFolder(defaultDataDir());
+
+  throw usageError(
+    `no node is named, and there is none in ${defaultDataDir()}`,
+    "add --data-dir DIR, or --node NAME for a testnet's node",
+  );
+}
+
+async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<Candidate> {
   if (options.node !== undefined && (options.rpc || options['data-dir'] !== undefined)) {
     printNote(`warning: --node is ignored, because ${options.rpc ? '--rpc' : '--data-dir'} selects the node`);
   }
@@ -176,6 +192,7 @@ async function choose(options: NodeOptions): Promise<Candidate> {
     const testnet = locateTestnet(NodeNames, options.dir);
     return inFolder(findNodeFolder(testnet.dir, requireNode(testnet, options.node).name));
   }
+  if (ownByDefault) return inDefaultFolder(options);
 
   const candidates = options.dir === undefined ? listDefaults() : inTestnet(options.dir);
   for (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
@@ -197,8 +214,8 @@ async function findDefaultFolder(url: string): Promise<string | null> {
 /**
  * Uses `--rpc`, `--data-dir`, `--node`, `--dir`, WATTMESH_RPC, or else the first responding testnet node. Throws NODE_NONE.
  */
-export async function findNode(options: NodeOptions): Promise<Target> {
-  const candidate = await choose(options);
+export async function findNode(options: NodeOptions, search: Search = {}): Promise<Target> {
+  const candidate = await choose(options, search);
   await recordTarget(candidate.dataDir, options.node);
 
   const { url, dataDir } = candidate;
