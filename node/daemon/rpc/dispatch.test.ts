@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { createDispatcher } from './dispatch.ts';
 import { minJsonBytes } from './json-size.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
+import { findMethod } from './schema/methods.ts';
 import { callBody, exampleHandlers } from './testing/server.ts';
 
 const MIB = 1024 * 1024;
@@ -130,4 +131,15 @@ it.each([
   );
 
   expect(result ?? error.data.reason).toEqual(expected);
+});
+
+it('runs only the calls that write for a client that has left, whatever their names', async () => {
+  const names = ['chain_getInfo', 'dev_getLinks', 'dev_draftContract', 'mining_stop', 'market_submitOrder'];
+  const ran = [];
+  const handlers = Object.fromEntries(names.map((name) => [name, () => ran.push(name)]));
+  const dispatcher = createDispatcher({ handlers, limits: DEFAULT_LIMITS, log() {}, checkResults: false });
+  const body = JSON.stringify(names.map((name, id) => callBody(name, findMethod(name).example().params, id)));
+
+  await dispatcher.handle(body, { access: 'admin', subscriptions: null, canAnswer: () => false });
+  expect(ran).toEqual(['mining_stop', 'market_submitOrder']);
 });

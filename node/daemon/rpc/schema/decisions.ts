@@ -81,6 +81,7 @@ export const decisionMethods = {
   prosumer_getDecisions: method({
     summary: "List the household agent's recent step and negotiation decisions, with reasons",
     access: 'member',
+    writes: false,
     light: true,
     params: () =>
       z.strictObject({

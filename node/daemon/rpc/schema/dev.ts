@@ -81,6 +81,7 @@ export const devMethods = {
   dev_getLinks: method({
     summary: 'Development only: list injected link faults',
     access: 'admin',
+    writes: false,
     light: true,
     params: () => z.strictObject({}),
     result: rules,
@@ -105,6 +106,7 @@ export const devMethods = {
   dev_draftContract: method({
     summary: 'Development only: check a negotiated trade against the pending trades, and return it unsigned',
     access: 'admin',
+    writes: false,
     light: false,
     params: () =>
       z.strictObject({

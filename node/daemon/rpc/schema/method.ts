@@ -11,6 +11,8 @@ export type Exposure = 'community' | 'readings' | 'nothing';
 export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly summary: string;
   readonly access: Access;
+  /** Whether a call may change something, and so runs even if its client has left. Default: if it needs the token. */
+  readonly writes?: boolean;
   /** Decides where a read needs the read key. Default: `community`, so that a new method is private. */
   readonly exposes?: Exposure;
   /** Whether a light node serves it: all data that it reads must be local or proven. */
@@ -33,7 +35,8 @@ export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
 export function method<P extends z.ZodObject, R extends z.ZodType>(
   definition: MethodDefinition<P, R>,
 ): MethodDefinition<P, R> {
-  return { ...definition, params: once(definition.params), result: once(definition.result) };
+  const writes = definition.writes ?? definition.access !== 'read';
+  return { ...definition, writes, params: once(definition.params), result: once(definition.result) };
 }
 
 function requestIdParam() {

@@ -365,6 +365,7 @@ export const regulatorMethods = {
   regulator_getAnswer: method({
     summary: 'Get the first answer to an action that was signed with a request id and an input hash',
     access: 'regulator',
+    writes: false,
     light: false,
     params: () => z.strictObject({ id: text(128).describe('its requestId'), inputHash: inputHashParam() }),
     result: () =>
