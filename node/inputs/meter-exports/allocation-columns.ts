@@ -90,9 +90,9 @@ function markStated(file: ProfileFile): ProfileFile {
   return { ...file, columns, isAllocated: true };
 }
 
-/** With `isChosenOnly`, as releases did that read allocations only in built-in layouts. Throws TableError. */
-export function markAllocation(read: ProfileFile, options: ProfileSource, isChosenOnly = false): ProfileFile {
-  const file = isChosenOnly || read.layout.allocation ? read : markStated(read);
+/** Throws TableError. */
+export function markAllocation(read: ProfileFile, options: ProfileSource): ProfileFile {
+  const file = read.layout.allocation ? read : markStated(read);
   const chosen = CHOSEN_PARTS.flatMap((part) => {
     const name = options[`${part}Column`];
     return name === undefined

@@ -259,9 +259,8 @@ export function convert(
   if (!file.layout.states) checkOneRegister(column);
   const readings = continuedReadings(file, column, scale, sequels);
   const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify, {
-    keepsCorrected: file.acceptsGuesses,
     // Billing may still count a jump, and names those that it does not.
-    namesResets: file.acceptsGuesses || !isQuiet,
+    namesResets: !isQuiet,
   });
   if (intervals.length === 0)
     throw refusal('has fewer than two usable register readings', 'export a longer period');

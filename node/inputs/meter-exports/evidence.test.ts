@@ -207,9 +207,6 @@ Metercode;Gesamtverbrauch [KWH];;Eigendeckung gemeinschaftliche Erzeugung [KWH];
     expect(reader.meters({ file: fileWith(text) }).notices.join()).toContain(
       '"L3" count as missing: 1, from line 4',
     );
-
-    const { meters } = new ProfileReader({ keepsUnreliable: true }).meters({ file: fileWith(text) });
-    expect(summarizeMeters(meters)).toMatchObject({ importWh: 77_000, allocations: [{ wh: 4000 }] });
   });
 
   it('has gaps where it is still to come', () => {

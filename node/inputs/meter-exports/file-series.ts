@@ -67,14 +67,14 @@ export function sumFile(
   const [{ form, column }] = summands as [Summand];
   const isUniform = summands.every((own) => own.form === form);
   const isIdle = summands.every(({ cumulative }) => cumulative) && totalWh(series) === 0;
-  const isAssumed = !file.acceptsGuesses && summands.some((own) => own.form === 'assumed');
+  const isAssumed = summands.some((own) => own.form === 'assumed');
 
   return {
-    series: isIdle && isBilled && !file.acceptsGuesses ? withStillEdges(series, column) : series,
+    series: isIdle && isBilled ? withStillEdges(series, column) : series,
     form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
     assumed: summands.filter((own) => own.form === 'assumed').map((own) => own.series),
     readingWh: findFirstReadingWh(column),
-    registers: usesRegisters && !file.acceptsGuesses ? listRegisters(file, summands, series) : [],
+    registers: usesRegisters ? listRegisters(file, summands, series) : [],
   };
 }
 

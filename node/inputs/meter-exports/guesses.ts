@@ -73,7 +73,7 @@ export function doubtRegister(
   column: Column,
   options: ProfileSource,
 ): ChoiceError | undefined {
-  if (file.acceptsGuesses || column.statedBy === 'user' || options.checkTotals === false) return undefined;
+  if (column.statedBy === 'user' || options.checkTotals === false) return undefined;
 
   const power = findLargerPower(file, column);
   if (power === undefined) return undefined;
@@ -93,8 +93,6 @@ export function findGuess(
   options: ProfileSource,
   isRegister: boolean,
 ): ChoiceError | undefined {
-  if (file.acceptsGuesses) return undefined;
-
   const unit = options.unit ?? column.unit;
   const mayHaveCode = options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
   const doubt = unit === undefined ? doubtUnit(file, column, isRegister) : undefined;

@@ -18,10 +18,10 @@ const MAX_DIGIT_WH = 1000;
 export const findFirstReadingWh = (column: Column): number | undefined =>
   namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
 
-/** Calculations 1 to 5 knew only a single column with a high reading in every row. */
+/** Whether the column has one and the same high reading in every row. */
 function isPlainlyIdle(file: ProfileFile, options: ProfileSource, column: Column): boolean {
   const isChosen = (options.column ?? options.cumulative) !== undefined || column.statedBy === 'user';
-  if (isChosen || file.finerSheet || file.skipsColumnChecks) return false;
+  if (isChosen || file.finerSheet) return false;
 
   const { known, rises, falls } = trendOf(column);
   const isStill = known.length >= MIN_STILL_READINGS && rises.length + falls === 0;
@@ -57,8 +57,7 @@ export function findQuietRegister(
 
   // A portal's known layout says what its columns hold.
   const isEnergy = isPower(column.unit) || (file.layout.roles !== undefined && !file.layout.registers);
-  if (file.acceptsGuesses || isEnergy || !(namesRegister(column.name) || options.cumulative))
-    return undefined;
+  if (isEnergy || !(namesRegister(column.name) || options.cumulative)) return undefined;
 
   const { known, falls } = trendOf(column);
   const readings = known.filter((value) => value !== 0);

@@ -44,10 +44,6 @@ describe('empty cells beside a register', () => {
     expect([series.wh.length, totalWh(series)]).toEqual([96, 45_800]);
   });
 
-  it('stay gaps in an earlier calculation', () => {
-    expect(countHours(buildFile(), {}, { ignoresStillRegisters: true })).toBe(84);
-  });
-
   it.each([
     ['it moves', 95, (row, hour) => (hour === 42 ? row.with(2, '') : row)],
     ['its next movement has no value', 89, (row, hour) => (hour === 40 ? row.with(2, '') : row)],
@@ -85,8 +81,7 @@ describe('the heading "hoog"', () => {
     (headings) => expect(listMeters(headings)).toEqual([[expect.any(String), 54]]),
   );
 
-  it('names a meter in an earlier calculation, or if a member lists it', () => {
-    expect(listMeters(TARIFFS, { ignoresHighTariff: true })).toEqual(APART);
+  it('names a meter if a member lists it', () => {
     expect(listMeters(TARIFFS, { knownIds: ['tarief', 'hoog tarief'] })).toEqual(APART);
   });
 

@@ -43,7 +43,6 @@ describe('gas and water', () => {
   ])('are left out below %j', (groups) => {
     const text = buildTable(`${groups}\n${HEADER}`, low, high, other);
     expect(read(text)).toMatchObject({ kwh: 36, layoutName: HEADER.replaceAll(';', ' | ') });
-    expect(read(text, {}, { overlooksGas: true }).kwh).toBe(144);
   });
 
   it('are left out in every column of their group, and under their own name', () => {
@@ -237,7 +236,6 @@ describe('a heading that starts with #', () => {
     expect(
       read(buildTable('Start;#1 Import (kWh);#2 Import (kWh);Shop Import (kWh)', use, use, other)).kwh,
     ).toBe(216);
-    expect(read(TWO, {}, { countsMarked: true }).kwh).toBe(180);
   });
 
   it('still names the direction of the column that it repeats', () => {
@@ -268,6 +266,5 @@ describe('a heading that starts with #', () => {
 
     expect(readColumn()).toBe('Spot (EUR/MWh)');
     expect(readColumn({ priceColumn: '#Price (EUR/MWh)' })).toBe('#Price (EUR/MWh)');
-    expect(readColumn({}, () => undefined, true)).toBe('#Price (EUR/MWh)');
   });
 });

@@ -100,13 +100,6 @@ describe('a still register', () => {
     expect(result.notices.join()).toContain('its register stood still');
   });
 
-  it('is zero in calculation 4, at the end and before a jump', () => {
-    const countGaps = (...args) =>
-      read(buildColumns(listHours(4, home), ...args), undefined, { trustsStillRegisters: true }).gaps;
-    expect(countGaps([60, 96], 'stands')).toEqual([]);
-    expect(countGaps([30, 60], 'catches up in the last empty row')).toEqual([[59, 60]]);
-  });
-
   it('is zero if it goes on without a jump, also beside rounded values', () => {
     const use = listHours(4, (hour) => (hour >= 30 && hour < 60 ? 0 : home(hour) + (hour % 7)));
     const rounded = buildColumns(use).map(([reading, kwh]) => [reading, kwh === '' ? '' : kwh.toFixed(2)]);

@@ -42,21 +42,7 @@ export interface UsualZone {
   readonly isCommunityZone?: boolean;
 }
 
-export interface QualityRule {
-  /** Uses values marked as L3 or invalid and finds meter ids as did the calculation that closed earlier months. */
-  readonly keepsUnreliable?: boolean | undefined;
-  /** Leaves every empty cell a gap, as did calculations 1 to 3. */
-  readonly ignoresStillRegisters?: boolean | undefined;
-  /** Takes "hoog" for a meter's name, as did calculations 1 to 3. */
-  readonly ignoresHighTariff?: boolean | undefined;
-  /** Takes an empty cell beside a still register for zero unless a large value follows, as did calculation 4. */
-  readonly trustsStillRegisters?: boolean | undefined;
-  /** Reads no labels above the headings, and does not compare a whole with its tariffs, as did calculations 1 to 4. */
-  readonly overlooksGas?: boolean | undefined;
-  /** Counts a column whose heading starts with #, as did calculations 1 to 4. */
-  readonly countsMarked?: boolean | undefined;
-  /** Guesses units and codes, and counts a corrected or a still register's reading as energy, as did calculations 1 to 5. */
-  readonly acceptsGuesses?: boolean | undefined;
+export interface KnownIds {
   /** Ids in use, which count even if they only name the quantity. */
   readonly knownIds?: readonly string[] | undefined;
 }
@@ -82,13 +68,13 @@ function readValues(
   part: Table,
   column: ValueColumn,
   timeline: Timeline,
-  options: ParseOptions & QualityRule,
+  options: ParseOptions,
 ) {
   try {
     const numbers = readNumbers(part, column.index, options.decimalMark, whole);
     // Exports pad the hour that daylight saving skips with zeros or empty cells.
     for (const [index, error] of timeline.invalid) if (numbers[index]) throw error;
-    const quality = readQuality(part, column.statusColumns, numbers, options.keepsUnreliable);
+    const quality = readQuality(part, column.statusColumns, numbers);
 
     const values = new Float64Array(timeline.rowIndex.length);
     const estimated: Period[] = [];
@@ -139,7 +125,7 @@ function headingOf({ names }: Table, column: number): string {
 
 function readColumns(
   content: Content,
-  options: ParseOptions & QualityRule,
+  options: ParseOptions & KnownIds,
   timeZone: string | undefined,
 ): Column[] {
   const { table, layout, times, rows } = content;
@@ -148,8 +134,7 @@ function readColumns(
     ...content,
     width: rows.valueColumns.length,
     knownIds: options.knownIds,
-    hasLowTariff: !options.ignoresHighTariff && names.some(namesLowTariff),
-    overlooksGas: options.overlooksGas === true,
+    hasLowTariff: names.some(namesLowTariff),
   };
   const proveOrder = rows.groups.length > 1 ? createOrderProver(table.rows, times.date) : undefined;
 
@@ -239,7 +224,7 @@ function rewriteCells(cells: Grid, timeFormat: string | undefined): Grid {
 function readContent(
   path: string,
   cells: ReturnType<typeof readCells>,
-  { timeFormat, keepsUnreliable, knownIds, countsMarked }: ParseOptions & QualityRule,
+  { timeFormat, knownIds }: ParseOptions & KnownIds,
 ): Content {
   const data = 'xml' in cells ? cells : rewriteCells(cells, timeFormat);
   const { layout, grid: raw } =
@@ -247,9 +232,9 @@ function readContent(
   const { grid, units } = splitCellUnits(
     layout.reshape?.(raw) ?? joinBlocks(stackTables(dayRowsToTimes(carryDays(withSerialDates(raw))))),
   );
-  const table = findTable(grid, countsMarked);
+  const table = findTable(grid);
   const times = timeColumnsOf(table);
-  const rows = groupRows(table, times.all, keepsUnreliable, knownIds);
+  const rows = groupRows(table, times.all, knownIds);
   return {
     path,
     layoutName: nameCells(cells),
@@ -305,17 +290,12 @@ function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[
 }
 
 /** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
-export function parseProfile(
-  path: string,
-  options: ParseOptions & QualityRule,
-  usual: UsualZone,
-): ProfileFile {
+export function parseProfile(path: string, options: ParseOptions & KnownIds, usual: UsualZone): ProfileFile {
   const cells = readCells(path, options.sheet);
   try {
     const content = readContent(path, cells, options);
     const parseSheet = (sheet: string) => parseProfile(path, { ...options, sheet }, usual);
-    const file = buildProfile(content, options, usual);
-    const filled = options.ignoresStillRegisters ? file : fillEmptyZeros(file, options.trustsStillRegisters);
+    const filled = fillEmptyZeros(buildProfile(content, options, usual));
     return 'xml' in cells ? filled : compareSheets(filled, cells, parseSheet);
   } catch (error) {
     if (
@@ -338,7 +318,7 @@ export function parseProfile(
   }
 }
 
-function buildProfile(content: Content, options: ParseOptions & QualityRule, usual: UsualZone): ProfileFile {
+function buildProfile(content: Content, options: ParseOptions & KnownIds, usual: UsualZone): ProfileFile {
   const { path, table, layout, times } = content;
   const isForeign =
     usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
@@ -369,8 +349,6 @@ function buildProfile(content: Content, options: ParseOptions & QualityRule, usu
     headings: table.names,
     columns,
     ignored: content.rows.ignored,
-    skipsColumnChecks: options.overlooksGas === true,
-    acceptsGuesses: options.acceptsGuesses === true,
     notices: [...noticesOf(table, columns), ...describeUnheaded(table, layout), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);

@@ -56,7 +56,6 @@ export function readQuality(
   table: Table,
   statusColumns: readonly number[],
   numbers: readonly (number | null)[],
-  keepsUnreliable = false,
 ) {
   const [missing, estimated] = [new Set<number>(), new Set<number>()];
   const notices: string[] = [];
@@ -68,11 +67,10 @@ export function readQuality(
 
     for (const [status, indexes] of groups) {
       const words = wordsOf(status);
-      if (ESTIMATED.test(words) || (keepsUnreliable && words === 'l3')) {
+      if (ESTIMATED.test(words)) {
         for (const index of indexes) estimated.add(index);
         continue;
       }
-      if (keepsUnreliable && words !== 'missing' && words !== 'neznama hodnota') continue;
 
       const zeros = indexes.filter((index) => numbers[index] === 0);
       const isSuspect =

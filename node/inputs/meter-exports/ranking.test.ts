@@ -221,12 +221,6 @@ describe('meters whose times never overlap', () => {
     expect(meters).toMatchObject([{ id, importWh: 2412 }]);
     expect(notices.includes('read as one meter')).toBe(hasNotice);
   });
-
-  it('stay together for a month that an earlier release closed', () => {
-    const reader = new ProfileReader({ timeZone: 'Europe/Rome', keepsUnreliable: true });
-    const { meters } = reader.meters({ file: fileWith(halves('Kz', 'X1001', 'X1002')) });
-    expect(summarizeMeters(meters).meters).toHaveLength(1);
-  });
 });
 
 describe('a word for the quantity', () => {
@@ -249,10 +243,5 @@ describe('a word for the quantity', () => {
     const { meters } = new ProfileReader({ timeZone: 'Europe/Rome' }).meters({ file: fileWith(text) });
     expect(meters).toMatchObject([{ id: 'Vorschub', isStated: false }]);
     expect(read(text)).toMatchObject(LOAD_ONLY);
-  });
-
-  it('remains the id for a month that an earlier release closed', () => {
-    const reader = new ProfileReader({ timeZone: 'Europe/Rome', keepsUnreliable: true });
-    expect(reader.meters({ file: fileWith(loads('t,Wh,Name', 'Vorschub')) }).meters[0].id).toBe('Vorschub');
   });
 });

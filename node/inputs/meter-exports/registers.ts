@@ -85,10 +85,7 @@ function addLower(kept: RegisterReading[], reading: RegisterReading): void {
  * Drops spikes, dips after which the register continues where it was, zeros before the first true reading, and readings
  * that a later one corrects downwards.
  */
-export function withoutGlitches(
-  readings: readonly RegisterReading[],
-  keepsCorrected = false,
-): RegisterReading[] {
+export function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[] {
   const limitWh = jumpLimitWh(readings);
   const kept: RegisterReading[] = [];
   let nextChange = 0;
@@ -104,7 +101,7 @@ export function withoutGlitches(
         ? wh === 0 && after > limitWh
         : after >= before && (wh < before || (wh > after && before > 0));
     if (isGlitch) continue;
-    if (keepsCorrected || before === undefined || wh >= before) kept.push(reading);
+    if (before === undefined || wh >= before) kept.push(reading);
     else addLower(kept, reading);
   }
   return kept;
@@ -127,10 +124,10 @@ export function registerIntervals(
   all: readonly RegisterReading[],
   reportsChangesOnly: boolean,
   notify: (notice: string) => void,
-  { keepsCorrected = false, namesResets = true } = {},
+  { namesResets = true } = {},
 ) {
   const distinct = all.filter(({ atMs }, i) => atMs !== all[i + 1]?.atMs);
-  const readings = withoutGlitches(distinct, keepsCorrected);
+  const readings = withoutGlitches(distinct);
   if (readings.length < distinct.length)
     notify(`register readings ignored as spikes or dips: ${distinct.length - readings.length}`);
 

@@ -47,12 +47,7 @@ function describesSeries({ rows }: Table, column: number, keys: readonly number[
 }
 
 /** The groups in order of appearance, the columns that hold values, and what the other columns are. */
-export function groupRows(
-  table: Table,
-  times: readonly number[],
-  keepsEarlierIds = false,
-  knownIds: readonly string[] = [],
-) {
+export function groupRows(table: Table, times: readonly number[], knownIds: readonly string[] = []) {
   const others = [...table.names.keys()].filter((column) => !times.includes(column));
   const numbers = others.filter((column) => holdsValues(sampleOf(table, column)) && !holdsIds(table, column));
   const texts = others.filter((column) => !numbers.includes(column) && sampleOf(table, column).length > 0);
@@ -61,7 +56,7 @@ export function groupRows(
     areUnits(valuesOf(table, column).filter((text) => !isMissing(text)));
   const units = texts.filter((column) => namesUnit(table.names[column]!) || holdsUnits(column));
   const isCaption = (word: string) =>
-    !keepsEarlierIds && namesOnlyQuantity(word) && !knownIds.map(wordsOf).includes(wordsOf(word));
+    namesOnlyQuantity(word) && !knownIds.map(wordsOf).includes(wordsOf(word));
   const keys = findKeyColumns(table, { times, texts, numbers, units }, isCaption);
 
   const listUnexplained = () =>
@@ -70,7 +65,7 @@ export function groupRows(
         ![...Object.values(keys), ...units].includes(column) &&
         !describesSeries(table, column, [keys.register, keys.label]),
     );
-  const isOpen = !keepsEarlierIds && (keys.meter < 0 || constantWord(table, keys.meter) !== '');
+  const isOpen = keys.meter < 0 || constantWord(table, keys.meter) !== '';
   const successive = findSuccessiveIds(table, isOpen ? listUnexplained() : [], keys.meter < 0);
   if (keys.meter < 0) keys.meter = successive.column;
 

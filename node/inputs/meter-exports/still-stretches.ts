@@ -75,7 +75,7 @@ function findMovements(values: Float64Array, bounds: Float64Array, step: 1 | -1)
 }
 
 /** For each value, how much the register rose during its interval; NaN without both readings. */
-export const listRises = (bounds: Float64Array): Float64Array =>
+const listRises = (bounds: Float64Array): Float64Array =>
   bounds.subarray(1).map((reading, i) => reading - bounds[i]!);
 
 /** `bounds` are the register's readings at the start of each interval, and at the end of the last. */

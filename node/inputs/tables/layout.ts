@@ -202,11 +202,8 @@ function isUnlabelledTotal(row: Row, rows: readonly Row[], dateColumn: number): 
   );
 }
 
-/**
- * `countsMarked` gives a # no meaning in a heading, as did the calculations that closed earlier months. Throws TableError
- * if there is no data, or a row has values without a date or does not fit the header.
- */
-export function findTable(grid: Grid, countsMarked = false): Table {
+/** Throws TableError if there is no data, or a row has values without a date or does not fit the header. */
+export function findTable(grid: Grid): Table {
   const dateColumn = findDateColumn(grid.rows);
   if (dateColumn < 0) {
     const row = grid.rows.find((candidate) => hasValue(candidate, 0)) ?? grid.rows[1];
@@ -219,7 +216,7 @@ export function findTable(grid: Grid, countsMarked = false): Table {
   while (dated[first - 1]) first--;
   const above = grid.rows.slice(0, first);
   const sample = grid.rows.slice(first, first + SAMPLE_ROWS).filter((_, i) => dated[first + i]);
-  const markedHeader = countsMarked ? undefined : findMarkedHeader(above, sample, dateColumn);
+  const markedHeader = findMarkedHeader(above, sample, dateColumn);
   const header = headerRows(above, dateColumn, markedHeader);
   const headerWidth = header[0] && Math.max(...header.map(({ cells }) => cells.length));
   const repeated = new Set(above.map(({ cells }) => cells.join()));
@@ -257,7 +254,7 @@ export function findTable(grid: Grid, countsMarked = false): Table {
       .filter((row) => !header.some(({ line }) => line === row.line))
       .map((row) => cleanText(filled(row).join(' '))),
     names,
-    marked: countsMarked ? names.map(() => false) : findMarks(header, names),
+    marked: findMarks(header, names),
     rowAbove: header[0] && above.findLast(({ line }) => line < header[0]!.line),
     headerLine: header[0]?.line ?? 0,
     dateColumn,

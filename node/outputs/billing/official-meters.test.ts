@@ -19,7 +19,11 @@ function readBesideStill(headings: string, toKwh: (hour: number) => number, opti
   writeFileSync(file, [`End,${headings}`, ...rows].join('\n'));
 
   const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file, ...options });
-  const { byMember } = assignMeters(meters, new Map(), { member: 'p-0001', heldDuring: () => undefined });
+  const { byMember } = assignMeters(meters, new Map(), {
+    member: 'p-0001',
+    heldDuring: () => undefined,
+    connections: new Map(),
+  });
   const official = byMember.get('p-0001');
   return [totalWh(official.import), totalWh(official.export)];
 }

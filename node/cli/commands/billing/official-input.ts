@@ -119,23 +119,13 @@ const findEntry = (file: CommunityFile | null, register: Register, id: string) =
   file?.members.find(({ name }) => name.normalize() === register.get(id)?.name.normalize());
 
 /** `args.member` is the member's id. */
-function readMeters(
-  args: OfficialOptions,
-  { period, register, connections }: Membership,
-  reading: number,
-): MeterReading {
+function readMeters(args: OfficialOptions, { period, register, connections }: Membership): MeterReading {
   if (!args.files?.length) return { meters: new Map(), sources: new Map(), notices: [], guesses: [] };
   const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const log = new ReadingLog();
   const reader = new ProfileReader({
     log,
     isBilled: true,
-    ignoresStillRegisters: reading < 2,
-    ignoresHighTariff: reading < 2,
-    trustsStillRegisters: reading < 3,
-    overlooksGas: reading < 3,
-    countsMarked: reading < 3,
-    acceptsGuesses: reading < 4,
     // An option of this run is no stale choice.
     isStrict:
       file !== null && args.timeZone === undefined && Object.keys(profileReadOptions(args)).length === 0,
@@ -156,17 +146,17 @@ function readMeters(
     member: args.member,
     direction: args.direction,
     heldDuring,
-    connections: reading < 4 ? undefined : connections,
+    connections,
   });
   return { meters: byMember, sources, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
 }
 
-function readPrices(args: OfficialOptions, reading: number) {
+function readPrices(args: OfficialOptions) {
   if (args.prices === undefined) return { prices: undefined, unitDoubt: undefined, doubts: [] };
 
   const doubts: string[] = [];
   const warn = (text: string) => doubts.push(`${args.prices}: ${text}`);
-  const { prices, unitDoubt } = readPriceFile(args.prices, priceReadOptions(args), warn, reading < 3);
+  const { prices, unitDoubt } = readPriceFile(args.prices, priceReadOptions(args), warn);
   return { prices: priceSeries(prices), unitDoubt: unitDoubt && `${args.prices}: ${unitDoubt}`, doubts };
 }
 
@@ -178,8 +168,8 @@ function createFileReader(args: OfficialOptions, membership: Membership) {
     const { reading } = CALCULATIONS[calculation];
     try {
       return getOrInsert(readings, reading, () => ({
-        ...readMeters(args, membership, reading),
-        ...readPrices(args, reading),
+        ...readMeters(args, membership),
+        ...readPrices(args),
       }));
     } catch (error) {
       if (!isRefusal(error) || !readings.has(CALCULATIONS[LATEST_CALCULATION].reading)) throw error;

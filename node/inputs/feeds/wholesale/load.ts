@@ -73,12 +73,11 @@ function withFileErrors<T>(path: string, read: () => T): T {
   }
 }
 
-/** The prices of a file and how they were read. `countsMarked`: see `findTable`. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
+/** The prices of a file and how they were read. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
 export function readPriceFile(
   path: string,
   options: PriceReadOptions = {},
   warn: Warn = warnProcess,
-  countsMarked = false,
 ): PriceFileContent {
   return withFileErrors(path, () => {
     const content = readDataFile(path, fileOptions(path, options));
@@ -94,7 +93,7 @@ export function readPriceFile(
     for (const warning of sheets) warn(warning);
 
     const omie = omieGrid(content);
-    const read = tablePrices(omie ?? content, options, warn, omie === null ? undefined : OMIE, countsMarked);
+    const read = tablePrices(omie ?? content, options, warn, omie === null ? undefined : OMIE);
     return { ...read, notes: [...sheets, ...read.notes] };
   });
 }

@@ -116,9 +116,8 @@ export function tablePrices(
   options: PriceReadOptions,
   warn: Warn,
   knownFormat?: Format,
-  countsMarked = false,
 ): PriceFileContent {
-  const whole = findTable(dayRowsToTimes(grid), countsMarked);
+  const whole = findTable(dayRowsToTimes(grid));
   const { table, zone } = selectRows(whole, options);
   const columns = findTimeColumns(table);
   const format = knownFormat ?? recognize(table, columns, options);

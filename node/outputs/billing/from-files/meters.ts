@@ -12,7 +12,8 @@ import type { MemberSection } from '../../../inputs/community/file/member-schema
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
-import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
+import type { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
+import type { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import {
   type Channel,
   type FileSeries,
@@ -63,8 +64,8 @@ const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   span,
 });
 
-const readRules = (given: BillingRules, billed: readonly MonthMember[]) => ({
-  ...given,
+const readRules = (log: ReadingLog | undefined, billed: readonly MonthMember[]) => ({
+  log,
   isStrict: true,
   isQuiet: true,
   knownIds: billed.flatMap(({ kept, entry }) => kept?.meters ?? entry.meter ?? []),
@@ -127,14 +128,14 @@ function hasOtherMeters({ kept, entry }: MonthMember, flows: readonly Flow[]): b
 export function namedFlows(
   source: CommunitySource,
   billed: readonly MonthMember[],
-  given: BillingRules,
+  log: ReadingLog | undefined,
   warn: Warn,
 ): MemberFlows {
   // The files of former and future members need not exist.
   const members = source.file.members.map((member) =>
     billed.some(({ entry }) => entry === member) ? member : { name: member.name },
   );
-  const rules = readRules(given, billed);
+  const rules = readRules(log, billed);
   const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn, rules);
 
   const byMember = billed.map((member) => {
@@ -212,10 +213,10 @@ export function folderFlows(
   source: CommunitySource,
   billed: readonly MonthMember[],
   folder: string,
-  given: BillingRules,
+  log: ReadingLog | undefined,
   warn: Warn,
 ): MemberFlows {
-  const reader = readerOf(source, folder, readRules(given, billed));
+  const reader = readerOf(source, folder, readRules(log, billed));
   const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
   for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
 

@@ -9,7 +9,6 @@ import { needsWholesalePrices } from '../../../inputs/tariffs/schema.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import type { BillingTerms } from '../model/terms.ts';
-import type { Calculation } from './calculation.ts';
 
 /**
  * MicroEUR/kWh for each step start; zeros if nothing depends on them. Null if only the saving does and there is no price
@@ -20,7 +19,6 @@ export function wholesalePrices(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
-  { countsMarked, acceptsGuesses }: Calculation,
 ): number[] | null {
   const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
   const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
@@ -36,10 +34,7 @@ export function wholesalePrices(
       'add prices: {file: "prices.csv"}',
     );
   }
-  return readWholesale(source, terms, startsMs, warn, {
-    countsMarked,
-    needsUnit: !isOnlySaving && !acceptsGuesses,
-  });
+  return readWholesale(source, terms, startsMs, warn, { needsUnit: !isOnlySaving });
 }
 
 /** From the file's `prices`, which must be set. Throws CONFIG_INVALID, PRICE_FILE_*. */
@@ -48,19 +43,14 @@ export function readWholesale(
   terms: BillingTerms,
   startsMs: readonly number[],
   warn: Warn,
-  { countsMarked, needsUnit }: { countsMarked: boolean; needsUnit: boolean },
+  { needsUnit }: { needsUnit: boolean },
 ): number[] {
   const prices = source.file.prices!;
   const path = resolve(dirname(source.path), prices.file);
 
   const doubts: string[] = [];
   const read = () =>
-    readPriceFile(
-      path,
-      priceOptionsOf(prices),
-      (text) => doubts.push(`${prices.file}: ${text}`),
-      countsMarked,
-    );
+    readPriceFile(path, priceOptionsOf(prices), (text) => doubts.push(`${prices.file}: ${text}`));
   const content = readAt(source, ['prices'], read);
   if (needsUnit && content.unitDoubt !== undefined)
     throw source.fail(

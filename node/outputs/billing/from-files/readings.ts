@@ -19,13 +19,6 @@ import { type Flow, isDraw, nameFlow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
 
-interface GapRule {
-  readonly method: Estimate;
-  /** For these two, see `Calculation`. */
-  readonly dropsKnownTotals: boolean;
-  readonly repeatsSharedGaps: boolean;
-}
-
 export interface Gap {
   /** Such as "import of meter 123". */
   readonly what: string;
@@ -67,7 +60,7 @@ interface Stepped {
   readonly periods: Period[];
 }
 
-function onSteps(series: Series | undefined, grid: Grid, rule: GapRule): Stepped {
+function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Stepped {
   const { startMs, endMs, stepMs, steps } = grid;
   if (series === undefined)
     return {
@@ -83,12 +76,10 @@ function onSteps(series: Series | undefined, grid: Grid, rule: GapRule): Stepped
   const periods = joinPeriods([...missingIn(series, grid), ...spread]);
 
   // Several registers or downloads may share one gap.
-  const counted = rule.repeatsSharedGaps ? spread : joinPeriods(spread);
-  const spreadWh = sumBy(counted, (period) => measure(series, period.startMs, period.endMs).wh);
-  if (rule.method === 'similar-days') return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
+  const spreadWh = sumBy(joinPeriods(spread), (period) => measure(series, period.startMs, period.endMs).wh);
+  if (method === 'similar-days') return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
 
   const countedWh = wh.map((value, step) => (filled[step] ? 0 : value));
-  if (rule.dropsKnownTotals) return { wh: countedWh, filled, estimatedWh: 0, periods };
 
   // The meter measured the energy of a spread period. Only its times are unknown.
   for (const period of spread) {
@@ -139,12 +130,12 @@ function splitGap(
   );
 }
 
-/** A step that lacks a value is estimated by `rule`; the caller decides whether that is acceptable. */
+/** A step that lacks a value is estimated by `method`; the caller decides whether that is acceptable. */
 export function memberReadings(
   flowsByPoint: readonly (readonly Flow[])[],
   membership: Period,
   stepMs: number,
-  rule: GapRule,
+  method: Estimate,
 ): MemberReadings {
   const stepAt = (ms: number) => (ms - membership.startMs) / stepMs;
   const column = () => new Float64Array(stepAt(membership.endMs));
@@ -161,7 +152,7 @@ export function memberReadings(
     counted?: readonly Period[],
   ): Stepped => {
     const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
-    const stepped = onSteps(series, { ...span, stepMs, steps }, rule);
+    const stepped = onSteps(series, { ...span, stepMs, steps }, method);
     if (stepped.periods.length === 0) return stepped;
 
     const isAllocation = what.startsWith('allocation');
@@ -212,11 +203,11 @@ export function memberReadings(
   });
 
   const steps = totalWh({ wh: isFilled });
-  const isZero = rule.method === 'zero' || gaps.every(({ isAbsent }) => isAbsent);
+  const isZero = method === 'zero' || gaps.every(({ isAbsent }) => isAbsent);
   return {
     points,
     gaps,
-    estimate: steps === 0 ? null : { method: isZero ? 'zero' : rule.method, steps, energyWh: estimatedWh },
+    estimate: steps === 0 ? null : { method: isZero ? 'zero' : method, steps, energyWh: estimatedWh },
   };
 }
 

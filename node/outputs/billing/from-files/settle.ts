@@ -98,19 +98,12 @@ export function settleDays(
     (_, step) => days.startMs + step * stepMs,
   );
 
-  const { countsMarked } = calculation;
   const doubts: string[] = [];
   const warn = (doubt: string) => void doubts.push(doubt);
-  const wholesale = wholesalePrices(source, terms, startsMs, warn, calculation);
+  const wholesale = wholesalePrices(source, terms, startsMs, warn);
   const tariff = toChainTariff(terms.tariff, { timeZone, currency, startMs: days.startMs });
   const calendar = { params: { calendarStartMs: days.startMs, stepNominalMs: stepMs } };
-  const suppliers = memberSuppliers(
-    source,
-    terms,
-    members,
-    { calendar, startsMs, wholesale, countsMarked },
-    warn,
-  );
+  const suppliers = memberSuppliers(source, terms, members, { calendar, startsMs, wholesale }, warn);
 
   const points = members.flatMap(({ readings }, owner) =>
     readings.points.map((_, i) => ({ owner, isFirst: i === 0, cancelledWh: 0, cancelledNanoEur: 0n })),

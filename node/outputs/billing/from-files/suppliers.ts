@@ -18,7 +18,6 @@ export function memberSuppliers(
     calendar: StepCalendar;
     startsMs: readonly number[];
     wholesale: readonly number[] | null;
-    countsMarked: boolean;
   },
   warn: Warn,
 ) {
@@ -28,10 +27,7 @@ export function memberSuppliers(
   const hasPrices = source.file.prices !== undefined;
   const wholesale =
     hasPrices && members.some(isIndexed)
-      ? readWholesale(source, terms, month.startsMs, warn, {
-          countsMarked: month.countsMarked,
-          needsUnit: false,
-        })
+      ? readWholesale(source, terms, month.startsMs, warn, { needsUnit: false })
       : month.wholesale;
   return members.map((member) => {
     const tariff = member.entry.tariff ?? (offChainKeyOf(terms.tariff) && terms.tariff);
