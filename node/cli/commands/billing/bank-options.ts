@@ -23,6 +23,11 @@ export function withBankOptions<T>(y: Argv<T>) {
       choices: ['positive', 'negative'] as const,
       describe: 'Sign of money in',
     })
+    .option('debit-sign', {
+      ...table,
+      choices: ['positive', 'negative'] as const,
+      describe: 'Sign of money out in a debit column',
+    })
     .option('check-balance', {
       ...table,
       type: 'boolean',

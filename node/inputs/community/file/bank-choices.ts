@@ -14,8 +14,13 @@ export const bankChoiceSchema = z.strictObject({
   ...columns,
   debitMarks: text(BANK_TEXTS.debitMarks),
   creditMarks: text(BANK_TEXTS.creditMarks),
+  bookedStatus: text(BANK_TEXTS.bookedStatus),
   skipRows: text(BANK_TEXTS.skipRows),
   creditSign: z.enum(['positive', 'negative']).optional().describe('Sign of money in; default: detected'),
+  debitSign: z
+    .enum(['positive', 'negative'])
+    .optional()
+    .describe('Sign of money out in a debit column; default: detected'),
   checkBalance: z.boolean().optional().describe('False accepts balances that do not add up; default true'),
   dateOrder: z.enum(DATE_ORDERS).optional().describe('Order of day, month and year; default: detected'),
   timeFormat: text('Format of the dates, such as DDMMYYYY; default: detected'),

@@ -26,5 +26,6 @@ export const BANK_ROLES = Object.keys(BANK_COLUMNS) as BankRole[];
 export const BANK_TEXTS = {
   debitMarks: 'Marks for money out in the direction column, separated by commas',
   creditMarks: 'Marks for money in, separated by commas',
-  skipRows: 'Texts of cells whose rows are balances or totals, separated by commas',
+  bookedStatus: 'Statuses of rows that the bank has booked, separated by commas',
+  skipRows: 'Texts of cells whose rows are not booked, such as totals, separated by commas',
 } as const;

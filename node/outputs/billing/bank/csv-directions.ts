@@ -20,6 +20,9 @@ const SEEMS_DEBIT =
 /** Words that name money out within a longer kind, such as "Bonifico in uscita". As `wordsOf` gives them. */
 const NAMES_DEBIT =
   /\b(?:out(?:going|bound)|(?:payment|transfer) out|in uscita|emis|emitid[ao]|wychodzac\w+|uitgaande?|ausgehende?|\w+ausgang|kartenzahlung)\b/;
+/** Words for money that came back or was paid back, as `wordsOf` gives them. */
+export const NAMES_RETURN =
+  /\b(?:return(?:ed)?|refund(?:ed)?|revers(?:al|ed)|charge(?:d )?back|bounced|recalled|storn\w+|retour\w*|(?:zu)?rue?ck(?:lastschrift|(?:ge)?(?:zahl|buch)|ue?berw|belast|gabe|gegeben|leitung|erstatt)\w*|erstatt\w+|rimbors\w+|insolut[ao]|terug(?:ge)?(?:boek|betal|betaal|stort)\w*|impayee?|rejet|rembourse\w*|devolucion|devuelt[ao]|reembols\w+)\b/;
 
 /** Headings as `wordsOf` gives them. */
 const DIRECTION_HEADING =
@@ -38,14 +41,26 @@ const IS_METHOD =
   /^(?:cash|card|che(?:ck|que)|transfer|wire|bank|sepa|paypal|online|web|app|mobile|branch|counter|bar|karte|uberweisung|dauerauftrag|filiale|schalter|contanti|carta|bonifico|sportello)$/;
 export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
+/** Further headings of what the payer writes. */
+const PURPOSE_HEADING =
+  /omschrijving|mededeling|libelle|mitteilung|communication|message|betreff|concepto|remittance/;
 
 export const hasSign = (text: string): boolean => /[-−–(]/.test(text);
 
-/** Whether a text is one of an option's values, which commas separate. */
-export const isListed = (list: string | undefined, text: string): boolean =>
-  list
-    ?.split(',')
-    .some((item) => item.trim().normalize().toLowerCase() === text.normalize().toLowerCase()) === true;
+/** Whether a text is one of an option's values, which commas separate. The text may have commas of its own. */
+export function isListed(list: string | undefined, text: string): boolean {
+  const enclose = (own: string) =>
+    `,${own
+      .trim()
+      .normalize()
+      .toLowerCase()
+      .replace(/\s*,\s*/g, ',')},`;
+  return list !== undefined && enclose(list).includes(enclose(text));
+}
+
+/** An option's value with further texts, as it is typed. A given option replaces the saved one. */
+export const extendList = (list: string | undefined, texts: readonly string[]): string =>
+  shellWord([list ?? [], texts].flat().join(','));
 
 /** 1 for money in, -1 for money out, and 0 for an unknown mark. */
 export function readMark(cell: string, { debitMarks, creditMarks }: BankOptions): number {
@@ -203,4 +218,31 @@ export function checkSavedSign(table: BankTable, all: readonly Row[], options: B
     return !areMarks(table, values, own, options);
   });
   if (column !== undefined) throw askForMarks(table, rows, column, options);
+}
+
+/** A return may have gone either way, or never have arrived, and an unsigned amount does not say which. Throws TableError. */
+export function checkReturns(table: BankTable, all: readonly Row[], options: BankOptions): void {
+  const rows = selectNonZero(table, all);
+  const columns = listPositions(rows);
+  const isMarkedIn = (column: number) =>
+    DIRECTION_HEADING.test(readHeading(table, column)) &&
+    rows.every((row) => readMark(textAt(row, column), options) > 0);
+  if (columns.some(isMarkedIn)) return;
+
+  const notes = columns.filter((column) => {
+    const heading = wordsOf(textAt(table.header, column));
+    return heading === KIND_AS_TEXT || !(TEXT_HEADING.test(heading) || PURPOSE_HEADING.test(heading));
+  });
+  const returns = rows.flatMap((row) => {
+    const text = notes.map((column) => textAt(row, column)).find((own) => NAMES_RETURN.test(wordsOf(own)));
+    return text === undefined ? [] : { line: row.line, text };
+  });
+  if (returns.length === 0) return;
+
+  const texts = [...new Set(returns.map(({ text }) => text))];
+  throw new TableError(
+    returns[0]!.line,
+    `the amount has no sign, and ${listOf(texts)} does not say whether it came in or went out`,
+    `if the money went out, put a minus before the amount on line ${returns.map(({ line }) => line).join(', ')}. If it never arrived, give --skip-rows ${extendList(options.skipRows, texts)}. If all of it is money in, give --credit-sign positive`,
+  );
 }

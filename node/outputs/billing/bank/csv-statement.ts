@@ -10,6 +10,7 @@ import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
 import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';
 import {
+  checkReturns,
   checkSavedSign,
   checkUnmarked,
   findDirectionColumn,
@@ -21,7 +22,7 @@ import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
 import { type Columns, currencyInHeading } from './csv-headings.ts';
 import { selectBooked } from './csv-status.ts';
-import { type BankTable, checkFilled, findBankTable } from './csv-table.ts';
+import { type BankTable, checkFilled, findBankTable, nameColumn } from './csv-table.ts';
 import { validIban } from './identifiers.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import { type BankStatement, type BankTransaction, hashRow } from './transaction.ts';
@@ -46,10 +47,12 @@ const signOf = (row: Row, { direction }: Columns, options: BankOptions): number 
       ? -1
       : 1;
 
+const readCents = (row: Row, column: number, currency: string): number =>
+  isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency);
+
 function signedCents(row: Row, columns: Columns, options: BankOptions, currency: string): number {
   const { amount, credit, debit, direction } = columns;
-  const read = (column: number) =>
-    isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency);
+  const read = (column: number) => readCents(row, column, currency);
   if (amount < 0) return read(credit) - Math.abs(read(debit));
 
   const [cents, sign] = [read(amount), signOf(row, columns, options)];
@@ -59,6 +62,38 @@ function signedCents(row: Row, columns: Columns, options: BankOptions, currency:
     row.line,
     `"${textAt(row, amount)}" has a minus, but "${textAt(row, direction)}" marks it as money in`,
     'if the signs are right, give --direction-column none',
+  );
+}
+
+/**
+ * Takes entries whose debits are all money out, and turns the refunds among them into money in. Banks write debits with
+ * either sign, and a refund with the other. Throws TableError if neither the options nor the balances say which.
+ */
+function signDebits(
+  { header, columns }: BankTable,
+  entries: readonly ReadRow[],
+  usualCurrency: string,
+  { debitSign }: BankOptions,
+  countOwnBreaks: (some: readonly ReadRow[]) => number,
+): readonly ReadRow[] {
+  if (columns.amount >= 0) return entries;
+
+  const debits = entries.map(({ row, currency }) => readCents(row, columns.debit, currency ?? usualCurrency));
+  const applySign = (sign: number) =>
+    entries.map((entry, i) => ({ ...entry, cents: entry.cents + Math.abs(debits[i]!) - sign * debits[i]! }));
+  if (debitSign !== undefined) return applySign(debitSign === 'positive' ? 1 : -1);
+
+  const [plus, minus] = [1, -1].map((sign) => entries[debits.findIndex((cents) => sign * cents > 0)]?.row);
+  if (plus === undefined || minus === undefined) return entries;
+
+  const [ifPositive, ifNegative] = [countOwnBreaks(applySign(1)), countOwnBreaks(applySign(-1))];
+  if (countOwnBreaks(entries) < Math.min(ifPositive, ifNegative)) return entries;
+  if (ifPositive !== ifNegative) return applySign(ifPositive < ifNegative ? 1 : -1);
+
+  throw new TableError(
+    minus.line,
+    `"${nameColumn(header, columns.debit)}" has amounts with and without a minus, and no balance shows which are money out`,
+    `if ${textAt(plus, columns.debit)} on line ${plus.line} went out, give --debit-sign positive. If it came in, give --debit-sign negative`,
   );
 }
 
@@ -245,6 +280,7 @@ function checkReading(
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isUnmarked = amount >= 0 && direction < 0 && !isSigned && !isProven;
   const isAssumed = isUnmarked && options.creditSign === undefined;
+  if (isAssumed || (isUnmarked && isSignSaved)) checkReturns(table, rows, options);
   if (isAssumed) checkUnmarked(table, rows, options);
   else if (isUnmarked && isSignSaved) checkSavedSign(table, rows, options);
 
@@ -273,11 +309,12 @@ export function parseCsvStatement(
   const table = { ...found, columns: { ...found.columns, direction } };
   const { entries: all, dateOrder, warnings: ofDates } = readRows(table, [...rows], usualCurrency, options);
   const others = booked.filter((row) => !rows.has(row));
-  const { entries, warnings: ofParts } = dropCollectiveParts(table, all, (some) =>
+  const countOwnBreaks = (some: readonly ReadRow[]) =>
     options.checkBalance === false
       ? 0
-      : countBreaks(table, some, others, (row) => signOf(row, table.columns, options)),
-  );
+      : countBreaks(table, some, others, (row) => signOf(row, table.columns, options));
+  const { entries: wholes, warnings: ofParts } = dropCollectiveParts(table, all, countOwnBreaks);
+  const entries = signDebits(table, wholes, usualCurrency, options, countOwnBreaks);
   const { warnings, notes, isSigned } = checkReading(table, entries, others, options, isSignSaved);
 
   const reading = describeReading(table, entries, notes);

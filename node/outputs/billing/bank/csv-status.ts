@@ -1,7 +1,8 @@
 /** Selects the rows of a bank's table that the bank has booked. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
-import { listOf, type Row, textAt, wordsOf } from '../../../inputs/tables/table.ts';
-import { TEXT_HEADING } from './csv-directions.ts';
+import { isMissing } from '../../../inputs/tables/numbers.ts';
+import { listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { extendList, isListed, NAMES_RETURN, TEXT_HEADING } from './csv-directions.ts';
 import { isDate } from './csv-headerless.ts';
 import { findIncluded, findMissing, findReleased, listMovements } from './csv-held-rows.ts';
 import { type BankTable, listPositions, nameColumn } from './csv-table.ts';
@@ -22,6 +23,8 @@ const WAITING =
   /^(?:pending|pdng|scheduled|processing|in progress|on hold|reserved|ausstehend|geplant|in bearbeitung|in attesa|in sospeso|en attente|en cours|pendiente|in behandeling)\b/;
 const FAILED =
   /\b(?:cancell?ed|fail(?:ed|ure)|unsuccessful|rejected|refused|declined|denied|void(?:ed)?|expired|not executed|storniert|abgelehnt|abgebrochen|fehlgeschlagen|nicht ausgefuhrt|(?:annullat|rifiutat|fallit|revocat|non eseguit)[ao]|(?:annule|rejete|refuse|echoue)e?|geannuleerd|geweigerd|mislukt|(?:cancelad|anulad|rechazad|fallid)[ao])\b/;
+/** A return shows that a column holds statuses, but not whether its row moved money. */
+const STATUS_WORDS = [BOOKED, WAITING, FAILED, NAMES_RETURN];
 
 const says = (row: Row, column: number, pattern: RegExp): boolean =>
   pattern.test(wordsOf(textAt(row, column)));
@@ -46,9 +49,9 @@ function findStatusColumns(
       return !rows.some((row) => isDate(textAt(row, column)));
 
     // Under a heading such as "Current status", the values must show that it is the booking's.
-    if (says(header, column, STATUS_HEADING)) return [BOOKED, WAITING, FAILED].some(has);
+    if (says(header, column, STATUS_HEADING)) return STATUS_WORDS.some(has);
 
-    const isStatus = (row: Row) => [BOOKED, WAITING, FAILED].some((pattern) => says(row, column, pattern));
+    const isStatus = (row: Row) => STATUS_WORDS.some((pattern) => says(row, column, pattern));
     return !says(header, column, TEXT_HEADING) && rows.every(isStatus) && has(BOOKED);
   });
 }
@@ -72,19 +75,40 @@ function findMoved(
   ]);
 }
 
-/** Balances outrank a status. A row with an unknown status counts as booked, with a warning. */
+/** Throws TableError if one of the rows has a status that is not known to mean booked. */
+function checkBooked(rows: readonly Row[], columns: readonly number[], options: BankOptions): void {
+  const unknown = rows
+    .flatMap((row) => columns.map((column) => ({ line: row.line, text: textAt(row, column) })))
+    .find(
+      ({ text }) => !isMissing(text) && !BOOKED.test(wordsOf(text)) && !isListed(options.bookedStatus, text),
+    );
+  if (unknown === undefined) return;
+
+  // Two statuses may need different answers, so each is asked for by itself.
+  const { line, text } = unknown;
+  throw new TableError(
+    line,
+    `the status "${text}" does not say whether the money moved`,
+    `if it did not, give --skip-rows ${extendList(options.skipRows, [text])}. If it did, give --booked-status ${extendList(options.bookedStatus, [text])}. If the column is not about the payment, give --status-column none`,
+  );
+}
+
+/** Balances outrank a status that denies a booking. Throws TableError for an unknown status. */
 export function selectBooked(
   table: BankTable,
   isSkipped: (row: Row) => boolean,
   options: BankOptions,
 ): { booked: Row[]; pending: number; warnings: string[] } {
   const candidates = listCandidates(table, options);
-  const isReserved = (row: Row) => candidates.some((column) => NOT_BOOKED.test(textAt(row, column)));
+  const listUndeclared = (row: Row, some: readonly number[]) =>
+    some.map((column) => textAt(row, column)).filter((text) => !isListed(options.bookedStatus, text));
+  const isReserved = (row: Row) => listUndeclared(row, candidates).some((text) => NOT_BOOKED.test(text));
   const dated = table.below.filter((row) => isDate(textAt(row, table.columns.date)) && !isSkipped(row));
   const rows = dated.filter((row) => !isReserved(row));
 
   const columns = findStatusColumns(table, rows, candidates);
-  const has = (row: Row, pattern: RegExp) => columns.some((column) => says(row, column, pattern));
+  const has = (row: Row, pattern: RegExp) =>
+    listUndeclared(row, columns).some((text) => pattern.test(wordsOf(text)));
   const denied = {
     reserved: table.below.filter(isReserved),
     waiting: rows.filter((row) => has(row, WAITING) && !has(row, FAILED)),
@@ -99,10 +123,12 @@ export function selectBooked(
   );
   const failed = denied.failed.filter((row) => leftOut.has(row));
 
-  const statuses = rows
-    .filter((row) => !leftOut.has(row) && !moved.has(row))
-    .flatMap((row) => columns.map((column) => textAt(row, column)));
-  const unknown = [...new Set(statuses)].filter((text) => wordsOf(text) && !BOOKED.test(wordsOf(text)));
+  checkBooked(
+    rows.filter((row) => !leftOut.has(row) && !moved.has(row)),
+    columns,
+    options,
+  );
+
   const guessed = columns.filter(
     (column) =>
       column !== table.columns.status &&
@@ -118,8 +144,6 @@ export function selectBooked(
       `${moved.size} row(s) are booked despite their status, because the balances include them, from line ${dated.find((row) => moved.has(row))!.line}`,
     guessed.length > 0 &&
       `rows are left out for their ${listOf(guessed.map((column) => nameColumn(table.header, column)))}. If that is not about the payment, give --status-column none`,
-    unknown.length > 0 &&
-      `rows with the status ${listOf(unknown)} are read as booked. If they are not, name that status with --skip-rows`,
   ].filter((warning) => warning !== false);
   return {
     booked: table.below.filter((row) => !leftOut.has(row)),

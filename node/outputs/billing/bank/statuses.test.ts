@@ -32,6 +32,33 @@ it.each([
   expect(read(table)).toEqual({ cents: [3000, -300], warning: '', pending: 0 });
 });
 
+it.each([
+  ['Status', 'Returned'],
+  ['Status', 'Under review'],
+  ['Status', 'Отклонено'],
+  ['State', 'Sent, then held'],
+  ['Current status', 'REFUNDED'],
+  ['Info', 'Reversed'],
+])('stops at the %s %s, until an option says what it means', (heading, status) => {
+  const table = [`Date;Amount;${heading}`, `2026-05-20;30;${status}`, '2026-05-21;-3;Completed'];
+
+  expect(() => read(table)).toThrow(`line 2: the status "${status}" does not say`);
+  expect(read(table, { skipRows: status }).cents).toEqual([-300]);
+  expect(read(table, { bookedStatus: status })).toEqual({ cents: [3000, -300], warning: '', pending: 0 });
+});
+
+it('keeps a saved status, and still leaves out cancelled rows', () => {
+  const table = (status) => write(`Date,Amount,Status\n2026-05-20,30,Final\n2026-05-21,-3,${status}`);
+  const saved = [readPaymentFile(table('Final'), 'EUR', { bookedStatus: 'Final' }).guess.choice];
+
+  expect(readPaymentFile(table('Cancelled'), 'EUR', {}, saved).statement.transactions).toMatchObject([
+    { cents: 3000 },
+  ]);
+  expect(() => readPaymentFile(table('Sent'), 'EUR', {}, saved)).toThrow(
+    expect.objectContaining({ remedy: expect.stringMatching(/--booked-status .?Final,Sent/) }),
+  );
+});
+
 it('names an unknown column whose status leaves rows out, and obeys --status-column', () => {
   const table = ['Date,Amount,Current status,Note', '2026-05-20,30,On hold,', '2026-05-21,-3,Done,failed'];
 

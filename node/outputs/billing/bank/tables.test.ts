@@ -225,6 +225,61 @@ describe('options and saved layouts', () => {
   });
 });
 
+describe('returns', () => {
+  const write = (heading, text) => `Date,${heading},Amount\n2026-05-07,${text},30\n2026-05-08,,20`;
+
+  it.each([
+    ['Note', 'Returned payment'],
+    ['Info', 'Zahlung zurückgebucht'],
+    ['Buchungstext', 'SEPA Rücklastschrift'],
+    ['Nota', 'Bonifico stornato'],
+  ])('stop an unsigned table at the %s "%s", also with a saved sign', (heading, text) => {
+    const saved = [read(write(heading, 'Thanks'), { creditSign: 'positive' }).guess.choice];
+    const table = write(heading, text);
+
+    expect(() => read(table)).toThrow(refusal(text, `line 2.*--skip-rows .${text}.*--credit-sign positive`));
+    expect(() => read(table, {}, saved)).toThrow(text);
+    expect(read(table.replace(',30', ',-30'), {}, saved).cents).toEqual([-3000, 2000]);
+    expect(read(table, { skipRows: text }, saved).cents).toEqual([2000]);
+    expect(read(table, { creditSign: 'positive' }, saved).cents).toEqual([3000, 2000]);
+  });
+
+  it('do not stop at a name or a purpose, or where a mark gives the direction', () => {
+    for (const heading of ['Name', 'Purpose', 'Omschrijving'])
+      expect(read(write(heading, 'Refund of fees')).cents).toEqual([3000, 2000]);
+    expect(read('Date,Buchungstext,Amount,Soll/Haben\n2026-05-07,Retoure,30,H').cents).toEqual([3000]);
+  });
+});
+
+describe('a debit column', () => {
+  const write = (...rows) =>
+    ['Date,Debit,Credit,Balance', ...rows.map((row, i) => `2026-05-1${i},${row}`)].join('\n');
+
+  it.each(['', '-'])('is money out with the one sign "%s"', (sign) => {
+    expect(read(write(`${sign}12,,`, '0,30,', `${sign}5,,`)).cents).toEqual([-1200, 3000, -500]);
+  });
+
+  it('stops with both signs, until one is given or saved', () => {
+    const table = write('12,,', '-5,,', ',30,');
+    expect(() => read(table)).toThrow(
+      refusal('line 3', 'f 12 on line 2 went out, give --debit-sign positive'),
+    );
+    expect(read(table, { debitSign: 'negative' }).cents).toEqual([1200, -500, 3000]);
+
+    const { cents, guess } = read(table, { debitSign: 'positive' });
+    expect(cents).toEqual([-1200, 500, 3000]);
+    expect(read(write('-5,,'), {}, [guess.choice]).cents).toEqual([500]);
+  });
+
+  it.each([
+    [88, 93, [3000, -1200, 500]],
+    [112, 107, [3000, 1200, -500]],
+    [88, 83, [3000, -1200, -500]],
+  ])('follows the balances %d and %d', (first, second, cents) => {
+    expect(read(write(',30,100', `12,,${first}`, `-5,,${second}`)).cents).toEqual(cents);
+  });
+});
+
 describe('values beside headings', () => {
   const EMPTY_AMOUNT = `Letzter Kontostand;;;;100,00;EUR
 Buchungstag;Wert;Verwendungszweck;Betrag;Soll;Haben;Währung
@@ -243,7 +298,6 @@ Kontostand;31.05.2026;;;126,00;EUR`;
   it.each([
     ['Status', 'CANCELLED', [-300], 'cancelled or failed'],
     ['Info', 'Storniert', [-300], 'cancelled or failed'],
-    ['Status', 'Under review', [3000, -300], '"Under review" are read as booked'],
     ['Status', 'Scheduled', [-300], /^$/],
     ['Text', 'Cancelled', [3000, -300], /^$/],
   ])('read the %s %s', (heading, status, expected, text) => {
