@@ -27,12 +27,12 @@ function settledFeeder(state: StateStore): SettledMeter {
 }
 
 /**
- * Null: this node does not act for the network operator, or reads no meters. `report` takes the body of a reading, to be
+ * Null: this node does not act for the network operator, or reads no meters. `submitReading` takes a body to be
  * signed by the feeder's certified key.
  */
 export function createFeederMeter(
   { config, genesis, core, metering, onError = () => {} }: FeederOptions,
-  report: (body: TransactionBody) => void,
+  submitReading: (body: TransactionBody) => void,
 ): StepReader | null {
   if (metering === undefined || !config.roles.includes('network-operator')) return null;
   return createStepReader({
@@ -43,7 +43,7 @@ export function createFeederMeter(
     settled: () => settledFeeder(core().chain.execution(core().chain.tip()).state),
     core: { clockMs: () => core().clockMs() },
     firstStep: 0,
-    report: (body) => report(body),
+    submitReading: (body) => submitReading(body),
     onError,
   });
 }

@@ -48,7 +48,7 @@ interface Opening extends Inheritance {
   readonly account: number;
   readonly changingKeys: ChangingKeys;
   readonly onEffects: (effects: AgentEffect[]) => void;
-  readonly onReading: (body: TransactionBody) => void;
+  readonly submitReading: (body: TransactionBody) => void;
 }
 
 function openMeter(
@@ -79,8 +79,8 @@ function openMeter(
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }
 
-  const report = (body: TransactionBody): void => {
-    if (acceptsReading(body.step)) opening.onReading(body);
+  const submitReading = (body: TransactionBody): void => {
+    if (acceptsReading(body.step)) opening.submitReading(body);
   };
 
   const home = configuredHome(member, options);
@@ -105,7 +105,7 @@ function openMeter(
     isManual: config.household!.trading === false,
     isBatteryAssumed: !isFounded && batteryPowerW === undefined,
     setPointIntervalMs: seconds === undefined ? undefined : seconds * 1000,
-    report,
+    submitReading,
     onError,
   });
 }

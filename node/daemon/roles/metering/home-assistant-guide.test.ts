@@ -67,7 +67,7 @@ async function startNode(dir, broker, nowMs) {
     rng: createRng(1n),
   });
   // The chain's clock stays before step 0, so no step is closed.
-  const chain = { core: () => ({ clockMs: () => 0 }), firstStep: 0, report() {}, onError() {} };
+  const chain = { core: () => ({ clockMs: () => 0 }), firstStep: 0, submitReading() {}, onError() {} };
   const meter = createMqttMeter({
     genesis,
     account: 0,

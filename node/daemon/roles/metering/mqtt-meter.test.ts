@@ -185,7 +185,7 @@ describe("a member's meter", () => {
       home: { ...TURIN, pvWp: 0, ...home } as Home,
       agent: { step: (event: AgentEvent) => events.push(event), guide: () => guide } as unknown as Agent,
       core: () => ({ clockMs: () => 0 }) as never,
-      report: () => {},
+      submitReading: () => {},
       onError: () => {},
     });
     return {

@@ -19,7 +19,7 @@ interface MqttMeterOptions extends BatteryLinkOptions {
   /** A member that joined later is metered from this step on. */
   readonly firstStep: number;
   /** Takes the unsigned body of a reading or of a meter record. */
-  readonly report: (body: TransactionBody) => void;
+  readonly submitReading: (body: TransactionBody) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -45,8 +45,8 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
     settled: () => settledMeter(readState(), account),
     core: { clockMs: () => core().clockMs() },
     firstStep,
-    report: (body) => given.report(body),
-    record: given.report,
+    submitReading: (body) => given.submitReading(body),
+    record: given.submitReading,
     onError: given.onError,
   });
 

@@ -55,7 +55,7 @@ function world(firstStep = 0, readingWindowMs = params.readingWindowMs) {
         },
       },
     },
-    report: (body, close) => reported.push({ body, close }),
+    submitReading: (body, close) => reported.push({ body, close }),
     onError: (error) => errors.push(error),
   });
   const settle = reader.idle;

@@ -52,7 +52,7 @@ export interface StepReaderOptions {
   /** A member that joined later is metered from this step on. */
   readonly firstStep: number;
   /** Takes the body of the reading, to be signed by the meter's certified key. */
-  readonly report: (body: TransactionBody, close: StepClose) => void;
+  readonly submitReading: (body: TransactionBody, close: StepClose) => void;
   /** Takes the body of the first meter record, to be signed by the account key. */
   readonly record?: (body: TransactionBody) => void;
   /** Receives store failures, and the reason when a step gets no reading although the meter publishes. */
@@ -241,7 +241,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
       if ((store.latest(meterId)?.receivedMs ?? -1) >= calendarMs(genesis, step)) options.onError(result);
     } else if (result !== null) {
       stepProblems.delete(meterId);
-      options.report(readingBody(account, result), result);
+      options.submitReading(readingBody(account, result), result);
       recordOpening(options, result);
     }
   }

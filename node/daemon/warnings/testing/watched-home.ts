@@ -90,7 +90,7 @@ async function startNode(world: World) {
 
   const submit = (body: TransactionBody) => void world.pool.push(body);
   const reader = createStepReader({
-    ...{ genesis, metering, account: 0, firstStep: 0, report: submit, record: submit, onError() {} },
+    ...{ genesis, metering, account: 0, firstStep: 0, submitReading: submit, record: submit, onError() {} },
     meterId: metering.meterId,
     core: node.core,
     settled: () => settledMeter(market.state(), 0),

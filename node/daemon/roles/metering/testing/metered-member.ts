@@ -56,7 +56,7 @@ async function openMember(
       metering: { store, gateway, stepProblems: new Map() },
       core: { clockMs: () => clockMs(blockMinute + chainAheadMinutes) },
       firstStep: settled().nextStep,
-      report: send,
+      submitReading: send,
       record: send,
       onError: (error) => errors.push(error as WattmeshError),
     });
