@@ -3,9 +3,7 @@
 import { kindOf } from '../../chain/protocol/codec.ts';
 import { isDecree } from '../../chain/protocol/kinds.ts';
 import { chainClock } from '../../platform/time/clock.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { openReporter, type Reporter } from '../store/chain/deep-fork/reporter.ts';
-import { readStamp } from '../testnet-support/journal.ts';
 import type { LiveNode } from './assembly.ts';
 
 /**
@@ -34,8 +32,7 @@ export async function startReporter(node: LiveNode): Promise<Reporter> {
     log,
   );
 
-  for (const { forkHeight, tipHeight: oldHeight, tipId } of reporter.branches)
-    node.journal?.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: toHex(tipId), ...readStamp() });
+  for (const branch of reporter.branches) node.testnet?.onAbandoned(branch);
 
   stack.push({ name: 'abandoned branches', stop: reporter.stop });
   return reporter;

@@ -1,14 +1,11 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
 
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { findOwningTestnet } from '../../inputs/community/folder.ts';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
 import { isDiskFull } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
-import { noteManualClock } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
@@ -16,9 +13,8 @@ import { listUnreadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
 import { endingFile } from '../rpc/schema/ending.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
-import { readFaults } from '../testnet-support/faults-file.ts';
-import { readPacedMark } from '../testnet-support/paced-file.ts';
 import { isLight, type LiveNode } from './assembly.ts';
+import { watchPacedClock } from './paced-folder.ts';
 import { watchSync } from './sync-watch.ts';
 import { type WriteWatch, watchWrites } from './write-watch.ts';
 
@@ -31,20 +27,19 @@ export interface Served
 }
 
 /** Fault injection for a development node's own links and clock. */
-function createDevControls({ clock, journal, assembly }: LiveNode, network: Network): DevControls {
-  const { log, config, folder } = assembly;
+function createDevControls({ clock, testnet, assembly }: LiveNode, network: Network): DevControls {
+  const { log } = assembly;
   let rules: readonly LinkRule[] = [];
 
   const setLinks = (next: readonly LinkRule[]): void => {
     rules = next;
-    journal?.setLinks(next);
+    testnet?.onLinks(next);
     network.setLinkPolicy(buildLinkPolicy(next));
     log.warn({ rules: next }, 'development link rules set');
   };
 
   // A restarted node would catch up at full speed before the launcher could throttle it again.
-  const stored =
-    config.lab === null ? undefined : readFaults(resolve(folder.root, config.lab)).links[config.name];
+  const stored = testnet?.readStoredLinks();
   if (stored !== undefined) setLinks(stored);
 
   return {
@@ -54,7 +49,7 @@ function createDevControls({ clock, journal, assembly }: LiveNode, network: Netw
     setClockSkew(ms) {
       if (ms !== clock.skewMs) log.warn({ skewMs: ms }, ms === 0 ? 'clock skew removed' : 'clock skewed');
       clock.skewMs = ms;
-      journal?.setSkew(ms);
+      testnet?.onSkew(ms);
     },
   };
 }
@@ -67,32 +62,6 @@ function requireWritable(node: LiveNode): LiveNode {
     code: 'TESTNET_ENDED',
     message: 'this testnet has ended, and is shown read-only',
     remedy: 'start a testnet: wattmesh testnet up',
-  });
-}
-
-/**
- * Finds the paced testnet that owns a data folder, and whose clock a command can advance. Undefined for any other,
- * including those of the kit and `testnet run`.
- */
-function findPacedTestnet(dataDir: string): { dir: string; manualClock: boolean } | undefined {
-  const dir = findOwningTestnet(dataDir);
-  const mark = dir === null ? null : readPacedMark(dir);
-  return mark === null ? undefined : { dir: dir!, manualClock: mark.manualClock === true };
-}
-
-function watchPacedClock(dataDir: string): NodeAccess['pacedClock'] {
-  if (chainClock.pace() === null) return undefined;
-
-  const testnet = findPacedTestnet(dataDir);
-  noteManualClock(testnet?.manualClock === true);
-
-  const since = { chainMs: chainClock.wallMs(), realMs: performance.now() };
-  return () => ({
-    nowMs: chainClock.wallMs(),
-    elapsedMs: chainClock.wallMs() - since.chainMs,
-    realElapsedMs: Math.ceil(performance.now() - since.realMs),
-    singleProcess: chainClock.jumps(),
-    testnet,
   });
 }
 

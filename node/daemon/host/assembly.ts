@@ -12,11 +12,9 @@ import type { createHistory } from '../store/chain/history.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Repair } from '../store/chain/repair.ts';
 import type { OutboxStore } from '../store/outbox/outbox-store.ts';
-import type { DisturbanceWatch } from '../testnet-support/disturbances.ts';
-import type { HistoryWatch } from '../testnet-support/history.ts';
-import type { Journal } from '../testnet-support/journal.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
+import type { TestnetObserver } from './testnet.ts';
 
 export interface NodeControl {
   /** Logs the error that ends the process, with its stack, to the node's log. */
@@ -76,7 +74,7 @@ export interface LiveNode {
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
   /** Records what a testnet's checks need to know of this node; null outside a testnet. */
-  journal: (Journal & Omit<DisturbanceWatch, 'stop'> & { history: HistoryWatch }) | null;
+  testnet: TestnetObserver | null;
   repair: Repair;
   /** Returns the runtime. Use it only in callbacks: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;

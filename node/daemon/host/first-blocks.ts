@@ -9,12 +9,12 @@ import type { LiveNode } from './assembly.ts';
 const FIRST_BLOCKS = 8;
 
 /** Returns the handler for new tips; null if there are no turns to take. */
-export function takeTurns({ assembly, chain: { core }, journal, runtime }: LiveNode): (() => void) | null {
+export function takeTurns({ assembly, chain: { core }, testnet, runtime }: LiveNode): (() => void) | null {
   const { config, stack } = assembly;
   const { timeMs, params, miners } = core.chain.rules.genesis;
   // After this time everybody mines, so that an absent miner does not hold up the chain.
   const leftMs = timeMs + (FIRST_BLOCKS * params.spacingMs) / 2 - chainClock.wallMs();
-  if (journal === null || config.lab !== null || !config.roles.includes('miner') || leftMs <= 0) return null;
+  if (testnet === null || config.lab !== null || !config.roles.includes('miner') || leftMs <= 0) return null;
 
   let isOver = false;
   const update = (): void => {

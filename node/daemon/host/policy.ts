@@ -8,9 +8,9 @@ import { followChain } from '../api/regulator/policy-follower.ts';
 import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../roles/policy/objective-regulator.ts';
 import { createRegulator, type Regulator } from '../roles/policy/regulator.ts';
-import type { Journal } from '../testnet-support/journal.ts';
 import { whyCannotAnnounce } from '../warnings/announcing.ts';
 import type { Assembly } from './assembly.ts';
+import type { TestnetObserver } from './testnet.ts';
 
 type Follow = () => Promise<void>;
 
@@ -19,12 +19,12 @@ function followFile(
   { config, folder, log }: Assembly,
   access: NodeAccess,
   file: PolicyFile,
-  journal: Journal | null,
+  testnet: TestnetObserver | null,
 ): Follow {
   const fileHash = hashPolicyFile(resolve(folder.root, config.policyFile!));
   const regulator = createRegulator(genesisOf(access), file, (result) => {
     const fields = { event: 'policy', policy: file.name, measure: file.measure ?? null, result } as const;
-    journal?.note({ ...fields, fileHash });
+    testnet?.onPolicy({ ...fields, fileHash });
 
     const isReduced = result.notices.some(({ reason }) => reason !== 'settled');
     if (result.error !== null) log.error(fields, `policy failed at step ${result.step}: ${result.error}`);
@@ -61,7 +61,7 @@ function followObjective(access: NodeAccess): Follow {
 export function startPolicy(
   assembly: Assembly,
   access: NodeAccess,
-  journal: Journal | null = null,
+  testnet: TestnetObserver | null = null,
 ): (() => void) | null {
   const { config, folder, log, stack, options } = assembly;
   const { policyFile } = config;
@@ -79,7 +79,7 @@ export function startPolicy(
   };
   stack.push({ name: 'policy', stop });
 
-  const follow = file === null ? followObjective(access) : followFile(assembly, access, file, journal);
+  const follow = file === null ? followObjective(access) : followFile(assembly, access, file, testnet);
   return () => {
     if (isStopped) return;
     running = running

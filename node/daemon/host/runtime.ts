@@ -25,11 +25,6 @@ import { readBlocks } from './read-blocks.ts';
 /** Maximum size of a peer's response, including framing. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
-/**
- * The mean delay of one hop on a jumping clock. Without it a block would take no time to arrive, and miners would never
- * fork.
- */
-const LINK_DELAY_MS = 80;
 /** A testnet's clock may stand, so a light node's client waits at most this much real time for the peers' verdict. */
 const PACED_VERDICT_WAIT_MS = 3000;
 
@@ -124,15 +119,8 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     await runtime.writes;
   };
 
-  // One delay for each node keeps its blocks in order.
-  const linkDelayMs = LINK_DELAY_MS * (0.5 + Math.random());
-
   return {
-    dispatch(event) {
-      const isDelayed = chainClock.jumps() && event.type === 'gossip' && event.topic === 'block';
-      if (isDelayed) chainClock.delayMessage(linkDelayMs, () => dispatch(runtime, event));
-      else dispatch(runtime, event);
-    },
+    dispatch: (event) => dispatch(runtime, event),
     submit: (transaction, client) => submit(runtime, { type: 'submit', transaction, client }),
     saveRequest: (request) => submit(runtime, { type: 'saveRequest', request }),
     relay: (transaction) => submit(runtime, { type: 'submit', transaction, isRelayed: true }),
@@ -313,7 +301,7 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
   runtime.writes = runtime.writes.then(() => done);
 
   const authored = effect.type === 'persist' ? effect.batch.authored : null;
-  if (authored !== null) callListener(log, 'journal', () => onMined?.(authored));
+  if (authored !== null) callListener(log, 'testnet', () => onMined?.(authored));
 }
 
 function serveOutbox(runtime: RuntimeState, effect: OutboxEffect): void {

@@ -26,10 +26,10 @@ import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer, type RpcServerOptions } from '../rpc/server.ts';
-import type { HistoryWatch } from '../testnet-support/history.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 import { createNarrator, describeAddresses } from './narration.ts';
 import { choosePrivateReads, provideReadKey } from './private-reads.ts';
+import type { TestnetObserver } from './testnet.ts';
 
 export interface Served {
   url: string;
@@ -43,10 +43,7 @@ interface ServeOptions {
   folder: ReturnType<typeof dataFolder>;
   log: Logger;
   pagesDir: string | null;
-  /** Records the node's answers for a testnet's checks; absent outside a testnet. */
-  history?: HistoryWatch | undefined;
-  /** The node goes on with the token in its folder, if there is one. */
-  keepsToken?: boolean | undefined;
+  testnet: TestnetObserver | null;
   hasSimulatedMeter?: boolean | undefined;
   narrate?: ((message: string) => void) | undefined;
 }
@@ -114,7 +111,7 @@ async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAcces
 function prepareSecrets(
   given: ServeOptions,
 ): Pick<RpcServerOptions, 'tokenPath' | 'keptToken' | 'readKeyPath' | 'privateReads'> {
-  const { access, folder, log, keepsToken, hasSimulatedMeter = false } = given;
+  const { access, folder, log, testnet, hasSimulatedMeter = false } = given;
   const { config } = access;
 
   // A local testnet has no use for a key, and a large one would wait for each to reach the disk.
@@ -128,7 +125,7 @@ function prepareSecrets(
 
   return {
     tokenPath: folder.token,
-    keptToken: keepsToken ? readToken(folder.root) : null,
+    keptToken: testnet?.isAfterSave ? readToken(folder.root) : null,
     readKeyPath: folder.readKey,
     privateReads,
   };
@@ -166,7 +163,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     narrate && createNarrator(access, narrate),
   );
   const unrecorded = withWarnings(createHandlers(access), monitor);
-  const handlers = given.history?.recordAnswers(unrecorded) ?? unrecorded;
+  const handlers = given.testnet?.recordAnswers(unrecorded) ?? unrecorded;
   const document = createHomeDocumentReader(access, () => monitor.report().warnings);
 
   const server = createRpcServer({

@@ -1,0 +1,137 @@
+/** The observer of a testnet's node: it writes the journal that the testnet's checks and history read. */
+
+import { resolve } from 'node:path';
+import type { AbandonedBranch, Notice } from '../../chain/core/events.ts';
+import type { Core } from '../../chain/core/node.ts';
+import { listParties } from '../../chain/market/parties.ts';
+import { senderNameOf } from '../../chain/market/sender-name.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { kindOf, transactionIdHex } from '../../chain/protocol/codec.ts';
+import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
+import type { DataFolder } from '../../inputs/config/data-folder.ts';
+import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { describeOrphans, describeReorganisation } from '../api/reorgs.ts';
+import {
+  createHouseholdFile,
+  type HomeDelivery,
+  type HouseholdFile,
+} from '../roles/metering/household-file.ts';
+import type { Metering } from '../roles/metering/metering.ts';
+import type { ObservationSource } from '../roles/oracle/oracle.ts';
+import type { ReorgRecord } from '../store/chain/reorg-record.ts';
+import { openDecisionRecord, recordDecisions } from '../testnet-support/decisions.ts';
+import { watchDisturbances } from '../testnet-support/disturbances.ts';
+import { readFaults } from '../testnet-support/faults-file.ts';
+import { watchHistory } from '../testnet-support/history.ts';
+import {
+  type Journal,
+  type JournalEntry,
+  openJournal,
+  readRealMs,
+  readStamp,
+} from '../testnet-support/journal.ts';
+import { withStatedPrices } from '../testnet-support/stated-prices.ts';
+import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
+
+interface Host {
+  folder: DataFolder;
+  config: NodeConfig;
+  log: Logger;
+  stack: { name: string; stop: () => unknown }[];
+}
+
+export type TestnetObserver = NonNullable<ReturnType<typeof observeTestnet>>;
+
+/** Null outside a testnet, because the journal holds a home's private data. */
+export function observeTestnet({ folder, config, log, stack }: Host, core: Core, metering: Metering | null) {
+  const { genesis } = core.chain.rules;
+  if (!isTestnetNode(folder.root, config, genesis)) return null;
+
+  clearStopMark(folder.root);
+  const isLight = config.roles.includes('light');
+  const labDir = config.dev && config.lab !== null ? resolve(folder.root, config.lab) : null;
+  const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+  const disturbances = watchDisturbances(journal, core, metering);
+  const history = watchHistory(journal, core, {
+    isLight,
+    isCorrupted: wasCorrupted(folder.root),
+    hasCheckpoint: config.chain.checkpoint !== undefined,
+  });
+  stack.push({ name: 'journal', stop: disturbances.stop }, { name: 'history', stop: history.stop });
+
+  /** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
+  const hasOldTip = (): boolean => core.chain.tip().timestampMs < journal.startedMs;
+
+  return {
+    isAfterSave: journal.isAfterSave,
+    hasOldTip,
+    readStoredLinks: () => (labDir === null ? undefined : readFaults(labDir).links[config.name]),
+    withStatedPrices: (source: ObservationSource) =>
+      labDir ? withStatedPrices(source, labDir, genesis) : source,
+    recorder: recordDecisions(journal, genesis),
+    decisions: config.review ? undefined : openDecisionRecord(folder.decisions, log),
+    recordAnswers: history.recordAnswers,
+    onGossip: history.onGossip,
+    onLinks: disturbances.setLinks,
+    onSkew: disturbances.setSkew,
+    onDelivery: (delivery: HomeDelivery) => journal.note({ event: 'delivered', delivery }),
+    onPolicy: (entry: Extract<JournalEntry, { event: 'policy' }>) => journal.note(entry),
+    onMined: ({ height, id }: { height: number; id: Uint8Array }) =>
+      journal.note({ event: 'mined', height, hash: toHex(id), atMs: chainClock.wallMs() }),
+    onAbandoned: ({ forkHeight, tipHeight: oldHeight, tipId }: AbandonedBranch) =>
+      journal.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: toHex(tipId), ...readStamp() }),
+
+    /** `reorg` is the reorganisation that led to a new tip. It is noted first, because the fates refer to it. */
+    onNotice(notice: Notice, reorg: ReorgRecord | undefined): void {
+      if (notice.type === 'tip') {
+        disturbances.onTip();
+        if (reorg !== undefined) noteReorganisation(journal, reorg);
+        if (!hasOldTip()) noteTip(journal, core, isLight);
+      }
+
+      history.onNotice(notice);
+      if (notice.type === 'dropped') noteDrop(journal, core, notice);
+    },
+  };
+}
+
+/** The state of a simulated home, whose deliveries a testnet records. */
+export function openHouseholdFile({ folder, log }: Host, testnet: TestnetObserver | null): HouseholdFile {
+  return {
+    ...createHouseholdFile(folder.household),
+    noteUnsaved: (err) =>
+      log.warn({ err }, 'cannot save the simulated home: its readings wait for disk space'),
+    noteDelivery: (delivery) => testnet?.onDelivery(delivery),
+  };
+}
+
+function noteReorganisation(journal: Journal, record: ReorgRecord): void {
+  const reorg = { ...describeReorganisation(record), blocks: describeOrphans(record) };
+  journal.note({ event: 'reorganised', reorg, realMs: readRealMs() });
+}
+
+function noteTip(journal: Journal, core: Core, isLight: boolean): void {
+  const { idHex: hash, height, author } = core.chain.tip();
+  const { blocksMined, blocksStale } = core.stats();
+  // A light node holds only its member's transactions.
+  const transactionCount = isLight ? undefined : core.chain.block(hash)?.transactions.length;
+  const place = { height, miner: accountName(author), finalHeight: core.chain.final().height };
+  journal.note({ event: 'tip', hash, ...place, transactionCount, ...readStamp(), blocksMined, blocksStale });
+}
+
+/** A light node does not learn why the miners dropped its transaction, so they record it. */
+function noteDrop(journal: Journal, core: Core, notice: Extract<Notice, { type: 'dropped' }>): void {
+  const { body } = notice.transaction;
+  const { code } = notice.violation;
+  const id = transactionIdHex(notice.transaction);
+  const dropped = { id, kind: kindOf(body), step: body.step, parties: listParties(body) };
+  if (code !== 'TX_EXPIRED') return journal.note({ event: 'refused', refusal: { ...dropped, code } });
+
+  // A transaction of an orphaned block was in no mempool.
+  const receivedMs = notice.receivedMs ?? core.mempool.firstSeenMs(id) ?? Math.floor(chainClock.wallMs());
+  const slot = { account: senderNameOf(body), sequence: body.sequence };
+  journal.note({ event: 'expired', transaction: { ...dropped, receivedMs, ...slot } });
+}
