@@ -8,6 +8,7 @@ import { KINDS } from '../../chain/protocol/kinds.ts';
 import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
+import { parseJsonLines } from '../../platform/files/json-lines.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { VERSION } from '../../platform/util/version.ts';
@@ -236,15 +237,12 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   };
 }
 
-/** Parses a line of the journal; null if it is damaged. */
-function parseEntry(line: string, schemas: ReadonlyMap<string, z.ZodType>): JournalEntry | null {
-  try {
-    const entry = JSON.parse(line);
-    return schemas.get(entry?.event)?.safeParse(entry).success ? entry : null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
+/** The schemas are partial, so an entry is the parsed value and not their stripped copy. */
+function parseEntries(lines: readonly string[], schemas: ReadonlyMap<string, z.ZodType>) {
+  return parseJsonLines(lines, (value) => {
+    const entry = value as JournalEntry | null;
+    return entry && schemas.get(entry.event)?.safeParse(entry).success ? entry : undefined;
+  });
 }
 
 /** Reads up to `CHUNK_BYTES` from an offset. */
@@ -293,11 +291,9 @@ export function createJournalReader(dataDir: string): () => Promise<JournalConte
       // A whole chunk without a line end is damage, which is counted where that line ends.
       offset += chunk.lastIndexOf('\n') + 1 || (isLast ? 0 : chunk.length);
 
-      for (const line of chunk.toString().split('\n').slice(0, -1)) {
-        const entry = parseEntry(line, schemas);
-        if (entry === null) damagedLines++;
-        else keep(entry);
-      }
+      const parsed = parseEntries(chunk.toString().split('\n').slice(0, -1), schemas);
+      damagedLines += parsed.damagedLines;
+      for (const entry of parsed.entries) keep(entry);
 
       if (isLast) return { entries, damagedLines, isFull: offset >= MAX_BYTES };
       await setImmediate();
@@ -317,16 +313,15 @@ export function createJournalScanner<E extends JournalEntry['event']>(events: re
     const text = readFileSync(journalPath(dataDir), 'utf8');
     const lines = text.split('\n');
     const isCutOff = lines.pop() !== '';
-    const entries: Extract<JournalEntry, { event: E }>[] = [];
-    let damagedLines = 0;
 
-    for (const line of lines) {
-      if (skipped.has(ENTRY_START.exec(line)?.[1] ?? '') && line.endsWith('}')) continue;
-
-      const entry = parseEntry(line, schemas);
-      if (entry === null) damagedLines++;
-      else if (!skipped.has(entry.event)) entries.push(entry as (typeof entries)[number]);
-    }
+    const wanted = lines.filter(
+      (line) => !(skipped.has(ENTRY_START.exec(line)?.[1] ?? '') && line.endsWith('}')),
+    );
+    const { entries: parsed, damagedLines } = parseEntries(wanted, schemas);
+    const entries = parsed.filter(({ event }) => !skipped.has(event)) as Extract<
+      JournalEntry,
+      { event: E }
+    >[];
     return { entries, damagedLines, isCutOff, isFull: text.length >= MAX_BYTES };
   };
 }

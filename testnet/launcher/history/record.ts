@@ -6,6 +6,7 @@ import { journalPath, MAX_TIME_MS } from '../../../node/daemon/testnet-support/j
 import { nodeFolder } from '../../../node/inputs/community/folder.ts';
 import { appendFileAtomic, writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
 import { createFolder } from '../../../node/platform/files/folder-watch.ts';
+import { parseJsonLines } from '../../../node/platform/files/json-lines.ts';
 
 function createSchema() {
   const time = z.number().min(0).max(MAX_TIME_MS);
@@ -44,15 +45,8 @@ export function readActions(dir: string): { actions: Action[]; damagedLines: num
   const lines = text.split('\n').filter((line) => line !== '');
   const schema = createSchema();
 
-  const actions = lines.flatMap((line) => {
-    try {
-      return schema.parse(JSON.parse(line));
-    } catch (error) {
-      if (error instanceof SyntaxError || error instanceof z.ZodError) return [];
-      throw error;
-    }
-  });
-  return { actions, damagedLines: lines.length - actions.length };
+  const { entries, damagedLines } = parseJsonLines(lines, (value) => schema.safeParse(value).data);
+  return { actions: entries, damagedLines };
 }
 
 /** Moves a stopped node's journal out of its folder, which is about to be deleted. */

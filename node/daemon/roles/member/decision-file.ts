@@ -5,6 +5,7 @@ import { StringDecoder } from 'node:string_decoder';
 import * as z from 'zod';
 import { appendFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { requireFolder } from '../../../platform/files/folder-watch.ts';
+import { parseJsonLines } from '../../../platform/files/json-lines.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
 import { uint32 } from '../../rpc/schema/common.ts';
 import { controllerTally, negotiationDecision, stepDecision } from '../../rpc/schema/decisions.ts';
@@ -16,8 +17,7 @@ const TAIL_BYTES = MIB;
 
 let schema: z.ZodType<StepRecord> | undefined;
 
-/** Null if the line is damaged. */
-function parseRecord(line: string): StepRecord | null {
+function acceptRecord(value: unknown): StepRecord | undefined {
   schema ??= z.object({
     step: uint32(),
     isWhole: z.boolean(),
@@ -27,12 +27,7 @@ function parseRecord(line: string): StepRecord | null {
     controller: controllerTally().optional(),
   });
 
-  try {
-    return schema.safeParse(JSON.parse(line)).data ?? null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
+  return schema.safeParse(value).data;
 }
 
 /** Keeps no file open between calls, because the records of hundreds of homes are read side by side. */
@@ -46,8 +41,8 @@ function readChunk(path: string, offset: number): Buffer {
   }
 }
 
-/** Yields the complete lines from a byte offset on. */
-function* readLines(path: string, fromOffset: number): Generator<string> {
+/** Yields the records of the complete, undamaged lines from a byte offset on. */
+function* readRecords(path: string, fromOffset: number): Generator<StepRecord> {
   const decoder = new StringDecoder();
   let begun = '';
 
@@ -59,7 +54,7 @@ function* readLines(path: string, fromOffset: number): Generator<string> {
     const lines = decoder.write(chunk).split('\n');
     lines[0] = begun + lines[0];
     begun = lines.pop()!;
-    yield* lines;
+    yield* parseJsonLines(lines, acceptRecord).entries;
   }
 }
 
@@ -83,10 +78,7 @@ export function* readDecisionFile(path: string, fromOffset = 0): Generator<StepR
 
   // After a handover, a later line may continue any of the steps that are not whole yet.
   const held: StepRecord[] = [];
-  for (const line of readLines(path, fromOffset)) {
-    const record = parseRecord(line);
-    if (record === null) continue;
-
+  for (const record of readRecords(path, fromOffset)) {
     const index = held.findIndex(({ step }) => step === record.step);
     if (index >= 0) held[index] = joinRecords(held[index]!, record);
     else if (record.step > (held.at(-1)?.step ?? -1)) held.push(record);

@@ -6,6 +6,7 @@ import type { MeteringLog } from '../../../home/metering/open-readings.ts';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { requireFolder } from '../../../platform/files/folder-watch.ts';
+import { parseJsonLines } from '../../../platform/files/json-lines.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 
 export interface StepLog<Entry> {
@@ -72,22 +73,11 @@ export interface StepLogs {
 /** Appends between two rewrites of a file. */
 const REWRITE_AFTER = 96;
 
-/** Null for a line that a crash cut short. */
-function parseLine<Entry>(schema: z.ZodType<Entry>, line: string): Entry | null {
-  try {
-    return schema.parse(JSON.parse(line));
-  } catch {
-    return null;
-  }
-}
-
 /** A line replaces those before it that have the same step or a later one: the clock was set back in between. */
 function readEntries<Entry extends { step: number }>(path: string, schema: z.ZodType<Entry>): Entry[] {
+  const lines = existsSync(path) ? readTextFile(path, MAX_BYTES.records).split('\n') : [];
   const entries: Entry[] = [];
-  for (const line of existsSync(path) ? readTextFile(path, MAX_BYTES.records).split('\n') : []) {
-    const entry = parseLine(schema, line);
-    if (entry === null) continue;
-
+  for (const entry of parseJsonLines(lines, (value) => schema.safeParse(value).data).entries) {
     while (entries.length > 0 && entries.at(-1)!.step >= entry.step) entries.pop();
     entries.push(entry);
   }

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { appendFileAtomic, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { parseJsonLines } from '../../../platform/files/json-lines.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 
 /** Number of newest entries kept. The file grows to twice this before it is trimmed. */
@@ -23,18 +24,13 @@ function inferReadmissionCode(message: string): Violation['readmissionCode'] {
   return /window.* closed/.test(message) ? 'TX_WINDOW_CLOSED' : 'TX_EXPIRED';
 }
 
-/** Returns null for a line truncated by a crash. */
-function parse(line: string): Dropped | null {
-  try {
-    const { id, code, message, readmissionCode: stored } = JSON.parse(line) as Partial<Dropped>;
-    const isWhole = [id, code, message].every((text) => typeof text === 'string');
-    if (!isWhole) return null;
+function acceptDropped(value: unknown): Dropped | undefined {
+  const { id, code, message, readmissionCode: stored } = (value ?? {}) as Partial<Dropped>;
+  const isWhole = [id, code, message].every((text) => typeof text === 'string');
+  if (!isWhole) return undefined;
 
-    const readmissionCode = typeof stored === 'string' ? stored : inferReadmissionCode(message!);
-    return { id: id!, code: code!, message: message!, ...(readmissionCode && { readmissionCode }) };
-  } catch {
-    return null;
-  }
+  const readmissionCode = typeof stored === 'string' ? stored : inferReadmissionCode(message!);
+  return { id: id!, code: code!, message: message!, ...(readmissionCode && { readmissionCode }) };
 }
 
 /** Opens the JSON Lines file. If a write fails, the node continues and the entry is lost on restart. */
@@ -50,10 +46,7 @@ export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): Droppe
 
   const trim = (): readonly Dropped[] => {
     const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
-    const kept = text
-      .split('\n')
-      .flatMap((line) => parse(line) ?? [])
-      .slice(-MAX_KEPT);
+    const kept = parseJsonLines(text.split('\n'), acceptDropped).entries.slice(-MAX_KEPT);
 
     const trimmed = kept.map(lineOf).join('');
     if (trimmed !== text) write(() => writeFileAtomic(path, trimmed));

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { Notice } from '../../../chain/core/events.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { appendFileAtomic, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { parseJsonLines } from '../../../platform/files/json-lines.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { hash, ms, uint32 } from '../../rpc/schema/common.ts';
@@ -117,15 +118,9 @@ function readLines(path: string): { lines: Line[]; isClean: boolean } {
 
   const schema = createSchema();
   const texts = readFileSync(path, 'utf8').split('\n');
-  const lines = texts.flatMap((text) => {
-    try {
-      return measure(schema.parse(JSON.parse(text)));
-    } catch (error) {
-      if (error instanceof SyntaxError || error instanceof z.ZodError) return [];
-      throw error;
-    }
-  });
-  return { lines: lines.reverse(), isClean: texts.at(-1) === '' && lines.length === texts.length - 1 };
+  const { entries, damagedLines } = parseJsonLines(texts, (value) => schema.safeParse(value).data);
+  // The empty text after the last line end counts as one damaged line.
+  return { lines: entries.map(measure).reverse(), isClean: texts.at(-1) === '' && damagedLines === 1 };
 }
 
 export interface ReorgLog {
