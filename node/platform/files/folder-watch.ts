@@ -6,6 +6,7 @@ import { type BigIntStats, closeSync, fstatSync, mkdirSync, openSync, statSync }
 import { stat } from 'node:fs/promises';
 import { resolve, sep } from 'node:path';
 import { WattmeshError } from '../util/errors.ts';
+import { AppendedFile } from './appended-file.ts';
 
 /** Real ms between checks, and between the two failed checks that make a folder gone. */
 const POLL_MS = 250;
@@ -19,10 +20,24 @@ export interface DatabaseLoss {
   readonly remedy: string;
 }
 
+/** `paused`: its owner may be deleting it. `lost`: its owner found a write missing. */
+type FileState = 'watched' | 'paused' | 'lost';
+
+export interface WatchedFile {
+  /** Whether it is intact and longer than at the last call. True if nothing watches it. */
+  hasGrown(): boolean;
+  setState(state: FileState): void;
+  /** As `requireFolder`, but it looks at the other folders and files only if this one is suspect. */
+  require(): void;
+  release(): void;
+}
+
 interface HeldFolder {
   readonly path: string;
-  /** Set if `path` is the file that stands for a database. */
-  readonly database?: DatabaseLoss & { readonly dir: string };
+  /** Set if `path` is a file of an open database. */
+  database?: DatabaseLoss & { readonly dir: string };
+  content?: AppendedFile;
+  state?: FileState;
   /** Keeps a new folder from getting the inode of this one. Null if it cannot be opened: then only its path counts. */
   readonly fd: number | null;
   /** What its path led to when it was opened. */
@@ -70,9 +85,17 @@ function isAnother({ fd, opened }: HeldFolder, found: BigIntStats): boolean {
   return !isSame(fstatSync(fd, { bigint: true }), found);
 }
 
+function hasChanged(folder: HeldFolder, found: BigIntStats): boolean {
+  if (folder.state === 'lost' || isAnother(folder, found)) return true;
+
+  const { content } = folder;
+  return content !== undefined && !content.isUnchanged(found) && !content.verify();
+}
+
 function isAbsent(folder: HeldFolder): boolean {
+  if (folder.state === 'paused') return false;
   try {
-    return isAnother(folder, statSync(folder.path, { bigint: true }));
+    return hasChanged(folder, statSync(folder.path, { bigint: true }));
   } catch (error) {
     return isMissing(error);
   }
@@ -100,7 +123,7 @@ function explainLoss(absent: readonly HeldFolder[]): WattmeshError {
   const folder = absent.find(({ database }) => database === undefined);
   if (folder !== undefined) return goneError(folder.path);
 
-  const lost = absent.map(({ database }) => database!);
+  const lost = [...new Map(absent.map(({ database }) => [database!.dir, database!])).values()];
   const causes = lost.map(
     ({ dir, contents }) => `the database ${dir} was deleted, emptied or replaced, with ${contents}`,
   );
@@ -135,7 +158,7 @@ async function pollFolders(): Promise<void> {
   for (const { folders } of listIntact()) {
     for (const folder of folders) {
       const isSuspect = await stat(folder.path, { bigint: true })
-        .then((found) => folders.has(folder) && isAnother(folder, found))
+        .then((found) => folders.has(folder) && folder.state !== 'paused' && hasChanged(folder, found))
         .catch(isMissing);
       if (isSuspect) return confirmLosses();
     }
@@ -165,24 +188,46 @@ export function watchFolder(dir: string, onGone: (error: WattmeshError) => void)
 }
 
 /** Does nothing outside a watched folder, as in a command that opens a store for a moment. */
-function addToWatch(path: string, database?: HeldFolder['database']): () => void {
+function addToWatch(path: string): { held?: HeldFolder; release(): void } {
   const [innermost] = listCovering(path).sort((a, b) => b.root.length - a.root.length);
-  if (innermost === undefined) return () => {};
+  if (innermost === undefined) return { release() {} };
 
-  const folder = { ...holdFolder(resolve(path)), ...(database && { database }) };
-  innermost.folders.add(folder);
-  return () => releaseFolder(innermost, folder);
+  const held = holdFolder(resolve(path));
+  innermost.folders.add(held);
+  return { held, release: () => releaseFolder(innermost, held) };
 }
 
 /** Until the returned function is called, the watched folder around `dir`, if there is one, is also gone when `dir` is. */
-export const watchSubfolder = (dir: string): (() => void) => addToWatch(dir);
+export const watchSubfolder = (dir: string): (() => void) => addToWatch(dir).release;
 
 /**
- * As `watchSubfolder`, for the database in `dir`. Emptying it leaves its folders, so a file stands for it that it never
- * replaces while open. The paths must not be resolved, because a link may lead out of the watched folder.
+ * As `watchSubfolder`, for a file to which the database in `dir` only appends. The paths must not be resolved, because a
+ * link may lead out of the watched folder.
  */
-export function watchDatabase(dir: string, file: string, loss: DatabaseLoss): () => void {
-  return addToWatch(file, { ...loss, dir: resolve(dir) });
+export function watchDatabaseFile(dir: string, file: string, loss: DatabaseLoss): WatchedFile {
+  const { held, release } = addToWatch(file);
+  if (held === undefined) return { hasGrown: () => true, setState() {}, require() {}, release };
+
+  held.database = { ...loss, dir: resolve(dir) };
+  if (held.fd !== null) held.content = new AppendedFile(held.fd);
+
+  const { content } = held;
+  let size = content?.size ?? 0;
+  return {
+    hasGrown() {
+      if (content === undefined) return true;
+      if (!content.verify() || content.size === size) return false;
+      size = content.size;
+      return true;
+    },
+    setState(state) {
+      if (held.state !== 'lost') held.state = state;
+    },
+    require() {
+      if (isAbsent(held)) requireFolder(file);
+    },
+    release,
+  };
 }
 
 /** Checks the watched folders around `path` now. Returns the error of one that is gone, or null. */

@@ -1,6 +1,18 @@
 /** A database that disappears under a node. Each loss blocks for the second between the watch's two checks. */
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { Level } from 'level';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { checkFolder, watchFolder } from '../files/folder-watch.ts';
 import { scratchFile } from '../files/testing/scratch.ts';
@@ -41,7 +53,30 @@ function replaceByCopy(disk) {
   cpSync(`${disk}-old`, disk, { recursive: true });
 }
 
+const findFile = (disk, pattern) =>
+  join(
+    disk,
+    'data',
+    readdirSync(join(disk, 'data')).find((name) => pattern.test(name)),
+  );
+const findLog = (disk) => findFile(disk, /\.log$/);
+
+function replaceLog(disk) {
+  cpSync(findLog(disk), join(disk, 'copy'));
+  renameSync(join(disk, 'copy'), findLog(disk));
+}
+
+function imitateRotation(disk) {
+  renameSync(findLog(disk), join(disk, 'data/000900.log'));
+}
+
 it.each([
+  ['without its log', (disk) => rmSync(findLog(disk))],
+  ['left with a copy of its log', replaceLog],
+  ['left with a shortened log', (disk) => truncateSync(findLog(disk), 10)],
+  ['left with a log of a higher number', imitateRotation],
+  ['without its manifest', (disk) => rmSync(findFile(disk, /^MANIFEST/))],
+  ['pointed at another manifest', (disk) => writeFileSync(join(disk, 'data/CURRENT'), 'MANIFEST-000777\n')],
   ['deleted', (disk) => rmSync(disk, { recursive: true })],
   ['emptied', empty],
   ['left with empty folders', (disk) => empty(join(disk, 'data'))],
@@ -56,6 +91,51 @@ it.each([
     message: `stopped because the database ${dir} was deleted, emptied or replaced, with the orders`,
     remedy: expect.stringMatching(/otherwise order again$/),
   });
+});
+
+it('notices an earlier copy that is written over it after a rotation, and leaves the live log alone', async () => {
+  const { disk, store } = await openWatched();
+  const manifest = findFile(disk, /^MANIFEST/);
+  const earlier = readFileSync(manifest);
+  await store.compact(Uint8Array.of(0), Uint8Array.of(255));
+  await store.write(PUT, { sync: true });
+
+  writeFileSync(manifest, earlier);
+  await expect(store.write(PUT, { sync: false })).rejects.toMatchObject({ code: 'FOLDER_GONE' });
+});
+
+it.each([
+  ['deleted', (log) => rmSync(log)],
+  ['emptied', (log) => truncateSync(log, 0)],
+])('acknowledges no write whose log is %s after the check before it', async (_, lose) => {
+  const { disk, store } = await openWatched();
+  const log = findLog(disk);
+  const batch = Level.prototype.batch;
+  const spy = vi.spyOn(Level.prototype, 'batch').mockImplementation(function (...args) {
+    lose(log);
+    return batch.apply(this, args);
+  });
+  onTestFinished(() => spy.mockRestore());
+
+  await expect(store.write(PUT, { sync: true })).rejects.toMatchObject({ code: 'FOLDER_GONE' });
+});
+
+it('follows the log through its rotations, and then notices the loss of the newest', async () => {
+  const { disk, onGone, store } = await openWatched();
+  const logs = new Set();
+  for (let index = 0; index < 120; index += 1) {
+    await store.write([{ type: 'put', key: Uint8Array.of(index), value: new Uint8Array(300_000) }], {
+      sync: false,
+    });
+    if (index % 50 === 0) await store.compact(Uint8Array.of(0), Uint8Array.of(255));
+    logs.add(findLog(disk));
+  }
+  await store.compact(Uint8Array.of(0), Uint8Array.of(255));
+  expect(logs.size).toBeGreaterThan(6);
+  expect(onGone).not.toHaveBeenCalled();
+
+  rmSync(findLog(disk));
+  await expect(store.write(PUT, { sync: true })).rejects.toMatchObject({ code: 'FOLDER_GONE' });
 });
 
 it('notices the loss without a write', async () => {

@@ -4,10 +4,11 @@ import { mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { followLinks } from '../files/atomic-write.ts';
-import { type DatabaseLoss, requireFolder, watchDatabase } from '../files/folder-watch.ts';
+import { type DatabaseLoss, requireFolder, watchDatabaseFile } from '../files/folder-watch.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
 import { type Db, openDb } from './level-walk.ts';
+import { watchLevel } from './level-watch.ts';
 import { causesOf, lockedError, noLocksError, storeError } from './store-errors.ts';
 
 /** The logger methods that a store uses. */
@@ -61,10 +62,8 @@ export async function openGuardedDb(
 ): Promise<GuardedDb> {
   requireFolder(dir);
 
-  // LevelDB writes CURRENT only when it opens. Closing a descriptor of LOCK would release the lock.
-  const current = join(foldersOf(dir).data, 'CURRENT');
-  const watch = () => (loss === undefined ? () => {} : watchDatabase(dir, current, loss));
-  if (isReopened) requireDatabase(dir, watch());
+  const { data } = foldersOf(dir);
+  if (isReopened && loss !== undefined) requireDatabase(dir, data, loss);
 
   const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
@@ -83,8 +82,8 @@ export async function openGuardedDb(
     closers.unshift(db.close.bind(db));
 
     // Only while it is open: a repair or a checkpoint may replace a closed database.
-    const unwatch = watch();
-    closers.unshift(async () => unwatch());
+    const unwatch = loss === undefined ? undefined : watchLevel(db, dir, data, loss);
+    closers.unshift(async () => unwatch?.());
 
     await warnOfDroppedWrites(folders.data, log);
     let closing: Promise<void> | undefined;
@@ -99,12 +98,13 @@ export async function openGuardedDb(
   }
 }
 
-/** Throws FOLDER_GONE if the database that was just put under watch is missing. Ends that watch. */
-function requireDatabase(dir: string, unwatch: () => void): void {
+/** Throws FOLDER_GONE if the closed database is missing. */
+function requireDatabase(dir: string, data: string, loss: DatabaseLoss): void {
+  const current = watchDatabaseFile(dir, join(data, 'CURRENT'), loss);
   try {
     requireFolder(dir);
   } finally {
-    unwatch();
+    current.release();
   }
 }
 

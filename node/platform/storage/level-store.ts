@@ -112,7 +112,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
     if (failure !== null) throw writesStoppedError(dir, failure);
 
     // A write into a deleted database succeeds, and would be acknowledged before the watch's next check.
-    if (sync) requireFolder(dir);
+    requireFolder(dir);
     try {
       await writeBatch(db, batch, { sync });
     } catch (error) {

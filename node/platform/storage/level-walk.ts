@@ -4,6 +4,7 @@ import { Level } from 'level';
 import { chainClock } from '../time/clock.ts';
 import { holdClockFor } from './clock-holds.ts';
 import type { StoreOp } from './interface.ts';
+import { followLog } from './level-watch.ts';
 import { isCorruption } from './store-errors.ts';
 
 /** A LevelDB of bytes, without the framing of records. */
@@ -40,7 +41,8 @@ export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { syn
   const sync = options.sync && !chainClock.jumps();
 
   // `level` spreads the options into each operation. On Node 20 that is three times as fast without a prototype.
-  await db.batch(ops as StoreOp[], Object.assign(Object.create(null), { sync }));
+  const write = () => db.batch(ops as StoreOp[], Object.assign(Object.create(null), { sync }));
+  await followLog(db, write, ops.length > 0);
 
   // On macOS, LevelDB's fsync stops at the drive's cache. Node's uses F_FULLFSYNC, which flushes that whole cache.
   // A paced testnet does without, because its nodes would flush one drive thousands of times a minute.
@@ -56,10 +58,8 @@ export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { syn
 /** Compacts the keys between two bounds, both included. LevelDB reports a failure at the next write. */
 export function compactRange(db: Db, from: Uint8Array, to: Uint8Array): Promise<void> {
   // Inherited, but not in the types of `level`.
-  return (db as unknown as { compactRange(from: Uint8Array, to: Uint8Array): Promise<void> }).compactRange(
-    from,
-    to,
-  );
+  const compacting = db as unknown as { compactRange(from: Uint8Array, to: Uint8Array): Promise<void> };
+  return followLog(db, () => compacting.compactRange(from, to), false);
 }
 
 /** The file numbers of the tables that belong to the database; these are completely written. */

@@ -1,0 +1,67 @@
+/**
+ * Watches the files on which an open LevelDB's next start depends. LevelDB keeps their descriptors, so its writes still
+ * succeed after one was deleted, replaced or overwritten.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type DatabaseLoss, watchDatabaseFile } from '../files/folder-watch.ts';
+
+/** Runs an operation that may start a new write-ahead log. `appends`: it adds a record if it succeeds. */
+type FollowLog = (operation: () => Promise<void>, appends: boolean) => Promise<void>;
+
+const followers = new WeakMap<object, FollowLog>();
+
+/** The previous log remains until its records are in a table. */
+function findNewestLog(data: string): string {
+  const logs = readdirSync(data).filter((name) => /^\d+\.log$/.test(name));
+  return logs.sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10))[0] ?? '';
+}
+
+/** Watches the open `db`, whose files are in `data`, until the returned function is called. */
+export function watchLevel(db: object, dir: string, data: string, loss: DatabaseLoss): () => void {
+  // LOCK is left out, because closing a descriptor of it would release the lock.
+  const watch = (name: string) => watchDatabaseFile(dir, join(data, name), loss);
+  const manifestName = readFileSync(join(data, 'CURRENT'), 'utf8').trim();
+  const [current, manifest] = [watch('CURRENT'), watch(manifestName)];
+
+  let logName = findNewestLog(data);
+  let log = watch(logName);
+
+  // A log that grew is still the live one, whatever a restored copy has put beside it.
+  function findRecord(): boolean {
+    if (log.hasGrown()) return true;
+
+    const newest = findNewestLog(data);
+    if (!(Number.parseInt(newest, 10) > Number.parseInt(logName, 10))) return false;
+
+    log.release();
+    [logName, log] = [newest, watch(newest)];
+    return true;
+  }
+
+  followers.set(db, async (operation, appends) => {
+    // LevelDB may delete this log before the operation returns.
+    log.setState('paused');
+    let mustBeFound = false;
+    try {
+      await operation();
+      mustBeFound = appends;
+    } finally {
+      log.setState('watched');
+      if (!findRecord() && mustBeFound) log.setState('lost');
+    }
+
+    // A log that was lost during the write must not get its acknowledgement.
+    log.require();
+  });
+
+  return () => {
+    followers.delete(db);
+    for (const file of [current, manifest, log]) file.release();
+  };
+}
+
+/** Call it for every write and manual compaction, one at a time. */
+export function followLog(db: object, operation: () => Promise<void>, appends: boolean): Promise<void> {
+  return followers.get(db)?.(operation, appends) ?? operation();
+}
