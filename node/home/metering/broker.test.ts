@@ -143,8 +143,8 @@ describe('the embedded broker', () => {
     });
   });
 
-  it('closes a connection whose packet never ends, and limits connections', async () => {
-    await withBroker(async ({ broker, join }) => {
+  it('closes a connection whose packet never ends', async () => {
+    await withBroker(async ({ broker }) => {
       const socket = connectTcp(broker.port, '127.0.0.1');
       const gone = new Promise((resolve) => socket.once('close', resolve));
       socket.on('error', () => {});
@@ -154,11 +154,24 @@ describe('the embedded broker', () => {
       await gone;
       clearInterval(timer);
       expect(broker.stats().oversized).toBe(1);
-      const joined = ['m1', 'm2', 'reader', 'reader'];
-      for (const [index, user] of joined.entries()) {
-        expect((await join(user)).connected, String(index)).toBe(true);
-      }
-      await expect(join('m1')).rejects.toThrow();
+    });
+  });
+
+  it('at its limit, closes the longest-silent connection of the user that has the most', async () => {
+    await withBroker(async ({ broker, join, warnings }) => {
+      const subscriber = await join('reader');
+      const [live, dead, newer] = [await join('m1'), await join('m1'), await join('m1')];
+      await live.subscribeAsync('any');
+
+      const stranger = connectTcp(broker.port, '127.0.0.1');
+      await expect(join('m2', 'not the password of m2')).rejects.toThrow();
+      expect(warnings).toMatchObject([{ cause: 'wrong-password' }]);
+      stranger.destroy();
+
+      const other = await join('m2');
+      await until('the dead connection to close', () => !dead.connected);
+      expect(warnings.slice(1)).toMatchObject([{ client: 'client-2', username: 'm1' }]);
+      for (const client of [subscriber, live, newer, other]) await client.subscribeAsync('any');
     });
   });
 

@@ -22,6 +22,8 @@ interface WithParser {
 }
 
 export class ClientStream extends Duplex {
+  /** When the client last sent anything, by the monotonic clock. */
+  heardMs = performance.now();
   readonly #socket: Socket;
   readonly #client: Client;
   readonly #options: ClientStreamOptions;
@@ -34,6 +36,7 @@ export class ClientStream extends Duplex {
     this.#client = aedes.handle(this);
 
     socket.on('data', (chunk: Buffer) => {
+      this.heardMs = performance.now();
       if (!this.push(chunk)) socket.pause();
     });
     socket.on('error', (error) => options.onError(this.#client, error));
