@@ -90,6 +90,6 @@ it('judges an order by one tip, although its reveal and clearing arrive during t
 
   const list = () => node.call('market_listOrders', { member: 'p-0000', step: 0 });
   const { height } = core.chain.tip();
-  expect(await list()).toMatchObject({ items: [{ state: 'closed' }], asOf: { height } });
+  expect(await list()).toMatchObject({ items: [{ state: 'clearing' }], asOf: { height } });
   expect((await list()).items).toMatchObject([{ state: 'filled', filledWh: 300 }]);
 });

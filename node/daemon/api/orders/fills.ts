@@ -13,8 +13,8 @@ import { followOrder } from '../timeline/trade.ts';
 type Row = Result<'market_listOrders'>['items'][number];
 export type Outcome = Pick<Row, 'state'> & Partial<Pick<Row, 'filledWh' | 'priceMicroEurPerKwh' | 'note'>>;
 
-/** Null until the step is cleared. Throws HISTORY_NOT_KEPT. */
-export type FillReader = (order: TransactionBody) => Promise<Outcome | null>;
+/** Reads the outcome of a mined order whose step takes no more orders. Throws HISTORY_NOT_KEPT. */
+export type FillReader = (order: TransactionBody) => Promise<Outcome>;
 
 interface Fill {
   kind: 'auction-purchase' | 'auction-sale';
@@ -60,7 +60,7 @@ export function createFillReader(
 
   return async (body) => {
     const { node, clearing } = await findBookEnd(queries, step, tip);
-    if (clearing === null) return null;
+    if (clearing === null) return { state: 'clearing' };
 
     const order = findOrder(own, body);
     if (order === undefined) return { state: 'unfilled', filledWh: 0, note: 'it was not revealed' };
@@ -73,7 +73,7 @@ export function createFillReader(
     whole ??= await readStepBook(queries, step, tip);
     const listed = findOrder(whole, body);
     // Its block has been pruned since `mined` was read.
-    if (listed === undefined) return null;
+    if (listed === undefined) return { state: 'closed' };
 
     const { lines, combined } = await followOrder(queries, whole, listed, fills);
     return describeFills(order, lines, combined);

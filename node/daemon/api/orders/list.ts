@@ -9,7 +9,7 @@ import { openSteps, orderWindow, revealWindow } from '../../../chain/market/wind
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { KINDS } from '../../../chain/protocol/kinds.ts';
-import type { OrderPayload, TransactionBody } from '../../../chain/protocol/types.ts';
+import type { OrderPayload, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
 import { AGENT_SEQUENCE } from '../../../home/agent/interface.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
@@ -30,6 +30,24 @@ interface Sighting {
   readonly body: TransactionBody;
   readonly status: OutboxStatus;
   readonly reason?: string | undefined;
+  /** A block included it, and was then replaced. */
+  readonly isOrphaned?: boolean;
+}
+
+/** One moment of the node. Blocks arrive during a read, so all its orders are judged by the same one. */
+export interface OrderSource {
+  readonly account: number;
+  readonly tip: HeaderNode;
+  readonly clockMs: number;
+  /** What the mempool and the outbox hold. */
+  readonly held: readonly Sighting[];
+}
+
+/** What an order's row is made from. */
+interface StepEvidence {
+  readonly ofStep: readonly Sighting[];
+  /** Null while the step takes orders. */
+  readonly readFill: FillReader | null;
 }
 
 /** How many of the latest steps are searched if the call names none. */
@@ -54,24 +72,26 @@ async function readIfKept<T>(reading: Promise<T>): Promise<T | null> {
   }
 }
 
-function listHeld({ core: { mempool, outbox } }: NodeAccess, account: number): Sighting[] {
-  const pending = mempool
+export function captureOrderSource({ core }: NodeAccess, account: number): OrderSource {
+  const isRelevant = ({ transaction }: { transaction: Transaction }) =>
+    concernsOrders(transaction.body, account);
+  const identify = (transaction: Transaction) => ({
+    id: transactionIdHex(transaction),
+    body: transaction.body,
+  });
+
+  const pending = core.mempool
     .list()
-    .map(({ transaction }) => ({ transaction, status: 'waiting' as const, reason: undefined }));
-  const own = (outbox?.list() ?? []).map((entry) => ({
-    transaction: entry.transaction,
+    .filter(isRelevant)
+    .map(({ transaction }) => ({ ...identify(transaction), status: 'waiting' as const }));
+  const own = (core.outbox?.list() ?? []).filter(isRelevant).map((entry) => ({
+    ...identify(entry.transaction),
     status: entry.status,
     reason: explainDrop(entry)?.message,
+    isOrphaned: entry.orphaned !== undefined,
   }));
 
-  return [...pending, ...own]
-    .filter(({ transaction }) => concernsOrders(transaction.body, account))
-    .map(({ transaction, status, reason }) => ({
-      id: transactionIdHex(transaction),
-      body: transaction.body,
-      status,
-      reason,
-    }));
+  return { account, tip: core.chain.tip(), clockMs: core.clockMs(), held: [...pending, ...own] };
 }
 
 async function listMined(
@@ -97,19 +117,19 @@ async function listMined(
 
 /** Determines what became of an order. `related` are the transactions with its step and number. */
 async function determineOutcome(
-  access: NodeAccess,
   order: Sighting,
   related: readonly Sighting[],
-  readFill: FillReader,
+  readFill: FillReader | null,
 ): Promise<Outcome> {
   const { body, status, reason = null } = order;
-  if (status === 'expired') return { state: 'expired', note: reason };
+  if (status === 'expired') return { state: order.isOrphaned ? 'dropped' : 'expired', note: reason };
   if (status === 'invalid') return { state: 'dropped', note: reason };
 
   const cancel = related.find((other) => kindOf(other.body) === 'cancel');
   if (cancel !== undefined && isMined(cancel)) return { state: 'cancelled' };
 
-  if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
+  // An order that still waits is about to expire or to be found in a block, so `closed` would be a false end.
+  if (readFill !== null && status !== 'waiting') {
     const fill = (isMined(order) ? await readIfKept(readFill(body)) : null) ?? { state: 'closed' as const };
     return cancel?.status === 'expired' ? { ...fill, note: 'its cancel came too late' } : fill;
   }
@@ -140,13 +160,14 @@ function findTerms(
 async function describeOrder(
   queries: Queries,
   order: Sighting,
-  { ofStep, readFill }: { ofStep: readonly Sighting[]; readFill: FillReader },
+  { ofStep, readFill }: StepEvidence,
   context: RpcContext,
 ): Promise<Row> {
   const { step, sequence, account } = order.body;
   const related = ofStep.filter(({ body }) => body.sequence === sequence);
   const terms = findTerms(queries.access, order, related, context);
-  const outcome = await determineOutcome(queries.access, order, related, readFill);
+  const outcome = await determineOutcome(order, related, readFill);
+  const isCancellable = readFill === null && account === queries.access.config.member;
 
   return {
     id: order.id,
@@ -159,8 +180,7 @@ async function describeOrder(
     priceMicroEurPerKwh: null,
     note: null,
     ...outcome,
-    canCancel:
-      account === queries.access.config.member && ['pending', 'sealed', 'open'].includes(outcome.state),
+    canCancel: isCancellable && ['pending', 'sealed', 'open'].includes(outcome.state),
   };
 }
 
@@ -169,10 +189,43 @@ function findPlacer({ core }: NodeAccess, { id, body }: Sighting): 'owner' | 'ag
   return body.sequence !== AGENT_SEQUENCE || core.outbox?.get(id)?.hasClient ? 'owner' : 'agent';
 }
 
-function listSteps(access: NodeAccess, held: readonly Sighting[]): number[] {
-  const { end } = openSteps(genesisOf(access), access.core.clockMs());
-  const recent = Array.from({ length: Math.min(end, RECENT_STEPS) }, (_, index) => end - 1 - index);
-  return [...new Set([...recent, ...held.map(({ body }) => body.step)])].sort((a, b) => b - a);
+/** The latest steps that have opened, as [first, end). */
+export function findRecentSteps(
+  access: NodeAccess,
+  { clockMs }: OrderSource,
+): { first: number; end: number } {
+  const { end } = openSteps(genesisOf(access), clockMs);
+  return { first: Math.max(0, end - RECENT_STEPS), end };
+}
+
+function listSteps(access: NodeAccess, source: OrderSource): number[] {
+  const { first, end } = findRecentSteps(access, source);
+  const recent = Array.from({ length: end - first }, (_, index) => first + index);
+  return [...new Set([...recent, ...source.held.map(({ body }) => body.step)])].sort((a, b) => b - a);
+}
+
+/** Reads the orders of one step, highest number first. Of a pruned step, only those of the outbox are left. */
+export async function readStepOrders(
+  queries: Queries,
+  { account, tip, clockMs, held }: OrderSource,
+  { step, placedBy }: { step: number; placedBy?: 'owner' | 'agent' | undefined },
+  context: RpcContext,
+): Promise<Row[]> {
+  const { access } = queries;
+  const mined = (await readIfKept(listMined(access, account, step, tip))) ?? [];
+  const seen = [...held.filter(({ body }) => body.step === step), ...mined];
+  const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
+  const orders = ofStep
+    .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
+    .filter((order) => placedBy === undefined || findPlacer(access, order) === placedBy)
+    .sort((a, b) => b.body.sequence - a.body.sequence);
+
+  const takesOrders = clockMs < orderWindow(genesisOf(access), step).untilMs;
+  const readFill = takesOrders ? null : createFillReader(queries, step, mined, tip);
+
+  const rows: Row[] = [];
+  for (const order of orders) rows.push(await describeOrder(queries, order, { ofStep, readFill }, context));
+  return rows;
 }
 
 export async function listOrders(
@@ -185,28 +238,16 @@ export async function listOrders(
   if (account === null) throw invalidParams('member: this node is not a member, so name one');
   if (access.store.isLight && account !== access.config.member) throw notStoredError("other members' orders");
 
-  // Blocks arrive while this reads, so every order is judged by the chain as it is now.
-  const tip = access.core.chain.tip();
-  const held = listHeld(access, account);
+  const source = captureOrderSource(access, account);
   const items: Row[] = [];
-
-  for (const step of given.step === undefined ? listSteps(access, held) : [given.step]) {
+  for (const step of given.step === undefined ? listSteps(access, source) : [given.step]) {
     if (items.length === given.limit) break;
 
-    const mined = (await readIfKept(listMined(access, account, step, tip))) ?? [];
-    const seen = [...held.filter(({ body }) => body.step === step), ...mined];
-    const ofStep = [...new Map(seen.map((sighting) => [sighting.id, sighting])).values()];
-    const orders = ofStep
-      .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
-      .filter((order) => given.placedBy === undefined || findPlacer(access, order) === given.placedBy)
-      .sort((a, b) => b.body.sequence - a.body.sequence);
-
-    const readFill = createFillReader(queries, step, mined, tip);
-    for (const order of orders.slice(0, given.limit - items.length))
-      items.push(await describeOrder(queries, order, { ofStep, readFill }, context));
+    const rows = await readStepOrders(queries, source, { step, placedBy: given.placedBy }, context);
+    items.push(...rows.slice(0, given.limit - items.length));
   }
 
   // A named step that was pruned throws here, rather than seem empty.
   if (given.step !== undefined && items.length === 0) await readStepBook(queries, given.step);
-  return { member: accountName(account), items, asOf: { height: tip.height, hash: tip.idHex } };
+  return { member: accountName(account), items, asOf: { height: source.tip.height, hash: source.tip.idHex } };
 }

@@ -78,6 +78,7 @@ const ORDER_STATES = [
   'open',
   'cancel-requested',
   'cancelled',
+  'clearing',
   'filled',
   'partly-filled',
   'unfilled',
@@ -99,7 +100,9 @@ function memberOrder() {
     limitMicroEurPerKwh: int32().nullable(),
     state: z
       .enum(ORDER_STATES)
-      .describe("closed: its step takes no more orders, and this node does not know the order's fill"),
+      .describe(
+        "clearing: it awaits its auction; closed: its step takes no more orders, and this node cannot know the order's fill",
+      ),
     filledWh: uint32().nullable().describe('null: not cleared, or not known'),
     priceMicroEurPerKwh: int32().nullable().describe('mean price of its fills'),
     canCancel: z.boolean(),
