@@ -56,7 +56,7 @@ describe('access', () => {
     async (authorization) => {
       const { url } = await startTestServer();
       const answer = await http(url, { body: JSON.stringify(info), headers: { authorization } });
-      expect(answer.status).toBe(401);
+      expect([answer.status, answer.headers['www-authenticate']]).toEqual([401, 'Bearer']);
       expect(JSON.parse(answer.text).error.code).toBe(-32002);
     },
   );

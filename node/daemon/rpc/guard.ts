@@ -117,6 +117,11 @@ function isProxyLogin(authorization: string): boolean {
   return /^(?:(?:Digest|Negotiate|NTLM) +\S|Bearer +[\w-]+\.[\w-]+\.[\w-]+$)/i.test(authorization);
 }
 
+/** The status for a caller that lacks a secret. A 401 would make a browser discard its login to the proxy. */
+export function chooseLockedStatus({ authorization }: IncomingHttpHeaders): number {
+  return authorization !== undefined && isProxyLogin(authorization) ? 403 : 401;
+}
+
 function findOfferedKey(headers: IncomingHttpHeaders): string | undefined {
   const offers = headers['sec-websocket-protocol']?.split(',').map((offer) => offer.trim());
   return offers?.find((offer) => offer.startsWith(KEY_PROTOCOL))?.slice(KEY_PROTOCOL.length);
@@ -135,7 +140,8 @@ function identifyCaller(headers: IncomingHttpHeaders, options: GuardOptions): Ac
   const isRevoked = (): boolean => !options.isReadKey(given);
   if (!isRevoked()) return { access: 'read', withheld: 'none', isRevoked };
 
-  return refuse(401, {
+  // A 401 is about `Authorization`: a browser would discard the proxy's login that it sent there.
+  return refuse(explicit === undefined ? 401 : 403, {
     code: 'RPC_UNAUTHORISED',
     message: 'invalid token or read key',
     remedy: 'read its file again: every start writes a new token, and the read key may have been replaced',

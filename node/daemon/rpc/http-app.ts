@@ -61,6 +61,11 @@ export function addTurns({ app, connections }: HttpApp, refuseBusy: (reply: Fast
   );
 }
 
+/** A 401 must name a scheme, or some clients report a protocol error. `Basic` would open a browser's login dialog. */
+export function setRefusalStatus(reply: FastifyReply, status: number): FastifyReply {
+  return status === 401 ? reply.code(status).header('www-authenticate', 'Bearer') : reply.code(status);
+}
+
 function unused(): never {
   throw new Error('no route has a schema');
 }

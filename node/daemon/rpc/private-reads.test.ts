@@ -55,7 +55,21 @@ it('takes the key as a subprotocol, also beside the login of a proxy, but not in
   expect(await offer(url, ['json-rpc', `wattmesh-key.${token}`], login)).toHaveProperty('result');
   expect(await offer(url, [], login)).toHaveProperty('error');
   expect(await offer(`${url}/?key=${key}&token=${token}`, [])).toHaveProperty('error');
-  await expect(offer(url, ['wattmesh-key.wrong'])).rejects.toThrow('401');
+  await expect(offer(url, ['wattmesh-key.wrong'])).rejects.toThrow('403');
+});
+
+it.each([
+  [{}, 401, 'Bearer'],
+  [{ 'x-wattmesh-token': 'stale' }, 403, undefined],
+  [{ authorization: `Basic ${btoa('member:secret')}` }, 403, undefined],
+])("challenges, but spares a proxy's login: %j gets %i", async (headers, status, challenge) => {
+  const { url } = await startPrivate({ evccRates: () => [], hasPrivateRates: true });
+
+  for (const path of ['/metrics', '/evcc/grid']) {
+    const answer = await http(url + path, { headers });
+    expect([answer.status, answer.headers['www-authenticate']]).toEqual([status, challenge]);
+    expect(JSON.parse(answer.text).error.data.reason).toBe('RPC_UNAUTHORISED');
+  }
 });
 
 it("lets the token outrank a proxy's read key", async () => {
@@ -105,8 +119,8 @@ it('accepts a key as an editor saves it, and nothing for an empty, short or miss
 
   for (const text of ['', 'short']) {
     writeFileSync(readKeyPath, text);
-    expect(await ask(text)).toBe(401);
+    expect(await ask(text)).toBe(403);
   }
   rmSync(readKeyPath);
-  expect([await ask(''), await ask('null'), await ask(key)]).toEqual([401, 401, 401]);
+  expect([await ask(''), await ask('null'), await ask(key)]).toEqual([403, 403, 403]);
 });

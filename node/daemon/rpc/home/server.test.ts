@@ -29,7 +29,7 @@ function setUp() {
 }
 
 it('stores only a hash, and accepts the password regardless of case and separators', async () => {
-  const { path, password, logIn } = setUp();
+  const { app, path, password, logIn } = setUp();
   expect(password).toMatch(/^(\w{4}-){3}\w{4}$/);
   expect(readFileSync(path, 'utf8')).toMatch(/^[0-9a-f]{64}\n$/);
   expect(statSync(path).mode & 0o777).toBe(SECRET_MODE);
@@ -40,6 +40,8 @@ it('stores only a hash, and accepts the password regardless of case and separato
   });
   expect(proxied.headers['set-cookie']).toMatch(/; Secure$/);
   expect((await logIn(readFileSync(path, 'utf8'))).statusCode).toBe(401);
+  for (const refused of [await logIn('wrong'), await app.inject({ url: '/home.json' })])
+    expect([refused.statusCode, refused.headers['www-authenticate']]).toEqual([401, 'Bearer']);
   expect((await logIn(7)).statusCode).toBe(400);
 });
 

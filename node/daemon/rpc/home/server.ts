@@ -6,7 +6,7 @@ import { markBug } from '../../../platform/util/bugs.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../../platform/util/hosts.ts';
 import { checkSource } from '../guard.ts';
-import { addTurns, createApp } from '../http-app.ts';
+import { addTurns, createApp, setRefusalStatus } from '../http-app.ts';
 import { DEFAULT_LIMITS } from '../limits.ts';
 import type { Log } from '../log.ts';
 import { createPages, HOME_FILE } from '../pages.ts';
@@ -105,7 +105,7 @@ function addLoginRoutes(app: FastifyInstance, login: Login, log: Log): void {
     }
 
     if (result.refused === 'wrong') log('warn', 'wrong password for "My home"', { address: request.ip });
-    return reply.code(STATUS_OF[result.refused]).send(result);
+    return setRefusalStatus(reply, STATUS_OF[result.refused]).send(result);
   });
 
   app.post('/logout', (request, reply) => {
@@ -140,7 +140,7 @@ export function createHomeApp(options: HomeServerOptions): FastifyInstance {
   app.get('/home.json', async (request, reply) =>
     login.isValid(sessionOf(request))
       ? { ...(await options.document()), isLoggedIn: true }
-      : reply.code(401).send({ refused: 'login' }),
+      : setRefusalStatus(reply, 401).send({ refused: 'login' }),
   );
 
   return app;

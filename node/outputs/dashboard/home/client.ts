@@ -1,7 +1,7 @@
 /** The page's requests to the node that served it. */
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { HomeDocument } from '../../../daemon/rpc/home/document.ts';
-import { fetchWithSecret, onSecret } from '../rpc/read-key.ts';
+import { fetchWithSecret, isUnauthorised, onSecret } from '../rpc/read-key.ts';
 
 const REFRESH_MS = 15_000;
 /** The first request after a start reads a month of blocks. */
@@ -20,9 +20,10 @@ export interface HomeState {
 async function readHome(): Promise<Partial<HomeState>> {
   try {
     const response = await fetchWithSecret('/home.json', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (await isUnauthorised(response)) return { status: 'locked', home: null };
     if (response.status === 401) {
       const { refused } = (await response.json()) as { refused?: string };
-      return { status: refused === 'login' ? 'login' : 'locked', home: null };
+      if (refused === 'login') return { status: 'login', home: null };
     }
 
     return response.ok ? { status: 'ready', home: (await response.json()) as Served } : { status: 'failed' };

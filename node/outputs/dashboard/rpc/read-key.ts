@@ -74,12 +74,21 @@ export function loadSecrets(): void {
   addEventListener('storage', followStorage);
 }
 
+/** Whether the node wants another secret. Status 403 may also mean a foreign host or origin, and either may be a proxy's. */
+export async function isUnauthorised(response: Response): Promise<boolean> {
+  if (response.status !== 401 && response.status !== 403) return false;
+  if (!response.headers.get('content-type')?.startsWith('application/json')) return false;
+
+  const answer = (await response.clone().json()) as { error?: { data?: { reason?: string } } };
+  return answer.error?.data?.reason === 'RPC_UNAUTHORISED';
+}
+
 /** Fetches with the token or the key. A refused one is deleted, and the request, which did not run, is sent again. */
 export async function fetchWithSecret(path: string, init: RequestInit): Promise<Response> {
   const sent = readSecret();
   const headers = { ...init.headers, ...(sent !== null && { 'x-wattmesh-token': sent }) };
   const response = await fetch(path, { ...init, headers });
-  if (response.status !== 401 || sent === null) return response;
+  if (sent === null || !(await isUnauthorised(response))) return response;
 
   refuseSecret(sent);
   return fetchWithSecret(path, init);
