@@ -16,6 +16,7 @@ import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
 import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
+import { openFolder, type Purpose } from '../library/folder-client.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
@@ -33,8 +34,8 @@ interface Candidate {
 
 export interface Target extends Candidate {
   client: RpcClient;
-  /** For reads that must outlast a restart, which replaces the token. */
-  reader: RpcClient;
+  /** Creates a client that outlasts a restart and a new key, as far as the node's folder is known. */
+  follow(purpose: Purpose): RpcClient;
   /** Null if none is known. */
   readKey: string | null;
   /** What `client` sends: the token, or else the read key. */
@@ -219,14 +220,30 @@ export async function findNode(options: NodeOptions, search: Search = {}): Promi
   await recordTarget(candidate.dataDir, options.node);
 
   const { url, dataDir } = candidate;
-  const readKey = findReadKey(options, dataDir ?? (await findDefaultFolder(url)));
+  const keyDir = dataDir ?? (await findDefaultFolder(url));
+  const readKey = findReadKey(options, keyDir);
   const secret = (dataDir && readToken(dataDir)) ?? readKey;
 
-  const open = (token: string | null): RpcClient =>
-    clientOf({ url, token, timeoutMs: Math.round(options.timeout * 1000) });
+  const timeoutMs = Math.round(options.timeout * 1000);
+  const open = (token: string | null): RpcClient => clientOf({ url, token, timeoutMs });
   const client = open(secret);
-  const reader = readKey === null && secret !== null ? readWithEither(open(null), client) : open(readKey);
-  return { ...candidate, client, reader, readKey, secret };
+
+  const running = keyDir === null ? null : readRunningFile(keyDir);
+  const follow = (purpose: Purpose): RpcClient => {
+    if (keyDir === null || running === null) {
+      if (purpose === 'write' || secret === null) return client;
+      return readKey === null ? readWithEither(open(null), client) : open(readKey);
+    }
+
+    // An address or a key that the user gave in place of the folder's stays.
+    const given = {
+      ...(url !== running.url && { url }),
+      ...(options['read-key-file'] !== undefined && readKey !== null && { readKey }),
+    };
+    return openFolder(keyDir, { ...given, timeoutMs })(dataDir === null ? 'read' : purpose);
+  };
+
+  return { ...candidate, client, follow, readKey, secret };
 }
 
 /** The node that `testnet open` serves for the selected testnet; null if there is none. */

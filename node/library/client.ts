@@ -33,7 +33,13 @@ export interface Subscription {
    * Set when `closed` resolves. `no-answer`: nothing arrived for over a minute, not even the answer to a ping. A
    * node that has no events but answers pings keeps the subscription open.
    */
-  readonly closeReason?: 'client-closed' | 'node-stopped' | 'connection-lost' | 'no-answer' | undefined;
+  readonly closeReason?:
+    | 'client-closed'
+    | 'node-stopped'
+    | 'key-replaced'
+    | 'connection-lost'
+    | 'no-answer'
+    | undefined;
 }
 
 type Arguments<P> = Record<string, never> extends P ? [params?: P] : [params: P];

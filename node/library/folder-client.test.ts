@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { replaceReadKey } from '../daemon/rpc/read-key.ts';
 import { exampleHandlers, startTestServer, temporaryFolder } from '../daemon/rpc/testing/server.ts';
 import { createClient } from './client.ts';
 
@@ -137,6 +138,19 @@ it("prefers a given address to the folder's", async () => {
 
   await openClient({ dataDir, url }).order();
   expect(orders).toHaveLength(1);
+});
+
+it("keeps the token's subscriptions when the read key is replaced", async () => {
+  const dataDir = await temporaryFolder();
+  const { server, readKeyPath } = await startNode(dataDir);
+  const client = openClient({ dataDir });
+  const heights = [];
+  await client.subscribe('newBlock', ({ data }) => heights.push(data.height));
+
+  replaceReadKey(readKeyPath);
+  await client.call('node_info');
+  server.emit('newBlock', { height: 7 });
+  await expect.poll(() => heights).toEqual([7]);
 });
 
 it('opens no subscription after it was closed', async () => {

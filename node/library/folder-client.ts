@@ -23,15 +23,15 @@ interface Contact {
 
 interface Folder {
   dataDir: string;
-  /** A `url` replaces the folder's address. */
-  options: Partial<RpcClientOptions>;
+  /** A `url` replaces the folder's address, and a `readKey` its key. */
+  options: Partial<RpcClientOptions> & { readKey?: string | undefined };
   /** Of the first node that answered. */
   genesisHash?: string;
 }
 
 /** The connections to one start of the node. */
 interface Session {
-  /** Whether it is open, and for this start. A failed check closes it. */
+  /** Whether it is open, for this start, and sends the present secret. A failed check closes it. */
   serves(contact: Contact): boolean;
   send<T>(request: Request<T>): Promise<T>;
   close(): void;
@@ -57,7 +57,7 @@ function readContact({ dataDir, options }: Folder): Contact {
 
   const { url, peerId, startedMs } = running;
   const credentials = {
-    read: { token: loadReadKey(dataFolder(dataDir).readKey) ?? undefined },
+    read: { token: options.readKey ?? loadReadKey(dataFolder(dataDir).readKey) ?? undefined },
     write: { token: readToken(dataDir) ?? undefined },
   };
   return { url: options.url ?? url, peerId, startedMs, credentials };
@@ -83,7 +83,7 @@ async function checkNode(folder: Folder, contact: Contact, reader: RpcClient): P
   throw new WattmeshError({
     code: 'CHAIN_CHANGED',
     message: `${folder.dataDir} now holds another chain`,
-    remedy: 'create a new client to use that chain',
+    remedy: 'to use that chain, create a new client or repeat the command',
     details: { dataDir: folder.dataDir, genesisHash, formerGenesisHash: folder.genesisHash },
   });
 }
@@ -104,8 +104,11 @@ function openSession(folder: Folder, contact: Contact, purpose: Purpose): Sessio
   const checked = checkNode(folder, contact, probe);
   checked.then(probe.close, close);
 
+  // A new read key must not end the writes and subscriptions that use the token.
+  const identify = ({ credentials, ...start }: Contact): object => ({ ...start, ...credentials[purpose] });
+
   return {
-    serves: (latest) => isOpen && isDeepStrictEqual(latest, contact),
+    serves: (latest) => isOpen && isDeepStrictEqual(identify(latest), identify(contact)),
     async send(request) {
       await checked;
       if (!isOpen) throw connectionError('ECONNRESET', contact.url);

@@ -3,6 +3,8 @@ import { vi } from 'vitest';
 import type { BatchCall, RpcClient } from '../../daemon/rpc/client.ts';
 import * as pool from '../../daemon/rpc/client-pool.ts';
 import { findMethod, type MethodName, type Result } from '../../daemon/rpc/schema/methods.ts';
+import { readRunningFile } from '../../inputs/config/running-file.ts';
+import * as folderClient from '../../library/folder-client.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { runTyped, writeFiles } from './sandbox.ts';
 
@@ -65,6 +67,10 @@ export async function runWithNodes(typed: string, answers: Answers = {}) {
 
     return { call, callAny: call, batch } as unknown as RpcClient;
   });
+
+  vi.spyOn(folderClient, 'openFolder').mockImplementation(
+    (dataDir, options) => () => pool.clientOf({ url: options.url ?? readRunningFile(dataDir)!.url }),
+  );
 
   return { ...(await runTyped(typed)), calls, targets };
 }

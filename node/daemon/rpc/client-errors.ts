@@ -1,5 +1,6 @@
 /** Converts every call failure to a WattmeshError. */
 
+import type { IncomingMessage } from 'node:http';
 import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
@@ -8,6 +9,8 @@ import { VERSION } from '../../platform/util/version.ts';
 export type CallOutcome<T> = { ok: true; result: T } | { ok: false; error: WattmeshError };
 
 export const RETRY = Symbol('retry');
+
+const OUTAGES = ['NODE_UNREACHABLE', 'RPC_TIMEOUT', 'RPC_BUSY', 'RPC_RATE_LIMIT', 'RPC_CLIENT_LIMIT'];
 
 /** Extracts the result or the error from a server response. */
 export function answerOf(answer: unknown, url: string): CallOutcome<unknown> {
@@ -54,7 +57,37 @@ export function isOutage(error: unknown): boolean {
 
   const status = error.details?.status;
   if (error.code === 'RPC_BAD_RESPONSE') return typeof status === 'number' && status >= 500;
-  return ['NODE_UNREACHABLE', 'RPC_TIMEOUT', 'RPC_BUSY', 'RPC_RATE_LIMIT'].includes(error.code);
+  return OUTAGES.includes(error.code);
+}
+
+export async function readJson(response: IncomingMessage, url: string): Promise<unknown> {
+  const parts: Buffer[] = [];
+  for await (const part of response) parts.push(part as Buffer);
+
+  try {
+    return JSON.parse(Buffer.concat(parts).toString('utf8'));
+  } catch (cause) {
+    throw foreignResponse(response.statusCode!, url, cause);
+  }
+}
+
+/** Why a WebSocket was not opened: the node's own error, a proxy's demand for its login, or else an outage. */
+export async function explainRefusedUpgrade(response: IncomingMessage, url: string): Promise<WattmeshError> {
+  const status = response.statusCode!;
+  const body = await readJson(response, url).catch((cause: unknown) => ({ cause }));
+  const outcome = answerOf(body, url);
+  if (!outcome.ok && typeof outcome.error.details.rpcCode === 'number') return outcome.error;
+
+  if (status === 401 || status === 403) return foreignResponse(status, url, body);
+  return connectionError(`no WebSocket: HTTP status ${status}`, url, body);
+}
+
+export function explainReplacedKey(): WattmeshError {
+  return new WattmeshError({
+    code: 'RPC_UNAUTHORISED',
+    message: "the node's read key was replaced",
+    remedy: 'get the new one from the file "read-key" in its data folder',
+  });
 }
 
 /** A response that is not JSON, such as a proxy's error page. */

@@ -1,6 +1,6 @@
 /** A typed RPC client, derived from the same method table as the server. */
 
-import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent, request as httpRequest } from 'node:http';
 import { request as httpsRequest, Agent as TlsAgent } from 'node:https';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import {
@@ -11,6 +11,7 @@ import {
   explainUnknownOutcome,
   foreignResponse,
   RETRY,
+  readJson,
 } from './client-errors.ts';
 import {
   type ClientSocket,
@@ -250,15 +251,4 @@ function exchange({ url, ca, agent, headers, timeoutMs, writes }: Delivery, text
 
     request.end(text);
   });
-}
-
-async function readJson(response: IncomingMessage, url: string): Promise<unknown> {
-  const parts: Buffer[] = [];
-  for await (const part of response) parts.push(part as Buffer);
-
-  try {
-    return JSON.parse(Buffer.concat(parts).toString('utf8'));
-  } catch (cause) {
-    throw foreignResponse(response.statusCode!, url, cause);
-  }
 }

@@ -128,8 +128,9 @@ export function blocksCommand(y: Argv): Argv {
         .example('$0 chain blocks --follow --node n03', 'Watch the chain of n03 grow')
         .example('$0 chain blocks --from final --limit 5', 'List the five newest irreversible blocks'),
     async (args) => {
-      const { client, url, reader } = await connectToNode(args);
-      if (args.follow) return (await import('./follow.ts')).followChain({ ...args, url, client: reader });
+      const { client, url, follow } = await connectToNode(args);
+      if (args.follow)
+        return (await import('./follow.ts')).followChain({ ...args, url, client: follow('read') });
 
       const page = await client.call('chain_getBlocks', { from: args.from, limit: args.limit });
       const homes = await listHomeNames(client);

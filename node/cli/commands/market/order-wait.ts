@@ -58,6 +58,10 @@ export async function waitForOrder(
     await withNextBlock(target, (nextBlock) => advanceToOrder(target.client, order, waiting, nextBlock));
 
   const options = { until, timeoutMs: seconds && 1000 * seconds };
-  const { status, blockHash, blockHeight } = await waitForTransaction(target.reader, order.id, options);
+  const { status, blockHash, blockHeight } = await waitForTransaction(
+    target.follow('read'),
+    order.id,
+    options,
+  );
   return { status, blockHash, blockHeight };
 }

@@ -1,6 +1,7 @@
 /** `wattmesh meters`. */
 
 import type { Argv } from 'yargs';
+import { explainReplacedKey } from '../../../daemon/rpc/client-errors.ts';
 import type { CloseReason } from '../../../daemon/rpc/client-socket.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
@@ -77,6 +78,7 @@ function listCommand(y: Argv): Argv {
 }
 
 function nodeGone(url: string, reason: CloseReason | undefined): WattmeshError {
+  if (reason === 'key-replaced') return explainReplacedKey();
   if (reason !== 'node-stopped') {
     const cause = reason === 'no-answer' ? 'it has not answered for a minute' : 'it broke off';
     return new WattmeshError({
