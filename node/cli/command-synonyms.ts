@@ -37,7 +37,7 @@ export const READING: Readonly<Record<string, string>> = {
   status:
     'status, node, node info, net info, system info, health, ping, uptime, sync, syncing, chain id, node version, whoami',
   top: 'top, watch, monitor, stats, event',
-  peers: 'peer, peer info, net peer, net list, ban, banned',
+  peers: 'peer, peer info, net peer, net list, banned',
   'chain info':
     'info, chain status, chain stats, latest, height, head, tip, finality, final, difficulty, fork, reorg, block number, block count, block height',
   'chain show':
@@ -94,6 +94,9 @@ export const ACTING: Readonly<Record<string, string>> = {
     'save, snapshot, testnet snapshot, take snapshot, snapshot new, testnet checkpoint, testnet backup, testnet dump, state dump, state save, dump txoutset',
   'testnet up --from':
     'revert, revert to snapshot, rollback, roll back, rewind, undo, go back, testnet restore, testnet load, testnet reset, state load, state restore, snapshot load, snapshot restore, snapshot revert, load fixture, load txoutset, invalidate block',
+  'peers add': 'peer add, peer connect, peer dial',
+  'peers drop': 'peer drop, peer rm, peer disconnect',
+  'peers ban': 'ban, set ban',
   'mine start': 'miner start',
   'mine stop': 'miner stop',
   'market order': 'order new, order place, order submit, order send',

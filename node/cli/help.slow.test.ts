@@ -59,7 +59,8 @@ describe('help', () => {
 describe('a mistaken command', () => {
   it('lists all subcommands when none is given', async () => {
     for (const [name, { path, subcommands }] of listNamed()) {
-      if (subcommands.length === 0) continue;
+      // `peers` alone lists the peers.
+      if (subcommands.length === 0 || name === 'peers') continue;
 
       const { code, err } = await run(...path);
       expect(code).toBe(2);

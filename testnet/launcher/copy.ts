@@ -11,6 +11,7 @@ import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { readPeersFile, writePeersFile } from '../../node/inputs/config/peers-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { addressesKey } from '../../node/platform/storage/layout.ts';
 import { openLevelStore } from '../../node/platform/storage/level-store.ts';
@@ -93,6 +94,9 @@ async function readdressNode(
 
   writeFileAtomic(folder.config, `${JSON.stringify(config, null, 2)}\n`);
   writeFileAtomic(folder.copyId, randomUUID());
+
+  // An added address leads to the original, which has the same keys. Bans name peers by id, and stay.
+  if (existsSync(folder.peers)) writePeersFile(folder.peers, { ...readPeersFile(folder.peers), added: [] });
 
   for (const path of [folder.chain, folder.headers].filter(existsSync)) {
     const store = await openLevelStore(path, { log: { info: () => {}, warn: () => {} } });

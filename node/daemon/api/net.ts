@@ -1,16 +1,32 @@
 /** Handlers of `net_*`. */
+import { WattmeshError } from '../../platform/util/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { nameOf, type Queries } from './queries.ts';
 
-type NetHandlers = Pick<RpcHandlers, 'net_bans' | 'net_peers' | 'net_propagation' | 'net_traffic'>;
+type NetHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `net_${string}`>>;
 
 export function netHandlers({ access }: Queries): NetHandlers {
   return {
+    net_addPeer({ address }) {
+      // The copy that shows an ended testnet has the keys of its original, and must meet no other node.
+      if (access.config.review) {
+        throw new WattmeshError({
+          code: 'TESTNET_ENDED',
+          message: 'this testnet has ended, and its node takes no peers',
+          remedy: 'start a testnet: wattmesh testnet up',
+        });
+      }
+      return access.network.controls.add(address);
+    },
+    net_dropPeer: ({ peerId }) => access.network.controls.drop(peerId),
+    net_banPeer: ({ peerId, durationMs }) => access.network.controls.ban(peerId, durationMs ?? null),
+    net_unbanPeer: ({ peerId }) => access.network.controls.unban(peerId),
     net_bans: () =>
-      access.network.bans().map(({ peerId, reason, untilMs }) => ({
+      access.network.bans().map(({ peerId, by, reason, untilMs }) => ({
         peerId,
+        by,
         reason: reason.slice(0, 200),
-        untilMs: Math.floor(untilMs),
+        untilMs: untilMs === null ? null : Math.floor(untilMs),
       })),
     net_propagation() {
       const own = access.config.member;
@@ -37,6 +53,7 @@ export function netHandlers({ access }: Queries): NetHandlers {
         meshTopics: peer.meshTopics,
         score: Math.round(peer.score),
         rttMs: peer.rttMs === null ? null : Math.round(peer.rttMs),
+        rttAgeMs: peer.rttAgeMs === null ? null : Math.round(peer.rttAgeMs),
       })),
   };
 }

@@ -56,6 +56,7 @@ const CONTENT = [
   ['application', "request id and transaction id of an applicant's registration", 'until deleted'],
   ['readKey', 'the key that lets programs and browsers read this node', 'until replaced'],
   ['handover', "a testnet home's decisions and signed trades for the open steps", 'until the next start'],
+  ['peers', 'addresses of added peers, and ids of banned ones', 'until dropped or unbanned'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {

@@ -28,6 +28,13 @@ function describeSeed({ result, through }: SeedStatus): string {
   return `connected through another address (${through.isInbound ? `incoming connection from ${other}` : other})`;
 }
 
+function adviseOnSeed({ result, addedPeerId }: SeedStatus): string | null {
+  const { remedy } = DIAL_RESULTS[result];
+  if (remedy === null || addedPeerId === undefined) return remedy;
+
+  return `${remedy}; or forget this added address: wattmesh peers drop ${addedPeerId}`;
+}
+
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {
   return {
     peers,
@@ -36,7 +43,7 @@ function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): N
       address: seed.address.slice(0, 256),
       result: seed.result,
       detail: describeSeed(seed),
-      remedy: DIAL_RESULTS[seed.result].remedy,
+      remedy: adviseOnSeed(seed),
     })),
   };
 }
@@ -48,7 +55,7 @@ export function explainNoPeers({ seeds }: NetworkHealth): Warning {
   const cause = seeds.length === 0 ? 'it has no seeds, and no node connects to it' : named.join('; ');
   const fallback =
     seeds.length === 0
-      ? "start the other nodes, or add a reachable node's address to p2p.seeds"
+      ? 'start the other nodes, or add a reachable node: wattmesh peers add ADDRESS'
       : "wait half a minute for the first dial, then check this computer's internet connection";
 
   return {

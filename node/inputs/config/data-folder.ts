@@ -27,6 +27,8 @@ export interface DataFolder {
   readonly homePassword: string;
   /** `{url, pid, startedMs}` of the running node, which the CLI uses to find it. */
   readonly running: string;
+  /** The addresses and bans that `peers add` and `peers ban` have set. */
+  readonly peers: string;
   /** JSON lines. */
   readonly log: string;
   /** The log before its latest rotation. */
@@ -100,6 +102,7 @@ export function dataFolder(root: string): DataFolder {
     readKey: join(root, 'read-key'),
     homePassword: join(root, 'home-password'),
     running: join(root, 'running.json'),
+    peers: join(root, 'peers.json'),
     log: join(root, 'node.log'),
     previousLog: join(root, 'node.log.1'),
     household: join(root, 'household.json'),

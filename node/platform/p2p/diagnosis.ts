@@ -6,6 +6,7 @@ import type { RelayClient } from './dialling/relay.ts';
 import type { NetworkDiagnosis } from './interface.ts';
 import type { Admission } from './membership/admission.ts';
 import type { Node } from './node.ts';
+import type { Choices } from './peers/choices.ts';
 import type { Gate } from './peers/gate.ts';
 import type { Links } from './peers/links.ts';
 import type { Settings } from './settings.ts';
@@ -20,6 +21,7 @@ interface DiagnosisParts {
   portMapping: PortMapping | null;
   links: Links;
   book: AddressBook;
+  choices: Choices;
 }
 
 function judgeSeed(
@@ -51,9 +53,11 @@ function findOtherConnection(
   return isUsed ? undefined : open[0];
 }
 
-/** Lists each seed with the result of dialling it, except a seed that is this node itself. */
+/** Lists each seed and added address with the result of dialling it, except a seed that is this node itself. */
 function listSeeds(parts: DiagnosisParts): SeedStatus[] {
-  return [...new Set(parts.settings.seeds)].flatMap((address) => {
+  const added = parts.choices.listAdded();
+
+  return [...new Set([...parts.settings.seeds, ...added])].flatMap((address) => {
     const parsed = parseAddress(address);
     if (parsed === null) return [{ address, result: 'invalid' }];
 
@@ -62,7 +66,8 @@ function listSeeds(parts: DiagnosisParts): SeedStatus[] {
 
     const result = judgeSeed(parts, entry);
     const through = result === 'connected' ? findOtherConnection(parts, entry) : undefined;
-    return [{ address, result, ...(through && { through }) }];
+    const origin = added.includes(address) && { addedPeerId: parsed.peerId! };
+    return [{ address, result, ...origin, ...(through && { through }) }];
   });
 }
 

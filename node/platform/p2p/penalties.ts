@@ -20,6 +20,7 @@ export interface Penalties {
   /** Adds points; returns the ban when they reached 100, which also clears them. */
   add(peerId: string, points: number, reason: string): Ban | null;
   isBanned(peerId: string): boolean;
+  lift(peerId: string): void;
   bans(): Ban[];
 }
 
@@ -65,6 +66,7 @@ export function createPenalties(options: { now: () => number; banMs: number }): 
       return ban;
     },
     isBanned,
+    lift: (peerId) => void bans.delete(peerId),
     bans: () => [...bans.values()].filter((ban) => isBanned(ban.peerId)),
   };
 }

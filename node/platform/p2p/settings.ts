@@ -36,6 +36,7 @@ export function resolveSettings(options: NetworkOptions): Settings {
     agent: 'wattmesh',
     banMs: 600_000,
     admits: () => true,
+    choices: { load: () => ({ added: [], bans: [] }), save: () => {} },
     heartbeatMs: 1_000,
     redialMs: 1_000,
     exploreMs: 30_000,

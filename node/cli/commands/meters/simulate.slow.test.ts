@@ -13,7 +13,7 @@ import type {
   SimulateMetersArguments,
   SimulateMetersPorts,
 } from '../../../lab/simulation/meters/interface.ts';
-import { durationMs } from '../../../lab/simulation/meters/prepare.ts';
+import { durationMs } from '../../../platform/util/duration-option.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { simulateMeters } from './simulate.ts';
 

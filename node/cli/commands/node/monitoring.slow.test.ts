@@ -139,18 +139,22 @@ it('lists peers and bans, with the names of known homes', async () => {
   const peer = { address: '/a/p2p/id', direction: 'inbound', score: -3, meshTopics: ['block', 'tx'] };
   const answers = {
     net_peers: [
-      { ...peer, peerId: '12D3KooWExample', rttMs: 0 },
-      { ...peer, peerId: 'other', rttMs: null },
+      { ...peer, peerId: '12D3KooWExample', rttMs: 0, rttAgeMs: 185_000 },
+      { ...peer, peerId: 'other', rttMs: null, rttAgeMs: null },
     ],
-    net_bans: [{ peerId: 'other', untilMs: 1000, reason: 'spam' }],
+    net_bans: [
+      { peerId: 'other', untilMs: 1000, reason: 'spam' },
+      { peerId: 'third', untilMs: null, reason: 'banned by the owner' },
+    ],
   };
 
   expect((await ask('peers', answers)).lines.slice(1)).toEqual([
-    'n03 (p-0002) 12D3KooWExample /a inbound -3 0 block tx',
-    '- other /a inbound -3 - block tx',
+    'n03 (p-0002) 12D3KooWExample /a inbound -3 0 3 min 5 s block tx',
+    '- other /a inbound -3 - - block tx',
   ]);
   expect((await ask('peers --banned', answers)).lines.slice(1)).toEqual([
     '- other 1970-01-01 00:00:01 UTC spam',
+    '- third unbanned banned by the owner',
   ]);
 });
 

@@ -82,8 +82,8 @@ it('gives peers, bans and delays in whole numbers', async () => {
   const peer = { peerId: 'a', address: '/b', direction: 'inbound', agent: 'c', meshTopics: ['tx'] };
   const { call } = createNode({
     network: {
-      peers: () => [{ ...peer, connectedAtMs: 5.9, score: 2.6, rttMs: 7.6 }],
-      bans: () => [{ peerId: 'd', reason: 'x'.repeat(201), untilMs: 9000.9 }],
+      peers: () => [{ ...peer, connectedAtMs: 5.9, score: 2.6, rttMs: 7.6, rttAgeMs: 40.7 }],
+      bans: () => [{ peerId: 'd', reason: 'x'.repeat(201), untilMs: 9000.9, by: 'node' }],
     },
     arrivals: () =>
       [100, 5000, 9, 30, 20].map((delayMs, author) => ({
@@ -94,8 +94,10 @@ it('gives peers, bans and delays in whole numbers', async () => {
       })),
   });
 
-  expect(await call('net_peers')).toEqual([{ ...peer, connectedAtMs: 5, score: 3, rttMs: 8 }]);
-  expect(await call('net_bans')).toEqual([{ peerId: 'd', reason: 'x'.repeat(200), untilMs: 9000 }]);
+  expect(await call('net_peers')).toEqual([{ ...peer, connectedAtMs: 5, score: 3, rttMs: 8, rttAgeMs: 41 }]);
+  expect(await call('net_bans')).toEqual([
+    { peerId: 'd', reason: 'x'.repeat(200), untilMs: 9000, by: 'node' },
+  ]);
   expect(await call('net_propagation')).toMatchObject({ medianMs: 20, slowestMs: 100 });
 });
 

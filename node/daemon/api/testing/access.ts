@@ -218,6 +218,7 @@ function createFakeParts(simulation: Simulation, core: () => Core) {
     meshTopics: ['block', 'tx'],
     score: -1.5,
     rttMs: 0.4,
+    rttAgeMs: 1500,
   };
   const network = {
     peerId: '12D3KooWSelf',

@@ -1,19 +1,86 @@
 import * as z from 'zod';
+import { DAY_MS } from '../../../platform/util/time.ts';
 import { VERSION } from '../../../platform/util/version.ts';
 import { accountName, hash, ms, text, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_HASH } from './samples.ts';
 
+const PEER_ID = '12D3KooWExample';
+const ADDRESS = '/dns4/hub.example.org/tcp/4001';
+const MAX_BAN_MS = 3650 * DAY_MS;
+
+const peerParam = () => z.strictObject({ peerId: text(100) });
+const banEnd = () => ms().nullable().describe('real time; null: until it is lifted');
+
 export const netMethods = {
+  net_addPeer: method({
+    summary: 'Connect to a peer, and remember its address if that succeeds within 20 s',
+    access: 'admin',
+    light: true,
+    params: () => z.strictObject({ address: text(256) }),
+    result: () => z.strictObject({ peerId: text(100), address: text(400).describe('as it is remembered') }),
+    example: () => ({
+      params: { address: ADDRESS },
+      result: { peerId: PEER_ID, address: `${ADDRESS}/p2p/${PEER_ID}` },
+    }),
+  }),
+  net_dropPeer: method({
+    summary: 'Disconnect a peer and forget its added address; it may connect again',
+    access: 'admin',
+    light: true,
+    params: peerParam,
+    result: () => z.strictObject({ peerId: text(100), wasConnected: z.boolean(), wasAdded: z.boolean() }),
+    example: () => ({
+      params: { peerId: PEER_ID },
+      result: { peerId: PEER_ID, wasConnected: true, wasAdded: false },
+    }),
+  }),
+  net_banPeer: method({
+    summary: 'Disconnect a peer and refuse it in both directions, also after a restart',
+    access: 'admin',
+    light: true,
+    params: () =>
+      peerParam().extend({
+        durationMs: z.int().min(1).max(MAX_BAN_MS).optional().describe('default: until it is lifted'),
+      }),
+    result: () => z.strictObject({ peerId: text(100), untilMs: banEnd(), wasConnected: z.boolean() }),
+    example: () => ({
+      params: { peerId: PEER_ID },
+      result: { peerId: PEER_ID, untilMs: null, wasConnected: true },
+    }),
+  }),
+  net_unbanPeer: method({
+    summary: "Lift the owner's ban of a peer, or an automatic one",
+    access: 'admin',
+    light: true,
+    params: peerParam,
+    result: () => z.strictObject({ peerId: text(100), wasBanned: z.boolean() }),
+    example: () => ({ params: { peerId: PEER_ID }, result: { peerId: PEER_ID, wasBanned: true } }),
+  }),
   net_bans: method({
-    summary: 'List temporarily banned peers, with reasons',
+    summary: 'List banned peers, with reasons',
     access: 'read',
-    light: false,
+    light: true,
     params: () => z.strictObject({}),
-    result: () => z.array(z.strictObject({ peerId: text(100), reason: text(200), untilMs: ms() })),
+    result: () =>
+      z.array(
+        z.strictObject({
+          peerId: text(100),
+          by: z.enum(['owner', 'node']).describe('node: automatically, for bad data'),
+          reason: text(200),
+          untilMs: banEnd(),
+        }),
+      ),
     example: () => ({
       params: {},
-      result: [{ peerId: '12D3KooWExample', reason: 'headers of another chain', untilMs: 1_723_713_001_000 }],
+      result: [
+        {
+          peerId: PEER_ID,
+          by: 'node' as const,
+          reason: 'headers of another chain',
+          untilMs: 1_723_713_001_000,
+        },
+      ],
     }),
   }),
   net_propagation: method({
@@ -72,13 +139,14 @@ export const netMethods = {
           meshTopics: z.array(text(40)),
           score: z.int(),
           rttMs: uint().nullable(),
+          rttAgeMs: uint().nullable().describe('time since rttMs was measured; up to 5 min on a busy link'),
         }),
       ),
     example: () => ({
       params: {},
       result: [
         {
-          peerId: '12D3KooWExample',
+          peerId: PEER_ID,
           address: '/ip4/127.0.0.1/tcp/40004',
           direction: 'outbound' as const,
           connectedAtMs: 1_723_712_401_000,
@@ -86,6 +154,7 @@ export const netMethods = {
           meshTopics: ['block', 'tx'],
           score: 0,
           rttMs: 1,
+          rttAgeMs: 12_000,
         },
       ],
     }),

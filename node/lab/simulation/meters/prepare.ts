@@ -1,6 +1,7 @@
 /** Builds the homes, clock and saved state of a meter simulation. */
 
 import { dirname, resolve } from 'node:path';
+import { durationMs } from '../../../platform/util/duration-option.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { type SimulatedMeter, simulatedMeters } from './homes.ts';
 import type { SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
@@ -14,19 +15,6 @@ import {
   nodeHome,
   testnetHomes,
 } from './testnet.ts';
-
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/** `500ms`, `2s`, `15m`, `24h`, `7d`, or seconds; a whole number of ms from 1. Throws USAGE. */
-export function durationMs(option: string, text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text);
-  const ms = match === null ? Number.NaN : Number(match[1]) * UNITS_MS[match[2] ?? 's']!;
-  if (Number.isSafeInteger(ms) && ms >= 1) return ms;
-  throw usageError(
-    `invalid --${option} ${text}: expected a duration`,
-    `use, for example, --${option} 2s, 15m or 24h`,
-  );
-}
 
 /** Throws USAGE. */
 function instantMs(text: string): number {

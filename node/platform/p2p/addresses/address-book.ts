@@ -24,6 +24,7 @@ export interface BookEntry {
   readonly address: DialAddress;
   /** The peer found at the address; known from the start where the address names it. */
   readonly peerId: string | null;
+  /** Whether the owner gave the address: in the settings, or while the node ran. */
   readonly seed: boolean;
   /** Why the peer is not connected, if it is not. */
   readonly lastResult: DialResult;
@@ -36,6 +37,7 @@ export interface BookEntry {
 
 interface Entry extends BookEntry {
   peerId: string | null;
+  seed: boolean;
   lastResult: DialResult;
   /** Whether a peer of our chain was reached at this address, or advertised it as its own. */
   known: boolean;
@@ -73,6 +75,10 @@ export interface AddressBook {
   /** Marks the peer as belonging to another chain. */
   markOtherChain(peerId: string): void;
   remove(entry: BookEntry): void;
+  /** Treats a valid address like a seed. */
+  addSeed(text: string): void;
+  /** Forgets an address of `addSeed`, unless it is also a configured seed. */
+  removeSeed(text: string): void;
   /** Lists the addresses to give to a peer, beginning with up to two full nodes. */
   share(limit: number, exceptPeerId: string, toLoopback: boolean): string[];
   /** Makes every address due at once, except those of other chains. */
@@ -151,6 +157,10 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
       }
     },
     remove: (entry) => void entries.delete(entry.address.text),
+    addSeed: (text) => void add(entries, options, parseAddress(text)!, { known: true, seed: true }),
+    removeSeed(text) {
+      if (!options.seeds.some((seed) => parseAddress(seed)?.text === text)) entries.delete(text);
+    },
     retryAll() {
       for (const entry of entries.values()) {
         if (entry.nextDialMs - now() <= 2 * LAST_BACKOFF_MS) entry.nextDialMs = now();
@@ -213,6 +223,7 @@ function add(
   const present = entries.get(address.text);
   if (present !== undefined) {
     present.known ||= as.known;
+    present.seed ||= as.seed;
     return false;
   }
   if (!as.seed) {

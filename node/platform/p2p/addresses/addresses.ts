@@ -32,6 +32,11 @@ export function parseAddress(text: string): DialAddress | null {
   return address;
 }
 
+/** A peer id in its usual form; `null` for any other text. */
+export function parsePeerId(text: string): string | null {
+  return parseAddress(`/ip4/127.0.0.1/tcp/1/p2p/${text}`)?.peerId ?? null;
+}
+
 function parseUncached(text: string): DialAddress | null {
   try {
     const parsed = multiaddr(text);

@@ -39,7 +39,7 @@ export const DIAL_RESULTS = {
   },
   'other-chain': {
     text: 'a node of another chain',
-    remedy: 'both nodes need the same genesis.json; on a testnet, the same --seed and --genesis-time',
+    remedy: 'both nodes need the same genesis.json',
   },
   'not-member': {
     text: 'it does not admit this node as a member',
@@ -48,16 +48,21 @@ export const DIAL_RESULTS = {
   },
   blocked: {
     text: 'blocked by this node',
-    remedy: "check p2p.allowedPeers, a testnet's partition, and the bans: wattmesh peers --banned",
+    remedy: 'check p2p.allowedPeers, injected link faults, and the bans: wattmesh peers --banned',
   },
-  closed: { text: 'the connection was closed', remedy: 'if this lasts, read the log of the node there' },
+  closed: {
+    text: 'the connection was closed',
+    remedy: 'the node there may have banned this one or be of another chain; if this lasts, read its log',
+  },
 } as const;
 
 export type DialResult = keyof typeof DIAL_RESULTS;
 
 export interface SeedStatus {
-  /** As written in `p2p.seeds`. */
+  /** As written in `p2p.seeds`, or as the owner added it. */
   address: string;
+  /** Present if the owner added the address. */
+  addedPeerId?: string;
   result: DialResult;
   /** Present if the seed's node is connected, but not through `address`: the connection that is in use. */
   through?: { address: string; isInbound: boolean };

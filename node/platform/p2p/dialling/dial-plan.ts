@@ -1,7 +1,8 @@
-/** Decides which addresses to dial: replacements for silent links first, then full nodes, then any peer. */
+/** Decides which addresses to dial: added peers and replacements for silent links first, then full nodes, then any peer. */
 import type { AddressBook, BookEntry } from '../addresses/address-book.ts';
 import type { Admission } from '../membership/admission.ts';
 import type { Node } from '../node.ts';
+import type { Choices } from '../peers/choices.ts';
 import type { Gate } from '../peers/gate.ts';
 import type { Links } from '../peers/links.ts';
 import type { Liveness } from '../peers/liveness.ts';
@@ -18,6 +19,7 @@ export interface PlanParts {
   links: Links;
   liveness: Liveness;
   book: AddressBook;
+  choices: Choices;
   /** The dials in progress. */
   readonly pending: ReadonlyMap<BookEntry, { startedMs: number }>;
 }
@@ -107,17 +109,22 @@ export interface DialPlan {
 }
 
 export function planDials(parts: PlanParts, census: Census): DialPlan {
-  const { settings, links, pending } = parts;
+  const { settings, links, choices, pending } = parts;
   const promising = listPromising(parts, census);
   const free = MAX_DIALS - pending.size;
   const missing = settings.targetPeers - census.peers - promising.length;
   const missingFull = countMissingFull(settings, census) - promising.filter(mayBeFull).length;
 
+  const absent = choices.listAddedPeers().filter((peerId) => links.connection(peerId)?.direct !== true);
+
   // Listing candidates is expensive, and most passes have nothing to dial.
-  const isNeeded = missing > 0 || missingFull > 0 || census.silent.size > 0;
+  const isNeeded = missing > 0 || missingFull > 0 || census.silent.size > 0 || absent.length > 0;
   if (free <= 0 || !isNeeded) return { dials: [], trial: undefined };
 
-  const candidates = listCandidates(parts, census);
+  // The owner's peers are dialled whatever the target.
+  const isAbsent = ({ peerId }: BookEntry): boolean => peerId !== null && absent.includes(peerId);
+  const due = listCandidates(parts, census);
+  const candidates = due.filter((entry) => !isAbsent(entry));
   const dials = new Set(candidates.filter(({ peerId }) => peerId !== null && census.silent.has(peerId)));
 
   // A silent peer may complete every handshake and fall silent again, so a node without another does not count on it.
@@ -132,7 +139,7 @@ export function planDials(parts: PlanParts, census: Census): DialPlan {
 
   const isSearching = census.fullPeers === 0 && dials.size === uncounted && !promising.some(isUntried);
   const [trial] = isSearching ? others.filter(isUnknown).sort(compareForTrial) : [];
-  return { dials: [...dials].slice(0, free), trial };
+  return { dials: [...due.filter(isAbsent), ...dials].slice(0, free), trial };
 }
 
 const isUnknown = ({ isFull }: BookEntry): boolean => isFull === null;

@@ -17,7 +17,7 @@ import {
 } from './dial-plan.ts';
 import type { RelayClient } from './relay.ts';
 
-const DIAL_TIMEOUT_MS = 20_000;
+export const DIAL_TIMEOUT_MS = 20_000;
 const DISCOVERY_TIMEOUT_MS = 15_000;
 const FAST_DISCOVERY_MS = 1_500;
 const SLOW_DISCOVERY_MS = 60_000;
@@ -192,6 +192,9 @@ function paceTrials(parts: DialerState) {
   };
 }
 
+export const isSelfDial = (error: unknown): boolean =>
+  error instanceof Error && error.message === 'Can not dial self';
+
 /** Dials an entry and records the result in the address book. Resolves to null if the dial fails. */
 async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | null> {
   const { node, book, links, settings, stopping, pending } = parts;
@@ -217,7 +220,7 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | 
     if (replacing?.signal.aborted) return null;
 
     // A seed without a peer id may turn out to be this node itself.
-    if (error instanceof Error && error.message === 'Can not dial self') book.remove(entry);
+    if (isSelfDial(error)) book.remove(entry);
 
     const result = classifyDialError(error);
     book.recordFailure(entry, result);
@@ -277,7 +280,7 @@ async function explore(parts: DialerState, census: Census): Promise<void> {
     const idle = links
       .describePeers()
       .filter((peer) => peer.direction === 'outbound' && peer.meshTopics.length === 0)
-      .filter((peer) => !isNeeded(peer.peerId));
+      .filter((peer) => !isNeeded(peer.peerId) && !parts.choices.listAddedPeers().includes(peer.peerId));
     const victim = idle[Math.floor(Math.random() * idle.length)];
     if (victim === undefined) return;
     links.cut(victim.peerId, 'making room for another peer');

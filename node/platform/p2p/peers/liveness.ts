@@ -39,6 +39,8 @@ const REPLACE_AFTER_MS = 1_000;
 export interface Liveness {
   /** Whether a ping is overdue and nothing has arrived since. */
   isSilent(connection: Connection): boolean;
+  /** The time since `connection.rtt` was measured; null until then. */
+  measureRttAgeMs(connection: Connection): number | null;
   /** Passes on the outcome of a request, and probes the connection if it takes long or times out. */
   watchRequest<T>(connection: Connection, answer: Promise<T>): Promise<T>;
 }
@@ -59,6 +61,8 @@ interface Watch {
   /** Counts up with every packet that the node receives, so the lowest marks the longest quiet. */
   lastPacket: number;
   ping: OpenPing | null;
+  /** When the last ping was answered, by `performance.now`. */
+  answeredMs: number | null;
   isSilent: boolean;
   sentBytes: number;
   /** The sent bytes that the slowest line would not have delivered yet. */
@@ -110,6 +114,7 @@ function ping(watch: Watch, kind: OpenPing['kind']): Promise<void> {
 
   return pingMuxer(connection).then((rttMs) => {
     connection.rtt = rttMs;
+    watch.answeredMs = performance.now();
     watch.ping = null;
     watch.backlogBytes = Math.min(watch.backlogBytes, watch.sentBytes - bytesAhead);
   }, fail);
@@ -229,6 +234,7 @@ function startWatching(line: Line, connection: Connection): void {
     quietSeconds: 0,
     lastPacket: line.packets,
     ping: null,
+    answeredMs: null,
     isSilent: false,
     sentBytes: 0,
     backlogBytes: 0,
@@ -300,6 +306,10 @@ export function watchLiveness(node: Node, onChange: Line['onChange']): Liveness 
 
   return {
     isSilent: (connection) => line.watched.get(connection)?.isSilent === true,
+    measureRttAgeMs(connection) {
+      const answeredMs = line.watched.get(connection)?.answeredMs ?? null;
+      return answeredMs === null ? null : performance.now() - answeredMs;
+    },
     watchRequest(connection, answer) {
       const watch = line.watched.get(connection);
       return watch === undefined ? answer : watchRequest(watch, answer);
