@@ -39,6 +39,12 @@ function adapters(): Pick<NodeAccess, 'network' | 'miner' | 'agent'> {
     peerId: 'self',
     addresses: () => [],
     bans: () => [],
+    controls: {
+      add: async (address: string) => ({ peerId: 'other', address }),
+      drop: (peerId: string) => ({ peerId, wasConnected: true, wasAdded: false }),
+      ban: (peerId: string) => ({ peerId, untilMs: null, wasConnected: false }),
+      unban: (peerId: string) => ({ peerId, wasBanned: false }),
+    },
     peers: () => [],
     meshPeers: () => [],
     traffic: () => ({ receivedBytes: 0, sentBytes: 0, connections: 0 }),

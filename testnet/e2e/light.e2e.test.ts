@@ -39,6 +39,10 @@ const ORDINARY_REFUSALS = {
   member_leave: 'TX_DUPLICATE',
   member_recordMeter: 'METER_RECORD',
   member_register: 'TX_DUPLICATE',
+  net_addPeer: 'PEER_INVALID',
+  net_banPeer: 'PEER_INVALID',
+  net_dropPeer: 'PEER_INVALID',
+  net_unbanPeer: 'PEER_INVALID',
   recovery_acceptFile: 'RECOVERY_CHAIN',
   recovery_inspectFile: 'RECOVERY_CHAIN',
   sub_subscribe: 'RPC_WEBSOCKET_ONLY',
@@ -136,6 +140,8 @@ describe('light nodes in one process', () => {
         market_getStep: {},
         market_listOrders: {},
         market_submitOrder: { ...order, energyWh: 20 },
+        // The example's host must not be dialled.
+        net_addPeer: { address: 'nowhere' },
         tx_get: { id },
         tx_getTimeline: { id },
       };
