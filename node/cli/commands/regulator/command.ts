@@ -126,7 +126,7 @@ function actionsCommand(y: Argv): Argv {
             row.action ?? '-',
             row.kind,
             row.member ?? '-',
-            String(row.fromStep),
+            String(row.posting && row.untilStep === 0 ? row.posting.bookedStep : row.fromStep),
             untilText(row),
             String(row.blockHeight),
             row.posting === undefined ? '-' : moneyText(row.posting.amountNanoEur),

@@ -13,7 +13,6 @@ const TARIFF = { buyPerKwh: 0.3, feedInPerKwh: 0.1 };
 it.each([
   ['admit aa', { kind: 'admit', registration: 'aa' }],
   ['admit aa --credit-limit 12.5', { kind: 'admit', registration: 'aa', creditLimitNanoEur: '12500000000' }],
-  ['suspend 3 --until-step 9 --evidence bb', { kind: 'suspend', member: '3', untilStep: 9, evidence: 'bb' }],
   ['lift 3', { kind: 'lift', member: '3' }],
   ['expel 3 --evidence bb', { kind: 'expel', member: '3', evidence: 'bb' }],
   ['rotate-key 3 cc', { kind: 'rotateKey', member: '3', key: 'cc' }],

@@ -53,7 +53,14 @@ it('prints scheduled and past actions', async () => {
   const items = [
     { ...row, kind: 'suspend' },
     { ...row, kind: 'upgrade', action: null, member: null },
-    { ...row, kind: 'payment', untilStep: 0, posting: { amountNanoEur: '2500000000' }, final: true },
+    {
+      ...row,
+      kind: 'payment',
+      fromStep: 0,
+      untilStep: 0,
+      posting: { amountNanoEur: '2500000000', bookedStep: 9 },
+      final: true,
+    },
   ];
   const page = { items, pending: [{ ...row, kind: 'expel' }], nextCursor: '41.0' };
 
@@ -62,7 +69,7 @@ it('prints scheduled and past actions', async () => {
     'ACTION KIND MEMBER FROM UNTIL BLOCK AMOUNT',
     'aa suspend p-0003 5 7 42 -',
     '- upgrade - 5 protocol 7 42 -',
-    'aa payment p-0003 5 - 42 2.5000 final',
+    'aa payment p-0003 9 - 42 2.5000 final',
     'more: --cursor 41.0',
   ]);
 });

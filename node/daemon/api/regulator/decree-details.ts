@@ -18,7 +18,9 @@ import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
+import { warnOfShortening } from '../../rpc/suspension-warning.ts';
 import { formatAnnouncement } from '../incentives.ts';
+import { LIFTED } from './decree-summary.ts';
 
 /** Formats a non-negative amount without rounding, in the community's currency. */
 export function formatExactAmount(state: StateStore, nanoEur: bigint): string {
@@ -93,6 +95,13 @@ function formatFields(value: unknown, path = ''): string[] {
   );
 }
 
+function formatSuspension(state: StateStore, body: TransactionBody): string[] {
+  const fields = formatFields(jsonOf(body.payload.value));
+  const { member, untilStep } = payloadOf(body, 'suspend');
+  const warning = warnOfShortening(accountName(member), state.member(member).suspendedUntilStep, untilStep);
+  return warning === null || untilStep === LIFTED ? fields : [...fields, warning];
+}
+
 /** Formats a decree's effects as lines of text. For a policy, see `formatPolicyDetails`. */
 export function formatDecreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
   const kind = kindOf(body);
@@ -101,5 +110,6 @@ export function formatDecreeDetails(genesis: Genesis, state: StateStore, body: T
   if (kind === 'admit' || kind === 'admitWithLimit') return formatAdmission(state, body);
   if (kind === 'announce') return formatAnnouncement(genesis, state, payloadOf(body, kind).entries);
   if (kind === 'authority') return formatAuthorityChange(state, payloadOf(body, kind));
+  if (kind === 'suspend') return formatSuspension(state, body);
   return formatFields(jsonOf(body.payload.value));
 }
