@@ -207,6 +207,15 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   };
 }
 
+/** The miners on whose signatures a block rests while it is not final: its author, and those who built on it. */
+export function listWitnesses(headers: readonly ProvenHeader[], height: number): number[] {
+  // Only headers at consecutive heights are known to be linked.
+  const run = headers
+    .filter((header) => header.height >= height)
+    .filter((header, i) => header.height === height + i);
+  return [...new Set(run.map(({ author, vouchedBy }) => vouchedBy ?? author))];
+}
+
 function findUnprovenQuorum(facts: readonly ProvenFact[]): Pick<ProofFinality, 'unprovenQuorum'> {
   const open = facts.filter(({ final }) => !final);
   const quorums = open.flatMap(({ unprovenQuorum }) => unprovenQuorum ?? []);

@@ -1,6 +1,11 @@
 /** CLI messages about the finality of a proof. */
 import { accountName } from '../../chain/protocol/accounts.ts';
-import type { ProofFinality, UnprovenQuorum } from '../../chain/protocol/proof-check.ts';
+import {
+  listWitnesses,
+  type ProofFinality,
+  type ProvenFile,
+  type UnprovenQuorum,
+} from '../../chain/protocol/proof-check.ts';
 import type { Result } from '../../daemon/rpc/schema/methods.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 
@@ -10,12 +15,17 @@ export function describeUnprovenQuorum({ quorum, miners }: UnprovenQuorum): stri
   return `confirmed by ${quorum} of ${miners} miners, but the file does not show that the change to this lower quorum was final`;
 }
 
-export function finalityLines({
-  final,
-  vouchedBy,
-  untrustedCheckpoints,
-  unprovenQuorum,
-}: ProofFinality): string[] {
+/** A caller that has no headers knows only each block's own miner. */
+type Verdict = ProofFinality & Partial<Pick<ProvenFile, 'headers' | 'facts'>>;
+
+/** The fewest miners on whose signatures a fact rests that is not final. */
+export function countWitnesses({ headers = [], facts = [] }: Verdict): number {
+  const counts = facts.flatMap(({ final, height }) => (final ? [] : listWitnesses(headers, height).length));
+  return counts.length === 0 ? 1 : counts.reduce((a, b) => Math.min(a, b));
+}
+
+export function finalityLines(verdict: Verdict): string[] {
+  const { final, vouchedBy, untrustedCheckpoints, unprovenQuorum } = verdict;
   if (final) return ['final: confirmed twice by more than two thirds of the miners'];
   if (unprovenQuorum !== undefined) {
     return [
@@ -25,8 +35,13 @@ export function finalityLines({
   }
 
   const who = vouchedBy.map(accountName).join(', ');
+  const witnesses = countWitnesses(verdict);
+  const support =
+    witnesses === 1
+      ? `one miner vouches for ${vouchedBy.length === 1 ? 'it' : 'each block'} (${who})`
+      : `${witnesses} miners signed its block or built on it`;
   return [
-    `NOT SHOWN TO BE FINAL: one miner vouches for ${vouchedBy.length === 1 ? 'it' : 'each block'} (${who}), and could have invented it`,
+    `NOT SHOWN TO BE FINAL: ${support}, and could have invented it`,
     ...(untrustedCheckpoints.length === 0
       ? ['ask for a new proof of the final block, or compare the block hash with a node that you trust']
       : untrustedCheckpoints.map(

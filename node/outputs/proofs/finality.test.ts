@@ -7,7 +7,7 @@ import { signHeader } from '../../chain/consensus/testing/helpers.ts';
 import type { Chain } from '../../chain/core/chain.ts';
 import { declareConflicts } from '../../chain/core/own-conflicts.ts';
 import { encode } from '../../chain/protocol/codec.ts';
-import { checkProofText } from '../../chain/protocol/proof-check.ts';
+import { checkProofText, listWitnesses } from '../../chain/protocol/proof-check.ts';
 import { Miners } from '../../chain/protocol/types.ts';
 import { proveFinality } from '../../daemon/store/chain/finality-proofs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -51,6 +51,20 @@ describe.each([5, 6])('on protocol %i', (version) => {
     expect(proven).toMatchObject({ final: false, vouchedBy: [3], facts: [{ final: false, vouchedBy: 3 }] });
     expect(finalityLines(proven)[0]).toMatch(/NOT SHOWN TO BE FINAL: one miner vouches for it \(p-0003\)/);
     expect(() => requireFinal(proven)).toThrow(expect.objectContaining({ code: 'PROOF_INVALID' }));
+  });
+
+  it('counts the miners that built on a block which is not final', () => {
+    const proven = requireProof(fileOf(block), rules.genesisRoot, proofRules());
+    const [own] = proven.headers;
+    const at = (above, author, vouchedBy?) => ({ height: block.height + above, author, vouchedBy });
+
+    // An earlier header and one after a gap say nothing of it, and a later key is the word of its witness.
+    const headers = [at(-1, 8), own, at(1, 4), at(2, 3), at(3, 11, 4), at(4, 5), at(6, 9)];
+    expect(listWitnesses(headers, block.height)).toEqual([3, 4, 5]);
+    expect(finalityLines({ ...proven, headers })[0]).toContain(
+      'FINAL: 3 miners signed its block or built on it',
+    );
+    expect(() => requireFinal({ ...proven, headers })).toThrow('3 miners vouch for it');
   });
 
   it.each([1, 6, 7])('finalises a private branch of %i miners only if they are a quorum', (count) => {

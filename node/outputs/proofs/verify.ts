@@ -1,6 +1,11 @@
 /** Offline verification of proof files, for the command line and the library. */
 import { createProofRules } from '../../chain/consensus/finality-proof.ts';
-import { checkProofText, type ProofRules, type ProvenFile } from '../../chain/protocol/proof-check.ts';
+import {
+  checkProofText,
+  listWitnesses,
+  type ProofRules,
+  type ProvenFile,
+} from '../../chain/protocol/proof-check.ts';
 import { loadVerifier } from '../../platform/crypto/ed25519.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -25,8 +30,10 @@ export function requireFinal(proven: ProvenFile): void {
   if (proven.final) return;
   const index = proven.facts.findIndex(({ final }) => !final);
   const where = `proofs[${index}]`;
-  const { unprovenQuorum } = proven.facts[index]!;
-  const reason = unprovenQuorum ? describeUnprovenQuorum(unprovenQuorum) : 'one miner vouches for it';
+  const { unprovenQuorum, height } = proven.facts[index]!;
+  const witnesses = listWitnesses(proven.headers, height).length;
+  const support = witnesses === 1 ? 'one miner vouches for it' : `${witnesses} miners vouch for it`;
+  const reason = unprovenQuorum ? describeUnprovenQuorum(unprovenQuorum) : support;
   throw new WattmeshError({
     code: 'PROOF_INVALID',
     message: `${where} is not shown to be final: ${reason} (check: finality)`,

@@ -2,6 +2,7 @@
 
 import { jsonOf } from '../../../daemon/rpc/codec.ts';
 import { requireCertificate } from '../../../outputs/proofs/certificate-file.ts';
+import { countWitnesses } from '../../../outputs/proofs/finality-notes.ts';
 import { proofRules, requireFinal, requireProof } from '../../../outputs/proofs/verify.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
@@ -28,7 +29,9 @@ export async function verifyFile(args: Options): Promise<void> {
   const proven = certified?.proven ?? requireProof(text, trusted, rules);
   const tookMs = performance.now() - startedMs;
   if (args.requireFinal) requireFinal(proven);
-  const verdict = proven.final ? 'valid' : "valid only as one miner's word";
+  const witnesses = countWitnesses(proven);
+  const whose = witnesses === 1 ? "one miner's" : `${witnesses} miners'`;
+  const verdict = proven.final ? 'valid' : `valid only as ${whose} word`;
   printResult(args.json, jsonOf({ ...proven, ...certified }), () => [
     ...(certified === null ? provenLines(proven, args.currency) : certificateLines(certified, args.currency)),
     `checked in ${tookMs.toFixed(1)} ms`,
