@@ -9,6 +9,7 @@ import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
+import { isPortFree, portBusyError } from '../setup/ports.ts';
 import { stopTestnet } from './control.ts';
 import { copyTestnet } from './copy.ts';
 import { readEnding } from './ending.ts';
@@ -40,10 +41,11 @@ function chooseNode(testnet: Testnet, name: string | undefined): ManifestNode {
 }
 
 /** Configures the copy so that it neither mines nor dials, and needs none of the files outside the testnet's folder. */
-function configureReview(root: string): void {
+function configureReview(root: string, port: number | undefined): void {
   const path = dataFolder(root).config;
   const { policyFile, homePage, ...config } = readJsonFile(path, NodeConfig);
   config.review = true;
+  config.rpc.port = port ?? config.rpc.port;
   config.mining.enabled = false;
   config.p2p.seeds = [];
   config.oracle = null;
@@ -59,16 +61,20 @@ function readChainEnd(root: string): Promise<{ tipMs: number; finalHeight: numbe
   }));
 }
 
-/** Serves the testnet while `work` runs, and leaves its folder unchanged. Throws NODE_RUNNING, NODE_CRASHED, USAGE. */
+/** Serves the testnet while `work` runs, and leaves its folder unchanged. Throws NODE_RUNNING, NODE_CRASHED, PORT_BUSY, USAGE. */
 export async function serveStopped(
   testnet: Testnet,
   {
     node: name,
+    port,
     start,
     onNote,
-  }: { node: string | undefined; start: StartOptions; onNote(text: string): void },
+  }: { node: string | undefined; port?: number | undefined; start: StartOptions; onNote(text: string): void },
   work: (served: StartedNode) => Promise<void>,
 ): Promise<void> {
+  if (port !== undefined && !(await isPortFree(port)))
+    throw portBusyError(port, 'choose another --port, or omit it to get a free one');
+
   const node = chooseNode(testnet, name);
   const { spacingMs, finalityDepth } = presetOf(testnet.manifest).params;
   const { tipMs, finalHeight } = await readChainEnd(nodeFolder(testnet.dir, node.name));
@@ -86,7 +92,7 @@ export async function serveStopped(
   let copy: Testnet | undefined;
   try {
     copy = await copyTestnet(testnet.dir, dir, { only: node.name });
-    configureReview(nodeFolder(dir, node.name));
+    configureReview(nodeFolder(dir, node.name), port);
     writeFileAtomic(dataFolder(nodeFolder(dir, node.name)).ending, JSON.stringify(ending));
     writeState(dir, { version: 1, startedMs: Date.now(), supervisor: ownRecord(dir) });
 

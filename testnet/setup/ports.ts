@@ -83,7 +83,7 @@ function createRange(base: number, held: Map<number, Server>): PortRange {
   return { base, release, releaseAll: () => release([...held.keys()]) };
 }
 
-function portBusyError(port: number, remedy: string): WattmeshError {
+export function portBusyError(port: number, remedy: string): WattmeshError {
   return new WattmeshError({
     code: 'PORT_BUSY',
     message: `port ${port} on ${HOST} is in use by another program`,

@@ -6,6 +6,7 @@ import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printNote, printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
@@ -13,8 +14,13 @@ import { findNode } from '../../target.ts';
 export async function open(args: {
   dir: string | undefined;
   node: string | undefined;
+  port: number | undefined;
   json: boolean;
 }): Promise<void> {
+  const { port } = args;
+  if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= 65_535))
+    throw usageError(`--port ${port} is not a port`, 'give a whole number from 1 to 65535');
+
   const testnet = findTestnet(args.dir);
   const { dir } = testnet;
   const announce = (url: string, headline: string): void =>
@@ -28,7 +34,7 @@ export async function open(args: {
 
   await withInterrupt((signal) => {
     const start = { ...startBase(signal), bound: true, onProgress: () => {} };
-    return serveStopped(testnet, { node: args.node, start, onNote: printNote }, async (served) => {
+    return serveStopped(testnet, { node: args.node, port, start, onNote: printNote }, async (served) => {
       announce(
         served.running.url,
         `The testnet in ${dir} as it ended, from node ${served.node.name}; read-only.`,

@@ -70,6 +70,7 @@ const REFUSED = [
   ['up --from saved --meter n01', '--meter'],
   ['up --supervise', '--supervise'],
   ['save saved', '--paced'],
+  ['open --port 65536', '--port'],
   ['advance --steps 0', '--steps'],
   ['advance --blocks 0', '--blocks'],
   ['advance --to-step -1', '--to-step'],
@@ -281,8 +282,8 @@ it('opens only a testnet that is stopped, with the chosen node', async () => {
   expect(acted).toEqual([]);
 
   vi.spyOn(inventory, 'inspectTestnet').mockReturnValue({ state: 'stopped' });
-  await runTyped('testnet open --node n02');
-  expect(acted[0]?.slice(0, 3)).toMatchObject(['serveStopped', ANY, { node: 'n02' }]);
+  await runTyped('testnet open --node n02 --port 8700');
+  expect(acted[0]?.slice(0, 3)).toMatchObject(['serveStopped', ANY, { node: 'n02', port: 8700 }]);
 });
 
 it('cleans only with consent, and only the stopped testnets of the default directory', async () => {
