@@ -198,13 +198,16 @@ export function findRecentSteps(
   return { first: Math.max(0, end - RECENT_STEPS), end };
 }
 
+/** A sequence number can be reused, so only the outbox tells which order is newer. What it has forgotten is older. */
+const findTurn = ({ core }: NodeAccess, { id }: Sighting): number => core.outbox?.get(id)?.number ?? -1;
+
 function listSteps(access: NodeAccess, source: OrderSource): number[] {
   const { first, end } = findRecentSteps(access, source);
   const recent = Array.from({ length: end - first }, (_, index) => first + index);
   return [...new Set([...recent, ...source.held.map(({ body }) => body.step)])].sort((a, b) => b - a);
 }
 
-/** Reads the orders of one step, highest number first. Of a pruned step, only those of the outbox are left. */
+/** Reads the orders of one step, newest first. Of a pruned step, only those of the outbox are left. */
 export async function readStepOrders(
   queries: Queries,
   { account, tip, clockMs, held }: OrderSource,
@@ -218,7 +221,7 @@ export async function readStepOrders(
   const orders = ofStep
     .filter(({ body }) => kindOf(body) === 'order' || kindOf(body) === 'sealedOrder')
     .filter((order) => placedBy === undefined || findPlacer(access, order) === placedBy)
-    .sort((a, b) => b.body.sequence - a.body.sequence);
+    .sort((a, b) => findTurn(access, b) - findTurn(access, a) || b.body.sequence - a.body.sequence);
 
   const takesOrders = clockMs < orderWindow(genesisOf(access), step).untilMs;
   const readFill = takesOrders ? null : createFillReader(queries, step, mined, tip);

@@ -63,8 +63,8 @@ it("lists the owner's orders apart from the agent's, also one that took the agen
   await node.mine(1);
 
   expect(await list(undefined, 1)).toEqual([[1, 0]]);
-  expect(await list('owner', 1)).toEqual([[0, 3]]);
-  expect(await list('owner', 9)).toEqual([3, 2, 1, 0].map((sequence) => [0, sequence]));
+  expect(await list('owner', 1)).toEqual([[0, 0]]);
+  expect(await list('owner', 9)).toEqual([0, 3, 2, 1].map((sequence) => [0, sequence]));
   expect(await list('agent', 9)).toEqual([[1, 0]]);
 });
 
@@ -75,7 +75,7 @@ it("still lists all the owner's final orders as such after a restart", async () 
 
   const restarted = await restartWhenFinal(node);
   const { items } = await restarted.call('market_listOrders', { placedBy: 'owner' });
-  expect(items.map(({ sequence }) => sequence)).toEqual([3, 2, 1, 0]);
+  expect(items.map(({ sequence }) => sequence)).toEqual([0, 3, 2, 1]);
 });
 
 it('announces the lost deposit of a sealed order that was final before the node went off', async () => {

@@ -36,3 +36,12 @@ it('calls an order expired if no block included it, and dropped if its block was
   });
   expect((await node.call('tx_getTimeline', { id })).status).toBe('dropped');
 });
+
+it("lists a step's orders newest first, although the last one takes the lowest number", async () => {
+  const node = await startWritingNode();
+  for (const energyWh of [1, 2, 3, 4]) await node.call('market_submitOrder', { ...ORDER, energyWh });
+  await node.mine(1);
+
+  const { items } = await node.call('market_listOrders');
+  expect(items.map(({ energyWh }) => energyWh)).toEqual([4, 3, 2, 1]);
+});
