@@ -54,19 +54,20 @@ export interface Login {
 /** Sessions live in memory. The file is read at every request, so a new password applies at once. */
 export function createLogin(path: string, nowMs: () => number): Login {
   const sessions = new Map<string, { hash: string; untilMs: number }>();
-  const failures = createLru<string, { count: number; untilMs: number }>(MAX_ADDRESSES);
+  const failures = createLru<string, { hash: string; count: number; untilMs: number }>(MAX_ADDRESSES);
 
   return {
     logIn(password, address) {
       const hash = readHash(path);
       if (hash === null) return { refused: 'unset' };
 
+      // Guesses at an earlier password say nothing about this one, so a new password ends a lockout.
       const failed = failures.get(address);
-      const count = failed !== undefined && nowMs() < failed.untilMs ? failed.count : 0;
+      const count = failed?.hash === hash && nowMs() < failed.untilMs ? failed.count : 0;
       if (count >= MAX_FAILURES) return { refused: 'locked' };
 
       const isRight = timingSafeEqual(Buffer.from(hashOf(password)), Buffer.from(hash));
-      failures.set(address, { count: isRight ? 0 : count + 1, untilMs: nowMs() + LOCK_MS });
+      failures.set(address, { hash, count: isRight ? 0 : count + 1, untilMs: nowMs() + LOCK_MS });
       if (!isRight) return { refused: 'wrong' };
 
       const session = randomBytes(32).toString('hex');

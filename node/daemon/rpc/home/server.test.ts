@@ -71,6 +71,16 @@ it('locks an address for five minutes after five wrong passwords', async () => {
   expect((await logIn(password)).statusCode).toBe(204);
 });
 
+it('ends a lockout with a new password, whose own guesses count from none', async () => {
+  const { path, logIn } = setUp();
+  for (let i = 0; i < 5; i++) await logIn('wrong');
+
+  const password = createPassword(path);
+  expect((await logIn(password)).statusCode).toBe(204);
+  for (let i = 0; i < 5; i++) expect((await logIn('wrong')).statusCode).toBe(401);
+  expect((await logIn(password)).statusCode).toBe(429);
+});
+
 it('refuses a foreign Host, a foreign Origin, a form and a public client', async () => {
   const { password, cookieFor, status, logIn } = setUp();
   const cookie = await cookieFor(password);
