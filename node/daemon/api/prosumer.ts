@@ -1,5 +1,6 @@
 /** Handlers of `prosumer_*`. */
 
+import { findExpulsion } from '../../chain/market/rules/sanctions.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
@@ -111,6 +112,7 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
       const tip = readTipContext(access);
       const member = tip.state.member(index);
       const account = tip.state.account(index);
+      const expulsion = findExpulsion(tip.state, index);
       return {
         ...describeProsumer(tip, index),
         key: toHex(member.key),
@@ -123,6 +125,7 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
         debitNanoEur: moneyToJson(account.debitNanoEur),
         substitutedWh: account.substitutedWh,
         nextMeteredStep: account.nextMeteredStep,
+        ...(expulsion && { expulsionStep: expulsion.fromStep }),
         asOf: asOf(access),
       };
     },

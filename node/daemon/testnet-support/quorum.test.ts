@@ -6,7 +6,7 @@ const cut = (name, peers, effect = { drop: true }) => ({ name, peers, ...PLAIN, 
 const nameNodes = (count) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
 /** One letter for each node's state. Every node has a seat, unless `seats` says otherwise. */
-function judge(states, more = {}) {
+function examine(states, more = {}) {
   const names = nameNodes(states.length);
   const nodes = names.map((name, i) => ({
     name,
@@ -17,7 +17,11 @@ function judge(states, more = {}) {
   const members = nodes.map(({ member }) => member);
 
   const facts = { nodes, seats: members, ownMembers: members, links: {}, skewsMs: {}, isLocal: true };
-  const stall = findStall({ ...facts, ...more });
+  return findStall({ ...facts, ...more });
+}
+
+function judge(states, more = {}) {
+  const stall = examine(states, more);
   return stall && describeStall(stall).replace('finality has stopped: ', '');
 }
 
@@ -41,6 +45,15 @@ it.each([
   ],
 ])('names the numbers and the commands for %s', (states, sentence) => {
   expect(judge(states)).toBe(sentence);
+});
+
+it.each([
+  ['iirr', true],
+  ['iidr', true],
+  ['dirr', undefined],
+  ['dprr', undefined],
+])('says whether the stall of %s outlasts its faults: %s', (states, outlastsFaults) => {
+  expect(examine(states, { links: split(['n1', 'n3'], ['n2', 'n4']) }).outlastsFaults).toBe(outlastsFaults);
 });
 
 it('counts the largest connected group', () => {

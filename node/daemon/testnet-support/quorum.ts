@@ -163,6 +163,14 @@ function describeDoubt(facts: QuorumFacts, { miners, quorum }: MinerCount, conne
   return `only ${miners} of ${connected} connected miners ${have} ${conditions.join(' and ')}, and ${quorum} are needed`;
 }
 
+/** Marks a stall that remains when every node is back and every link and clock is restored, as after `mine stop`. */
+function markLasting(facts: QuorumFacts): Pick<FinalityStall, 'outlastsFaults'> {
+  const nodes = facts.nodes.map((node) =>
+    node.state === 'idle' ? node : { ...node, state: 'running' as const },
+  );
+  return hasQuorum({ ...facts, nodes, links: {}, skewsMs: {} }) ? {} : { outlastsFaults: true };
+}
+
 /** Null while a quorum remains that no fault puts in doubt. */
 export function findStall(facts: QuorumFacts): FinalityStall | null {
   const cautious = cutSlowLinks(facts);
@@ -179,7 +187,8 @@ export function findStall(facts: QuorumFacts): FinalityStall | null {
 
   const isSplit = countByGroup(punctual).filter((miners) => miners > 0).length > 1;
   const message = `finality has stopped: ${describeCount(connected, isSplit)}`;
-  return { ...connected, isCertain: true, message, remedy: chooseRemedy(cautious, 'to restore it') };
+  const remedy = chooseRemedy(cautious, 'to restore it');
+  return { ...connected, isCertain: true, message, remedy, ...markLasting(facts) };
 }
 
 export function describeStall({ message, remedy }: FinalityStall): string {

@@ -7,6 +7,7 @@ import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { CHANGE, STATUS } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import { MAX_OFFENCES_PER_MINER, type PendingChange } from '../../protocol/state.ts';
+import type { StateStore } from '../../protocol/state-interface.ts';
 import { MAX_PENDING, type Member, type TransactionBody } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
@@ -27,6 +28,10 @@ const { expulsion: EXPULSION, key: KEY, appealed: APPEALED } = CHANGE;
 export const NO_KEY = new Uint8Array(32);
 
 const isExpulsion = ({ kind }: PendingChange): boolean => kind === EXPULSION || kind === APPEALED;
+
+export function findExpulsion(state: StateStore, member: number): PendingChange | undefined {
+  return state.pendingChanges().find((change) => isExpulsion(change) && change.member === member);
+}
 
 function isZero(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0);
@@ -100,7 +105,7 @@ export const expelRule: Rule = decreeRule({
       return violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence');
     }
 
-    return context.state.pendingChanges().some((held) => isExpulsion(held) && held.member === member)
+    return findExpulsion(context.state, member) !== undefined
       ? violation('TX_DUPLICATE', `${accountName(member)} is about to be expelled`)
       : null;
   },

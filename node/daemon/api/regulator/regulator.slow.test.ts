@@ -252,9 +252,11 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const [later] = await waiting();
       expect(later).toMatchObject({ kind: 'appealed-expulsion', action: expulsion!.action });
       expect(later!.fromStep).toBeGreaterThan(expulsion!.fromStep);
+      const readStep = async (id) => (await fixture.call('prosumer_get', { id })).expulsionStep;
+      expect([await readStep('p-0004'), await readStep('p-0003')]).toEqual([later!.fromStep, undefined]);
       await order({ kind: 'lift', member: 'p-0004' });
       await fixture.run(8000);
-      expect(await waiting()).toEqual([]);
+      expect([await waiting(), await readStep('p-0004')]).toEqual([[], undefined]);
     });
   });
 

@@ -86,6 +86,7 @@ function finalityStall() {
     isCertain: z.boolean().describe('false: skewed clocks or slow links may stop finality, and need not'),
     message: text(),
     remedy: text(8000),
+    outlastsFaults: z.literal(true).optional().describe('miners were removed, or told to stop mining'),
   });
 }
 

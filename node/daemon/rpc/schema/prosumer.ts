@@ -122,6 +122,7 @@ export const prosumerMethods = {
         debitNanoEur: nanoEur(),
         substitutedWh: uint(),
         nextMeteredStep: uint32(),
+        expulsionStep: uint32().optional().describe('the step in which a pending expulsion takes effect'),
         asOf: asOf(),
       }),
     example: () => ({
