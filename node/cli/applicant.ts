@@ -13,9 +13,9 @@ function selectFolder(options: NodeOptions): DataFolder | null {
 }
 
 /** Null if the node must be asked. It does not know a request id from before its admission. */
-export async function registerApplicant(options: NodeOptions, requestId: string | undefined) {
+export async function registerApplicant(options: NodeOptions, requestId: string | undefined, waits: boolean) {
   const applicant = await findApplicant(options);
-  if (applicant !== null) return applicant.register(requestId);
+  if (applicant !== null) return applicant.register(requestId, waits);
 
   const { findApplication } = await import('../daemon/setup/admission/application-file.ts');
   const folder = selectFolder(options);
@@ -35,8 +35,17 @@ export async function findApplicant(options: NodeOptions) {
   const keys = await readNodeKeys(folder, config);
   const applicant = { folder, config, keys };
   return {
-    async register(requestId: string | undefined) {
-      return { ...(await submitApplication(applicant, requestId)), asOf: null };
+    async register(requestId: string | undefined, waits: boolean) {
+      const sent = await submitApplication(applicant, requestId);
+
+      if (waits) {
+        const { pollUntil } = await import('./await-effect.ts');
+        await pollUntil('the registration is in a block', async () => {
+          const { status } = await applicationStatus(applicant);
+          return status === 'registered' || status === 'admitted' ? status : null;
+        });
+      }
+      return { ...sent, asOf: null };
     },
     async status() {
       const { member, openStep: _, ...status } = await applicationStatus(applicant);

@@ -20,9 +20,12 @@ export const COMMAND_GROUPS: Record<string, Record<string, LoadCommand>> = {
   'Run a node': {
     init: async () => (await import('./commands/node/lifecycle.ts')).initCommand,
     start: async () => (await import('./commands/node/lifecycle.ts')).startCommand,
+    stop: async () => (await import('./commands/node/control.ts')).stopCommand,
     status: async () => (await import('./commands/node/status.ts')).statusCommand,
     top: async () => (await import('./commands/top/command.ts')).topCommand,
     peers: async () => (await import('./commands/node/peers.ts')).peersCommand,
+    logs: async () => (await import('./commands/node/control.ts')).logsCommand,
+    'log-level': async () => (await import('./commands/node/control.ts')).logLevelCommand,
     mine: async () => (await import('./commands/mine/command.ts')).mineCommand,
     config: async () => (await import('./commands/config/command.ts')).configCommand,
     data: async () => (await import('./commands/data/command.ts')).dataCommand,

@@ -62,7 +62,8 @@ export const READING: Readonly<Record<string, string>> = {
   'key list': 'key, address',
   'meters list': 'meter, reading',
   'testnet status': 'ps, node list, testnet node list, testnet info, testnet show, port, url',
-  'testnet logs': 'log, tail',
+  logs: 'log, tail',
+  'log-level': 'logging, verbosity, set log level',
   rpc: 'call, api, request, method, json rpc',
   doctor: 'diagnose, troubleshoot',
 };
@@ -119,8 +120,7 @@ export const FOLDER_COMMANDS: readonly string[] = ['testnet save', 'testnet up -
 
 /** Phrases for which no single command is the answer. */
 export const ADVICE: Readonly<Record<string, string>> = {
-  'Stop a testnet with "wattmesh testnet down", and a node with Ctrl-C or "wattmesh rpc node_shutdown --data-dir DIR".':
-    'stop, shutdown, quit, exit',
+  'Stop a testnet with "wattmesh testnet down", and a node with "wattmesh stop".': 'shutdown, quit, exit',
   'Every node serves the dashboard. "wattmesh testnet status" shows the addresses, and "wattmesh testnet open" serves a finished run.':
     'dashboard, dashboard open, dashboard start, dashboard url',
 };
@@ -130,6 +130,8 @@ export const VALUE_OPTIONS: Readonly<Record<string, string>> = {
   status: '--node',
   top: '--node',
   peers: '--node',
+  stop: '--node',
+  logs: '--node',
   'chain info': '--node',
   'chain mempool': '--node',
   'member status': '--node',

@@ -14,6 +14,9 @@ export type ArgumentsOf<Declare extends (y: never) => unknown> =
 
 export const JSON_OPTION = { type: 'boolean', default: false, describe: 'Print JSON' } as const;
 
+export const waitOption = (until: string) =>
+  ({ type: 'boolean', default: false, describe: `Wait until ${until}` }) as const;
+
 export const LIMIT_OPTION = { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' } as const;
 
 export const OUT_FILE_OPTION = { type: 'string', describe: 'Output file (default: stdout)' } as const;

@@ -15,11 +15,13 @@ import { clientOf } from '../daemon/rpc/client-pool.ts';
 import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
-import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
+import { hasMark } from '../inputs/config/folder-marks.ts';
+import { type RunningFile, readRunningFile, readToken } from '../inputs/config/running-file.ts';
 import { openFolder, type Purpose } from '../library/folder-client.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
+import { awaitStart } from './await-start.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printNote } from './output.ts';
 import { defaultDataDir } from './paths.ts';
@@ -59,9 +61,11 @@ function noNode(message: string, remedy: string, details: { dataDir?: string } =
   return new WattmeshError({ code: 'NODE_NONE', message, remedy, details });
 }
 
-function inFolder(dataDir: string): Candidate {
+/** Waits up to `seconds` for a node that is starting in the folder. Throws NODE_NONE and NODE_START_TIMEOUT. */
+export async function findRunningNode(dataDir: string, seconds: number): Promise<RunningFile> {
+  await awaitStart(dataDir, seconds);
   const running = readRunningFile(dataDir);
-  if (running !== null) return { url: running.url, dataDir };
+  if (running !== null) return running;
 
   requireOwnFolder(dataDir);
   if (awaitsAdmission(dataFolder(dataDir))) {
@@ -70,11 +74,21 @@ function inFolder(dataDir: string): Candidate {
       `check the application: wattmesh member status --data-dir ${shellWord(dataDir)}`,
     );
   }
+  if (await hasMark(dataDir, 'held')) {
+    throw noNode(
+      `the node in ${dataDir} waits for its password, or is stopping`,
+      'look at the terminal in which it was started',
+    );
+  }
   throw noNode(
     `no node is running in ${dataDir}`,
     `start it: wattmesh start --data-dir ${shellWord(dataDir)}`,
     { dataDir },
   );
+}
+
+async function inFolder(dataDir: string, { timeout }: NodeOptions): Promise<Candidate> {
+  return { url: (await findRunningNode(dataDir, timeout)).url, dataDir };
 }
 
 /** The node's data folder, or its copy while `testnet open` serves that. */
@@ -161,23 +175,31 @@ async function fromEnvironment(options: NodeOptions): Promise<Candidate | null> 
 }
 
 /** The nodes to try when none is named. The environment outranks the most recent testnet. */
-function listDefaults(): Candidate[] {
-  const running = readRunningFile(defaultDataDir());
-  const own = running === null ? [] : [{ url: running.url, dataDir: defaultDataDir() }];
-  const recent = inOptionalTestnet(undefined);
-  const opened = listTestnetFolders().map(openedFolder).filter(existsSync).flatMap(inOptionalTestnet);
+async function* listDefaults(seconds: number): AsyncGenerator<Candidate> {
+  const isOwnFirst = Boolean(process.env.WATTMESH_DATA_DIR);
+  if (!isOwnFirst) yield* inOptionalTestnet(undefined);
 
-  return process.env.WATTMESH_DATA_DIR ? [...own, ...recent, ...opened] : [...recent, ...own, ...opened];
+  await awaitStart(defaultDataDir(), seconds);
+  const running = readRunningFile(defaultDataDir());
+  if (running !== null) yield { url: running.url, dataDir: defaultDataDir() };
+
+  if (isOwnFirst) yield* inOptionalTestnet(undefined);
+  yield* listTestnetFolders().map(openedFolder).filter(existsSync).flatMap(inOptionalTestnet);
 }
 
-/** The user's own node. Throws USAGE or NODE_NONE. */
-function inDefaultFolder({ dir }: NodeOptions): Candidate {
-  if (dir !== undefined) throw usageError('--dir selects no node for this command', 'add --node NAME');
-  if (existsSync(dataFolder(defaultDataDir()).config)) return inFolder(defaultDataDir());
+/** The folder of `--data-dir` or else the default one, never a testnet's by default. Throws USAGE and FILE_ACCESS. */
+export function requireNodeFolder(options: Pick<NodeOptions, 'dir' | 'data-dir'>): string {
+  const given = options['data-dir'];
+  if (given === undefined && options.dir !== undefined)
+    throw usageError('--dir selects no node for this command', 'add --node NAME');
+
+  const dataDir = resolve(given ?? defaultDataDir());
+  requireOwnFolder(dataDir);
+  if (existsSync(dataFolder(dataDir).config)) return dataDir;
 
   throw usageError(
-    `no node is named, and there is none in ${defaultDataDir()}`,
-    "add --data-dir DIR, or --node NAME for a testnet's node",
+    `there is no node in ${dataDir}`,
+    "name a node's folder with --data-dir DIR, or a testnet's node with --node NAME",
   );
 }
 
@@ -185,18 +207,23 @@ async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<C
   if (options.node !== undefined && (options.rpc || options['data-dir'] !== undefined)) {
     printNote(`warning: --node is ignored, because ${options.rpc ? '--rpc' : '--data-dir'} selects the node`);
   }
+
+  // A start replaces the token, which is also sent to an address.
+  const dataDir = options['data-dir'] === undefined ? null : resolve(options['data-dir']);
+  if (dataDir !== null) await awaitStart(dataDir, options.timeout);
+
   const addressed = options.rpc ? byUrl(options.rpc, options) : await fromEnvironment(options);
   if (addressed !== null) return addressed;
 
-  if (options['data-dir'] !== undefined) return inFolder(resolve(options['data-dir']));
+  if (dataDir !== null) return inFolder(dataDir, options);
   if (options.node !== undefined) {
     const testnet = locateTestnet(NodeNames, options.dir);
-    return inFolder(findNodeFolder(testnet.dir, requireNode(testnet, options.node).name));
+    return inFolder(findNodeFolder(testnet.dir, requireNode(testnet, options.node).name), options);
   }
-  if (ownByDefault) return inDefaultFolder(options);
+  if (ownByDefault) return inFolder(requireNodeFolder(options), options);
 
-  const candidates = options.dir === undefined ? listDefaults() : inTestnet(options.dir);
-  for (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
+  const candidates = options.dir === undefined ? listDefaults(options.timeout) : inTestnet(options.dir);
+  for await (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
   throw noNode(
     'no node is reachable',
     'run "wattmesh testnet up", or "wattmesh testnet open" for a finished run, or specify a node with --rpc or --data-dir',

@@ -1,5 +1,6 @@
-/** The logs of a testnet's nodes, merged by time. */
+/** Reads the log of one node, or those of a testnet's nodes, merged by time. */
 
+import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
@@ -78,6 +79,39 @@ export async function readLogs(
       .filter((line) => matchesFilter(line, options.filter));
   };
 
+  await printLines(collect, options, print);
+}
+
+/** `readLogs` for a node outside a testnet. Its lines begin with those from before the latest rotation. */
+export async function readNodeLog(
+  dataDir: string,
+  options: Omit<LogsOptions, 'names'>,
+  print: (line: LogLine) => void,
+): Promise<void> {
+  const { log, previousLog } = dataFolder(dataDir);
+  const reader = createLineReader(log);
+  const parse = (texts: string[]): LogLine[] =>
+    texts
+      .map((text) => parseLogLine(basename(dataDir), text))
+      .filter((line) => matchesFilter(line, options.filter));
+
+  let isFirst = true;
+  const collect = (): LogLine[] => {
+    const lines = parse(reader.read());
+    const needsOlder = isFirst && (options.tail < 0 || lines.length < options.tail);
+    isFirst = false;
+    return needsOlder ? [...parse(createLineReader(previousLog).read()), ...lines] : lines;
+  };
+
+  await printLines(collect, options, print);
+}
+
+/** Prints the last of the lines that `collect` gives first, and with `follow` all later ones. */
+async function printLines(
+  collect: () => LogLine[],
+  options: Omit<LogsOptions, 'names'>,
+  print: (line: LogLine) => void,
+): Promise<void> {
   const existing = collect();
   const skipped = options.tail < 0 ? 0 : Math.max(0, existing.length - Math.floor(options.tail));
   for (const line of existing.slice(skipped)) print(line);

@@ -64,7 +64,7 @@ it('reports each transaction of a batch, but only if the host has asked', () => 
   const victim = createVictim();
   expect(listArrivals([...victim.batch([order(1)]).effects, ...victim.block(trunk[0]).effects])).toEqual([]);
 
-  victim.core.reportArrivals();
+  victim.core.reportArrivals(true);
   const batch = [order(1), order(2), forge(order(3)), order(4)];
   const ids = batch.map(transactionIdHex);
   expect(listArrivals(victim.batch(batch, 'bob').effects)).toMatchObject([
@@ -79,7 +79,7 @@ it('reports a block whose verdict waits for its transactions, and then the verdi
   const victim = createVictim();
   victim.grow(1);
   victim.meet('bob', trunk[0].node);
-  victim.core.reportArrivals();
+  victim.core.reportArrivals(true);
 
   const { block, node } = mineSecond(3000, [order(1)]);
   const { effects } = victim.gossip(

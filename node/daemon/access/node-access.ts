@@ -12,6 +12,7 @@ import type { BugRecord } from '../../platform/log/bug-record.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
+import type { LogThreshold } from '../../platform/util/log-thresholds.ts';
 import type { ClockOffset } from '../roles/clock/offset.ts';
 import type { SealedOrders } from '../roles/member/sealed-orders.ts';
 import type { Metering } from '../roles/metering/metering.ts';
@@ -119,6 +120,8 @@ export interface NodeAccess {
   /** Null unless the node is catching up. */
   syncProgress?(): SyncProgress | null;
   shutdown(): void;
+  /** Sets the level, if one is given, and returns the level in force; absent on a simulated node. */
+  changeLogLevel?(level: LogThreshold | undefined): LogThreshold;
   /** Absent: this node was not configured for development. */
   readonly dev?: DevControls;
   /** Only on the node that `testnet open` serves. */

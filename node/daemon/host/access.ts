@@ -7,6 +7,7 @@ import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-r
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import type { LogThreshold } from '../../platform/util/log-thresholds.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
 import { listUnreadyReasons } from '../api/readiness.ts';
@@ -75,6 +76,21 @@ function watchDisk({ assembly, chain, outbox }: LiveNode, { metering }: Served):
   return watch.list;
 }
 
+function changeLogLevel(
+  { assembly: { log }, chain }: LiveNode,
+  level: LogThreshold | undefined,
+): LogThreshold {
+  if (level === undefined) return log.level as LogThreshold;
+
+  // The change is logged whatever the two levels are, because it explains a gap in the log.
+  log.level = 'info';
+  log.info(`log level set to ${level}`);
+  log.level = level;
+
+  chain.core.reportArrivals(log.isLevelEnabled('debug'));
+  return level;
+}
+
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
@@ -118,6 +134,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     listPendingWrites: watchDisk(node, parts),
     unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,
+    changeLogLevel: (level) => changeLogLevel(node, level),
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),
     ...(hasEnded && { ending: readJsonFile(folder.ending, endingFile()) }),
   };

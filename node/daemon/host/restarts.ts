@@ -1,5 +1,6 @@
 /** Serialises a node's start, restarts and stop. */
 
+import { clearMark, setMark } from '../../inputs/config/folder-marks.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import type { Assembly } from './assembly.ts';
 
@@ -21,6 +22,7 @@ export function createRestarts(
     const { log, unwind, options } = assembly();
     if (reason === 'checkpoint') log.info('checkpoint verified: restarting on it');
     else log.warn({ event: 'switch' }, 'switched to the better branch: restarting on it');
+    await setMark(options.dataDir, 'starting');
     await unwind();
 
     try {
@@ -29,6 +31,8 @@ export function createRestarts(
       log.fatal(markBug(error), 'the node cannot start');
       await unwind();
       options.onFatal(error);
+    } finally {
+      await clearMark(options.dataDir, 'starting');
     }
   }
 

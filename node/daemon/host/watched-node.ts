@@ -1,8 +1,32 @@
-/** Starts a node that ends with its data folder. */
+/** Starts a node that marks its data folder as in use, and ends with it. */
+import { existsSync, rmSync } from 'node:fs';
+import { awaitsAdmission, dataFolder } from '../../inputs/config/data-folder.ts';
+import { clearMark, setMark } from '../../inputs/config/folder-marks.ts';
 import { watchFolder } from '../../platform/files/folder-watch.ts';
+import { lockedError } from '../../platform/storage/store-errors.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { NodeControl, StartOptions } from './assembly.ts';
 import { startNode } from './node.ts';
+
+const STOP_POLL_MS = 100;
+
+/** Starts the node. Until it has JSON-RPC, commands know it by its marks, and `wattmesh stop` reaches it by a file. */
+async function startMarkedNode(options: StartOptions): Promise<NodeControl> {
+  const folder = dataFolder(options.dataDir);
+  await setMark(folder.root, 'starting');
+
+  // An applicant has no store yet, whose lock would refuse a second start.
+  const isAlone = await setMark(folder.root, 'held');
+  if (!isAlone && awaitsAdmission(folder)) throw lockedError(folder.root);
+
+  if (isAlone && existsSync(folder.stopRequest)) rmSync(folder.stopRequest, { force: true });
+  const poll = setInterval(() => existsSync(folder.stopRequest) && options.onShutdown(), STOP_POLL_MS);
+  const node = await startNode(options).finally(() => clearInterval(poll));
+
+  // The previous node may still have been stopping at the first attempt.
+  await setMark(folder.root, 'held');
+  return node;
+}
 
 /**
  * Starts a node, and calls `onGone` if its data folder disappears. `onGone` must end the process or call `stop`, which
@@ -17,16 +41,20 @@ export async function startWatchedNode(
     gone.abort(error);
     onGone(error);
   });
-  const addUnwatch = (node: NodeControl): NodeControl => ({
+  const release = async (): Promise<void> => {
+    unwatch();
+    await clearMark(options.dataDir, 'held');
+  };
+  const addRelease = (node: NodeControl): NodeControl => ({
     ...node,
-    stop: () => node.stop().finally(unwatch),
+    stop: () => node.stop().finally(release),
   });
 
   try {
-    const node = await startNode({
+    const node = await startMarkedNode({
       ...options,
       killed: options.killed ? AbortSignal.any([options.killed, gone.signal]) : gone.signal,
-      onOpening: (control) => options.onOpening?.(addUnwatch(control)),
+      onOpening: (control) => options.onOpening?.(addRelease(control)),
       onFatal(error, tipHeight) {
         // A failure that follows from the loss would only hide it.
         if (!gone.signal.aborted) options.onFatal(error, tipHeight);
@@ -36,9 +64,11 @@ export async function startWatchedNode(
     // During the start, `onGone` may have found no node to stop.
     if (gone.signal.aborted) await node.stop();
     gone.signal.throwIfAborted();
-    return addUnwatch(node);
+    return addRelease(node);
   } catch (error) {
-    unwatch();
+    await release();
     throw error;
+  } finally {
+    await clearMark(options.dataDir, 'starting');
   }
 }

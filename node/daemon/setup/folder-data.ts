@@ -57,6 +57,7 @@ const CONTENT = [
   ['readKey', 'the key that lets programs and browsers read this node', 'until replaced'],
   ['handover', "a testnet home's decisions and signed trades for the open steps", 'until the next start'],
   ['peers', 'addresses of added peers, and ids of banned ones', 'until dropped or unbanned'],
+  ['ports', 'the ports that the node has chosen', 'until deleted'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {

@@ -29,6 +29,10 @@ export interface DataFolder {
   readonly running: string;
   /** The addresses and bans that `peers add` and `peers ban` have set. */
   readonly peers: string;
+  /** Asks a node without JSON-RPC to end its start; exists only while `wattmesh stop` runs. */
+  readonly stopRequest: string;
+  /** The ports that the node has chosen in place of 0. */
+  readonly ports: string;
   /** JSON lines. */
   readonly log: string;
   /** The log before its latest rotation. */
@@ -103,6 +107,8 @@ export function dataFolder(root: string): DataFolder {
     homePassword: join(root, 'home-password'),
     running: join(root, 'running.json'),
     peers: join(root, 'peers.json'),
+    stopRequest: join(root, 'stop-request'),
+    ports: join(root, 'ports.json'),
     log: join(root, 'node.log'),
     previousLog: join(root, 'node.log.1'),
     household: join(root, 'household.json'),

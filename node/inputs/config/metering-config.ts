@@ -141,7 +141,9 @@ export const MeteringConfig = z.strictObject({
     .default('embedded')
     .meta({ description: 'embedded: the built-in broker; or an external broker URL, mqtt://HOST:PORT.' }),
   host: listenHost.default('127.0.0.1').meta({ description: 'Address of the embedded broker.' }),
-  port: port.default(1883).meta({ description: 'TCP port of the embedded broker; 0: any free port.' }),
+  port: port
+    .default(1883)
+    .meta({ description: 'TCP port of the embedded broker; 0: chosen at the first start, and kept.' }),
   protocolVersion: z
     .union([z.literal(4), z.literal(5)])
     .default(5)

@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import { HEATING_TYPES } from '../../chain/protocol/households.ts';
 import { MAX_ZONES } from '../../chain/protocol/types.ts';
+import { LOG_THRESHOLDS } from '../../platform/util/log-thresholds.ts';
 import { FeedsConfig } from './feeds-config.ts';
 import { listenHost, port, uint32, withoutUser } from './fields.ts';
 import { MeteringConfig } from './metering-config.ts';
@@ -65,7 +66,7 @@ export const HomePageConfig = z.strictObject({
     description:
       'Address to listen on; 0.0.0.0: all IPv4 addresses. Only clients with a private address are served.',
   }),
-  port: port.default(8646).meta({ description: 'TCP port; 0: any free port.' }),
+  port: port.default(8646).meta({ description: 'TCP port; 0: chosen at the first start, and kept.' }),
   allowedHosts: hostNames.default([]).meta({
     description: "Accepted Host header names besides IP addresses and the computer's own name, lower case.",
   }),
@@ -104,7 +105,7 @@ export const NodeConfig = z.strictObject({
         description:
           'Address or name to listen on for peers; "*": all IPv4 and IPv6 addresses, the default if `announce` is set; 0.0.0.0: all IPv4 ones; "::": all IPv6 ones.',
       }),
-      port: port.meta({ description: 'TCP port for peers; 0: any free port.' }),
+      port: port.meta({ description: 'TCP port for peers; 0: chosen at the first start, and kept.' }),
       seeds: z
         .array(z.string().check(withoutUser('use /dns4/HOST/tcp/PORT: peers need no password')))
         .default([])
@@ -163,7 +164,10 @@ export const NodeConfig = z.strictObject({
   rpc: z
     .strictObject({
       host: listenHost.default('127.0.0.1').meta({ description: 'Address of the JSON-RPC server.' }),
-      port: port.meta({ description: 'TCP port for JSON-RPC, metrics and health checks; 0: any free port.' }),
+      port: port.meta({
+        description:
+          'TCP port for JSON-RPC, metrics and health checks; 0: chosen at the first start, and kept.',
+      }),
       insecureNonLoopback: z.boolean().default(false).meta({
         description:
           'Allow a non-loopback host. There is no TLS, so the token and the read key cross the network unencrypted.',
@@ -321,7 +325,7 @@ export const NodeConfig = z.strictObject({
   log: z
     .strictObject({
       level: z
-        .enum(['trace', 'debug', 'info', 'warn', 'error', 'silent'])
+        .enum(LOG_THRESHOLDS)
         .default('info')
         .meta({ description: 'Minimum log level; silent: no logging.' }),
       stderr: z.boolean().optional().meta({ description: 'Also write warnings and errors to stderr.' }),

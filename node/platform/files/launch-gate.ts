@@ -11,3 +11,6 @@ export async function waitUntilRecorded(): Promise<void> {
   delete process.env[GATE_VARIABLE];
   if ((await text(process.stdin)) === '') process.exit(1);
 }
+
+/** A detached node writes this to stderr once its start has ended. No message contains it. */
+export const END_OF_START = '\0';

@@ -176,6 +176,10 @@ export function recordBugs(log: Logger, dataDir: string): BugRecord {
     hasStandingStop = list().some(isStanding);
   };
 
-  interceptBugs(log, onBug, () => tipHeight);
+  // pino replaces a logger's methods whenever its level is set.
+  const intercept = (): void => interceptBugs(log, onBug, () => tipHeight);
+  intercept();
+  log.on('level-change', intercept);
+
   return { count: () => count, list: () => list().map(omitStop), noteTip, tipHeight: () => tipHeight, flush };
 }

@@ -21,11 +21,11 @@ export type FormatAddress = (addressee: Addressee) => string;
  * so a test compares this table with them.
  */
 const COMMANDS: Record<Addressee | 'nobody', string> = {
-  node: `status, top, peers, mine, member, meters, market, prosumer, price, chain, proof, audit, rpc, billing,
+  node: `status, stop, log-level, top, peers, mine, member, meters, market, prosumer, price, chain, proof, audit, rpc, billing,
     upgrade, recovery, export csv, community kpis, lesson check, regulator policy, regulator registrations,
     regulator actions, regulator simulate-policy, regulator review, regulator authorities, regulator incentives`,
   regulator: 'regulator, upgrade create, upgrade schedule, upgrade cancel, recovery create',
-  'stopped-node': 'export chain, lesson tamper',
+  'stopped-node': 'logs, export chain, lesson tamper',
   folder: `init, start, dev, doctor, config, data, key, member terms, member phone, meters password,
     genesis request, genesis accept`,
   testnet: 'testnet',
@@ -49,7 +49,7 @@ export function findAddressee([group = '', action]: readonly string[]): Addresse
 
 /** Plain words are prose, except in a command's name and as the first argument of a few commands. */
 const NAME = [
-  '(?:status|top|peers|rpc|init|start|dev|doctor)',
+  '(?:status|stop|logs|log-level|top|peers|rpc|init|start|dev|doctor)',
   '(?:regulator (?:miner|oracle|key)|testnet chaos|lesson check|key export|meters password) [a-z][\\w-]*',
   '[a-z]+ [a-z][a-z-]*',
 ].join('|');

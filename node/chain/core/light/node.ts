@@ -124,8 +124,8 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       blocks: machine.blocks.size,
       pendingRequests: machine.asked.size,
     }),
-    reportArrivals() {
-      machine.reportsArrivals = true;
+    reportArrivals(isOn = true) {
+      machine.reportsArrivals = isOn;
     },
     step(event, now) {
       machine.now = now;

@@ -8,6 +8,7 @@ import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { READ } from '../../../platform/files/path-access.ts';
 import { asPathError } from '../../../platform/files/path-errors.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { awaitStart } from '../../await-start.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { checkBugs } from './bugs.ts';
@@ -28,6 +29,8 @@ import { checkFolder, checkPriceFile, type FolderCheck, isWritable, runFor } fro
 import { checkKeyUse } from './keys.ts';
 import { checkPorts } from './ports.ts';
 import { checkWarnings } from './warnings.ts';
+
+const START_SECONDS = 30;
 
 /** RPC URL of the folder's node; null if its process is not running. */
 function runningUrl(dataDir: string): string | null {
@@ -70,7 +73,7 @@ export async function checkStart(place: Place, files: FolderCheck): Promise<Find
     return [...all, finding('ports', 'note', detail, 'run this command as root')];
   }
 
-  return [...all, ...(await checkKeyUse(place, files)), ...(await checkPorts(config))];
+  return [...all, ...(await checkKeyUse(place, files)), ...(await checkPorts(config, place.dataDir))];
 }
 
 export async function findAll(place: Place): Promise<Finding[]> {
@@ -93,6 +96,8 @@ export async function findAll(place: Place): Promise<Finding[]> {
 /** Prints every finding. Throws CHECK_FAILED if one would prevent a node from working. */
 export async function doctor(args: { dataDir: string | undefined; json: boolean }): Promise<void> {
   const dataDir = resolve(args.dataDir ?? defaultDataDir());
+  await awaitStart(dataDir, START_SECONDS);
+
   const findings = await findAll({ dataDir, env: process.env });
   const bad = findings.filter(({ state }) => state === 'bad');
   if (args.json) printJson({ ok: bad.length === 0, findings });

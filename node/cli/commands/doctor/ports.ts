@@ -1,8 +1,11 @@
 /** The findings of `wattmesh doctor` about the ports of a stopped node. */
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { createServer, type ListenOptions, type Server } from 'node:net';
 import { requireLoopback, rpcListenError } from '../../../daemon/rpc/listen-rules.ts';
 import { brokerListenError } from '../../../home/metering/broker-port.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { choosePorts } from '../../../inputs/config/kept-ports.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { p2pListenError, resolveAddressOptions } from '../../../platform/p2p/addresses/listen-address.ts';
 import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
@@ -69,7 +72,12 @@ async function checkHomePage({ homePage }: NodeConfig, listen: Listen): Promise<
 }
 
 /** Binds the ports in the order of a start and holds them all, because two settings may name the same one. */
-export async function checkPorts(config: NodeConfig): Promise<Finding[]> {
+export async function checkPorts(settings: NodeConfig, dataDir: string): Promise<Finding[]> {
+  // Before the first start, no port is kept, and any free one will do.
+  const config = structuredClone(settings);
+  const { ports } = dataFolder(dataDir);
+  const changes = existsSync(ports) ? (await choosePorts(config, ports)).changes : [];
+
   const held: Server[] = [];
   const listen: Listen = (options) =>
     new Promise((resolve) => {
@@ -84,6 +92,7 @@ export async function checkPorts(config: NodeConfig): Promise<Finding[]> {
 
   try {
     return [
+      ...changes.map(({ message, remedy }) => finding('ports', 'note', message, remedy)),
       ...(await checkBroker(config, listen)),
       await checkP2p(config, listen),
       await checkRpc(config, listen),

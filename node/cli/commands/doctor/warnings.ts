@@ -29,6 +29,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   TESTNET_ENDED: 'network',
   ADDRESS_UNREACHED: 'network',
   RELAY_FAILING: 'network',
+  PORT_CHANGED: 'ports',
   PORT_MAPPING_FAILED: 'network',
   WEATHER_FEED_FAILED: 'weather',
   FINALITY_STALLED: 'finality',

@@ -8,7 +8,14 @@ import { printPending } from '../../advance-hint.ts';
 import { findApplicant, registerApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
-import { dataDirOption, JSON_OPTION, withNodeOptions, withSigningOptions } from '../../options.ts';
+import {
+  dataDirOption,
+  JSON_OPTION,
+  type NodeOptions,
+  waitOption,
+  withNodeOptions,
+  withSigningOptions,
+} from '../../options.ts';
 import { printNote, printResult, printWarning } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { warningLines } from '../../warning-lines.ts';
@@ -16,22 +23,36 @@ import { leaveCommand, updateCommand } from './changes.ts';
 import { listCommand } from './list.ts';
 import { openMeterCommand, registersText, replaceMeterCommand } from './meter.ts';
 
+async function register(args: NodeOptions & { requestId: string | undefined; wait: boolean }) {
+  const { requestId } = args;
+  const applied = await registerApplicant(args, requestId, args.wait);
+  if (applied !== null) return applied;
+
+  const target = await connectToNode(args);
+  const submit = () => target.client.call('member_register', { requestId });
+  if (!args.wait) return submit();
+
+  const { awaitBlock, submitInSync } = await import('../../await-effect.ts');
+  const sent = await submitInSync(submit);
+  await awaitBlock(target, sent, 'mined');
+  return sent;
+}
+
 function registerCommand(y: Argv): Argv {
   return y.command(
     'register',
     'Apply for community membership',
     (options) =>
-      withSigningOptions(options).example(
-        '$0 member register --data-dir ./home',
-        'Register the household created by "wattmesh init --join"',
-      ),
+      withSigningOptions(options)
+        .option('wait', waitOption('the registration is in a block, so that it can be admitted'))
+        .example(
+          '$0 member register --data-dir ./home',
+          'Register the household created by "wattmesh init --join"',
+        ),
     async (args) => {
-      const { requestId } = args;
-      const sent =
-        (await registerApplicant(args, requestId)) ??
-        (await (await connectToNode(args)).client.call('member_register', { requestId }));
+      const sent = await register(args);
       printResult(args.json, sent, () => [
-        `registration ${sent.registration}: submitted`,
+        `registration ${sent.registration}: ${args.wait ? 'registered' : 'submitted'}`,
         `The regulator approves it with: wattmesh regulator admit ${sent.registration}`,
         'Check progress: wattmesh member status',
       ]);

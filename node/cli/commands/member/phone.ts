@@ -4,6 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { createPassword } from '../../../daemon/rpc/home/login.ts';
 import { isLocalAddress } from '../../../daemon/rpc/home/server.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readKeptPorts } from '../../../inputs/config/kept-ports.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { HomePageConfig } from '../../../inputs/config/node-config.ts';
 import { hostAndPort } from '../../../platform/util/hosts.ts';
@@ -45,7 +46,10 @@ export function setUpPhone(dataDir: string, { port, off, json }: Options): void 
   const isChanged = homePage.port !== before?.port;
   if (isChanged) writeSettings(folder.config, { homePage });
   const password = createPassword(folder.homePassword);
-  const urls = urlsOf(homePage);
+  const urls = urlsOf({
+    ...homePage,
+    port: homePage.port || (readKeptPorts(folder.ports)?.homePage?.[0] ?? 0),
+  });
   printResult(json, { urls, password }, () => [
     `${isChanged ? 'Restart the node. Then open' : 'Open'} this address on a phone in your home network:`,
     ...(urls.length > 0 ? urls : ['(none: this computer is not connected to a home network)']).map(

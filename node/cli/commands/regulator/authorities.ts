@@ -4,7 +4,7 @@ import type { MinerChangeRow } from '../../../daemon/rpc/schema/authorities.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { waitOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { propose, withDecreeOptions } from './transactions.ts';
 
@@ -74,6 +74,7 @@ function minerCommand(y: Argv): Argv {
         (options) =>
           withDecreeOptions(options)
             .positional('member', MEMBER)
+            .option('wait', waitOption('the member is a miner'))
             .example('$0 regulator miner add p-0010', 'Its full node should be running'),
         (args) => propose(args, { kind, add: args.member }),
       )

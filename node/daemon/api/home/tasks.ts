@@ -45,6 +45,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   // For whoever runs this node, or wrote its controller or orders.
   ADDRESS_UNREACHED: null,
   RELAY_FAILING: null,
+  PORT_CHANGED: null,
   PORT_MAPPING_FAILED: null,
   HOME_PAGE_LISTEN_FAILED: null,
   CLOCK_DISPUTED: null,

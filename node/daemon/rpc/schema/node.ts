@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { LOG_THRESHOLDS } from '../../../platform/util/log-thresholds.ts';
 import { VERSION } from '../../../platform/util/version.ts';
 import { accountName, hash, ms, text, uint32 } from './common.ts';
 import { localeFields } from './locale.ts';
@@ -175,6 +176,21 @@ export const nodeMethods = {
     params: () => z.strictObject({}),
     result: () => z.strictObject({ accepted: z.boolean() }),
     example: () => ({ params: {}, result: { accepted: true } }),
+  }),
+  node_logLevel: method({
+    summary: 'Get the log level, or set it until the next start',
+    access: 'admin',
+    light: true,
+    params: () => z.strictObject({ level: z.enum(LOG_THRESHOLDS).optional().describe('absent: no change') }),
+    result: () =>
+      z.strictObject({
+        level: z.enum(LOG_THRESHOLDS),
+        configured: z.enum(LOG_THRESHOLDS).describe('the setting log.level'),
+      }),
+    example: () => ({
+      params: { level: 'debug' as const },
+      result: { level: 'debug' as const, configured: 'info' as const },
+    }),
   }),
   web3_clientVersion: method({
     summary: 'Get the client name and version, for generic Ethereum clients',

@@ -6,8 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import { createSimCommunity } from '../../../lab/simulation/engine/community.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
+import { addressOf } from '../../../platform/files/socket-lock.ts';
 import { IS_WINDOWS } from '../../../platform/util/testing/platform.ts';
-import { addressOf, keyInForce, lockKey } from './account-key.ts';
+import { keyInForce, lockKey, nameKeyLock } from './account-key.ts';
 
 const fresh = () => new Uint8Array(randomBytes(32));
 
@@ -26,7 +27,7 @@ describe('a locked key', () => {
 
   it.each(platforms)('is free again once its process was killed, as on %s', async (platform) => {
     const [key, chain] = [fresh(), fresh()];
-    const { address, isFile } = addressOf(key, chain, platform);
+    const { address, isFile } = addressOf(nameKeyLock(key, chain), platform);
     const script = `require('net').createServer().listen(${JSON.stringify(address)}, () => process.kill(process.pid, 'SIGKILL'))`;
     const killed = promisify(execFile)(process.execPath, ['-e', script]);
     await expect(killed).rejects.toMatchObject(IS_WINDOWS ? { code: 1, stderr: '' } : { signal: 'SIGKILL' });

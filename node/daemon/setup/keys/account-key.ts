@@ -1,12 +1,10 @@
 /** Selects a node's signing key and locks it against other local processes on the same chain. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import type { Core } from '../../../chain/core/node.ts';
 import type { Signer } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { isLocked, takeLock } from '../../../platform/files/socket-lock.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { AccountSigner } from '../../roles/member/key-change.ts';
@@ -36,45 +34,8 @@ function followKeyInForce({ chain }: Pick<Core, 'chain'>, current: Signer, next:
   };
 }
 
-/**
- * The lock's socket address. The OS frees it however the process exits, so no stale lock remains. Platforms without
- * such addresses use a socket file, which is stale if no process listens on it.
- */
-export function addressOf(
-  publicKey: Uint8Array,
-  chain: Uint8Array,
-  platform: NodeJS.Platform,
-): { address: string; isFile: boolean } {
-  const name = createHash('sha256').update(chain).update(publicKey).digest('hex').slice(0, 32);
-  if (platform === 'linux') return { address: `\0wattmesh-${name}`, isFile: false };
-  if (platform === 'win32') return { address: `\\\\.\\pipe\\wattmesh-${name}`, isFile: false };
-  return { address: join(tmpdir(), `wattmesh-${name}`), isFile: true };
-}
-
-/** Returns false if the address is in use. */
-function listen(server: Server, address: string): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const onError = (error: NodeJS.ErrnoException): void => {
-      if (error.code === 'EADDRINUSE') resolve(false);
-      else reject(error);
-    };
-    server.once('error', onError);
-    server.listen(address, () => {
-      server.off('error', onError);
-      resolve(true);
-    });
-  });
-}
-
-function isListening(address: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(address);
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(false));
-  });
+export function nameKeyLock(publicKey: Uint8Array, chain: Uint8Array): string {
+  return createHash('sha256').update(chain).update(publicKey).digest('hex').slice(0, 32);
 }
 
 function inUseError(): WattmeshError {
@@ -93,7 +54,7 @@ export function identifyNetwork(genesisRoot: Uint8Array, copyIdPath: string | nu
 
 /** Looks at a key's lock without taking it. Throws KEYS_IN_USE. */
 export async function requireUnlocked(publicKey: Uint8Array, network: Uint8Array): Promise<void> {
-  if (await isListening(addressOf(publicKey, network, process.platform).address)) throw inUseError();
+  if (await isLocked(nameKeyLock(publicKey, network))) throw inUseError();
 }
 
 /**
@@ -105,20 +66,9 @@ export async function lockKey(
   chain: Uint8Array,
   platform: NodeJS.Platform = process.platform,
 ): Promise<() => Promise<void>> {
-  const { address, isFile } = addressOf(publicKey, chain, platform);
-  const server = createServer((socket) => socket.destroy());
-  let isHeld = await listen(server, address);
-
-  // A socket file on which nobody listens was left by a process that crashed.
-  if (!isHeld && isFile && !(await isListening(address))) {
-    rmSync(address, { force: true });
-    isHeld = await listen(server, address);
-  }
-
-  if (!isHeld) throw inUseError();
-
-  server.unref();
-  return () => new Promise((done) => server.close(() => done()));
+  const release = await takeLock(nameKeyLock(publicKey, chain), platform);
+  if (release === null) throw inUseError();
+  return release;
 }
 
 /** Locks the account key in force and any next one, and returns the signer for both. Throws KEYS_IN_USE. */

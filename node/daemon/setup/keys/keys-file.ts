@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
+import { pauseStart } from '../../../inputs/config/folder-marks.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
 import { decryptSecret, encryptSecret, type Kdf, Keystore } from '../../../inputs/config/keystore.ts';
 import { readNodeConfig, variableOf } from '../../../inputs/config/layers.ts';
@@ -38,7 +39,7 @@ function requirePrivate(path: string): void {
   throw new WattmeshError({
     code: 'KEYS_OPEN',
     message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
-    remedy: `run chmod 600 ${shellWord(path)}; on a shared computer, also replace the keys`,
+    remedy: `run chmod 600 ${shellWord(path)}; on a shared computer, also replace the keys. If the mode stays, as under /mnt/c in WSL, move the folder to a Linux file system`,
     details: { path },
   });
 }
@@ -108,7 +109,11 @@ export function findFolderPassword(folder: DataFolder, file: string | undefined)
 /** The keys a node starts with. Throws as `readKeysFile` and `findPassword`. */
 export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Promise<NodeKeys> {
   const file = config.keysPasswordFile === undefined ? null : resolve(folder.root, config.keysPasswordFile);
-  const { keys } = await readKeysFile(folder.keys, () => findPassword(file, `Password for ${folder.keys}: `));
+  const read = () => findPassword(file, `Password for ${folder.keys}: `);
+  const { keys } = await readKeysFile(
+    folder.keys,
+    file === null ? () => pauseStart(folder.root, read) : read,
+  );
   return keys;
 }
 

@@ -160,7 +160,6 @@ async function mapPorts(
   const announced = settings.announce.map(splitAddress).filter(({ kind }) => !kind.endsWith('6'));
   if (announced.length === 0) return fail('settings', 'p2p.announce has no IPv4 address or name');
   if (local === undefined) return fail('settings', 'p2p.host is no IPv4 address that the router can reach');
-  if (local.port === 0) return fail('settings', 'p2p.port is 0, so the port changes with every start');
 
   const gateway = await findGateway(settings.upnp!.gateways, local.host, signal);
   const host = local.host === '0.0.0.0' ? gateway.localHost : local.host;

@@ -61,6 +61,7 @@ export const HOUSEHOLD_ERRORS = {
   METER_TOPIC_SHARED: ['failure', 'Another home uses the same meter id at the broker.'],
   NETWORK_SPLIT: ['failure', 'A testnet partition cuts this node off from others; use `testnet heal`.'],
   NO_PEERS: ['failure', 'The node has no peer; `status` lists the last result of each seed.'],
+  PORT_CHANGED: ['failure', 'The node could not listen on the port that it had chosen, and took another.'],
   PORT_MAPPING_FAILED: ['failure', 'The router did not forward the announced port.'],
   RELAY_FAILING: ['failure', 'Relayed connections to other homes keep failing.'],
   WEATHER_FEED_FAILED: ['failure', 'The weather service cannot be read.'],
