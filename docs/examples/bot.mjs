@@ -1,5 +1,5 @@
 /**
- * Bids for 500 Wh in every open step, and keeps going when its node is killed and started again.
+ * Bids for 500 Wh in every open step, and prints its fills and bills. It keeps going when its node is restarted.
  *
  * Usage: node bot.mjs DATA_DIR
  */
@@ -9,6 +9,7 @@ const BID = { side: 'buy', energyWh: 500, limitMicroEurPerKwh: 150_000 };
 
 const client = createClient({ dataDir: process.argv[2] });
 const placed = new Set();
+const printed = new Map();
 
 async function bidInOpenSteps() {
   const { items } = await client.call('market_listOpenSteps');
@@ -21,12 +22,33 @@ async function bidInOpenSteps() {
   }
 }
 
-// One round runs at a time. If it fails, as while the node is down, the next block tries again.
+function describeStep({ orders, lines, readings }) {
+  const results = orders.flatMap(({ state, filledWh }) => {
+    if (filledWh !== null) return `${filledWh} Wh filled`;
+    return ['expired', 'dropped', 'closed'].includes(state) ? `order ${state}` : [];
+  });
+
+  // A step has a reading once it is settled. Until that is final, a reorganisation can change the bill.
+  if (readings.length > 0) {
+    const nanoEur = lines.reduce((sum, line) => sum - BigInt(line.amountNanoEur), 0n);
+    results.push(`bill ${(Number(nanoEur) / 1e9).toFixed(4)} EUR${readings[0].final ? ', final' : ''}`);
+  }
+  return results.join(', ');
+}
+
+// One round runs at a time. If it fails, as while the node is down, the next event tries again.
 let rounds = Promise.resolve();
-function queueRound() {
+
+// An event has each changed step whole, and a step that opens is a change.
+function onEvent({ data }) {
+  for (const step of data.steps) {
+    const result = describeStep(step);
+    if (result !== (printed.get(step.step) ?? '')) console.log(`step ${step.step}: ${result || 'undone'}`);
+    printed.set(step.step, result);
+  }
+
   rounds = rounds.then(bidInOpenSteps).catch((error) => console.error(`${error.code}: ${error.message}`));
 }
 
-const subscription = await client.subscribe('newBlock', queueRound, { resume: true });
-queueRound();
+const subscription = await client.subscribe('member', onEvent, { resume: true });
 await subscription.closed.finally(client.close);

@@ -4,6 +4,7 @@ import { unescape as decodePercent } from 'node:querystring';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { followBlocks, type Replaced } from '../daemon/rpc/client-blocks.ts';
 import { readWithEither } from '../daemon/rpc/client-forwarding.ts';
+import { followMember } from '../daemon/rpc/client-resume.ts';
 import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { openFolder, type Purpose } from './folder-client.ts';
@@ -54,9 +55,9 @@ export interface Client {
     ...params: Arguments<RpcMethods[M]['params']>
   ): Promise<RpcMethods[M]['result']>;
   /**
-   * Subscribes to a topic's events. `dropped` counts events that a slow reader missed. For `newBlock` only,
-   * `fromHeight` replays earlier blocks, and `resume` reconnects and misses none. A block that replaces earlier ones
-   * then has `replaced`, with the fields of a `reorg` event that describe them.
+   * Subscribes to a topic's events. `dropped` counts events that a slow reader missed. `resume` reconnects: `member`
+   * then starts with a new snapshot, and `newBlock` misses no block. A block that replaces earlier ones has `replaced`,
+   * with the fields of a `reorg` event that describe them. `fromHeight` replays earlier blocks.
    */
   subscribe<T extends keyof RpcEvents>(
     topic: T,
@@ -171,19 +172,20 @@ export function createClient(target: string | ClientOptions): Client {
 
     async subscribe(topic, onEvent, { resume, ...options } = {}) {
       if (!resume) return client.subscribe(topic, onEvent as never, options);
-      if (topic !== 'newBlock')
-        throw usageError(
-          `${topic} events cannot be resumed`,
-          'resume newBlock, and read what you need after each block',
-        );
 
       let seq = 0;
-      const onBlock = (data: unknown, replaced: Replaced | null): void =>
+      const onData = (data: unknown, replaced?: Replaced | null): void =>
         onEvent({ seq: seq++, dropped: 0, data: data as never, ...(replaced && { replaced }) });
-      return followBlocks(open('read'), onBlock, {
-        fromHeight: options.fromHeight,
-        signal: closing.signal,
-      });
+      const { fromHeight } = options;
+      const { signal } = closing;
+      if (topic === 'newBlock') return followBlocks(open('read'), onData, { fromHeight, signal });
+
+      if (topic !== 'member')
+        throw usageError(`${topic} events cannot be resumed`, 'resume newBlock or member');
+      if (fromHeight !== undefined) throw usageError('fromHeight applies to newBlock', 'omit it for member');
+
+      // Only the token shows sealed terms. One that was given as an option ends with the node's next restart.
+      return followMember(readWithEither(open('write'), open('read')), onData, { signal });
     },
 
     async waitForTransaction(id, { until = 'mined', timeoutMs: limitMs } = {}) {

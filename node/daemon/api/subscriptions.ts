@@ -1,10 +1,10 @@
 /** Subscription events emitted when the tip changes. */
 
+import { digestReceipts } from '../../chain/accounting/digest.ts';
 import type { Notice } from '../../chain/core/events.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { tipState } from '../access/node-access.ts';
-import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import { readSummary } from './blocks.ts';
@@ -23,7 +23,7 @@ export function createEvents(
   server: Pick<RpcServer, 'emit' | 'stats'>,
   onError: (error: unknown) => void,
 ): Events {
-  const phases = new Map<number, StepPhase>();
+  const stages = new Map<number, string>();
   let queue: Promise<void> = Promise.resolve();
   // Event data is read from disk, so skip it without clients; it would slow down syncing.
   const hasClients = () => server.stats().clients > 0;
@@ -39,7 +39,9 @@ export function createEvents(
       server.emit('newBlock', await readSummary(queriesOf(access), node));
     }
 
-    for (const step of updatePhases(access, phases)) {
+    const replaced = hasClients() ? await listReplacedSteps(access, notice) : [];
+    const changed = new Set([...replaced, ...updateStages(access, stages)]);
+    for (const step of [...changed].sort((a, b) => a - b)) {
       if (hasClients() && step >= (await findFirstListedStep(access)))
         server.emit('newStep', await readStepState(access, step));
     }
@@ -54,18 +56,35 @@ export function createEvents(
   };
 }
 
-/** Updates `phases`, and returns the steps whose phase has changed, oldest first. */
-function updatePhases(access: NodeAccess, phases: Map<number, StepPhase>): number[] {
+/** The steps that either branch of a reorganisation cleared or settled. Their results can change within one phase. */
+async function listReplacedSteps(
+  access: NodeAccess,
+  { connected, disconnected }: Extract<Notice, { type: 'tip' }>,
+): Promise<number[]> {
+  if (disconnected.length === 0) return [];
+
+  const steps: number[] = [];
+  for (const { node } of [...disconnected, ...connected]) {
+    const found = await queriesOf(access).walk.find(node);
+    if (found !== null) steps.push(...digestReceipts(found.receipts).steps.keys());
+  }
+  return steps;
+}
+
+/** Notes how far each unsettled step has come, and returns the steps for which that has changed. */
+function updateStages(access: NodeAccess, stages: Map<number, string>): number[] {
   const { end } = openSteps(access.core.chain.rules.genesis, access.core.clockMs());
-  const settled = tipState(access).market().nextToSettle;
-  const first = Math.min(settled, ...phases.keys());
+  const { nextToClear, nextToSettle } = tipState(access).market();
+  const first = Math.min(nextToSettle, ...stages.keys());
+  const last = Math.max(end - 1, ...stages.keys());
 
   const changed: number[] = [];
-  for (let step = first; step < end; step++) {
+  for (let step = first; step <= last; step++) {
     const phase = determinePhase(access, step);
-    if (phases.get(step) !== phase) changed.push(step);
-    if (phase === 'settled') phases.delete(step);
-    else phases.set(step, phase);
+    const stage = step < nextToClear ? `${phase}, cleared` : phase;
+    if (stages.get(step) !== stage) changed.push(step);
+    if (phase === 'settled') stages.delete(step);
+    else stages.set(step, stage);
   }
 
   return changed;

@@ -82,6 +82,7 @@ export interface LiveNode {
   clock: { skewMs: number };
   peerClock: PeerClock;
   onTip: (notice: Extract<Notice, { type: 'tip' }>) => void;
+  onCoreEvent?: () => void;
 }
 
 export const wallMs = ({ clock }: Pick<LiveNode, 'clock'>): number => chainClock.wallMs() + clock.skewMs;

@@ -41,6 +41,8 @@ export interface RuntimeParts {
   /** Wall clock in UTC ms, for skewing in development; default: the chain clock. */
   wallMs?: () => number;
   onNotice(notice: Notice): void;
+  /** The core has handled an event, which may have changed its chain, mempool or outbox. */
+  onCoreEvent?(): void;
   onRepaired(height: number): void;
   /** This node has signed a block, which may never become its tip. */
   onMined?(block: { height: number; id: Uint8Array }): void;
@@ -183,6 +185,7 @@ function dispatch(runtime: RuntimeState, event: CoreEvent): void {
 
   try {
     for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
+    runtime.parts.onCoreEvent?.();
   } catch (error) {
     halt(runtime, error);
   }

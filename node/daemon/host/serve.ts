@@ -18,6 +18,7 @@ import { reportHealth } from '../api/health.ts';
 import { createHomeDocumentReader } from '../api/home/document.ts';
 import { createHandlers } from '../api/index.ts';
 import { lightHandlers } from '../api/light.ts';
+import { createMemberEvents } from '../api/member-feed.ts';
 import { describeMeterReading } from '../api/meters.ts';
 import { createEvents } from '../api/subscriptions.ts';
 import { createTotalsUpdater } from '../api/updater.ts';
@@ -35,6 +36,7 @@ export interface Served {
   url: string;
   /** Tells the subscribers of a new tip; call it on every one. */
   onTip: ReturnType<typeof createEvents>['onTip'];
+  onCoreEvent(): void;
   stop(): Promise<void>;
 }
 
@@ -165,6 +167,8 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const unrecorded = withWarnings(createHandlers(access), monitor);
   const handlers = given.testnet?.recordAnswers(unrecorded) ?? unrecorded;
   const document = createHomeDocumentReader(access, () => monitor.report().warnings);
+  const onMissed = (error: unknown) => log.warn(markBug(error), 'subscribers missed events');
+  const memberFeed = createMemberEvents(access, onMissed);
 
   const server = createRpcServer({
     host: config.rpc.host,
@@ -175,6 +179,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     callsPerMinute: config.rpc.callsPerMinute,
     ...secrets,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
+    memberFeed,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => reportHealth(access),
     ...(await describeRates(access)),
@@ -202,9 +207,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     throw error;
   });
 
-  const events = createEvents(access, server, (error) =>
-    log.warn(markBug(error), 'subscribers missed events'),
-  );
+  const events = createEvents(access, server, onMissed);
   const stopReadings = access.metering?.onReading((reading) =>
     server.emit('meter', describeMeterReading(reading)),
   );
@@ -220,11 +223,15 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     onTip(notice) {
       // A light node does not know a block's full contents.
       if (!isLight) events.onTip(notice);
-      void totals.update();
+      memberFeed.onTip(notice);
+      // The update may prune a light node's blocks.
+      void totals.update().then(memberFeed.refresh);
       showFigures(access);
     },
+    onCoreEvent: memberFeed.refresh,
     async stop() {
       monitor.stop();
+      memberFeed.stop();
       totals.stop();
       stopReadings?.();
       stopSolar?.();

@@ -1,9 +1,14 @@
 /** A subscription to blocks that outlives connections. Events only prompt it to read the main chain, so none can be lost. */
-import { setTimeout as delay } from 'node:timers/promises';
-import { WattmeshError } from '../../platform/util/errors.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { RpcClient } from './client.ts';
-import { isOutage } from './client-errors.ts';
-import type { CloseReason, SubscriptionHandle } from './client-socket.ts';
+import {
+  checkSubscription,
+  explainChange,
+  keepFollowing,
+  type ResumedSubscription,
+  type ResumeOptions,
+  requireSameChain,
+} from './client-resume.ts';
 import type { TopicData } from './schema/rpc.ts';
 
 type Block = TopicData<'newBlock'>;
@@ -16,23 +21,16 @@ export type Replaced = Pick<
 >;
 type OnBlock = (block: Block, replaced: Replaced | null) => void;
 
-interface FollowOptions {
+interface FollowOptions extends ResumeOptions {
   fromHeight: number | undefined;
-  signal: AbortSignal;
   /** Called whenever the node has no further block. If it finds the node unreachable, that counts as an outage. */
   onCaughtUp?(): Promise<void>;
-  /** Called before each attempt to connect again. */
-  onOutage?(): void;
 }
 
 const PAGE_BLOCKS = 100;
 const REMEMBERED_BLOCKS = 10_000;
-const RETRY_MS = 500;
 /** A connection can die without closing. */
 const SILENCE_MS = 5000;
-
-const explainChange = (message: string, remedy: string): WattmeshError =>
-  new WattmeshError({ code: 'CHAIN_CHANGED', message, remedy });
 
 const explainDeepFork = (): WattmeshError =>
   explainChange(
@@ -164,7 +162,7 @@ export async function followBlocks(
   client: RpcClient,
   onBlock: OnBlock,
   options: FollowOptions,
-): Promise<Omit<SubscriptionHandle, 'id'>> {
+): Promise<ResumedSubscription> {
   const { genesisHash } = await client.call('node_info');
   const { fromHeight } = options;
   const { items } = await client.call('chain_getBlocks', {
@@ -175,15 +173,10 @@ export async function followBlocks(
 
   const readBlocks = createBlockReader(client, { fromHeight, recent: items }, onBlock);
 
-  // Without this, a proxy that passes no WebSocket would look like an endless outage.
-  await (await client.subscribe('newBlock', () => undefined)).unsubscribe();
+  await checkSubscription(client, 'newBlock');
 
-  const cancel = new AbortController();
-  const signal = AbortSignal.any([options.signal, cancel.signal]);
   const alarm = createAlarm();
-  signal.addEventListener('abort', alarm.ring, { once: true });
-
-  const followConnection = async (): Promise<void> => {
+  return keepFollowing(client, options, async (signal) => {
     let isOpen = true;
     const { closed } = await client.subscribe('newBlock', alarm.ring);
     void closed.then(() => {
@@ -191,52 +184,11 @@ export async function followBlocks(
       alarm.ring();
     });
 
-    if ((await client.call('node_info')).genesisHash !== genesisHash) {
-      throw explainChange('the node now serves another chain', 'subscribe again to follow the new one');
-    }
-
+    await requireSameChain(client, genesisHash);
     while (isOpen && !signal.aborted) {
       await readBlocks(signal);
       await options.onCaughtUp?.();
       await alarm.sleep(SILENCE_MS);
     }
-  };
-
-  const follow = async (): Promise<void> => {
-    while (!signal.aborted) {
-      try {
-        await followConnection();
-      } catch (error) {
-        if (!isOutage(error)) throw error;
-      }
-
-      options.onOutage?.();
-      client.close();
-      await pause(RETRY_MS, signal);
-    }
-  };
-
-  let closeReason: CloseReason | undefined;
-  const closed = follow()
-    .finally(client.close)
-    .then(() => {
-      closeReason = 'client-closed';
-    });
-
-  return {
-    closed,
-    get closeReason() {
-      return closeReason;
-    },
-    unsubscribe: async () => cancel.abort(),
-  };
-}
-
-/** Ends early when the signal aborts. */
-async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  try {
-    await delay(ms, undefined, { signal });
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
+  });
 }

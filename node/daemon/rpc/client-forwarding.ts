@@ -17,16 +17,16 @@ export function createForwardingClient(
   };
 }
 
-/** A restart replaces the token, so a reader without the read key sends it only where the node refuses otherwise. */
-export function readWithEither(anonymous: RpcClient, owner: RpcClient): RpcClient {
+/** Uses `second` where the node refuses the credentials of `first`. It serves readers whose token a restart may replace. */
+export function readWithEither(first: RpcClient, second: RpcClient): RpcClient {
   const send = <T>(request: Request<T>): Promise<T> =>
-    request(anonymous).catch((error: unknown) => {
-      if (hasCode(error, 'RPC_UNAUTHORISED')) return request(owner);
+    request(first).catch((error: unknown) => {
+      if (hasCode(error, 'RPC_UNAUTHORISED')) return request(second);
       throw error;
     });
 
   return createForwardingClient(send, () => {
-    anonymous.close();
-    owner.close();
+    first.close();
+    second.close();
   });
 }

@@ -78,7 +78,7 @@ it('prints each block, reorganisation and final block once, also across an outag
     `block 4 b4 ${rest}`,
     'final 2 b2',
   ]);
-  expect([code, err.trimEnd().split('\n').at(-1)]).toEqual([0, `${NODE_URL} answers again`]);
+  expect([code, err.trimEnd().split('\n').at(-1)]).toEqual([0, 'the node answers again']);
 });
 
 it('goes back with a saved testnet, whose final blocks follow from the last common one', async () => {

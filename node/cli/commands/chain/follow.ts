@@ -1,5 +1,4 @@
 /** Implements `chain blocks --follow`; loaded on demand. */
-import { once } from 'node:events';
 import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import type { NamedHeight } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
@@ -8,7 +7,7 @@ import type { TopicData } from '../../../daemon/rpc/schema/rpc.ts';
 import { kwhText, timeText } from '../../../outputs/reports/format.ts';
 import { countText } from '../../../platform/util/text.ts';
 import { listHomeNames } from '../../connect.ts';
-import { withInterrupt } from '../../interrupt.ts';
+import { createOutageNotes, followUntilInterrupt } from '../../following.ts';
 import { printNote, printVerbatim } from '../../output.ts';
 
 type Block = TopicData<'newBlock'>;
@@ -42,17 +41,6 @@ function describeEvent(event: ChainEvent, homes: readonly HomeNames[]): string {
   return `${named}  ${timeText(timestampMs)}  ${displayName(homes, author)}  ${transactionCount} tx${trades}`;
 }
 
-/** Returns a function that says when the node is lost, and when it is back. */
-function createOutageNotes(url: string): (isAnswering: boolean, detail?: string) => void {
-  let wasAnswering = true;
-
-  return (isAnswering, detail = '') => {
-    if (isAnswering === wasAnswering) return;
-    wasAnswering = isAnswering;
-    printNote(isAnswering ? `${url} answers again${detail}` : `${url} does not answer; waiting for it`);
-  };
-}
-
 async function follow({ client, url, from, json }: Following, signal: AbortSignal): Promise<void> {
   const start = await client.call('chain_getInfo');
   const fromHeight = from === 'latest' ? start.height : from === 'final' ? start.finalHeight : from;
@@ -61,7 +49,7 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
 
   const print = (event: ChainEvent): void =>
     printVerbatim(json ? JSON.stringify(event) : describeEvent(event, homes));
-  const noteOutage = createOutageNotes(url);
+  const noteOutage = createOutageNotes();
 
   const onBlock = (block: Block, replaced: Replaced | null): void => {
     if (replaced !== null) {
@@ -88,10 +76,7 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
     print({ event: 'final', height: finalHeight, hash: info.finalHash });
   };
 
-  const onOutage = (): void => {
-    if (!signal.aborted) noteOutage(false);
-  };
-
+  const onOutage = (): void => noteOutage(false);
   const { closed } = await followBlocks(client, onBlock, { fromHeight, signal, onCaughtUp, onOutage });
   printNote(`following ${url} at block ${start.height}, final ${start.finalHeight}; press Ctrl-C to stop`);
   await closed;
@@ -99,12 +84,5 @@ async function follow({ client, url, from, json }: Following, signal: AbortSigna
 
 /** Prints the chain's events until the command is interrupted. */
 export function followChain(options: Following): Promise<void> {
-  return withInterrupt(async (signal) => {
-    try {
-      // A paused node may hold a call open, which must not delay the end.
-      await Promise.race([once(signal, 'abort'), follow(options, signal)]);
-    } finally {
-      options.client.close();
-    }
-  });
+  return followUntilInterrupt(options.client, (signal) => follow(options, signal));
 }

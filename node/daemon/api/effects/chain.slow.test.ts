@@ -186,9 +186,19 @@ describe('reorganisations', () => {
     ]);
 
     market.nextToSettle = 4;
-    onTip({ connected: [{ node: getBlock(44) }, { node: getBlock(45) }], disconnected: [{}] });
-    await expect.poll(() => events).toContain('newStep 3 settled');
-    expect(events).toEqual(['reorg 2', 'newBlock 44', 'newBlock 45', 'newStep 3 settled']);
+    onTip({
+      connected: [{ node: getBlock(44) }, { node: getBlock(45) }],
+      disconnected: [{ node: getBlock(44) }],
+    });
+    await expect.poll(() => events).toContain('newStep 5 delivery');
+    // Step 5 keeps its phase, but its clearing is in a replaced block.
+    expect(events).toEqual([
+      'reorg 2',
+      'newBlock 44',
+      'newBlock 45',
+      'newStep 3 settled',
+      'newStep 5 delivery',
+    ]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** `market_listOrders`: a member's orders, from the chain, the mempool and the outbox. */
 
-import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { type HeaderNode, marketClockMs } from '../../../chain/consensus/header-chain.ts';
 import { notStoredError } from '../../../chain/core/light/proven-state.ts';
 import { explainDrop, type OutboxStatus } from '../../../chain/core/outbox/entry.ts';
 import { BID } from '../../../chain/market/clearing/interface.ts';
@@ -35,10 +35,9 @@ interface Sighting {
 }
 
 /** One moment of the node. Blocks arrive during a read, so all its orders are judged by the same one. */
-export interface OrderSource {
+interface OrderSource {
   readonly account: number;
   readonly tip: HeaderNode;
-  readonly clockMs: number;
   /** What the mempool and the outbox hold. */
   readonly held: readonly Sighting[];
 }
@@ -72,7 +71,11 @@ async function readIfKept<T>(reading: Promise<T>): Promise<T | null> {
   }
 }
 
-export function captureOrderSource({ core }: NodeAccess, account: number): OrderSource {
+export function captureOrderSource(
+  { core }: NodeAccess,
+  account: number,
+  tip = core.chain.tip(),
+): OrderSource {
   const isRelevant = ({ transaction }: { transaction: Transaction }) =>
     concernsOrders(transaction.body, account);
   const identify = (transaction: Transaction) => ({
@@ -91,7 +94,7 @@ export function captureOrderSource({ core }: NodeAccess, account: number): Order
     isOrphaned: entry.orphaned !== undefined,
   }));
 
-  return { account, tip: core.chain.tip(), clockMs: core.clockMs(), held: [...pending, ...own] };
+  return { account, tip, held: [...pending, ...own] };
 }
 
 async function listMined(
@@ -190,11 +193,8 @@ function findPlacer({ core }: NodeAccess, { id, body }: Sighting): 'owner' | 'ag
 }
 
 /** The latest steps that have opened, as [first, end). */
-export function findRecentSteps(
-  access: NodeAccess,
-  { clockMs }: OrderSource,
-): { first: number; end: number } {
-  const { end } = openSteps(genesisOf(access), clockMs);
+export function findRecentSteps(access: NodeAccess, { tip }: OrderSource): { first: number; end: number } {
+  const { end } = openSteps(genesisOf(access), marketClockMs(tip));
   return { first: Math.max(0, end - RECENT_STEPS), end };
 }
 
@@ -210,7 +210,7 @@ function listSteps(access: NodeAccess, source: OrderSource): number[] {
 /** Reads the orders of one step, newest first. Of a pruned step, only those of the outbox are left. */
 export async function readStepOrders(
   queries: Queries,
-  { account, tip, clockMs, held }: OrderSource,
+  { account, tip, held }: OrderSource,
   { step, placedBy }: { step: number; placedBy?: 'owner' | 'agent' | undefined },
   context: RpcContext,
 ): Promise<Row[]> {
@@ -223,7 +223,7 @@ export async function readStepOrders(
     .filter((order) => placedBy === undefined || findPlacer(access, order) === placedBy)
     .sort((a, b) => findTurn(access, b) - findTurn(access, a) || b.body.sequence - a.body.sequence);
 
-  const takesOrders = clockMs < orderWindow(genesisOf(access), step).untilMs;
+  const takesOrders = marketClockMs(tip) < orderWindow(genesisOf(access), step).untilMs;
   const readFill = takesOrders ? null : createFillReader(queries, step, mined, tip);
 
   const rows: Row[] = [];

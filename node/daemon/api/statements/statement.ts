@@ -26,8 +26,9 @@ const MAX_LINES = 8000;
 /**
  * Reads a member's statement for a range of steps. Throws PROSUMER_NOT_FOUND, HISTORY_NOT_KEPT, STATEMENT_TOO_LARGE.
  */
-async function getStatement(
+export async function readStatement(
   queries: Queries,
+  view: View,
   asked: Params<'prosumer_getStatement'>,
   maxLines: number,
 ): Promise<Statement> {
@@ -35,7 +36,6 @@ async function getStatement(
   const member = requireMemberAccount(access, asked.id);
   const { chain } = access.core;
 
-  const view = await openView(queries);
   const firstStep = await findFirstStatementStep(queries, view, member);
   const { fromStep, toStep } = clampToStoredSteps({ ...view, base: { ...view.base, firstStep } }, asked);
   const { lines, readings, settled } = await collectEntries(queries, view, {
@@ -116,5 +116,8 @@ export function statementHandlers(
   queries: Queries,
   maxLines = MAX_LINES,
 ): Pick<RpcHandlers, 'prosumer_getStatement'> {
-  return { prosumer_getStatement: (params) => getStatement(queries, params, maxLines) };
+  return {
+    prosumer_getStatement: async (params) =>
+      readStatement(queries, await openView(queries), params, maxLines),
+  };
 }

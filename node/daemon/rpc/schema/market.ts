@@ -87,7 +87,7 @@ const ORDER_STATES = [
   'dropped',
 ] as const;
 
-function memberOrder() {
+export function memberOrder() {
   return z.strictObject({
     id: hash().describe('of the order, or of its commitment'),
     step: uint32(),

@@ -101,6 +101,13 @@ describe('the table of methods', () => {
       newStep: SAMPLE_STEP,
       reorg: SAMPLE_REORGANISATION,
       meter: SAMPLE_READING,
+      member: {
+        member: 'p-0003',
+        snapshot: true,
+        fromStep: 3,
+        steps: [{ step: 3, orders: [], lines: [], readings: [] }],
+        asOf: { height: 42, hash: SAMPLE_SUMMARY.hash },
+      },
     };
     expect(Object.keys(TOPIC_DATA)).toEqual([...TOPICS]);
     for (const topic of TOPICS) {

@@ -1,10 +1,26 @@
 /** Methods handled by the server itself: interface discovery and subscriptions. */
 import * as z from 'zod';
-import { heightParam, text, uint } from './common.ts';
-import { stepState } from './market.ts';
+import { accountName, asOf, heightParam, text, uint, uint32 } from './common.ts';
+import { memberOrder, stepState } from './market.ts';
 import { meterReading } from './meters.ts';
 import { type Exposure, method } from './method.ts';
 import { blockSummary, reorganisation } from './shared.ts';
+import { statement } from './statement.ts';
+
+function memberSteps() {
+  const { lines, readings } = statement().shape;
+  return z.strictObject({
+    member: accountName(),
+    snapshot: z
+      .boolean()
+      .describe('true: it replaces all earlier events, as after a slow reader missed some'),
+    fromStep: uint32().describe('earlier steps get no more events'),
+    steps: z
+      .array(z.strictObject({ step: uint32(), orders: z.array(memberOrder()), lines, readings }))
+      .describe('oldest first; each replaces the whole step, so a row that was undone is absent'),
+    asOf: asOf(),
+  });
+}
 
 /** Subscription topics and the data of their events. */
 export const TOPIC_DATA = {
@@ -12,24 +28,29 @@ export const TOPIC_DATA = {
   newStep: stepState,
   reorg: reorganisation,
   meter: meterReading,
+  member: memberSteps,
 };
 export const TOPIC_SUMMARIES: Readonly<Record<Topic, string>> = {
   newBlock: 'A block joined the main chain; blocks arrive oldest first',
-  newStep: 'A step changed its phase',
+  newStep: 'A step changed its phase or cleared, or a reorganisation replaced its clearing or settlement',
   reorg: 'The blocks above `forkHeight` left the main chain; their replacements follow as `newBlock`',
   meter: "A reading of one of this node's meters was stored",
+  member:
+    "Rows of `market_listOrders` or `prosumer_getStatement` changed in the latest 24 steps of this node's member. The first event is a snapshot",
 };
 export const TOPIC_EXPOSURE: Readonly<Record<Topic, Exposure>> = {
   newBlock: 'community',
   newStep: 'community',
   reorg: 'community',
   meter: 'readings',
+  member: 'community',
 };
 export const TOPICS = [
   'newBlock',
   'newStep',
   'reorg',
   'meter',
+  'member',
 ] as const satisfies readonly (keyof typeof TOPIC_DATA)[];
 export type Topic = keyof typeof TOPIC_DATA;
 export type TopicData<T extends Topic> = z.output<ReturnType<(typeof TOPIC_DATA)[T]>>;

@@ -1,0 +1,94 @@
+/** The data of the topic `member`: a member's recent orders and statement rows, step by step. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { groupBy } from '../../platform/util/maps.ts';
+import type { RpcContext } from '../rpc/schema/methods.ts';
+import type { TopicData } from '../rpc/schema/rpc.ts';
+import { openView } from './history/view.ts';
+import { captureOrderSource, findRecentSteps, readStepOrders } from './orders/list.ts';
+import type { Queries } from './queries.ts';
+import { findFirstStatementStep } from './statements/kept-steps.ts';
+import { readStatement } from './statements/statement.ts';
+
+type MemberData = TopicData<'member'>;
+
+interface ReadStep {
+  /** Describes everything that the rows were read from. */
+  readonly inputs: string;
+  readonly rows: MemberData['steps'][number];
+}
+
+export interface MemberState extends Pick<MemberData, 'member' | 'fromStep' | 'asOf'> {
+  /** Oldest first. */
+  readonly steps: ReadonlyMap<number, ReadStep>;
+}
+
+interface Request {
+  account: number;
+  context: RpcContext;
+  /** Rises whenever blocks that were read before may have changed. */
+  revision: number;
+  /** Its steps are kept if their inputs are the same. */
+  last: MemberState | null;
+}
+
+/** Reads the member's state at the tip. Throws LIGHT_DISABLED while a light node has no proven state. */
+export async function readMemberState(
+  queries: Queries,
+  { account, context, revision, last }: Request,
+): Promise<MemberState> {
+  const { access } = queries;
+  const member = accountName(account);
+  const view = await openView(queries);
+  const source = captureOrderSource(access, account, view.tip);
+  const baseHeight = view.base.node.height;
+  const finalHeight = Math.min(access.core.chain.finalOnDisk().height, view.tip.height);
+
+  // A step whose statement the node lacks is left out, because it would seem empty.
+  const recent = findRecentSteps(access, source);
+  const firstKnown = await findFirstStatementStep(queries, view, account);
+  // A reorganisation can set the market clock back, but a step that has left the window does not return.
+  const fromStep = Math.max(recent.first, firstKnown, last?.fromStep ?? 0);
+
+  const held = groupBy(source.held, ({ body }) => body.step);
+  const end = Math.max(recent.end - 1, ...held.keys(), ...(last?.steps.keys() ?? [])) + 1;
+
+  // New blocks cannot change a step whose settlement is final.
+  const { nextToSettle: firstLive } = await view.totals(Math.max(finalHeight, baseHeight));
+  const inputs = new Map<number, string>();
+  for (let step = fromStep; step < end; step++) {
+    const chain = step < firstLive ? null : [view.tip.idHex, finalHeight];
+    const own = held.get(step)?.map(({ id, status, reason }) => [id, status, reason]);
+    inputs.set(step, JSON.stringify([account, revision, baseHeight, chain, own]));
+  }
+
+  const stale = [...inputs.keys()].filter((step) => last?.steps.get(step)?.inputs !== inputs.get(step));
+  const range = { id: member, fromStep: stale[0]!, toStep: stale.at(-1) };
+  const statement = stale.length === 0 ? null : await readStatement(queries, view, range, Infinity);
+
+  const readRows = async (step: number) => ({
+    step,
+    orders: await readStepOrders(queries, source, { step }, context),
+    lines: statement!.lines.filter((line) => line.step === step),
+    readings: statement!.readings.filter((reading) => reading.step === step),
+  });
+
+  const steps = new Map<number, ReadStep>();
+  for (const step of inputs.keys()) {
+    const rows = stale.includes(step) ? await readRows(step) : last!.steps.get(step)!.rows;
+    steps.set(step, { inputs: inputs.get(step)!, rows });
+  }
+  return { member, fromStep, steps, asOf: view.asOf };
+}
+
+/** Describes what differs from `last`, or everything if that is null. */
+export function describeChanges(state: MemberState, last: MemberState | null): MemberData {
+  const { member, fromStep, asOf } = state;
+  const snapshot = last?.member !== member;
+  const steps = [...state.steps.values()]
+    .map(({ rows }) => rows)
+    .filter((rows) => snapshot || !isDeepStrictEqual(rows, last?.steps.get(rows.step)?.rows));
+
+  return { member, snapshot, fromStep, steps, asOf };
+}
