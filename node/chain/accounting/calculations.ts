@@ -6,28 +6,20 @@ interface CalculationRules {
   readonly carriesOver: boolean;
   /** In a step that the published price inverts, trades count only as far as they were delivered. */
   readonly cancelsUndelivered: boolean;
-  /**
-   * How it reads official files:
-   * 1. Every empty cell is a gap.
-   * 2. An empty cell is zero beside a register that stands still, and "hoog" is a tariff.
-   * 3. That register must also go on without a jump. Gas, water and marked columns are left out.
-   * 4. A register gives the energy that its values lack. Impossible power, and a guessed unit or code, are errors.
-   */
-  readonly reading: 1 | 2 | 3 | 4;
 }
 
+/** The number also rises with each release that may read other values from the same official files. */
 export const CALCULATIONS = {
-  1: { carriesOver: false, cancelsUndelivered: false, reading: 1 },
-  2: { carriesOver: true, cancelsUndelivered: true, reading: 1 },
-  3: { carriesOver: true, cancelsUndelivered: true, reading: 2 },
-  4: { carriesOver: true, cancelsUndelivered: true, reading: 3 },
-  5: { carriesOver: true, cancelsUndelivered: true, reading: 4 },
+  1: { carriesOver: false, cancelsUndelivered: false },
+  2: { carriesOver: true, cancelsUndelivered: true },
+  3: { carriesOver: true, cancelsUndelivered: true },
+  4: { carriesOver: true, cancelsUndelivered: true },
+  5: { carriesOver: true, cancelsUndelivered: true },
+  6: { carriesOver: true, cancelsUndelivered: true },
 } as const satisfies Record<number, CalculationRules>;
 
 export type Calculation = keyof typeof CALCULATIONS;
-export const LATEST_CALCULATION: Calculation = 5;
-/** They differ from the latest only in how they read files. The newest comes first. */
-export const EARLIER_READINGS: readonly Calculation[] = [4, 3, 2];
+export const LATEST_CALCULATION: Calculation = 6;
 
 /** What a month's result depends on, besides its steps and official data. */
 export interface Basis {

@@ -9,6 +9,7 @@ import { listOf, wordsOf } from '../tables/table.ts';
 import type { Allocation } from './allocation.ts';
 import type { ColumnUse } from './column-uses.ts';
 import type { Stamp } from './file.ts';
+import { type GuessedSeries, listGuessedSeries } from './guessed-directions.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
 import type { Meter, ProfileReader } from './reader.ts';
 import { CHANNELS, type Channel, type FileSeries, mergeSeries, periodOf, type Series } from './series.ts';
@@ -34,6 +35,10 @@ export interface FoundMeter {
     readonly allocation: Allocation | undefined;
     readonly needsKwp: boolean;
   }[];
+  /** The times for which no file states the direction. */
+  readonly guessed: readonly Omit<GuessedSeries<unknown>, 'download'>[];
+  /** The flows with the user's direction in place of the guess. A pair of import and export stays as it is. */
+  direct(direction: 'import' | 'export' | undefined): FoundMeter['flows'];
 }
 
 /** How a file was read. Its path is relative to the folder. */
@@ -56,6 +61,7 @@ interface Download extends Meter {
   readonly file: string;
   readonly layout: string;
   readonly isAlone: boolean;
+  readonly isDirectedByName?: boolean;
 }
 
 type ReadOptions = Omit<ProfileSource, 'file'>;
@@ -103,15 +109,22 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
   const role = roleNamedIn(stemOf(file));
   // The sun shows generation, but not on which side of the meter it was measured.
   if (channels.export?.isInferred && (role === 'pv' || siblings.some((other) => other.channels.load)))
-    return { ...download, channels: { pv: channels.export } };
-  if (channels.import?.isDirected !== false) return download;
+    return { ...download, channels: { pv: channels.export }, isDirectedByName: role === 'pv' };
+
   const isMeant =
     FEED_IN.test(wordsOf(stemOf(file))) || siblings.some((other) => roleNamedIn(stemOf(other.file)) !== role);
   const channel = isMeant ? CHANNELS.find((name) => name === role) : undefined;
+  if (channels.import?.isDirected !== false)
+    return { ...download, isDirectedByName: channel !== undefined && channel in channels };
+
   notices.add(
     `${file} names no direction and is read as ${channel === undefined ? 'import' : `${channel}, after its file name`}`,
   );
-  return { ...download, channels: { [channel ?? 'import']: channels.import } };
+  return {
+    ...download,
+    channels: { [channel ?? 'import']: channels.import },
+    isDirectedByName: channel !== undefined,
+  };
 }
 
 /**
@@ -225,6 +238,28 @@ function flowsOf(
     });
 }
 
+/** `read` gives the flows of some downloads. */
+function findDirections(
+  group: readonly Download[],
+  read: (downloads: readonly Download[], direction?: Channel) => FoundMeter['flows'],
+): Pick<FoundMeter, 'flows' | 'guessed' | 'direct'> {
+  const [flows, guessed] = [read(group), listGuessedSeries(group)];
+
+  const direct: FoundMeter['direct'] = (direction) => {
+    if (direction === undefined) return flows;
+    const wrong = guessed.filter(({ download, isPaired }) => !isPaired && !download.channels[direction]);
+    if (wrong.length === 0) return flows;
+
+    const corrected = group.map((own) =>
+      wrong.some(({ download }) => download === own)
+        ? { ...own, channels: { [direction]: Object.values(own.channels)[0] } }
+        : own,
+    );
+    return read(corrected, direction);
+  };
+  return { flows, guessed, direct };
+}
+
 /** For each meter the first of its folder, file name and number that no other meter shares. */
 function namesOf(groups: readonly Download[][]): string[] {
   const choices = groups.map((group) => {
@@ -326,7 +361,6 @@ export function findFolderMeters(
       notices.add(
         `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
       );
-    const flows = flowsOf(group, reader, options, notices);
     return {
       name: names[i]!,
       id: isStated ? id : '',
@@ -336,7 +370,9 @@ export function findFolderMeters(
         .trim(),
       layout,
       fileKey: isAlone ? fileKeyOf(file) : '',
-      flows,
+      ...findDirections(group, (own, direction) =>
+        flowsOf(own, reader, { ...options, ...(direction && { direction }) }, notices),
+      ),
     };
   });
   const unread = [...errors].map(([file, { message, remedy }]): LeftOutFile => ({ file, message, remedy }));

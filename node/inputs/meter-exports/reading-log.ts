@@ -59,6 +59,11 @@ export class ReadingLog {
     getOrInsert(uses, column.index, () => new Map<string, number>()).set(use, wh);
   }
 
+  /** A chosen direction replaces the one that was guessed before. */
+  forget(file: ProfileFile, column: Column): void {
+    this.#files.get(file.path)?.uses.delete(column.index);
+  }
+
   /** The files without a built-in layout, unless a saved choice confirms that layout with the same reading. */
   listGuesses(): GuessedLayout[] {
     return [...this.#files.values()].flatMap((logged) => {

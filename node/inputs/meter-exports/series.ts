@@ -50,9 +50,18 @@ export interface Register {
   readonly readings: readonly RegisterReading[];
 }
 
+export interface Origin {
+  /** The times for which the file has rows, even empty ones. */
+  readonly rows: readonly Period[];
+  readonly isDirectionGuessed: boolean;
+  /** The name of the file's layout, if the values are only assumed to be in kWh. */
+  readonly layoutWithoutUnit: string | undefined;
+}
+
 /** One file's part of a merged series. */
 export interface FileSeries {
   readonly series: Series;
+  readonly origin?: Origin;
   /** An `idle` register never moves. Values per interval are `stated` by an option or a unit of power, or `assumed`. */
   readonly form: 'register' | 'idle' | 'stated' | 'assumed';
   /** The summands of `series` whose form is assumed. */

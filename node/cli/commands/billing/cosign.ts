@@ -47,7 +47,7 @@ async function checkSettlement(args: Options, node: Target, proposed: readonly P
   if (!args.json) lines.forEach(printLine);
 
   if (mismatch) throw mismatch;
-  requireBookable(settlement, args);
+  requireBookable(settlement, { ...args, isProposing: false });
   keepRecords(settlement);
 }
 

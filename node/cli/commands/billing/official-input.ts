@@ -1,12 +1,7 @@
 /** Reads the official data that `billing reconcile` and `billing cosign` are given, and settles their months. */
 
 import { resolve } from 'node:path';
-import {
-  CALCULATIONS,
-  type Calculation,
-  EARLIER_READINGS,
-  LATEST_CALCULATION,
-} from '../../../chain/accounting/calculations.ts';
+import { LATEST_CALCULATION } from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { findMeterDates } from '../../../inputs/community/file/billing-schema.ts';
@@ -15,7 +10,7 @@ import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
 import { priceSeries } from '../../../inputs/feeds/wholesale/series.ts';
-import { type Finding, findingText } from '../../../inputs/meter-exports/plausibility.ts';
+import { findingText } from '../../../inputs/meter-exports/plausibility.ts';
 import { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import { periodOf } from '../../../inputs/meter-exports/series.ts';
@@ -26,12 +21,10 @@ import {
   listGuessedAmounts,
   listMonths,
 } from '../../../outputs/billing/final/official-files.ts';
-import { ifReadable, isRefusal, type ReadFiles } from '../../../outputs/billing/final/official-steps.ts';
 import {
   type MonthSettlement,
   type SettleOptions,
   settlePeriods,
-  wasSettledElsewhere,
 } from '../../../outputs/billing/final/settlement.ts';
 import { clipToDays } from '../../../outputs/billing/from-files/members.ts';
 import type { Register } from '../../../outputs/billing/lists.ts';
@@ -41,8 +34,6 @@ import {
   type OfficialSources,
 } from '../../../outputs/billing/official-meters.ts';
 import type { Period } from '../../../outputs/billing/period.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
@@ -160,53 +151,24 @@ function readPrices(args: OfficialOptions) {
   return { prices: priceSeries(prices), unitDoubt: unitDoubt && `${args.prices}: ${unitDoubt}`, doubts };
 }
 
-/** Returns a function that reads the files by a calculation's rules, once for each set of rules. */
-function createFileReader(args: OfficialOptions, membership: Membership) {
-  const readings = new Map<number, MeterReading & ReturnType<typeof readPrices>>();
-
-  return (calculation: Calculation) => {
-    const { reading } = CALCULATIONS[calculation];
-    try {
-      return getOrInsert(readings, reading, () => ({
-        ...readMeters(args, membership),
-        ...readPrices(args),
-      }));
-    } catch (error) {
-      if (!isRefusal(error) || !readings.has(CALCULATIONS[LATEST_CALCULATION].reading)) throw error;
-      throw new WattmeshError({
-        code: error.code,
-        message: `by calculation ${calculation}, with which the month was settled: ${error.message}`,
-        remedy: `add --recalculate, because calculation ${LATEST_CALCULATION} reads these files`,
-        cause: error,
-      });
-    }
-  };
-}
-
-/** Each month is held to the checks of its own calculation, so that none blocks what an earlier release has settled. */
 function checkMonth(
   args: OfficialOptions,
   { register, connections }: Membership,
-  { entry, ...reading }: ReturnType<ReturnType<typeof createFileReader>> & { entry: MonthSettlement },
-  { recalculate }: SettleOptions,
+  reading: MeterReading & ReturnType<typeof readPrices>,
+  { settled }: MonthSettlement,
 ): { text: string; isError: boolean }[] {
-  const { settled } = entry;
-  const findings = checkMeters(reading.meters, settled);
-  const toLine = (finding: Finding) => ({
-    text: findingText(finding),
-    isError: finding.severity === 'error',
-  });
-
-  const isAsBooked = wasSettledElsewhere(entry) && !settled.hasUnknownBooking && !recalculate;
-  if (CALCULATIONS[settled.basis.calculation].reading < 4 || isAsBooked) return findings.map(toLine);
-
   const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const isStated = (id: string) => findEntry(file, register, id)?.connectionKw !== undefined;
+
+  const implausible = checkMeters(reading.meters, settled)
+    .filter(({ kind }) => kind !== 'beyond-connection')
+    .map((finding) => ({ text: findingText(finding), isError: finding.severity === 'error' }));
   const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
-  return [
-    ...guessed.map((text) => ({ text, isError: true })),
-    ...findings.filter(({ kind }) => kind !== 'beyond-connection').map(toLine),
-  ];
+  const findings = [...guessed.map((text) => ({ text, isError: true })), ...implausible];
+  if (settled.basis.calculation === LATEST_CALCULATION) return findings;
+
+  const hint = `. An earlier release settled ${settled.month.period.month}; to leave it as it is, name another month with --month`;
+  return findings.map(({ text, isError }) => ({ text: isError ? text + hint : text, isError }));
 }
 
 /**
@@ -233,37 +195,26 @@ export async function readOfficialFiles(
       ? (await client.call('prosumer_get', { id: args.member })).id
       : undefined;
   const membership = { period: asked, register, connections: await readConnections(node) };
-  const read = createFileReader({ ...args, member }, membership);
-
-  // A month that keeps an earlier reading may have files that only this reading accepts.
-  const accepting = [LATEST_CALCULATION, ...EARLIER_READINGS].find((own) => ifReadable(() => read(own)));
-  const { meters, notices, guesses, prices, doubts } = read(accepting ?? LATEST_CALCULATION);
+  const reading = { ...readMeters({ ...args, member }, membership), ...readPrices(args) };
+  const { meters, notices, guesses, prices, doubts } = reading;
   if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);
   for (const notice of [...notices, ...doubts]) printNote(`warning: ${notice}`);
 
-  const readFiles: ReadFiles = (calculation) => ({
-    meters: read(calculation).meters,
-    priceOver: read(calculation).prices?.meanOver,
-  });
-
-  const spans = [...meters.values()].flatMap((official) => Object.values(official).map(periodOf));
+  const spans = [...meters.values()].flatMap(({ rows: _, ...series }) => Object.values(series).map(periodOf));
   const names = listMonths(asked, spans.length === 0 && prices ? [prices] : spans, args.month !== undefined);
   const periods = await Promise.all(names.map(getPeriod));
+  const files = { meters, priceOver: prices?.meanOver };
   const history = new History(openChain(node), billingDir);
 
   return async (options) => {
-    const { months, overlap } = await settlePeriods(history, periods, readFiles, {
+    const { months, overlap } = await settlePeriods(history, periods, files, {
       ...options,
       ownDir: billingDirOf(undefined, node),
     });
-    const given = months
+    const findings = months
       .slice(0, periods.length)
-      .map((entry) => ({ entry, ...read(entry.settled.basis.calculation) }));
-    const findings = given.flatMap((own) => checkMonth(args, membership, own, options));
+      .flatMap((own) => checkMonth(args, membership, reading, own));
     const errors = findings.filter(({ isError }) => isError).map(({ text }) => text);
-    const unprinted = new Set(
-      given.flatMap((entry) => entry.notices).filter((text) => !notices.includes(text)),
-    );
 
     return {
       months,
@@ -271,7 +222,7 @@ export async function readOfficialFiles(
       register,
       billingDir,
       errors,
-      findings: [...unprinted, ...findings.map(({ text }) => text)],
+      findings: findings.map(({ text }) => text),
     };
   };
 }

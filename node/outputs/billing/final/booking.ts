@@ -41,7 +41,7 @@ const isComplete = ({ members }: SettledMonth): boolean =>
 /** Throws BILLING_METER, BILLING_MISMATCH. */
 export function requireBookable(
   { months, errors, overlap }: Settlement,
-  { supersede }: { supersede: boolean },
+  { supersede, recalculate, isProposing }: Record<'supersede' | 'recalculate' | 'isProposing', boolean>,
 ): void {
   if (errors.length > 0)
     throw new WattmeshError({
@@ -50,7 +50,8 @@ export function requireBookable(
       remedy: 'nothing was booked; correct the files or the register',
     });
 
-  const obstacle = overlap ?? (supersede ? null : months.find((entry) => entry.obstacle)?.obstacle);
+  const change = months.find((entry) => entry.change)?.change;
+  const obstacle = change ?? overlap ?? (supersede ? null : months.find((entry) => entry.obstacle)?.obstacle);
   if (obstacle)
     throw new WattmeshError({
       code: 'BILLING_MISMATCH',
@@ -58,11 +59,14 @@ export function requireBookable(
       remedy: `nothing was booked; ${obstacle.remedy}`,
     });
 
-  const unknown = months.find(({ settled }) => settled.hasUnknownBooking && !isComplete(settled));
+  // Without a record, nothing shows whether an earlier release read the same files otherwise. A co-signer follows the proposer.
+  const isDoubtful = (settled: SettledMonth) =>
+    !isComplete(settled) || (isProposing && !recalculate && postingsOf(settled).length > 0);
+  const unknown = months.find(({ settled }) => settled.hasUnknownBooking && isDoubtful(settled));
   if (unknown === undefined || supersede) return;
   throw new WattmeshError({
     code: 'BILLING_MISMATCH',
-    message: `${unknownBookingText(unknown.settled)}; booking only these files would undo it`,
+    message: `${unknownBookingText(unknown.settled)}; booking only these files may undo it`,
     remedy:
       'copy billing/final from the regulator who booked it, or give those files too and add --supersede',
   });

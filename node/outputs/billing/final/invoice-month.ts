@@ -76,7 +76,7 @@ function unbookedText(
 
 /** Settles the month from the stored official data and reports why the result is not final, if so. */
 export async function settleFromRecords(history: History, period: Period, options: SettleOptions) {
-  const entry = await settlePeriodAgain(history, period, () => NO_FILES, options);
+  const entry = await settlePeriodAgain(history, period, NO_FILES, options);
   if (entry.settled.month.fromStep > period.fromStep)
     throw mismatch(
       `${period.month} has steps of protocol 5, which final settlement cannot repeat`,

@@ -1,5 +1,4 @@
 /** Converts the grid operator's intervals and a price file to the steps of a month. */
-import type { Calculation } from '../../../chain/accounting/calculations.ts';
 import { groupOwnReadings, type OfficialData } from '../../../chain/accounting/final-settlement.ts';
 import {
   DIRECTIONS,
@@ -11,9 +10,8 @@ import {
 } from '../../../chain/accounting/official-readings.ts';
 import { apportion } from '../../../chain/market/sharing/keys.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
-import { measure, type Series } from '../../../inputs/meter-exports/series.ts';
+import { joinPeriods, measure, type Series } from '../../../inputs/meter-exports/series.ts';
 import { partitionPoint } from '../../../platform/util/binary-search.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import type { Official } from '../official-meters.ts';
 import { stepStartMs } from '../period.ts';
@@ -24,26 +22,8 @@ export interface OfficialFiles {
   readonly meters: ReadonlyMap<string, Official>;
   /** The mean wholesale price of an interval in microEUR/kWh; null if unknown. */
   readonly priceOver?: ((startMs: number, lengthMs: number) => number | null) | undefined;
-  /** The same files as the booked settlement read them, if this reading corrects that one. */
-  readonly misread?: ReadonlyMap<string, Official> | undefined;
-}
-
-/** The files as a calculation reads them. Throws if it refuses them, which another calculation may not. */
-export type ReadFiles = (calculation: Calculation) => OfficialFiles;
-
-const REFUSALS = ['BILLING_METER', 'PROFILE_FILE_INVALID', 'PRICE_FILE_FORMAT'];
-
-export const isRefusal = (error: unknown): error is WattmeshError =>
-  error instanceof WattmeshError && REFUSALS.includes(error.code);
-
-/** Null if the files are refused. For comparing with a calculation that is not the month's own. */
-export function ifReadable<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch (error) {
-    if (isRefusal(error)) return null;
-    throw error;
-  }
+  /** Whether an earlier settlement's values give way even to the files' empty rows. */
+  readonly isReplacing?: boolean;
 }
 
 export const NO_FILES: OfficialFiles = { meters: new Map() };
@@ -121,14 +101,22 @@ function overlay(count: number, earlier: OfficialValues, later: OfficialValues):
   return merged;
 }
 
-/** Takes back the booked values that came from a misreading, such as zeros where the file has a gap. */
-function withoutMisread(booked: OfficialValues, misread: OfficialValues): OfficialValues {
-  return Object.fromEntries(
-    (Object.keys(booked) as (keyof OfficialValues)[]).map((key) => [
-      key,
-      booked[key]?.map((value, i) => (value === misread[key]?.[i] ? null : value)),
-    ]),
-  );
+/** Takes back the booked values of the steps for which the files have rows. An earlier release may have misread them. */
+function withoutRows(month: ChainMonth, booked: OfficialValues, { rows = {} }: Official): OfficialValues {
+  const kept = { ...booked };
+  const at = (i: number): number => stepStartMs(month.period, month.fromStep + i);
+
+  for (const direction of DIRECTIONS) {
+    const periods = joinPeriods(rows[direction] ?? []);
+    const hasRows = (i: number) =>
+      periods.some(({ startMs, endMs }) => startMs <= at(i) && at(i + 1) <= endMs);
+
+    for (const key of [direction, ALLOCATED[direction]]) {
+      const values = booked[key];
+      if (values !== undefined) kept[key] = values.map((value, i) => (hasRows(i) ? null : value));
+    }
+  }
+  return kept;
 }
 
 /** The files' values for the month, and those of an earlier settlement where the files have none. */
@@ -136,10 +124,10 @@ export function officialData(month: ChainMonth, files: OfficialFiles, earlier: O
   const { period, recorded } = month;
   const members = new Map<number, OfficialValues>();
   for (const [member, own] of groupOwnReadings(recorded)) {
-    const [given, misread] = [files.meters, files.misread].map((meters) =>
-      valuesOf(month, meters?.get(accountName(member)) ?? {}, own),
-    );
-    const values = overlay(own.length, withoutMisread(earlier.members.get(member) ?? {}, misread!), given!);
+    const given = files.meters.get(accountName(member)) ?? {};
+    const booked = earlier.members.get(member) ?? {};
+    const kept = files.isReplacing ? withoutRows(month, booked, given) : booked;
+    const values = overlay(own.length, kept, valuesOf(month, given, own));
     if (Object.keys(values).length > 0) members.set(member, values);
   }
   const prices = recorded.steps.map(

@@ -3,8 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   type Basis,
   CALCULATIONS,
-  type Calculation,
-  EARLIER_READINGS,
   FIRST_BASIS,
   LATEST_CALCULATION,
 } from '../../../chain/accounting/calculations.ts';
@@ -14,12 +12,13 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { centsOf, centsText } from '../cents.ts';
+import { describeEnergyChange } from '../energy-change.ts';
 import { type Period, stepTime } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
 import type { History, Omission } from './history.ts';
-import { ifReadable, NO_FILES, type ReadFiles } from './official-steps.ts';
+import { NO_FILES, type OfficialFiles } from './official-steps.ts';
 import { hasWholeChecks, listRecordedMonths, readRecords, type SettlementRecord } from './records.ts';
-import { bookedRecord, type SettledMonth, settleMonth } from './settle-month.ts';
+import { bookedRecord, postingsOf, type SettledMonth, settleMonth } from './settle-month.ts';
 
 export interface Obstacle {
   readonly message: string;
@@ -29,13 +28,13 @@ export interface Obstacle {
 export interface MonthSettlement {
   readonly settled: SettledMonth;
   readonly records: readonly SettlementRecord[];
-  /** Reads the files that it was settled on. A later month that is only corrected has none. */
-  readonly readFiles: ReadFiles;
   /** Whether it keeps the calculation and opening of an earlier settlement. */
   readonly isFixed: boolean;
   readonly notices: readonly string[];
   /** Set if the result may depend on a settlement of the previous month that it leaves out. */
   readonly obstacle: Obstacle | null;
+  /** Set if the files change an amount of a month that an earlier calculation has settled. */
+  readonly change: Obstacle | null;
 }
 
 export interface SettleOptions {
@@ -43,8 +42,6 @@ export interface SettleOptions {
   readonly recalculate?: boolean | undefined;
   /** Repeats what a release without versioned calculations computes. */
   readonly asFirstRelease?: boolean;
-  /** Repeats what a release computes whose latest calculation is this one of `EARLIER_READINGS`. */
-  readonly earlierReading?: Calculation;
   /** The postings that a co-signer checks. They may correct a later month that was closed without it. */
   readonly postings?: readonly Span[];
   /** The node's own billing folder, in which a close leaves its files even if the records are elsewhere. */
@@ -109,12 +106,10 @@ function dependsOnOpening({ month, closing, members }: SettledMonth): boolean {
   return usesFund || closing.lateMembers.length > 0;
 }
 
-/** `latest` is null if the latest calculation refuses the files. */
-function describeRecalculation(kept: SettledMonth, latest: SettledMonth | null, hasFiles: boolean): string[] {
+function describeRecalculation(kept: SettledMonth, latest: SettledMonth, hasFiles: boolean): string[] {
   const { month, currency } = kept.month.period;
   const lead = `${month} keeps calculation ${kept.basis.calculation}, with which it was settled. Calculation ${LATEST_CALCULATION} would`;
   const command = `wattmesh billing reconcile ${hasFiles ? 'FILES ' : ''}--month ${month} --recalculate`;
-  if (latest === null) return [`${lead} refuse these files; to see why: ${command}`];
 
   const changesCents = kept.members
     .map(({ differenceNanoEur }, i) =>
@@ -128,53 +123,40 @@ function describeRecalculation(kept: SettledMonth, latest: SettledMonth | null, 
   ];
 }
 
-/** The latest calculation also takes back what an earlier one has booked from the same files. */
-function settleOnFiles(
-  month: ChainMonth,
-  readFiles: ReadFiles,
-  records: readonly SettlementRecord[],
-  basis: Basis,
-): SettledMonth {
-  const files = readFiles(basis.calculation);
-  const booked = bookedRecord(month, records)?.basis.calculation ?? LATEST_CALCULATION;
-  const isCorrecting = basis.calculation === LATEST_CALCULATION && booked !== LATEST_CALCULATION;
+/** The files may be unchanged, and only be read otherwise than by the release that settled the month. */
+function describeChange(booked: SettledMonth, settled: SettledMonth): Obstacle | null {
+  const listAmounts = (own: SettledMonth) =>
+    postingsOf(own).map(({ account, kind, amountNanoEur }) => [account, kind, amountNanoEur]);
+  if (isDeepStrictEqual(listAmounts(booked), listAmounts(settled))) return null;
 
-  const misread = isCorrecting ? ifReadable(() => readFiles(booked))?.meters : undefined;
-  return settleMonth(month, { ...files, misread }, records, basis);
-}
-
-/** Without a record, the references on the chain show which reading settled the month. */
-function settleAsBooked(
-  month: ChainMonth,
-  records: readonly SettlementRecord[],
-  own: Calculation,
-  settle: (calculation: Calculation) => SettledMonth,
-): SettledMonth {
-  const settled = ifReadable(() => settle(own));
-  if (settled?.hasUnknownBooking === false) return settled;
-
-  // A record explains the booking by itself, so an earlier reading would seem to fit any files.
-  const isUnexplained =
-    settled !== null || (hasBooked(month, 'settlement') && bookedRecord(month, records) === undefined);
-
-  for (const calculation of isUnexplained ? EARLIER_READINGS : []) {
-    const earlier = calculation < own ? ifReadable(() => settle(calculation)) : null;
-    if (earlier?.hasUnknownBooking === false) return earlier;
-  }
-  return settled ?? settle(own);
+  const { month } = settled.month.period;
+  const changes = settled.members.flatMap(({ id, totals }, i) => {
+    const change = describeEnergyChange(booked.members[i]!.totals, totals);
+    return change === undefined ? [] : `\n  ${id}: ${change}`;
+  });
+  return {
+    message: `these files change the amounts of ${month}, which an earlier release settled with calculation ${settled.basis.calculation}${changes.join('')}`,
+    remedy: `to leave ${month} as it is, name another month with --month. To accept the change, add --month ${month} --recalculate, which also opens the month with the present fund and outages of the months before it`,
+  };
 }
 
 /** `proposed` are the closings of earlier months of the same settlement. */
 export async function settlePeriodAgain(
   history: History,
   period: Period,
-  readFiles: ReadFiles,
+  files: OfficialFiles,
   options: SettleOptions,
   proposed?: ReadonlyMap<string, Closing>,
 ): Promise<MonthSettlement> {
   const month = await history.chain.readMonth(period);
   const records = readRecords(history.billingDir, period);
-  const settle = (basis: Basis) => settleOnFiles(month, readFiles, records, basis);
+  const isOutdated =
+    (bookedRecord(month, records)?.basis.calculation ?? LATEST_CALCULATION) < LATEST_CALCULATION;
+  const settle = (basis: Basis) => {
+    const isReplacing =
+      basis.calculation === LATEST_CALCULATION && (isOutdated || options.recalculate === true);
+    return settleMonth(month, { ...files, isReplacing }, records, basis);
+  };
 
   const otherDir = options.ownDir === history.billingDir ? null : (options.ownDir ?? null);
   const fixed = options.recalculate
@@ -193,20 +175,19 @@ export async function settlePeriodAgain(
       ? { opening: basis.opening, omissions: [] }
       : await history.readOpening(period, proposed);
 
-  const own = basis?.calculation ?? LATEST_CALCULATION;
-  const { earlierReading = own } = options;
-  const calculation = earlierReading < own ? earlierReading : own;
-  const settleBy = (used: Calculation) => settle({ calculation: used, opening: basis?.opening ?? opening });
-  const settled = options.recalculate
-    ? settleBy(calculation)
-    : settleAsBooked(month, records, calculation, settleBy);
+  const latest = { calculation: LATEST_CALCULATION, opening };
+  const settled = settle(basis ?? latest);
+  if (basis !== null) {
+    const isEarlier = basis.calculation !== LATEST_CALCULATION;
+    const hasFiles = files.meters.size > 0 || files.priceOver !== undefined;
+    const change =
+      isEarlier && hasFiles ? describeChange(settleMonth(month, NO_FILES, records, basis), settled) : null;
 
-  const used = settled.basis.calculation;
-  const hasFiles = readFiles(used).meters.size > 0;
-  const mayDiffer = used !== LATEST_CALCULATION && (hasFiles || !EARLIER_READINGS.includes(used));
-  const settleLatest = () => settle({ calculation: LATEST_CALCULATION, opening });
-  const changes = mayDiffer ? describeRecalculation(settled, ifReadable(settleLatest), hasFiles) : [];
-  if (basis !== null) return { settled, records, readFiles, isFixed: true, notices: changes, obstacle: null };
+    const mayDiffer = isEarlier && (hasFiles || !CALCULATIONS[basis.calculation].carriesOver);
+    const notices =
+      mayDiffer && change === null ? describeRecalculation(settled, settle(latest), hasFiles) : [];
+    return { settled, records, isFixed: true, notices, obstacle: null, change };
+  }
 
   const relevant = dependsOnOpening(settled) ? omissions : [];
   const previous = relevant.find(
@@ -215,13 +196,12 @@ export async function settlePeriodAgain(
   return {
     settled,
     records,
-    readFiles,
     isFixed: false,
     notices: relevant
       .map((omission) => describeOmission(omission, period))
-      .map(({ message, remedy }) => `${message}: ${remedy}`)
-      .concat(changes),
+      .map(({ message, remedy }) => `${message}: ${remedy}`),
     obstacle: previous ? describeOmission(previous, period) : null,
+    change: null,
   };
 }
 
@@ -256,12 +236,12 @@ async function findOverlap(
 export async function settlePeriods(
   history: History,
   periods: readonly Period[],
-  readFiles: ReadFiles,
+  files: OfficialFiles,
   options: SettleOptions,
 ): Promise<{ months: MonthSettlement[]; overlap: Obstacle | null }> {
   const months: MonthSettlement[] = [];
   const proposed = new Map<string, Closing>();
-  const add = async (period: Period, given: ReadFiles): Promise<MonthSettlement> => {
+  const add = async (period: Period, given: OfficialFiles): Promise<MonthSettlement> => {
     const entry = await settlePeriodAgain(history, period, given, options, proposed);
     months.push(entry);
     proposed.set(period.month, entry.settled.closing);
@@ -270,7 +250,7 @@ export async function settlePeriods(
 
   let overlap: Obstacle | null = null;
   for (const [i, period] of periods.entries()) {
-    const { isFixed } = await add(period, readFiles);
+    const { isFixed } = await add(period, files);
     if (isFixed && i > 0) overlap ??= await findOverlap(history, period, proposed);
   }
 
@@ -280,7 +260,7 @@ export async function settlePeriods(
   for (const name of new Set(later.sort())) {
     const { period, isFixed } = await history.readMonth(name);
     const found = isFixed ? await findOverlap(history, period, proposed) : null;
-    if (options.recalculate && (found !== null || posted.includes(name))) await add(period, () => NO_FILES);
+    if (options.recalculate && (found !== null || posted.includes(name))) await add(period, NO_FILES);
     else overlap ??= found;
   }
   return { months, overlap };

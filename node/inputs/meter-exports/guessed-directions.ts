@@ -1,0 +1,46 @@
+/** Finds the series of a meter whose direction no file states. */
+import { CHANNELS, type Channel, type FileSeries, type Period, periodOf } from './series.ts';
+
+/** One meter in one file. */
+interface Download {
+  readonly channels: Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
+  /** Whether the file's name gives the direction. */
+  readonly isDirectedByName?: boolean;
+}
+
+export interface GuessedSeries<T> extends Period {
+  readonly download: T;
+  /** Whether the meter has the other direction for the same time. */
+  readonly isPaired: boolean;
+}
+
+/** The reader's notices about a direction that it guessed. */
+export const isDirectionNotice = (notice: string): boolean =>
+  / names no direction and is read as import$|" is read as (?:import|export): /.test(notice);
+
+/** Consecutive downloads may overlap a little. */
+const coversMost = (one: Period, other: Period): boolean =>
+  2 * (Math.min(one.endMs, other.endMs) - Math.max(one.startMs, other.startMs)) > other.endMs - other.startMs;
+
+export function listGuessedSeries<T extends Download>(downloads: readonly T[]): GuessedSeries<T>[] {
+  const all = downloads.flatMap((download) =>
+    CHANNELS.flatMap((channel) =>
+      (download.channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
+        ...periodOf(series),
+        download,
+        isDraw: channel === 'import' || channel === 'load',
+        isGuessed: origin?.isDirectionGuessed === true && !download.isDirectedByName,
+      })),
+    ),
+  );
+
+  return all.flatMap((own) => {
+    const opposite = all.filter(
+      (other) => other.isDraw !== own.isDraw && (coversMost(other, own) || coversMost(own, other)),
+    );
+
+    // Beside a stated feed-in, a meter's other series can only be what it draws.
+    const isImplied = own.isDraw && opposite.some(({ isGuessed }) => !isGuessed);
+    return own.isGuessed && !isImplied ? { ...own, isPaired: opposite.length > 0 } : [];
+  });
+}

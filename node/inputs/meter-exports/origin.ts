@@ -1,0 +1,29 @@
+/** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
+import type { Column, ProfileFile } from './file.ts';
+import { joinPeriods, type Origin, type Period } from './series.ts';
+import type { ProfileSource } from './source.ts';
+
+/** A register measures from its first row to its last. */
+function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister: boolean): Period[] {
+  if (isRegister) return [{ startMs: stampMs[0]!, endMs: stampMs.at(-1)! }];
+  return Array.from(startMs, (ms, i) => ({ startMs: ms, endMs: endMs[i]! }));
+}
+
+/** A direction is guessed unless a heading, a layout or an option gives it. */
+function hasGuessedDirection(file: ProfileFile, { index, role, isInferred }: Column): boolean {
+  return isInferred ? file.columns[index]!.role === 'unnamed' : role === 'unnamed' || role === 'other';
+}
+
+export function describeOrigin(
+  file: ProfileFile,
+  options: ProfileSource,
+  summands: readonly { column: Column; cumulative: boolean }[],
+): Origin {
+  const lacksUnit = options.unit === undefined && summands.some(({ column }) => column.unit === undefined);
+
+  return {
+    rows: joinPeriods(summands.flatMap(({ column, cumulative }) => listRows(column, cumulative))),
+    isDirectionGuessed: summands.some(({ column }) => hasGuessedDirection(file, column)),
+    layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,
+  };
+}
