@@ -15,7 +15,7 @@ const NEXT: Readonly<Record<string, string>> = {
   CONFIG_KEY_UNKNOWN: 'wattmesh config show --origin',
   DATA_FOLDER_IN_USE: 'wattmesh start --data-dir DIR',
   FILE_ACCESS: 'wattmesh doctor',
-  NODE_UNREACHABLE: 'wattmesh testnet status, or: wattmesh start',
+  NODE_UNREACHABLE: 'wattmesh start',
   PROSUMER_NOT_FOUND: 'wattmesh member list',
   RPC_METHOD_NOT_FOUND: 'wattmesh rpc rpc_methods',
   RPC_UNAUTHORISED: 'retry with --data-dir DIR or --node NAME to use the token in that data directory',

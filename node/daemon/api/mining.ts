@@ -1,10 +1,16 @@
 /** Handlers of `mining_*`. */
 
+import { isMinerChange } from '../../chain/market/rules/authorities.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
+import { isKey } from '../../chain/protocol/authorities.ts';
+import { payloadOf } from '../../chain/protocol/codec.ts';
+import { adviseWait } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import type { NodeAccess } from '../access/node-access.ts';
+import { type NodeAccess, tipState } from '../access/node-access.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import { keepsSeat } from '../warnings/miner-seats.ts';
 import { asOf, type Queries } from './queries.ts';
+import { listWaitingDecrees } from './regulator/decree-queue.ts';
 
 type MiningHandlers = Pick<
   RpcHandlers,
@@ -22,8 +28,25 @@ function findMiner(access: NodeAccess): NodeAccess['miner'] {
   return access.config.roles.includes('miner') || findAuthorName(access) !== null ? access.miner : null;
 }
 
-function adviseOnSeat({ miner, config: { member } }: NodeAccess): string {
-  if (miner === null) return 'a light node cannot mine; use a full node';
+/** Whether the regulator has given a seat that does not count yet: its decree is waiting for a block, or for finality. */
+function awaitsSeat(access: NodeAccess, member: number): boolean {
+  const { chain } = access.core;
+  if (chain.miners(chain.tip()).some((miner) => miner.member === member)) return false;
+
+  const changes = listWaitingDecrees(access)
+    .filter((body) => isMinerChange({ body }))
+    .map((body) => payloadOf(body, 'authority'));
+  return (
+    keepsSeat(tipState(access), member) ||
+    changes.some((change) => isKey(change.newKey) && change.member === member)
+  );
+}
+
+function adviseOnSeat(access: NodeAccess): string {
+  const { member } = access.config;
+  if (access.miner === null) return 'a light node cannot mine; use a full node';
+  if (member !== null && awaitsSeat(access, member))
+    return `${adviseWait()}: its seat is pending, and it starts by itself once that is final; see: wattmesh regulator authorities`;
 
   const seat = `the regulator gives it a miner's seat: wattmesh regulator miner add ${member === null ? 'MEMBER' : accountName(member)}`;
   return member === null

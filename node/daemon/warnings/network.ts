@@ -30,9 +30,11 @@ function describeSeed({ result, through }: SeedStatus): string {
 
 function adviseOnSeed({ result, addedPeerId }: SeedStatus): string | null {
   const { remedy } = DIAL_RESULTS[result];
-  if (remedy === null || addedPeerId === undefined) return remedy;
+  if (remedy === null) return null;
 
-  return `${remedy}; or forget this added address: wattmesh peers drop ${addedPeerId}`;
+  if (addedPeerId !== undefined)
+    return `${remedy}; or forget this added address: wattmesh peers drop ${addedPeerId}`;
+  return result === 'refused' ? `${remedy}; if it has moved: wattmesh peers add ADDRESS` : remedy;
 }
 
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {

@@ -12,7 +12,7 @@ import { forbidsSimulation } from '../roles/real-home.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { CausedWarning } from '../rpc/warning-cause.ts';
 
-type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev'>>;
+type PriceConfig = Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev' | 'lab'>>;
 
 /** The setting that supplies this node's prices, if any. */
 function priceSetting({ feeds }: PriceConfig): string | null {
@@ -44,6 +44,7 @@ export function priceWarnings(
   if (oracles.length < needed) {
     const setting = priceSetting(config);
     const unused = setting === null ? '' : `, so ${setting} has no effect on settlement`;
+    const example = config.lab ? ', for example: wattmesh testnet up --prices FILE --date DAY' : '';
     return [
       {
         code: 'PRICE_DEFAULT',
@@ -51,8 +52,7 @@ export function priceWarnings(
         message:
           `every step uses the default wholesale price of ${perMwh(params.defaultWholesaleMicroEurPerKwh)}: ` +
           `a price needs reports from ${needed} oracles and this chain has ${oracles.length}${unused}`,
-        remedy:
-          'use a chain with at least three oracles, for example: wattmesh testnet up --prices FILE --date DAY; a tariff with bands does not depend on this price',
+        remedy: `use a chain with at least three oracles${example}; a tariff with bands does not depend on this price`,
       },
     ];
   }
@@ -135,7 +135,7 @@ export function priceNotices(config: PriceConfig, genesis: Genesis): Warning[] {
   if (expectsDefaultPrice(config, genesis)) {
     const price = perMwh(genesis.params.defaultWholesaleMicroEurPerKwh);
     const message = `this development chain has a fixed wholesale price of ${price}, as changing prices need at least 2 oracles`;
-    return [{ code: 'PRICE_DEFAULT', message, remedy: 'to see them, run: wattmesh testnet up' }];
+    return [{ code: 'PRICE_DEFAULT', message, remedy: 'for changing prices, use a chain with more oracles' }];
   }
 
   if (config.oracle === null || priceSetting(config) !== null) return [];
@@ -145,8 +145,7 @@ export function priceNotices(config: PriceConfig, genesis: Genesis): Warning[] {
     {
       code: 'PRICES_SIMULATED',
       message: 'this oracle reports simulated wholesale prices',
-      remedy:
-        'for real prices, set feeds.prices or feeds.dayAhead in node.json, or create the testnet with --prices',
+      remedy: `for real prices, set feeds.prices or feeds.dayAhead in node.json${config.lab ? ', or create the testnet with --prices' : ''}`,
     },
   ];
 }

@@ -7,7 +7,15 @@ import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { CausedWarning } from '../rpc/warning-cause.ts';
 
-const REMEDY = 'heal the split: wattmesh testnet heal';
+export interface SplitFacts {
+  rules: readonly LinkRule[];
+  isInTestnet: boolean;
+  /** Whether no full node among the peers answers. */
+  isCutOff: boolean;
+}
+
+const HEAL = 'heal the split: wattmesh testnet heal';
+const REMOVE_RULES = 'remove the link rules: call dev_setLinks with an empty list';
 
 /** The warnings that a split brings about. Their messages have the form "effect: cause". */
 const CAUSES: Partial<Record<Warning['code'], string>> = {
@@ -17,35 +25,46 @@ const CAUSES: Partial<Record<Warning['code'], string>> = {
   PRICE_DEFAULT: 'the network is split, and this side has too few oracles',
 };
 
-function blameSplit(warning: CausedWarning): Warning {
-  if (warning.code === 'MEMBERS_UNMETERED' || warning.code === 'MINERS_SILENT')
-    return { ...warning, remedy: REMEDY };
+function blameSplit(warning: CausedWarning, remedy: string): Warning {
+  if (warning.code === 'MEMBERS_UNMETERED' || warning.code === 'MINERS_SILENT') return { ...warning, remedy };
 
   const cause = CAUSES[warning.code];
   if (cause === undefined || warning.cause === 'too-few-oracles') return warning;
 
   const effect = warning.message.split(': ')[0];
-  return { code: warning.code, message: `${effect}: ${cause}`, remedy: REMEDY };
+  return { code: warning.code, message: `${effect}: ${cause}`, remedy };
 }
 
-/** While `rules` cut links, puts a warning about the split first, and names it as the cause of its effects. */
-export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warning[]): Warning[] {
-  // A line or ring drops most links, and splits nothing. Nor does the rule that keeps out guests.
-  const splitting = rules.filter(({ name }) => !name.startsWith('topology') && name !== 'guests');
+/**
+ * A testnet's partition cuts every link between its sides. Other rules may leave a way round, as in a line or ring, so
+ * they count only while the node has no peer to follow. The rule that keeps out guests never counts.
+ */
+function isSplitting({ name }: LinkRule, { isInTestnet, isCutOff }: SplitFacts): boolean {
+  if (name.startsWith('topology') || name === 'guests') return false;
+  return isCutOff || (isInTestnet && name === 'partition');
+}
+
+/** While link rules split the network, puts a warning about the split first, and names it as the cause of its effects. */
+export function explainSplit(facts: SplitFacts, warnings: readonly Warning[]): Warning[] {
+  const splitting = facts.rules.filter((rule) => isSplitting(rule, facts));
   const cutOff = new Set(splitting.flatMap(({ drop, swallow, peers }) => (drop || swallow ? peers : [])));
   if (cutOff.size === 0) return [...warnings];
 
   const others = cutOff.has('*') ? 'all nodes' : `${cutOff.size} ${cutOff.size === 1 ? 'node' : 'nodes'}`;
   const message = `the network is split: a partition cuts this node off from ${others}`;
-  return [{ code: 'NETWORK_SPLIT', message, remedy: REMEDY }, ...warnings.map(blameSplit)];
+  const remedy = facts.isInTestnet ? HEAL : REMOVE_RULES;
+  return [
+    { code: 'NETWORK_SPLIT', message, remedy },
+    ...warnings.map((warning) => blameSplit(warning, remedy)),
+  ];
 }
 
 /** The losing side's blocks are gone after healing, so its miners look absent until each has mined again. */
 const RECOVERY_MS = 5 * MINUTE_MS;
+const STATUS_NOTE = '; wattmesh testnet status shows whether they run';
 const RECOVERY_NOTE =
-  'a split has just healed, and finality resumes once enough miners have mined on the common chain; wattmesh testnet status shows whether they run';
-const CHOSEN_NOTE =
-  'only the miners that an advance named have mined, and the others return with the next advance that names none; wattmesh testnet status shows whether they run';
+  'a split has just healed, and finality resumes once enough miners have mined on the common chain';
+const CHOSEN_NOTE = `only the miners that an advance named have mined, and the others return with the next advance that names none${STATUS_NOTE}`;
 
 /** The other miners look absent after `advance --by`, although nothing is wrong with them. */
 function excuseIdleMiners(warning: Warning): Warning {
@@ -57,18 +76,17 @@ function excuseIdleMiners(warning: Warning): Warning {
 export function trackSplit(nowMs: () => number): typeof explainSplit {
   let splitMs = Number.NEGATIVE_INFINITY;
 
-  return (rules, warnings) => {
-    const explained = explainSplit(rules, warnings);
+  return (facts, warnings) => {
+    const explained = explainSplit(facts, warnings);
     const isSplit = explained[0]?.code === 'NETWORK_SPLIT';
     if (isSplit) splitMs = nowMs();
     if (isSplit) return explained;
     if (nowMs() - readChosenMinersMs() <= RECOVERY_MS) return explained.map(excuseIdleMiners);
     if (nowMs() - splitMs > RECOVERY_MS) return explained;
 
+    const remedy = `${adviseWait()}: ${RECOVERY_NOTE}${facts.isInTestnet ? STATUS_NOTE : ''}`;
     return explained.map((warning) =>
-      warning.code === 'FINALITY_STALLED'
-        ? { ...warning, remedy: `${adviseWait()}: ${RECOVERY_NOTE}` }
-        : warning,
+      warning.code === 'FINALITY_STALLED' ? { ...warning, remedy } : warning,
     );
   };
 }

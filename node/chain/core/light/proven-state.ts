@@ -18,7 +18,7 @@ export function notStoredError(what: string): WattmeshError {
   return new WattmeshError({
     code: 'LIGHT_DISABLED',
     message: `a light node does not store ${what}`,
-    remedy: 'query a full node, such as a testnet miner; node_info lists the roles',
+    remedy: 'query a full node, such as a miner; node_info lists the roles',
   });
 }
 

@@ -119,7 +119,20 @@ it('a miner on standby counts only once it has a seat', async () => {
     hashesTotal: 0,
   });
   expect(await standby.refuse('mining_start')).toBe('MINING_DISABLED');
-  expect((await standby.fail('mining_start', {})).data.hint).toContain('wattmesh regulator miner add');
+});
+
+it.each([
+  ['wattmesh regulator miner add', []],
+  ['its seat is pending', [{ member: 1 }]],
+])('a miner on standby is told "%s" if the decreed seats are %j', async (hint, decreed) => {
+  const standby = createNode({
+    miner: {},
+    core: { author: () => null },
+    chain: { miners: () => [] },
+    state: { miners: () => decreed },
+  });
+
+  expect((await standby.fail('mining_start', {})).data.hint).toContain(hint);
 });
 
 it.each([

@@ -89,6 +89,8 @@ export const network = {
   since: 'Since',
   mesh: 'Gossip',
   roundTrip: 'Round trip',
+  measured: 'Measured',
+  ago: (span: string) => `${span} ago`,
   score: 'Score',
   miner: 'Miner',
   blocks: 'Blocks',

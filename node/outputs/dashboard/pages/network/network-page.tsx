@@ -1,5 +1,7 @@
 /** The network: who reaches whom and which branches they follow, with a testnet's controls; then block shares and this node's health. */
+
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { spanText } from '../../../../platform/util/time.ts';
 import { useDisplayName } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
@@ -172,6 +174,11 @@ function Peers() {
               title: text.roundTrip,
               numeric: true,
               cell: ({ rttMs }) => (rttMs === null ? '–' : duration(rttMs)),
+            },
+            {
+              title: text.measured,
+              numeric: true,
+              cell: ({ rttAgeMs }) => (rttAgeMs === null ? '–' : text.ago(spanText(rttAgeMs))),
             },
             { title: text.score, numeric: true, cell: ({ score }) => count(score) },
           ]}
