@@ -315,10 +315,12 @@ export function programFiles() {
 }
 
 /** Writes dist/types/, which `ensureBuilt` does not. Files that hold only types are in no bundle, so it has its own stamp. */
-async function buildDeclarations(isPackage) {
+async function buildDeclarations(isPackage, onBuild) {
   const types = join(DIST, 'types');
   const marks = fingerprint(listSources());
   if (!isPackage && readJson(TYPES_STAMP)?.fingerprint === marks && existsSync(types)) return;
+
+  onBuild?.();
 
   // Several imports may refresh a checkout at once, so only a package starts from an empty folder.
   rmSync(TYPES_STAMP, { force: true });
@@ -407,10 +409,15 @@ async function main() {
 
   const isPackage = process.argv.includes('--package') || isPreparingPackage();
   const complete = isPackage || process.argv.includes('--library');
+  // An import of the library waits for this build, and would seem to hang.
+  const onBuild = process.argv.includes('--library')
+    ? () => process.stderr.write('wattmesh: building the library in dist/ ...\n')
+    : undefined;
+
   const startedMs = performance.now();
   try {
-    const { built } = await ensureBuilt({ force: process.argv.includes('--force'), complete });
-    if (complete) await buildDeclarations(isPackage);
+    const { built } = await ensureBuilt({ force: process.argv.includes('--force'), complete, onBuild });
+    if (complete) await buildDeclarations(isPackage, built ? undefined : onBuild);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     // `npm pack` reserves stdout for the tarball's name.
     const output = process.env.npm_command === 'pack' ? process.stderr : process.stdout;
