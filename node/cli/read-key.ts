@@ -1,4 +1,5 @@
 /** Finds the read key that a command sends where it has no token, or must outlast a restart of the node. */
+import { connectionError } from '../daemon/rpc/client-errors.ts';
 import { loadReadKey, READ_KEY_TEXT } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
 import { nameUser, statIfReachable } from '../platform/files/folder-owner.ts';
@@ -39,4 +40,32 @@ export function findReadKey(options: NodeOptions, dataDir: string | null): strin
 
   const { WATTMESH_READ_KEY: text } = process.env;
   return text ? checkReadKey(text, 'WATTMESH_READ_KEY') : null;
+}
+
+/** The lines of `status` with the dashboard's link. Only a terminal gets one, since other output may end up in a log. */
+export async function requestLink(
+  url: string,
+  readKey: string | null,
+  { timeout }: NodeOptions,
+): Promise<[string, string][]> {
+  if (readKey === null || !process.stdout.isTTY) return [];
+
+  const response = await fetch(`${url}/link/code`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(readKey),
+    signal: AbortSignal.timeout(Math.round(timeout * 1000)),
+  }).catch((error: Error) => {
+    throw connectionError(error.message, url, error);
+  });
+  if (!response.ok) {
+    const remedy = response.status === 404 ? 'restart the node with this release' : 'check the read key';
+    return [['dashboard', `no link (HTTP status ${response.status}); ${remedy}`]];
+  }
+
+  const { code } = (await response.json()) as { code: string };
+  return [
+    ['dashboard', `${url}/#code=${code}`],
+    ['', 'keep it private; it works once, within ten minutes'],
+  ];
 }

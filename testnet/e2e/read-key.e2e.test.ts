@@ -260,9 +260,17 @@ it.skipIf(browserPath === null)(
     await screenshot(home, 'home-locked');
     await screenshot(dashboard, 'dashboard-locked');
 
-    await home.goto(`${node.url}/#key=${readKey()}`);
+    const { code } = await rpc(`${node.url}/link/code`, JSON.stringify(readKey()));
+    await home.goto(`${node.url}/#code=${code}`);
     await expectOpen();
     expect(home.url()).toBe(`${node.url}/`);
+
+    // A used code and a wrong key leave the browser's key in place.
+    await home.goto(`${node.url}/#code=${code}`);
+    await dashboard.goto(`${node.url}/live#key=${'0'.repeat(32)}`);
+    await home.getByText('You are still logged in').waitFor();
+    await dashboard.getByText('This browser keeps the key that it had').waitFor();
+    await expectOpen();
     await screenshot(home, 'home-with-key');
     await screenshot(dashboard, 'dashboard-with-key');
 
@@ -276,8 +284,13 @@ it.skipIf(browserPath === null)(
     await dashboard.getByRole('button', { name: 'Forget the key' }).click();
     await expectLocked();
 
+    await dashboard.goto(`${node.url}/member#code=${code}`);
+    await dashboard.getByText('The link did not work').waitFor();
+    await expectLocked();
+
     await dashboard.goto(`${node.url}/member#key=${readKey()}`);
     await expectOpen();
+    expect(await dashboard.getByText('The link did not work').count()).toBe(0);
     const replaced = readKey();
     const readStorage = () => home.evaluate('JSON.stringify(localStorage)');
     expect(await readStorage()).toContain(replaced);

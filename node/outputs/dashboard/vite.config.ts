@@ -36,6 +36,7 @@ export default defineConfig({
         bypass: ({ method, headers }) => (method === 'GET' && !headers.upgrade ? '/index.html' : undefined),
       },
       '/home.json': { target },
+      '/link/key': { target },
     },
   },
   build: {

@@ -13,7 +13,7 @@ import { ActionLine } from './action.tsx';
 import { BlockStrip } from './block-strip.tsx';
 import { Clock, usePacedTestnet } from './clock.tsx';
 import { FaultBanner } from './fault-banner.tsx';
-import { ForgetReadKey } from './locked.tsx';
+import { ForgetReadKey, RefusedLink } from './locked.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
 import { describeFailure } from './parts.tsx';
 import { Search } from './search.tsx';
@@ -62,6 +62,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
         ))}
       </nav>
       <main id="content" tabIndex={-1}>
+        <RefusedLink />
         <UnlessOutage page={page}>
           <Warnings />
           {/* Network places both itself, so that they do not move its pictures. */}

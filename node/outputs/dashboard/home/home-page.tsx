@@ -1,7 +1,7 @@
 /** "My home": a household's overview in everyday language. */
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { HomeDocument, HomeSync } from '../../../daemon/rpc/home/document.ts';
-import { forgetReadKey, hasReadKey, onSecret } from '../rpc/read-key.ts';
+import { forgetReadKey, hasReadKey, hasRefusedLink, onSecret } from '../rpc/read-key.ts';
 import { readStored, store } from '../storage.ts';
 import { Card } from './card.tsx';
 import { post, useHome } from './client.ts';
@@ -123,6 +123,7 @@ export function HomePage() {
   );
   const [{ status, home }, reload] = useHome();
   const hasKey = useSyncExternalStore(onSecret, hasReadKey, hasReadKey);
+  const isLinkRefused = useSyncExternalStore(onSecret, hasRefusedLink, hasRefusedLink);
   const { words } = LANGUAGES[language];
   useEffect(() => {
     document.documentElement.lang = language;
@@ -136,6 +137,11 @@ export function HomePage() {
           <h1>{words.title}</h1>
           <LanguageChoice language={language} onChange={setLanguage} />
         </header>
+        {isLinkRefused && (
+          <p className="banner" role="alert">
+            {words.linkRefused} {hasKey && words.keyStays}
+          </p>
+        )}
         {status === 'loading' && <p>{words.loading}</p>}
         {(status === 'unreachable' || status === 'failed') && (
           <p className="banner" role="alert">

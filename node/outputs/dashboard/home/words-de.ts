@@ -148,6 +148,8 @@ export const DE: Words = {
     'Diese Seite ist privat. Führen Sie diesen Befehl auf dem Computer aus, auf dem Wattmesh läuft, und öffnen Sie den angezeigten Link:',
   folder: 'ORDNER',
   logIn: 'Anmelden',
+  linkRefused: 'Der Link hat nicht funktioniert. Ein Link gilt nur einmal und zehn Minuten lang.',
+  keyStays: 'Sie sind weiterhin angemeldet und brauchen keinen Link.',
   logOut: 'Abmelden',
   stillLoggedIn:
     'Sie sind noch angemeldet, weil Ihr Wattmesh-Rechner nicht geantwortet hat. Versuchen Sie es erneut, sobald die Verbindung steht.',

@@ -147,6 +147,8 @@ export const EN = {
     'This page is private. To open it, run this command on the computer that runs Wattmesh, and follow the link that it shows:',
   folder: 'FOLDER',
   logIn: 'Log in',
+  linkRefused: 'The link did not work. A link works only once, and for ten minutes.',
+  keyStays: 'You are still logged in, so you need no link.',
   logOut: 'Log out',
   stillLoggedIn:
     'You are still logged in, because your Wattmesh computer did not answer. Try again when you are connected.',

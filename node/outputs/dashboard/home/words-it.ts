@@ -145,6 +145,8 @@ export const IT: Words = {
     'Questa pagina è privata. Esegua questo comando sul computer su cui gira Wattmesh e apra il link che compare:',
   folder: 'CARTELLA',
   logIn: 'Accedi',
+  linkRefused: 'Il link non ha funzionato. Un link vale una sola volta, per dieci minuti.',
+  keyStays: 'La sessione è ancora aperta, quindi non serve un link.',
   logOut: 'Esci',
   stillLoggedIn:
     'La sessione è ancora aperta, perché il suo computer Wattmesh non ha risposto. Riprovi quando è di nuovo in rete.',

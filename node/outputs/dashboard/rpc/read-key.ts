@@ -6,7 +6,12 @@ const STORAGE_KEY = 'wattmesh-read-key';
 /** Only these characters fit both a header and a WebSocket's subprotocol. */
 export const SENDABLE_KEY = /^[\w-]+$/;
 
+const LINK_TIMEOUT_MS = 20_000;
+
 let key: string | null = null;
+let isLinkRefused = false;
+/** Requests wait for this, or the page would call itself private until the link's key has arrived. */
+let linkOpened: Promise<void> = Promise.resolve();
 const listeners = new Set<() => void>();
 
 function setKey(next: string | null): void {
@@ -22,18 +27,45 @@ function keepKey(next: string | null): void {
 }
 
 export const hasReadKey = (): boolean => key !== null;
+export const hasRefusedLink = (): boolean => isLinkRefused;
+
+export function setLinkRefused(next: boolean): void {
+  if (next === isLinkRefused) return;
+
+  isLinkRefused = next;
+  for (const listener of listeners) listener();
+}
 
 /** Also forgets the token, with which the page would stay open. */
 export function forgetReadKey(): void {
   keepKey(null);
+  setLinkRefused(false);
   setToken('');
 }
 
-/** Takes the key from the link that `wattmesh status` prints, or else from an earlier visit. */
+/** Exchanges a link's code or key for the read key. The earlier key stays unless the node accepts the link. */
+async function openLink(secret: string): Promise<void> {
+  try {
+    const response = await fetch('/link/key', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(secret),
+      signal: AbortSignal.timeout(LINK_TIMEOUT_MS),
+    });
+    if (response.ok) keepKey(((await response.json()) as { key: string }).key);
+    setLinkRefused(!response.ok);
+  } catch {
+    setLinkRefused(true);
+  }
+}
+
+/** Takes the key from an earlier visit, and then from the link that `wattmesh status` prints. */
 function loadReadKey(): void {
-  const given = takeFromFragment('key');
-  if (given !== null && SENDABLE_KEY.test(given)) keepKey(given);
-  else setKey(readStored('localStorage', STORAGE_KEY) ?? key);
+  setKey(readStored('localStorage', STORAGE_KEY) ?? key);
+
+  const [code, given] = [takeFromFragment('code'), takeFromFragment('key')];
+  const secret = code ?? given;
+  if (secret !== null) linkOpened = openLink(secret);
 }
 
 /** Follows another tab that has got or forgotten the key. */
@@ -50,7 +82,7 @@ function refuseSecret(sent: string): void {
   if (key === sent) keepKey(null);
 }
 
-/** Calls `listener` whenever the token or the key is set or deleted. Returns a function that unsubscribes. */
+/** Calls `listener` whenever the token, the key or a link's outcome changes. Returns a function that unsubscribes. */
 export function onSecret(listener: () => void): () => void {
   const stopToken = onToken(listener);
   listeners.add(listener);
@@ -85,6 +117,8 @@ export async function isUnauthorised(response: Response): Promise<boolean> {
 
 /** Fetches with the token or the key. A refused one is deleted, and the request, which did not run, is sent again. */
 export async function fetchWithSecret(path: string, init: RequestInit): Promise<Response> {
+  await linkOpened;
+
   const sent = readSecret();
   const headers = { ...init.headers, ...(sent !== null && { 'x-wattmesh-token': sent }) };
   const response = await fetch(path, { ...init, headers });

@@ -39,7 +39,7 @@ export function refuseToken(sent: string): void {
   if (token === sent) replaceToken(null, true);
 }
 
-/** Takes a secret out of the URL's fragment, which no server sees, and so out of the address bar and the history entry. */
+/** Takes a secret out of the URL's fragment, which no server sees, and so out of the address bar. The browser's history keeps it. */
 export function takeFromFragment(name: string): string | null {
   const fragment = new URLSearchParams(location.hash.slice(1));
   const given = fragment.get(name);
