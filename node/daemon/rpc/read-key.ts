@@ -1,5 +1,6 @@
 /** The secret that unlocks private reads, in an owner-only file. Unlike the token, it lasts until it is replaced. */
 import { randomBytes } from 'node:crypto';
+import type { Stats } from 'node:fs';
 import { statIfReachable } from '../../platform/files/folder-owner.ts';
 import { readTextFile } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -23,12 +24,13 @@ export function loadReadKey(path: string): string | null {
 /** Returns a test for the key that the file holds at that moment. Reading it for every request would double a call's cost. */
 export function watchReadKey(path: string): (given: string) => boolean {
   let key: string | null = null;
-  let loaded = '';
+  let loaded: Stats | null = null;
 
   return (given) => {
     const file = statIfReachable(path);
-    const version = `${file?.ino} ${file?.size} ${file?.ctimeMs}`;
-    if (key === null || version !== loaded) [key, loaded] = [loadReadKey(path), version];
+    const isSameFile =
+      file?.ino === loaded?.ino && file?.size === loaded?.size && file?.ctimeMs === loaded?.ctimeMs;
+    if (key === null || !isSameFile) [key, loaded] = [loadReadKey(path), file];
     return key !== null && isSameSecret(given, key);
   };
 }

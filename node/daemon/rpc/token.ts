@@ -52,6 +52,8 @@ export function writeSecret(path: string, text: string): void {
 
 /** Compares in constant time. Only the secret's length shows, which its format tells anyway. */
 export function isSameSecret(given: string, secret: string): boolean {
+  if (given.length !== secret.length) return false;
+
   const [a, b] = [Buffer.from(given), Buffer.from(secret)];
   return a.length === b.length && timingSafeEqual(a, b);
 }
