@@ -325,7 +325,8 @@ it('has a case for every option, and a refusal for every number', async () => {
   expect(findUntyped(numbers, listLines(REFUSED))).toEqual(['testnet logs --tail', 'testnet chaos --miners']);
 
   // These need a file, or nodes that answer.
-  expect(findUntyped(declared, listLines([...ACCEPTED, ...withFiles, ['clean --yes']]))).toEqual([
+  const testedApart = [['clean --yes'], ['open --port 8700']];
+  expect(findUntyped(declared, listLines([...ACCEPTED, ...withFiles, ...testedApart]))).toEqual([
     'testnet run --controller-member',
     'testnet up --controller-member',
     'testnet history --all',
