@@ -152,6 +152,8 @@ export interface MonthData {
   readonly missing: readonly string[];
   /** For `missing`, if its cause is known. */
   readonly remedy?: string;
+  /** Something that the operator must decide first. It comes before `errors` and `missing`, which may follow from it. */
+  readonly stop?: { readonly message: string; readonly remedy: string } | undefined;
   /** Faults of the data that would make an invoice wrong. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
