@@ -1,8 +1,10 @@
 /** Follows one tutorial as a reader would, in a temporary folder that stands in for the checkout. */
 import { spawnSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -73,6 +75,14 @@ async function runStep(shell: Shell, step: RunStep, update: boolean): Promise<st
   }
 }
 
+/** A testnet's nodes, and those of `start --detach`, outlive the shell. */
+function stopDetached({ dir, env }: Shell): void {
+  const folders = readdirSync(dir).filter((name) => existsSync(join(dir, name, 'node.json')));
+
+  for (const words of [['testnet', 'down'], ...folders.map((name) => ['stop', '--data-dir', name])])
+    spawnSync(process.execPath, [BUILT_COMMAND, ...words], { cwd: dir, env: { ...process.env, ...env } });
+}
+
 /** With `update`, rewrites the page's output and pictures instead of comparing figures. */
 export async function followTutorial(name: string, update: boolean): Promise<void> {
   const page = new URL(`tutorials/${name}.md`, DOCS);
@@ -93,10 +103,7 @@ export async function followTutorial(name: string, update: boolean): Promise<voi
     }
   } catch (cause) {
     await shell.close();
-    // A testnet's nodes are detached, and outlive the shell.
-    spawnSync(process.execPath, [BUILT_COMMAND, 'testnet', 'down'], {
-      env: { ...process.env, ...shell.env },
-    });
+    stopDetached(shell);
     keepLogs(home, name);
     throw new Error(`${(cause as Error).message}\nThe tutorial's files are in ${home}`, { cause });
   }

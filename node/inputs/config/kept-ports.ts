@@ -34,7 +34,8 @@ interface Listener {
 export interface PortChoice {
   /** The content of the file after this choice; null if it stays as it is. */
   toKeep: KeptPorts | null;
-  changes: { message: string; remedy: string }[];
+  /** The listeners that do not get their first port. */
+  changes: { cause: string; port: number; remedy: string }[];
 }
 
 function listListeners({ metering, p2p, rpc, homePage }: NodeConfig): [keyof typeof USERS, Listener][] {
@@ -100,14 +101,11 @@ export async function choosePorts(config: NodeConfig, path: string): Promise<Por
     if (port !== 0 && !known.includes(port)) kept[name] = [...new Set([first, port])];
 
     if (before === null) {
-      const message = `${path} is damaged, so the node chooses a new ${name}.port`;
-      changes.push({ message, remedy: `tell ${USERS[name]} that it is ${port}` });
-    }
-    if (port !== first) {
-      changes.push({
-        message: `${name}.port ${first} is taken, so the node uses ${port}`,
-        remedy: `free port ${first} and restart the node; or set ${name}.port to ${port} in node.json, and tell ${USERS[name]}`,
-      });
+      const remedy = `tell ${USERS[name]} that ${name}.port is now ${port}`;
+      changes.push({ cause: `${path} is damaged`, port, remedy });
+    } else if (port !== first) {
+      const remedy = `free port ${first} and restart the node; or set ${name}.port to ${port} in node.json, and tell ${USERS[name]}`;
+      changes.push({ cause: `${name}.port ${first} is taken`, port, remedy });
     }
   }
 
