@@ -8,6 +8,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import type { PeerClock } from '../roles/clock/peer-clock.ts';
 import type { LiveMember } from '../roles/member/live-member.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
 import type { createHistory } from '../store/chain/history.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Repair } from '../store/chain/repair.ts';
@@ -56,6 +57,8 @@ export interface Assembly {
   keys: NodeKeys;
   log: Logger;
   bugs: BugRecord;
+  /** Problems of the start that did not prevent it. */
+  warnings: Warning[];
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
   onOpening: () => void;

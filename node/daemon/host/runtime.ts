@@ -105,7 +105,7 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     allowance: undefined,
     deferredRequests: [],
   };
-  if (parts.log.isLevelEnabled('debug')) parts.core.reportArrivals();
+  parts.core.reportArrivals(parts.log.isLevelEnabled('debug'));
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   const ignorePaces = chainClock.onPace(() => {
     const { job, allowance } = runtime;

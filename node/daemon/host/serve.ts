@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { readingWindow } from '../../chain/market/windows.ts';
 import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
+import { clearMark } from '../../inputs/config/folder-marks.ts';
 import { type RunningFile, readToken } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
@@ -45,6 +46,7 @@ interface ServeOptions {
   folder: ReturnType<typeof dataFolder>;
   log: Logger;
   pagesDir: string | null;
+  warnings: readonly Warning[];
   testnet: TestnetObserver | null;
   hasSimulatedMeter?: boolean | undefined;
   narrate?: ((message: string) => void) | undefined;
@@ -91,13 +93,14 @@ function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile
 }
 
 /** Tells commands, the log and the terminal where the node listens. */
-function announce(given: ServeOptions, url: string): void {
+async function announce(given: ServeOptions, url: string): Promise<void> {
   const { network, startedMs } = given.access;
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
 
   writeRunningFile(given, running);
   given.log.info({ url, p2p: running.p2p }, 'node is up');
   for (const line of describeAddresses(running)) given.narrate?.(line);
+  await clearMark(given.folder.root, 'starting');
 }
 
 /** Whether the home has its own supplier's tariff, from the settings or, as in a testnet, from the home model. */
@@ -157,7 +160,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const isLight = config.roles.includes('light');
   const secrets = prepareSecrets(given);
 
-  const hostWarnings: Warning[] = [];
+  const hostWarnings = [...given.warnings];
   const monitor = await startWarningMonitor(
     access,
     log,
@@ -213,7 +216,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   );
   const stopSolar = recordSolar(given);
 
-  announce(given, url);
+  await announce(given, url);
 
   const totals = createTotalsUpdater(access, log);
   void totals.update();

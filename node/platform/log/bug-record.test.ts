@@ -53,6 +53,17 @@ it('logs a bug whole and as an error, counts each occurrence, and keeps the firs
   ]);
 });
 
+it('counts each bug once after changes of the level', () => {
+  const { log, lines, bugs } = startLog(makeFolder());
+  for (const level of ['silent', 'debug', 'debug', 'error']) {
+    log.level = level;
+    log.warn(markBug('thrown text'), `failed at ${level}`);
+  }
+
+  expect(bugs.count()).toBe(4);
+  expect(lines.map(({ msg }) => msg)).toEqual(['failed at debug', 'failed at debug', 'failed at error']);
+});
+
 it('records a bug that the log level hides', () => {
   const folder = makeFolder();
   const { log, lines } = startLog(folder, 'silent');

@@ -124,7 +124,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       blocks: machine.blocks.size,
       pendingRequests: machine.asked.size,
     }),
-    reportArrivals(isOn = true) {
+    reportArrivals(isOn) {
       machine.reportsArrivals = isOn;
     },
     step(event, now) {

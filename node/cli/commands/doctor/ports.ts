@@ -92,7 +92,14 @@ export async function checkPorts(settings: NodeConfig, dataDir: string): Promise
 
   try {
     return [
-      ...changes.map(({ cause }) => finding('ports', 'note', `${cause}, so a start would use another port`, 'correct that, or tell the port\'s users the new one after the start')),
+      ...changes.map(({ cause }) =>
+        finding(
+          'ports',
+          'note',
+          `${cause}, so a start would use another port`,
+          "correct that, or tell the port's users the new one after the start",
+        ),
+      ),
       ...(await checkBroker(config, listen)),
       await checkP2p(config, listen),
       await checkRpc(config, listen),
