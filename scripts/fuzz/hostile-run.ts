@@ -178,7 +178,7 @@ export async function runAmongHostilePeers(reader: Reader, world: World): Promis
     outcomes: new Set(),
   };
 
-  run.core.reportArrivals();
+  run.core.reportArrivals(true);
   for (const peer of PEERS) step(run, { type: 'peerUp', peer });
   for (let count = 1; count <= MAX_EVENTS && reader.more(); count++) await playEvent(run, count);
   return [...run.outcomes].map((outcome) => `${isLight ? 'light' : 'full'}-${outcome}`);
