@@ -254,7 +254,8 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
   printWarnings([...data.warnings, ...errors, ...missing]);
   if (missing.length > 0 && data.remedy !== undefined) printNote(data.remedy);
 
-  const { issue, review, stops } = await prepare(args, request, data, false);
+  const { issue, review, stops: found } = await prepare(args, request, data, false);
+  const stops = data.stop ? [`${data.stop.message}\n${data.stop.remedy}`, ...found] : found;
   const shown = selectInvoices(request, issue, args.member);
   if (shown.length === 0 && issue.revision === 1)
     throw usageError(`"${args.member}" has no invoice in ${month}`, 'omit --member to see who has one');

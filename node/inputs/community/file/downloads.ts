@@ -6,6 +6,7 @@ import { dropLeadingZeros } from '../../tables/shown-numbers.ts';
 import { meterKey, metersIn } from './billing-schema.ts';
 import { readAt, readerOf, type Warn } from './measurements.ts';
 import type { MemberSection } from './member-schema.ts';
+import { findMeterDirection } from './meter-directions.ts';
 import type { CommunitySource } from './read.ts';
 
 export type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
@@ -113,7 +114,8 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
       const own = matchMeters(meters, name, id);
       if (own.length === 0 && (id !== undefined || home === undefined))
         warn(`${folder} has no download of "${id ?? name}"; without any, "${name}" is a synthetic home`);
-      return own.flatMap((download) => download.flows);
+      const direction = findMeterDirection(source.file.meterDirections, id ?? name);
+      return own.flatMap((download) => download.direct(direction));
     });
 
     const member = { ...entry };

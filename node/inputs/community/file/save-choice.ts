@@ -6,7 +6,7 @@ import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { JsonTextError, readJsonText } from '../../config/json-text.ts';
 
-export type ChoiceList = 'fileChoices' | 'bankChoices';
+export type ChoiceList = 'fileChoices' | 'bankChoices' | 'meterDirections';
 
 /** On one line, and valid in JSON as in JSON5. */
 export const writeChoice = (choice: object): string => JSON.stringify(choice, null, 1).replace(/\n */g, ' ');
@@ -49,7 +49,7 @@ export function saveChoice(path: string, key: ChoiceList, choice: object): void 
 
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
-    message: `${path} has no place for the confirmed layout`,
+    message: `${path} has no place for the answer`,
     remedy: `add it to ${key} yourself: ${entry}`,
   });
 }

@@ -12,6 +12,7 @@ import { accountKey, BillingSection, labelMembers, meterKey, readMemberNumber } 
 import { FeederSection } from './feeder-schema.ts';
 import { amount, issueReporter, Location, label, localDate } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
+import { meterDirectionsSchema } from './meter-directions.ts';
 import { PricesSection } from './prices.ts';
 import { PlanningSection, VariantsSection } from './variant-schema.ts';
 
@@ -116,6 +117,11 @@ export const CommunityFile = z
       .max(MAX_LISTED_MEMBERS)
       .optional()
       .describe('How to read meter exports, by layout or file name: [{layout: "time | kWh", stamp: "end"}].'),
+    meterDirections: z
+      .array(meterDirectionsSchema)
+      .max(MAX_LISTED_MEMBERS)
+      .optional()
+      .describe('Meters whose downloads state no direction: [{export: ["mill"], import: ["flat"]}].'),
     bankChoices: z
       .array(bankChoiceSchema)
       .max(MAX_LISTED_MEMBERS)

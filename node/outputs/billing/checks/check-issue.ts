@@ -20,7 +20,7 @@ import {
   checkOneOffs,
   checkSuccessors,
 } from './members.ts';
-import { checkIssuer, checkPrices } from './terms.ts';
+import { checkIssuer, checkModel, checkPrices } from './terms.ts';
 
 interface IssueFindings {
   readonly stops: readonly Finding[];
@@ -50,6 +50,7 @@ export function checkIssue(
     checkDroppedMeters,
     checkMoves,
     checkOneOffs,
+    checkModel,
     checkPrices,
     checkIssuer,
   ].flatMap((check) => check(request, issue));

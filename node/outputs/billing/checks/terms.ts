@@ -71,6 +71,21 @@ export function checkPrices({ source, books, reprice }: IssueRequest, issue: Iss
   ];
 }
 
+/** Books that began without the key go on with the default. */
+export function checkModel({ source, books, rebuild }: IssueRequest): Finding[] {
+  if (source.file.billing?.model !== undefined) return [];
+
+  return [
+    {
+      level: listIssues(books).length === 0 && !rebuild ? 'stop' : 'warning',
+      message:
+        'billing.model is not set, so the invoices cover all energy, and members who keep their own suppliers would pay twice',
+      remedy:
+        'set billing: { model: "own-suppliers" } if they do, or "community" if the community bills all their energy',
+    },
+  ];
+}
+
 export function checkIssuer({ books, reprice }: IssueRequest, issue: Issue): Finding[] {
   const { issuer, month, revision } = issue;
   const documents = [...buildLedger({ entries: [...books.entries, issue] }).documents.values()];

@@ -9,9 +9,11 @@ import {
 } from '../../../inputs/community/file/downloads.ts';
 import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { findMeterDirection } from '../../../inputs/community/file/meter-directions.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
+import { isDirectionNotice } from '../../../inputs/meter-exports/guessed-directions.ts';
 import type { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import type { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import {
@@ -24,6 +26,7 @@ import {
 import type { Witness } from '../../../inputs/meter-exports/witness.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
+import { type DirectionGuess, findDirectionGuess } from './questions.ts';
 
 export interface Flow {
   readonly channel: Channel;
@@ -39,6 +42,8 @@ export interface Flow {
   readonly meter: string;
   /** When the member held the meter within the month. */
   readonly span: Period;
+  /** Set if a download of that time states no direction. */
+  readonly guess?: DirectionGuess | undefined;
 }
 
 interface MemberFlows {
@@ -218,7 +223,11 @@ export function folderFlows(
 ): MemberFlows {
   const reader = readerOf(source, folder, readRules(log, billed));
   const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
-  for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
+
+  // A file that is left out is an error, and a guessed direction a question.
+  for (const notice of notices) {
+    if (!isDirectionNotice(notice) && !leftOut.some(({ message }) => notice.includes(message))) warn(notice);
+  }
 
   const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
   const meters = keyMeters(inFolder, [...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])]);
@@ -227,10 +236,13 @@ export function folderFlows(
     const meter = findMeter(reader, meters, member, id);
     if (meter === undefined) return [absent('import', span, id)];
     unused.delete(meter);
-    return meter.flows.map((flow) => {
+
+    const direction = findMeterDirection(source.file.meterDirections, id ?? member.name);
+    const guess = findDirectionGuess(meter, id ?? member.name, span, direction);
+    return meter.direct(direction).map((flow) => {
       const { channel, allocation, needsKwp, source: file } = flow;
       const { series, byFile } = needsKwp ? reader.series(file, channel, findKwp(source, member, id)) : flow;
-      return { channel, series, byFile, allocation, meter: id ?? meter.id, span };
+      return { channel, series, byFile, allocation, meter: id ?? meter.id, span, guess };
     });
   };
 

@@ -6,6 +6,7 @@ import { withKwh } from '../../reports/format.ts';
 import { listIssues } from '../books/journal.ts';
 import { type IssueRequest, prepareIssue } from '../invoices/issue.ts';
 import type { ClosingReading, MonthData } from '../model/totals.ts';
+import { isOfEarlierCalculation } from './calculation.ts';
 import {
   type BilledMonth,
   listClosingReadings,
@@ -97,7 +98,7 @@ export function checkEdges(
   const gaps = isUnrecorded ? listEarlierGaps(billed) : [];
   const unbilled = gaps.filter(({ isMoved }) => !isMoved);
   const mismatches = isUnrecorded ? gaps.filter(({ isMoved }) => isMoved) : listMismatches(billed);
-  const flag = isUnrecorded ? ' --recalculate' : '';
+  const flag = isOfEarlierCalculation(request, previous) ? ' --recalculate' : '';
 
   return {
     closingReadings,

@@ -128,12 +128,20 @@ export function checkComplete({
   missing,
   errors,
   remedy: found,
+  stop,
 }: MonthData): void {
   if (!isOver)
     throw new WattmeshError({
       code: 'BILLING_NOT_FINAL',
       message: `${month} is not over`,
       remedy: 'use "billing preview" until it is',
+    });
+
+  if (stop !== undefined)
+    throw new WattmeshError({
+      code: 'BILLING_DATA',
+      message: `${stop.message}; nothing was written`,
+      remedy: stop.remedy,
     });
 
   const [lines, problem, remedy] =

@@ -179,8 +179,6 @@ export function listTermsWarnings(file: CommunityFile, month: string): string[] 
   const missing = (['address', 'iban'] as const).filter((key) => issuer[key] === undefined);
 
   return [
-    model === undefined &&
-      'billing.model is not set, so the invoices cover all energy. If members keep their own suppliers they would pay twice: set billing: { model: "own-suppliers" }, or "community" to confirm',
     model === 'own-suppliers' &&
       prices === null &&
       tariff.incentive === undefined &&
