@@ -1,13 +1,15 @@
-/** What a testnet stores, serves and reports of a community file's private fields. */
+/** What a testnet stores, serves and reports of a community file's private fields, and a node of its meters. */
 
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
+import { connectAsync } from 'mqtt';
 import { expect, it, onTestFinished } from 'vitest';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { findMethod, METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
+import { initNode } from '../../node/daemon/setup/init.ts';
 import { isMeasured } from '../../node/home/household/model.ts';
 import { loadCommunity } from '../../node/inputs/community/file/load.ts';
 import {
@@ -15,7 +17,9 @@ import {
   TOKEN_MARKS,
   writeMarkedCommunity,
 } from '../../node/inputs/community/file/testing/marked.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import { askRecords } from '../checks/records.ts';
 import { launchWattmesh, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
@@ -192,4 +196,94 @@ it("keeps own prices and limits out of a run's report, summary and open methods"
   for (const name of ['report.html', 'summary.json', 'negotiation.json']) texts.set(name, read(name));
   for (const [name, text] of texts) expect(secret.exec(text)?.[0], name).toBeUndefined();
   expect(read('decisions.csv')).toMatch(secret);
+});
+
+/** In every faulty value. The boundaries keep a hash or a time from matching by chance. */
+const METER_MARK = /\b765432\d+\b/;
+
+/** What a node found before its restart, since a mismatch takes an hour to find. */
+function noteMismatches(path: string): void {
+  const found = {
+    countedWh: 7654321,
+    shownWh: 7654322,
+    register: 'importWh',
+    isOneWay: false,
+    atMs: Date.now(),
+  };
+  const mismatches = {
+    main: { ...found, isShort: true },
+    steady: { ...found, isShort: true, steadyW: 7654323 },
+    frozen: { ...found, isShort: false, steadyW: 7654324, frozen: 'always' },
+  };
+  writeFileSync(path, JSON.stringify({ mismatches }));
+}
+
+function listMeterFaults(): [topic: string, payload: unknown, shown: string][] {
+  const reading = (fields) => ({ meterId: 'main', importWh: 7654325, ...fields });
+  const report = (fields) => ({ atMs: Date.now(), loadWh: 7654326, storedWh: 7654327, ...fields });
+
+  return [
+    ['main', '{"importWh":7654325', 'malformed'],
+    ['main', reading({ padding: 'x'.repeat(5000) }), 'oversized'],
+    ['main', '{"importWh":7654325,"powerW":NaN}', 'not-finite'],
+    ['main', reading({ importWh: -7654325 }), 'negative'],
+    ['main', reading({ powerW: 76543250000 }), 'out-of-range'],
+    ['main', reading({ importWh: undefined, powerW: 7654325 }), 'no-register'],
+    ['main', reading({ meterId: '7654325' }), 'wrong-meter'],
+    ['main', reading({}), 'implausible'],
+    ['main', reading({ importWh: 1, powerW: 7654325 }), 'backwards'],
+    ['main', reading({ sequence: 1 }), 'conflict'],
+    ['main/home', report({ loadWh: 7654326.5 }), '7654326.5'],
+    ['main/home', report({ loadWh: '7654328' }), '7654328'],
+    ['main/home', 'load=7654329', '7654329'],
+    ['main/home', report({ atMs: 7654320000000 }), '7654320000000'],
+    ['main/home', report({ atMs: 7654320 }), 'not in milliseconds'],
+  ];
+}
+
+it('quotes no value of a faulty meter or report without the read key, and all to its owner', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'wattmesh-private-'));
+  onTestFinished(() => removeNetworkFolder(root));
+  const folder = dataFolder(join(root, 'node'));
+  await initNode({ preset: 'demo', dataDir: folder.root, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+
+  const others = ['steady', 'frozen'].map((id) => ({ id, payload: 'tasmota', device: id }));
+  const metering = { port: 0, meters: [{ id: 'main' }, ...others] };
+  writeFileSync(
+    folder.config,
+    JSON.stringify({ ...JSON.parse(readFileSync(folder.config, 'utf8')), metering }),
+  );
+  noteMismatches(folder.meterNotes);
+  const node = await startDaemon(folder.root);
+  onTestFinished(node.stop);
+
+  const { password } = await ask<{ password: string }>(
+    'meters',
+    'password',
+    'main',
+    '--data-dir',
+    folder.root,
+  );
+  const device = await connectAsync((await node.call('meters_list')).broker!, { username: 'main', password });
+  onTestFinished(() => device.endAsync());
+  const publish = (topic, payload) =>
+    device.publishAsync(
+      `energy/meters/${topic}`,
+      typeof payload === 'string' ? payload : JSON.stringify(payload),
+      { qos: 1 },
+    );
+
+  const withKey = callOf({ url: node.url, token: readFileSync(folder.readKey, 'utf8').trim() });
+  const readOwned = async () => JSON.stringify((await withKey('node_health', {})).warnings);
+  for (const mark of ['7654321', '7654323', '7654324']) expect(await readOwned()).toContain(mark);
+
+  await publish('main', { meterId: 'main', sequence: 1, importWh: 5000 });
+  for (const [topic, payload, shown] of listMeterFaults()) {
+    await publish(topic, payload);
+    await until(`the owner to see ${shown}`, async () => (await readOwned()).includes(shown));
+
+    const answers = await askOpenly(node.url);
+    expect(answers.get('node_health')).toContain(topic === 'main' ? 'METER_REFUSED' : 'HOME_REPORT_REFUSED');
+    for (const [name, text] of answers) expect(text, `${name} after ${shown}`).not.toMatch(METER_MARK);
+  }
 });

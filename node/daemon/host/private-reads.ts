@@ -5,8 +5,8 @@ import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
 import { restrictToOwner } from '../../platform/files/private-folder.ts';
 import type { Logger } from '../../platform/log/logger.ts';
-import type { PrivateReads } from '../rpc/private-reads.ts';
 import { loadReadKey, replaceReadKey } from '../rpc/read-key.ts';
+import type { PrivateReads } from '../rpc/schema/method.ts';
 import { isMembersOnly } from './admission.ts';
 
 interface Place {

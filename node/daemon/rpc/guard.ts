@@ -5,8 +5,7 @@ import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { bindHost, canonicalHost } from '../../platform/util/hosts.ts';
 import { KEY_PROTOCOL } from './key-protocol.ts';
-import type { PrivateReads } from './private-reads.ts';
-import type { Access } from './schema/method.ts';
+import type { Access, PrivateReads } from './schema/method.ts';
 import type { Token } from './token.ts';
 
 export interface GuardOptions {

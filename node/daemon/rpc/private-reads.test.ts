@@ -40,6 +40,19 @@ it('withholds only the meter methods and their topic where the chain is open', a
   expect((await http(`${url}/metrics`)).status).toBe(200);
 });
 
+it("shows the home's own use of its solar output only with the key", async () => {
+  const document = async () => ({ figures: { energy: { fromGridWh: 5, sunWh: 800 } } });
+  const { url, key } = await startPrivate({
+    privateReads: 'readings',
+    home: { hasMember: () => true, document },
+  });
+  const read = async (headers) =>
+    JSON.parse((await http(`${url}/home.json`, { headers })).text).figures.energy;
+
+  expect(await read({})).toEqual({ fromGridWh: 5, sunWh: 'private' });
+  expect(await read(bearer(key))).toEqual({ fromGridWh: 5, sunWh: 800 });
+});
+
 it.each(['/metrics', '/metrics?x=/healthz', '/%6detrics'])('refuses GET and HEAD of %s', async (path) => {
   const { url, key } = await startPrivate();
 

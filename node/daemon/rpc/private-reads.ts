@@ -1,9 +1,6 @@
 /** Which reads a caller without the read key or the token is refused. */
 import { WattmeshError } from '../../platform/util/errors.ts';
-import type { Exposure } from './schema/method.ts';
-
-/** `all` on a members-only node, `readings` on any other with a real meter, and otherwise `none`. */
-export type PrivateReads = 'all' | 'readings' | 'none';
+import type { Exposure, PrivateReads } from './schema/method.ts';
 
 export function isWithheld(withheld: PrivateReads, exposes: Exposure = 'community'): boolean {
   if (exposes === 'nothing') return false;

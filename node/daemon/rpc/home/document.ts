@@ -31,7 +31,7 @@ export interface HomeEnergy {
   readonly toNeighboursWh: number;
   readonly toGridWh: number;
   /** Solar output that was not fed in. `unmeasured`: the node has no record of the output. */
-  readonly sunWh: number | 'no-panels' | 'unmeasured';
+  readonly sunWh: number | 'no-panels' | 'unmeasured' | 'private';
 }
 
 export interface HomeAccount {
@@ -110,4 +110,12 @@ export interface HomeDocument {
   readonly tasks: readonly HomeTask[];
   /** Only while the node catches up at a known speed. */
   readonly sync?: HomeSync;
+}
+
+/** The solar output comes from the home's reports. With the chain's readings, it would give the load of each step. */
+export function withholdSolarUse(document: HomeDocument): HomeDocument {
+  const { figures } = document;
+  if (typeof figures === 'string' || typeof figures.energy?.sunWh !== 'number') return document;
+
+  return { ...document, figures: { ...figures, energy: { ...figures.energy, sunWh: 'private' } } };
 }

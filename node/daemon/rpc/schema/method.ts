@@ -7,6 +7,9 @@ export type Access = (typeof ACCESS_LEVELS)[number];
 /** What a read shows: the community's data, also the home's raw meter readings, or nothing about either. */
 export type Exposure = 'community' | 'readings' | 'nothing';
 
+/** The reads that need the key: `all` on a members-only node, `readings` on any other with a real meter, and otherwise `none`. */
+export type PrivateReads = 'all' | 'readings' | 'none';
+
 /** One row of the method table, from which validation, types, documentation and the client derive. */
 export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly summary: string;

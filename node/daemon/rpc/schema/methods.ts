@@ -15,7 +15,7 @@ import { labRecordMethods } from './lab-records.ts';
 import { marketMethods } from './market.ts';
 import { memberMethods } from './member.ts';
 import { meterMethods } from './meters.ts';
-import type { Access, MethodDefinition } from './method.ts';
+import type { Access, MethodDefinition, PrivateReads } from './method.ts';
 import { miningMethods } from './mining.ts';
 import { netMethods } from './net.ts';
 import { nodeMethods } from './node.ts';
@@ -78,6 +78,8 @@ export type Result<M extends MethodName> = z.output<ReturnType<Table[M]['result'
 
 export interface RpcContext {
   readonly access: Access;
+  /** What this caller may not read, because it has no key. Absent: nothing, for a caller within the process. */
+  readonly withheld?: PrivateReads;
   /** Whether the client has closed its connection, or at least its sending side. Absent: it never leaves. */
   readonly hasLeft?: () => boolean;
 }

@@ -25,7 +25,7 @@ export function EnergyCard({
   return (
     <Card title={words.energy(voice.month(month.month))}>
       {/* Without the sun's part the bar would show wrong shares. */}
-      {sunWh !== 'unmeasured' && (
+      {sunWh !== 'unmeasured' && sunWh !== 'private' && (
         <div className="shares" aria-hidden="true">
           {sources.map(({ name, wh }) => (
             <span key={name} className={name} style={{ flexGrow: wh }} />
@@ -44,8 +44,12 @@ export function EnergyCard({
         </dl>
       )}
       {month.hasEstimates && <p className="note">{words.estimates}</p>}
-      {sunWh !== 'no-panels' && (
-        <p className="note">{sunWh === 'unmeasured' ? words.sunUnmeasured : words.sunNote}</p>
+      {typeof sunWh === 'number' && <p className="note">{words.sunNote}</p>}
+      {sunWh === 'unmeasured' && <p className="note">{words.sunUnmeasured}</p>}
+      {sunWh === 'private' && (
+        <p className="note">
+          {words.sunPrivate} <code>wattmesh status</code>
+        </p>
       )}
     </Card>
   );

@@ -119,6 +119,8 @@ export const DE: Words = {
   toNeighbours: 'An Nachbarn abgegeben',
   toGrid: 'Ins Netz eingespeist',
   sunNote: 'Solarstrom zählt hier, wenn Sie ihn zu Hause verbraucht oder gespeichert haben.',
+  sunPrivate:
+    'Selbst verbrauchter Solarstrom ist privat. Um ihn zu sehen, öffnen Sie den Link, den dieser Befehl anzeigt:',
   sunUnmeasured:
     'Selbst verbrauchter Solarstrom wird nicht angezeigt: Ihr Zähler sieht ihn nicht, und Ihre Solaranlage hat ihn für diesen Zeitraum nicht gemeldet.',
 

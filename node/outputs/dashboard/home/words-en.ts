@@ -117,6 +117,8 @@ export const EN = {
   toNeighbours: 'Given to neighbours',
   toGrid: 'Fed into the grid',
   sunNote: 'Solar power counts here if you used or stored it at home.',
+  sunPrivate:
+    'Solar power that you used at home is private. To see it, open the link that this command shows:',
   sunUnmeasured:
     'Solar power that you used at home is not shown: your meter does not see it, and your solar system has not reported it for this period.',
 

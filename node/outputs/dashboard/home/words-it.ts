@@ -116,6 +116,8 @@ export const IT: Words = {
   toNeighbours: 'Ceduta ai vicini',
   toGrid: 'Immessa in rete',
   sunNote: 'L’energia solare conta qui se l’ha usata o accumulata in casa.',
+  sunPrivate:
+    'L’energia solare usata in casa è un dato privato. Per vederla, apra il link mostrato da questo comando:',
   sunUnmeasured:
     'L’energia solare usata in casa non è mostrata: il contatore non la vede e l’impianto non l’ha comunicata per questo periodo.',
 

@@ -59,7 +59,7 @@ export const HOUSEHOLD_ERRORS = {
   METER_STORE_LOCKED: ['failure', 'Another process is using the readings store.'],
   METER_TLS_INVALID: ['failure', "The broker's TLS settings or files are invalid."],
   METER_TOPIC_SHARED: ['failure', 'Another home uses the same meter id at the broker.'],
-  NETWORK_SPLIT: ['failure', 'A testnet partition cuts this node off from others; use `testnet heal`.'],
+  NETWORK_SPLIT: ['failure', 'An injected link fault cuts this node off from others.'],
   NO_PEERS: ['failure', 'The node has no peer; `status` lists the last result of each seed.'],
   PORT_CHANGED: ['failure', 'The node could not listen on the port that it had chosen, and took another.'],
   PORT_MAPPING_FAILED: ['failure', 'The router did not forward the announced port.'],
