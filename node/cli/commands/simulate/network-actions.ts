@@ -36,6 +36,11 @@ function parseNumbers(name: string, items: string[] | undefined): number[] | und
   );
 }
 
+function parseSwitch(item: string): boolean {
+  if (item === 'on' || item === 'off') return item === 'on';
+  throw usageError(`invalid --author-spacing "${item}"`, 'use on, off, or off,on to compare them');
+}
+
 /** Throws USAGE, OUT_FOLDER, INTERRUPTED. */
 export async function network(args: NetworkArguments): Promise<void> {
   setFlagsFromString(LESS_INLINING);
@@ -47,6 +52,8 @@ export async function network(args: NetworkArguments): Promise<void> {
     blockSeconds: parseNumbers('blockSeconds', args.blockSeconds),
     miners: parseNumbers('miners', args.miners),
     selfish: parseNumbers('selfish', args.selfish),
+    authorSpacing: args.authorSpacing?.map(parseSwitch),
+    finalityDepth: parseNumbers('finalityDepth', args.finalityDepth),
     hashShares: parseNumbers('hashShares', args.hashShares),
     topology: args.topology as NetworkTopology[] | undefined,
   };
@@ -59,5 +66,5 @@ export async function network(args: NetworkArguments): Promise<void> {
   );
 
   printResult(args.json, report, () => formatReport(report));
-  if (paths.length > 0) printNote(`Wrote ${paths.at(-1)}, with network.csv and the charts beside it.`);
+  if (paths.length > 0) printNote(`Wrote ${paths.at(-1)}, with the CSV files and the charts beside it.`);
 }

@@ -3,7 +3,7 @@
 import type { Axis, Band, Series } from '../../../outputs/charts/spec.ts';
 import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
-import { listVaried, SETTINGS, type SettingName } from './text.ts';
+import { formatSetting, listVaried, SETTINGS, type SettingName } from './text.ts';
 import type { NetworkEstimate, NetworkRow } from './types.ts';
 
 interface Plot {
@@ -77,10 +77,11 @@ function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
   const varied = listVaried(rows);
   const along = varied.find((name) => name === plot.prefers) ?? varied[0]!;
   const others = varied.filter((name) => name !== along);
-  const categories = [...new Set(rows.map(({ topology }) => topology))];
-  const x: Axis = { name: SETTINGS[along].title, ...(along === 'topology' && { categories }) };
+  const isNamed = along === 'topology' || along === 'authorSpacing';
+  const categories = [...new Set(rows.map((row) => formatSetting(row, along)))];
+  const x: Axis = { name: SETTINGS[along].title, ...(isNamed && { categories }) };
   const readX = (row: NetworkRow): number =>
-    along === 'topology' ? categories.indexOf(row.topology) : row[along];
+    isNamed ? categories.indexOf(formatSetting(row, along)) : row[along];
 
   const groups = new Map<string, NetworkRow[]>();
   for (const row of rows.toSorted((a, b) => readX(a) - readX(b)))

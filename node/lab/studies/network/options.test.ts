@@ -40,9 +40,22 @@ it.each([
   [{ hashShares: [1, 1] }, { hashShares: [0.4] }, 'invalid hashShares 0.4'],
   [{ hashShares: [2, 1], miners: [2] }, { hashShares: [2, 1], miners: [10] }, 'lists 2 miners'],
   [{ hashShares: [2, 1], selfish: [0] }, { hashShares: [2, 1], selfish: [0.3] }, 'cannot be used with'],
-  // (3900 + 100) blocks x 100² miners = 40 million.
-  [{ miners: [100], blocks: 3900 }, { miners: [100], blocks: 3901 }, 'too large'],
-  [{ miners: [2], blocks: 300, seeds: 1000 }, { miners: [2], blocks: 301, seeds: 1000 }, 'too large'],
+  [{ finalityDepth: [1, 200] }, { finalityDepth: [201] }, 'invalid finalityDepth 201'],
+  [{ authorSpacing: [true] }, { authorSpacing: [] }, 'authorSpacing has no value'],
+  [{ miners: [100], blocks: 3900 }, { miners: [100], blocks: 20_000 }, 'too large'],
+  [{ miners: [2], blocks: 300, seeds: 1000 }, { miners: [2], blocks: 3000, seeds: 1000 }, 'too large'],
+  // The same blocks cost more with stale ones, with more hops, and where finality never comes.
+  [
+    { miners: [40], blocks: 20_000, delayMs: [200] },
+    { miners: [40], blocks: 20_000, delayMs: [10_000] },
+    'too large',
+  ],
+  [{ miners: [100], delayMs: [1000] }, { miners: [100], delayMs: [1000], topology: ['ring'] }, 'too large'],
+  [
+    { hashShares: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], blocks: 10, seeds: 1000 },
+    { hashShares: [1, 1, 1, 1, 1, 1, 0, 0, 0, 0], blocks: 10, seeds: 1000 },
+    'too large',
+  ],
 ])('accepts %j, and refuses %j', (good, bad, message) => {
   expect(plan(good).settings).not.toEqual([]);
   expect(() => plan(bad)).toThrow(

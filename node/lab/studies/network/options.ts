@@ -1,27 +1,22 @@
 /** Checks the options of `simulate network`, fills in their defaults, and lists their combinations. */
 
 import { rulesOfVersion } from '../../../chain/protocol/versions.ts';
-import { SETTLING_BLOCKS } from '../../../outputs/reports/chain/consensus.ts';
-import { sum, sumBy } from '../../../platform/util/sums.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { estimateCost, MAX_COST } from './cost.ts';
 import type { NetworkSetting, NetworkSweep, NetworkTopology } from './types.ts';
 
 export const PROTOCOL = 7;
 
-const DEFAULTS = {
+export const DEFAULTS = {
   delayMs: [0, 200, 400, 800, 1600],
   blockSeconds: 2,
   miners: 10,
+  finalityDepth: 12,
   blocks: 500,
   seeds: 3,
 };
-const TOPOLOGIES: readonly NetworkTopology[] = ['full', 'ring', 'star', 'random', 'clusters'];
-
-/** Limits the sum over all runs of blocks times miners squared, which the CPU time follows. */
-const MAX_COST = 40_000_000;
-
-/** A block of fewer miners is not much cheaper. */
-const MIN_COSTED_MINERS = 10;
+const TOPOLOGIES: readonly NetworkTopology[] = ['full', 'ring', 'star', 'selfish-hub', 'random', 'clusters'];
 
 interface Range {
   min: number;
@@ -36,6 +31,8 @@ const RANGES = {
   miners: { min: 2, max: 100, isWhole: true },
   // With half of the hash power, the strategy would never publish.
   selfish: { min: 0, max: 0.49 },
+  // Far below the blocks that a run waits for finality.
+  finalityDepth: { min: 1, max: 200, isWhole: true },
   hashShares: { min: 0, max: 1e15 },
   // The simulated disks are in memory.
   blocks: { min: 10, max: 20_000, isWhole: true },
@@ -43,7 +40,7 @@ const RANGES = {
 } satisfies Record<string, Range>;
 
 /** Writes an option's name as its user does: `--delay-ms` or `delayMs`. */
-export type SpellOption = (name: keyof NetworkSweep | 'out') => string;
+export type SpellOption = (name: keyof NetworkSweep | 'out' | 'perBlock') => string;
 
 export interface SweepPlan {
   settings: NetworkSetting[];
@@ -114,43 +111,65 @@ function listSeeds({ seed = 1, seeds = DEFAULTS.seeds }: NetworkSweep, spell: Sp
   return Array.from({ length: seeds }, (_, i) => String(BigInt(seed) + BigInt(i)));
 }
 
+/** Each miner's share of the hash power. The selfish miner is the first. */
+export function listShares({ miners, selfish }: NetworkSetting, hashShares: number[] | null): number[] {
+  if (selfish === 0) return hashShares ?? new Array<number>(miners).fill(1 / miners);
+  return [selfish, ...new Array<number>(miners - 1).fill((1 - selfish) / (miners - 1))];
+}
+
+type SettingLists = { [Name in keyof NetworkSetting]: NetworkSetting[Name][] };
+
+/** The last list varies fastest. */
+function readLists(sweep: NetworkSweep, defaultMiners: number, spell: SpellOption): SettingLists {
+  const readList = (name: keyof NetworkSetting & keyof typeof RANGES, defaults: number[]): number[] => {
+    const values = [...new Set(sweep[name] ?? defaults)];
+    checkNumbers(name, values, spell);
+    return values;
+  };
+
+  const topology = [...new Set(sweep.topology ?? (['full'] as const))];
+  checkTopologies(topology, spell);
+  const authorSpacing = [...new Set(sweep.authorSpacing ?? [false])];
+  if (authorSpacing.length === 0) throw usageError(`${spell('authorSpacing')} has no value`, 'omit it');
+
+  return {
+    topology,
+    miners: readList('miners', [defaultMiners]),
+    selfish: readList('selfish', [0]),
+    authorSpacing,
+    finalityDepth: readList('finalityDepth', [DEFAULTS.finalityDepth]),
+    blockSeconds: readList('blockSeconds', [DEFAULTS.blockSeconds]),
+    delayMs: readList('delayMs', DEFAULTS.delayMs),
+  };
+}
+
+function* combineLists(lists: [string, unknown[]][], chosen: object = {}): Generator<NetworkSetting> {
+  if (lists.length === 0) return yield chosen as NetworkSetting;
+
+  const [name, values] = lists[0]!;
+  for (const value of values) yield* combineLists(lists.slice(1), { [name]: value, ...chosen });
+}
+
 /** Throws USAGE. */
 export function planSweep(sweep: NetworkSweep, spell: SpellOption): SweepPlan {
   const hashShares = resolveHashShares(sweep, spell);
   const seeds = listSeeds(sweep, spell);
   const { blocks = DEFAULTS.blocks } = sweep;
   checkNumbers('blocks', [blocks], spell);
+  const lists = readLists(sweep, hashShares?.length ?? DEFAULTS.miners, spell);
 
-  const readList = (name: Exclude<keyof NetworkSetting, 'topology'>, defaults: number[]): number[] => {
-    const values = [...new Set(sweep[name] ?? defaults)];
-    checkNumbers(name, values, spell);
-    return values;
-  };
-  const delays = readList('delayMs', DEFAULTS.delayMs);
-  const spacings = readList('blockSeconds', [DEFAULTS.blockSeconds]);
-  const counts = readList('miners', [hashShares?.length ?? DEFAULTS.miners]);
-  const pools = readList('selfish', [0]);
-  const topologies = [...new Set(sweep.topology ?? (['full'] as const))];
-  checkTopologies(topologies, spell);
+  // The combinations of long lists would not fit into memory, so the count ends at the limit.
+  const settings: NetworkSetting[] = [];
+  let cost = 0;
+  for (const setting of combineLists(Object.entries(lists))) {
+    settings.push(setting);
+    cost += seeds.length * estimateCost(setting, listShares(setting, hashShares), blocks);
+    if (cost <= MAX_COST) continue;
 
-  const runsPerCount = delays.length * spacings.length * pools.length * topologies.length * seeds.length;
-  const squares = sumBy(counts, (count) => Math.max(count, MIN_COSTED_MINERS) ** 2);
-  const cost = runsPerCount * (SETTLING_BLOCKS + blocks) * squares;
-  if (cost > MAX_COST) {
     throw usageError(
-      `the sweep is too large: over its ${runsPerCount * counts.length} runs, blocks times miners squared add up to ${Math.ceil(cost / 1e6)} million, and the limit is ${MAX_COST / 1e6} million`,
-      `use fewer values of ${spell('delayMs')} (now ${delays.length}) or of another list, or fewer miners, ${spell('blocks')} or ${spell('seeds')}`,
+      `the sweep is too large: it would take over ${MAX_COST / 60} minutes of CPU time, by an estimate that grows with the miners, the stale blocks and the wait for finality`,
+      `use fewer or smaller values of ${spell('delayMs')} (now ${lists.delayMs.length}) or of another list, or fewer miners, ${spell('blocks')} or ${spell('seeds')}`,
     );
   }
-
-  const settings = topologies.flatMap((topology) =>
-    counts.flatMap((miners) =>
-      pools.flatMap((selfish) =>
-        spacings.flatMap((blockSeconds) =>
-          delays.map((delayMs) => ({ delayMs, blockSeconds, miners, topology, selfish })),
-        ),
-      ),
-    ),
-  );
   return { settings, hashShares, blocks, seeds };
 }

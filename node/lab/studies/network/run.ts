@@ -1,28 +1,27 @@
 /** One run of `simulate network`: real cores that mine empty blocks over simulated links. */
 
+import { spacingOf } from '../../../chain/consensus/author-spacing.ts';
 import { FLOOR_TARGET, workOf } from '../../../chain/consensus/target.ts';
 import { blockId } from '../../../chain/protocol/codec.ts';
 import {
+  type MinedBlock,
   type MinerRecord,
   measureConsensus,
   SETTLING_BLOCKS,
 } from '../../../outputs/reports/chain/consensus.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { createSimCommunity } from '../../simulation/engine/community.ts';
 import { simulatedSigner, simulatedVerifier } from '../../simulation/engine/keys.ts';
 import { drawLinks } from '../../simulation/engine/network.ts';
 import { createSimulation, type Simulation } from '../../simulation/engine/simulation.ts';
 import { claimedWork } from '../../simulation/engine/work.ts';
 import type { Observer } from '../../simulation/engine/world.ts';
+import { PATIENCE_BLOCKS } from './cost.ts';
 import { PROTOCOL } from './options.ts';
 import { createSelfishPool, type SelfishPool } from './selfish-pool.ts';
 import type { NetworkRun, NetworkSetting } from './types.ts';
-
-export const FINALITY_DEPTH = 12;
-
-/** A run has no finality if its last counted block is not final after this many more. 100 miners need about 250. */
-export const PATIENCE_BLOCKS = 1000;
 
 /** The network's least hash rate, in blocks of the lowest difficulty per block time. It lets the difficulty fall. */
 const MIN_HEADROOM = 8;
@@ -46,8 +45,13 @@ export interface RunRequest extends NetworkSetting {
 /** What the observer has seen so far. */
 interface Recording {
   miners: MinerRecord[];
+  /** Every block in the order of its finding. */
+  found: (MinedBlock & { author: number; parentHash: string })[];
   deepestReorganisation: number;
 }
+
+/** `chain` runs from height 1 to the tip. */
+export type RecordedRun = Recording & { chain: ChainBlock[] };
 
 interface ChainBlock {
   height: number;
@@ -71,12 +75,20 @@ function createObserver(
 
   return {
     onFound({ index, world }, header) {
-      const block = { height: header.body.height, hash: toHex(blockId(header)) };
-      miners[index]!.mined.push({ ...block, minedMs: world.scheduler.nowMs() });
+      const { height, parent } = header.body;
+      const hash = toHex(blockId(header));
+      const block = {
+        height,
+        hash,
+        minedMs: world.scheduler.nowMs(),
+        author: index,
+        parentHash: toHex(parent),
+      };
+      miners[index]!.mined.push(block);
+      recording.found.push(block);
     },
     onEvent(machine, event) {
-      if (machine.index === POOL && event.type === 'gossip' && event.topic === 'block')
-        pool?.hear(machine, event.bytes);
+      if (machine.index === POOL) pool?.react(machine, event);
     },
     onNotice({ index, world }, notice) {
       if (notice.type !== 'tip') return;
@@ -95,15 +107,23 @@ function createObserver(
 
 /** Each miner's neighbours. The swarm's star has two hubs without a link between them, which stored plans replay. */
 function listLinks({ miners, topology }: NetworkSetting, seed: bigint): number[][] {
-  if (topology !== 'star') return drawLinks(miners, topology, DEGREE, createRng(deriveSeed(seed, 'links')));
+  if (topology !== 'star' && topology !== 'selfish-hub')
+    return drawLinks(miners, topology, DEGREE, createRng(deriveSeed(seed, 'links')));
 
-  const hub = miners - 1;
-  const spokes = Array.from({ length: hub }, (_, i) => i);
-  return [...spokes.map(() => [hub]), spokes];
+  const hub = topology === 'star' ? miners - 1 : POOL;
+  const all = Array.from({ length: miners }, (_, i) => i);
+  return all.map((miner) => (miner === hub ? all.filter((other) => other !== hub) : [hub]));
+}
+
+/** With author spacing, the largest miners may all be waiting for their turn, and the others must keep the pace. */
+function findPacingShare({ authorSpacing, miners, shares }: RunRequest): number {
+  const waiting = authorSpacing ? spacingOf(miners) - 1 : 0;
+  const others = sum(shares.toSorted((a, b) => b - a).slice(waiting));
+  return waiting === 0 || others === 0 ? 1 : others;
 }
 
 async function startNetwork(request: RunRequest, recording: Recording): Promise<Simulation> {
-  const { miners, delayMs, shares, signal } = request;
+  const { miners, delayMs, finalityDepth, shares, signal } = request;
   const seed = BigInt(request.seed);
   const spacingMs = Math.round(1000 * request.blockSeconds);
 
@@ -120,13 +140,14 @@ async function startNetwork(request: RunRequest, recording: Recording): Promise<
     members: miners,
     miners,
     version: PROTOCOL,
-    params: { ...market, spacingMs, finalityDepth: FINALITY_DEPTH },
+    params: { ...market, spacingMs, finalityDepth, authorSpacing: Number(request.authorSpacing) },
     signerFromSeed: simulatedSigner,
   });
 
   // Over slow links each miner may be on its own, and must still be able to keep the pace.
-  const hashesPerSecond = (Math.max(MIN_HEADROOM, miners) * Number(workOf(FLOOR_TARGET)) * 1000) / spacingMs;
-  const pool = request.selfish > 0 ? createSelfishPool() : null;
+  const headroom = Math.max(MIN_HEADROOM, miners) / findPacingShare(request);
+  const hashesPerSecond = (headroom * Number(workOf(FLOOR_TARGET)) * 1000) / spacingMs;
+  const pool = request.selfish > 0 ? createSelfishPool(request.topology === 'selfish-hub') : null;
 
   const simulation = await createSimulation({
     seed,
@@ -152,11 +173,11 @@ async function startNetwork(request: RunRequest, recording: Recording): Promise<
   return simulation;
 }
 
-/** Runs until the last counted block is final on every node, or the wait for that ends. `chain` begins at height 1. */
-export async function recordNetwork(request: RunRequest): Promise<Recording & { chain: ChainBlock[] }> {
+/** Runs until the last counted block is final on every node, or the wait for that ends. */
+export async function recordNetwork(request: RunRequest): Promise<RecordedRun> {
   const lastHeight = SETTLING_BLOCKS + request.blocks;
   const miners = request.shares.map((): MinerRecord => ({ mined: [], finalHeights: [] }));
-  const recording: Recording = { miners, deepestReorganisation: 0 };
+  const recording: Recording = { miners, found: [], deepestReorganisation: 0 };
   const simulation = await startNetwork(request, recording);
 
   // The last miner is always honest.
@@ -168,29 +189,32 @@ export async function recordNetwork(request: RunRequest): Promise<Recording & { 
     request.onHeight(Math.min(getChain().tip().height, lastHeight));
   }
 
-  const chain = Array.from({ length: lastHeight }, (_, i): ChainBlock => {
+  const chain = Array.from({ length: getChain().tip().height }, (_, i): ChainBlock => {
     const { height, idHex: hash, author } = getChain().mainChainAt(i + 1)!;
     return { height, hash, author };
   });
   return { ...recording, chain };
 }
 
-export async function runNetwork(request: RunRequest): Promise<NetworkRun> {
+export function measureRun(request: RunRequest, recorded: RecordedRun): NetworkRun {
   const { blocks, shares, seed } = request;
-  const { miners, deepestReorganisation, chain } = await recordNetwork(request);
+  const { miners, deepestReorganisation, chain } = recorded;
   const findMinedMs = ({ author, hash }: ChainBlock): number =>
     miners[author]!.mined.find((block) => block.hash === hash)!.minedMs;
 
-  const counted = chain.slice(SETTLING_BLOCKS);
+  const counted = chain.slice(SETTLING_BLOCKS, SETTLING_BLOCKS + blocks);
   const { staleShare, timeToFinality } = measureConsensus(counted, miners);
-  const largest = findLargestMiner(request.selfish, shares);
+  const chainShares = shares.map(
+    (_, miner) => counted.filter(({ author }) => author === miner).length / blocks,
+  );
 
   return {
     seed,
     staleShare,
     deepestReorganisation,
-    meanBlockMs: (findMinedMs(chain.at(-1)!) - findMinedMs(chain[SETTLING_BLOCKS - 1]!)) / blocks,
+    meanBlockMs: (findMinedMs(counted.at(-1)!) - findMinedMs(chain[SETTLING_BLOCKS - 1]!)) / blocks,
     timeToFinality,
-    chainShare: counted.filter(({ author }) => author === largest).length / blocks,
+    chainShare: chainShares[findLargestMiner(request.selfish, shares)]!,
+    chainShares,
   };
 }

@@ -3,14 +3,15 @@
  * chooses its branch; this decides only when its blocks are published.
  */
 
+import type { CoreEvent, Effect } from '../../../chain/core/events.ts';
 import { BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
 import { decode } from '../../../chain/protocol/codec.ts';
-import { messageId } from '../../simulation/engine/machine.ts';
+import { messageId, perform } from '../../simulation/engine/machine.ts';
 import type { Adversary, Machine } from '../../simulation/engine/world.ts';
 
 export interface SelfishPool extends Adversary {
-  /** Reacts to a block that gossip has brought to the pool's node. */
-  hear(machine: Machine, announcement: Uint8Array): void;
+  /** Call it after each event of the pool's node. */
+  react(machine: Machine, event: CoreEvent): void;
 }
 
 /** The share of the chain that a selfish pool gets if it wins no ties: equation 8 with γ = 0. */
@@ -21,7 +22,9 @@ export function predictSelfishShare(alpha: number): number {
 const readHeight = (announcement: Uint8Array): number =>
   decode(BlockAnnouncement, announcement)!.signedHeader.header.body.height;
 
-export function createSelfishPool(): SelfishPool {
+/** With `relaysLast`, its answer to a block leaves before that block does, so it wins the ties behind it. */
+export function createSelfishPool(relaysLast: boolean): SelfishPool {
+  const relays: Effect[] = [];
   let withheld: { height: number; bytes: Uint8Array }[] = [];
   let publicHeight = 0;
   let isTied = false;
@@ -34,9 +37,24 @@ export function createSelfishPool(): SelfishPool {
     withheld = withheld.filter((each) => each.height > height);
   };
 
+  const answerBlock = (machine: Machine, height: number): void => {
+    if (height <= publicHeight) return;
+    publicHeight = height;
+
+    // With no lead left it races, with one block it overrides, and with more it only matches the public height.
+    const lead = (withheld.at(-1)?.height ?? 0) - height;
+    isTied = lead === 0;
+    publishUpTo(machine, lead <= 1 ? Number.POSITIVE_INFINITY : height);
+  };
+
   return {
     kind: 'selfish pool',
     perform(machine, effect) {
+      if (relaysLast && effect.type === 'verdict') {
+        relays.push(effect);
+        return true;
+      }
+
       // The core leaves even a longer branch once the others have justified theirs, and the lead is then lost.
       if (effect.type === 'notify' && effect.notice.type === 'tip' && effect.notice.disconnected.length > 0) {
         withheld = [];
@@ -53,15 +71,9 @@ export function createSelfishPool(): SelfishPool {
     },
     // Peers would otherwise fetch the withheld blocks.
     answer: (_, asked) => (withheld.length > 0 && asked.protocol !== 'status' ? null : undefined),
-    hear(machine, announcement) {
-      const height = readHeight(announcement);
-      if (height <= publicHeight) return;
-      publicHeight = height;
-
-      // With no lead left it races, with one block it overrides, and with more it only matches the public height.
-      const lead = (withheld.at(-1)?.height ?? 0) - height;
-      isTied = lead === 0;
-      publishUpTo(machine, lead <= 1 ? Number.POSITIVE_INFINITY : height);
+    react(machine, event) {
+      if (event.type === 'gossip' && event.topic === 'block') answerBlock(machine, readHeight(event.bytes));
+      for (const relay of relays.splice(0)) perform(machine, relay);
     },
   };
 }

@@ -4,9 +4,23 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { recordNetwork } from './run.ts';
 import { summariseRuns } from './sweep.ts';
 
-const SETTING = { delayMs: 400, blockSeconds: 2, miners: 4, topology: 'full', selfish: 0 };
+const SETTING = {
+  delayMs: 400,
+  blockSeconds: 2,
+  miners: 4,
+  topology: 'full',
+  selfish: 0,
+  authorSpacing: false,
+  finalityDepth: 12,
+};
 const EQUAL = [0.25, 0.25, 0.25, 0.25];
-const RUN = { staleShare: 0.1, deepestReorganisation: 1, meanBlockMs: 2000, chainShare: 0.25 };
+const RUN = {
+  staleShare: 0.1,
+  deepestReorganisation: 1,
+  meanBlockMs: 2000,
+  chainShare: 0.25,
+  chainShares: EQUAL,
+};
 const FINAL = { ...RUN, timeToFinality: { medianMs: 1, p95Ms: 2 } };
 
 it('gives the mean and its standard error, and no finality if one seed had none', () => {
@@ -25,7 +39,12 @@ it('gives a formula only where it applies', () => {
 
   // 1 - exp(-0.2 x 3/4)
   expect(summarise({}).staleShareFormula).toBeCloseTo(0.1393, 4);
-  for (const change of [{ delayMs: 401 }, { topology: 'ring' }, { selfish: 0.25 }])
+  for (const change of [
+    { delayMs: 401 },
+    { topology: 'ring' },
+    { selfish: 0.25 },
+    { miners: 6, authorSpacing: true },
+  ])
     expect(summarise(change).staleShareFormula).toBeNull();
 
   // Without ties won, selfish mining breaks even at a third.
@@ -56,11 +75,42 @@ it('connects all miners in every topology, and forks more where blocks take more
   expect(Math.abs(star.staleShare.mean - 0.13)).toBeLessThan(0.025);
 });
 
-it('needs twelve blocks for finality where the quorums come sooner', async () => {
-  const [row] = (await simulateNetwork({ delayMs: [0], miners: [2], blocks: 2000, seeds: 1 })).rows;
+it('needs the finality depth where the quorums come sooner', async () => {
+  const sweep = { delayMs: [0], miners: [2], finalityDepth: [12, 36], blocks: 2000, seeds: 1 };
+  const [row, deep] = (await simulateNetwork(sweep)).rows;
 
   // The median of a sum of twelve exponential block times is 11.67 of them.
   expect(row.timeToFinality.medianMs.mean / row.meanBlockMs.mean).toBeCloseTo(11.67, 0);
+  expect(Math.abs(deep.timeToFinality.medianMs.mean / deep.meanBlockMs.mean - 35.67)).toBeLessThan(1.5);
+});
+
+it('gives the same runs with author spacing below six miners, and says so', async () => {
+  const sweep = {
+    delayMs: [200],
+    hashShares: [9, 1, 1, 1, 1],
+    authorSpacing: [false, true],
+    blocks: 10,
+    seeds: 1,
+  };
+  const { rows, notes } = await simulateNetwork(sweep);
+
+  expect(rows[1]).toEqual({ ...rows[0], authorSpacing: true });
+  expect(notes).toContain('Author spacing has no effect below six miners.');
+});
+
+it('lets a selfish hub win the ties of the spokes that it reaches first', async () => {
+  const sweep = {
+    delayMs: [10],
+    miners: [7],
+    selfish: [0.3],
+    topology: ['selfish-hub'],
+    blocks: 3000,
+    seeds: 1,
+  };
+  const [{ largestMiner }] = (await simulateNetwork(sweep)).rows;
+
+  // Equation 8 of Eyal and Sirer gives 36.2 % with γ = 5/6, and 27.3 % with γ = 0.
+  expect(Math.abs(largestMiner.chainShare.mean - 0.362)).toBeLessThan(0.035);
 });
 
 /** Algorithm 1 of Eyal and Sirer with γ = 0. Given whether the pool found each block, says that of the chain's. */
@@ -100,7 +150,7 @@ it.each([0.25, 0.4])(
       .flatMap(({ mined }, miner) => mined.map(({ minedMs }) => ({ minedMs, isPool: miner === 0 })))
       .sort((a, b) => a.minedMs - b.minedMs)
       .map(({ isPool }) => isPool);
-    expect(chain.map(({ author }) => author === 0)).toEqual(followPaper(finds).slice(0, 1000));
+    expect(chain.slice(0, 1000).map(({ author }) => author === 0)).toEqual(followPaper(finds).slice(0, 1000));
 
     // Three standard errors.
     expect(Math.abs(finds.filter(Boolean).length / finds.length - selfish)).toBeLessThan(0.04);

@@ -1,13 +1,15 @@
 /** Runs every setting of `simulate network` with every seed, and summarises the seeds. */
 
+import { spacingOf } from '../../../chain/consensus/author-spacing.ts';
 import { summarise } from '../../../home/analytics/kpi/statistics.ts';
 import { SETTLING_BLOCKS } from '../../../outputs/reports/chain/consensus.ts';
 import { staleRateAt } from '../../../outputs/reports/chain/stale-rate.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { StudyProgress } from '../savings/types.ts';
-import type { SweepPlan } from './options.ts';
-import { FINALITY_DEPTH, findLargestMiner, PATIENCE_BLOCKS, runNetwork } from './run.ts';
+import { PATIENCE_BLOCKS } from './cost.ts';
+import { listShares, type SweepPlan } from './options.ts';
+import { findLargestMiner, measureRun, type RecordedRun, type RunRequest, recordNetwork } from './run.ts';
 import { predictSelfishShare } from './selfish-pool.ts';
 import type { NetworkEstimate, NetworkReport, NetworkRow, NetworkRun, NetworkSetting } from './types.ts';
 
@@ -23,10 +25,8 @@ export interface SweepControl {
   onProgress?: ((progress: StudyProgress) => void) | undefined;
 }
 
-function listShares({ miners, selfish }: NetworkSetting, hashShares: number[] | null): number[] {
-  if (selfish === 0) return hashShares ?? new Array<number>(miners).fill(1 / miners);
-  return [selfish, ...new Array<number>(miners - 1).fill((1 - selfish) / (miners - 1))];
-}
+const takesTurns = ({ authorSpacing, miners }: NetworkSetting): boolean =>
+  authorSpacing && spacingOf(miners) > 1;
 
 function estimate(values: readonly number[]): NetworkEstimate {
   const { mean, standardDeviation, count } = summarise(values);
@@ -53,7 +53,10 @@ export function summariseRuns(
 ): NetworkRow {
   const { delayMs, blockSeconds, topology, selfish } = setting;
   const spacingMs = 1000 * blockSeconds;
-  const isMeshWithin = (ratio: number): boolean => topology === 'full' && delayMs / spacingMs <= ratio;
+
+  // Both formulas assume that any miner may find the next block.
+  const isMeshWithin = (ratio: number): boolean =>
+    topology === 'full' && !takesTurns(setting) && delayMs / spacingMs <= ratio;
 
   // Two blocks have the same miner as often as they would among this many equal miners.
   const effectiveMiners = 1 / sumBy(shares, (share) => share ** 2);
@@ -74,24 +77,37 @@ export function summariseRuns(
     meanBlockMs: estimate(runs.map(({ meanBlockMs }) => meanBlockMs)),
     timeToFinality: estimateFinality(runs),
     largestMiner: selfish > 0 || new Set(shares).size > 1 ? largestMiner : null,
+    minerShares: shares.map((hashShare, miner) => ({
+      hashShare,
+      chainShare: estimate(runs.map(({ chainShares }) => chainShares[miner]!)),
+    })),
     runs,
   };
 }
 
 function listNotes(rows: readonly NetworkRow[], { hashShares }: SweepPlan): string[] {
+  const spaced = rows.filter(({ authorSpacing }) => authorSpacing);
+  const free = rows.filter((row) => !takesTurns(row));
+  const depths = [...new Set(rows.map(({ finalityDepth }) => finalityDepth))].join(' or ');
   const notes = [
-    'The real consensus code ran in virtual time, with empty blocks and without author spacing. The links are modelled with a constant delay, and no libp2p runs.',
+    `The real consensus code ran in virtual time, with empty blocks${spaced.length === 0 ? ' and without author spacing' : ''}. The links are modelled with a constant delay, and no libp2p runs.`,
     `The first ${SETTLING_BLOCKS} blocks of each run, in which the difficulty settles, are left out.`,
-    `The time to finality runs from a block's mining until it is final on its miner's node, at a finality depth of ${FINALITY_DEPTH}.`,
+    `The time to finality runs from a block's mining until it is final on its miner's node, at a finality depth of ${depths}.`,
   ];
 
-  if (rows.some(({ selfish }) => selfish === 0)) {
+  if (!spaced.every(takesTurns)) notes.push('Author spacing has no effect below six miners.');
+  if (spaced.some(takesTurns)) {
+    notes.push(
+      'With author spacing, no formula applies, and a selfish miner cannot extend its own block. Colluding miners are not modelled.',
+    );
+  }
+  if (free.some(({ selfish }) => selfish === 0)) {
     const own = hashShares === null ? '1/N' : 'the sum of the squared hash shares';
     notes.push(
       `The formula for stale blocks is 1 - exp(-d (1 - ${own}) / T). It applies to honest miners in a full mesh, up to d/T = ${MAX_STALE_RATIO}.`,
     );
   }
-  if (rows.some(({ selfish }) => selfish > 0)) {
+  if (free.some(({ selfish }) => selfish > 0)) {
     notes.push(
       `The formula for the selfish miner's share is equation 8 of Eyal and Sirer with γ = 0. It applies to a full mesh, up to d/T = ${MAX_SELFISH_RATIO}.`,
     );
@@ -108,6 +124,7 @@ function listNotes(rows: readonly NetworkRow[], { hashShares }: SweepPlan): stri
 export async function runSweep(
   plan: SweepPlan,
   { signal, onProgress }: SweepControl,
+  onRun?: (request: RunRequest, recorded: RecordedRun) => void,
 ): Promise<NetworkReport> {
   const { settings, hashShares, blocks, seeds } = plan;
   await installHasher();
@@ -123,7 +140,10 @@ export async function runSweep(
     for (const seed of seeds) {
       const before = (rows.length * seeds.length + runs.length) * blocksPerRun;
       const onHeight = (height: number): void => onProgress?.({ completedSteps: before + height, steps });
-      runs.push(await runNetwork({ ...setting, shares, blocks, seed, signal, onHeight }));
+      const request = { ...setting, shares, blocks, seed, signal, onHeight };
+      const recorded = await recordNetwork(request);
+      runs.push(measureRun(request, recorded));
+      onRun?.(request, recorded);
     }
     rows.push(summariseRuns(setting, shares, runs));
   }
@@ -131,7 +151,7 @@ export async function runSweep(
   return {
     blocks,
     settlingBlocks: SETTLING_BLOCKS,
-    finalityDepth: FINALITY_DEPTH,
+    finalityDepth: settings[0]!.finalityDepth,
     seeds,
     hashShares,
     rows,

@@ -1,9 +1,15 @@
 /** The result of `simulate network` as a table, for the terminal and the report. */
 
 import type { Table } from '../../../outputs/charts/spec.ts';
+import { DEFAULTS } from './options.ts';
 import type { NetworkEstimate, NetworkReport, NetworkRow, NetworkSetting } from './types.ts';
 
 export type SettingName = keyof NetworkSetting;
+
+export function formatSetting(setting: NetworkSetting, name: SettingName): string {
+  if (name === 'authorSpacing') return setting.authorSpacing ? 'on' : 'off';
+  return String(setting[name]);
+}
 
 /** How each option is shown: as a column or an axis, and within a sentence. */
 export const SETTINGS: Record<SettingName, { title: string; describe(row: NetworkSetting): string }> = {
@@ -14,10 +20,22 @@ export const SETTINGS: Record<SettingName, { title: string; describe(row: Networ
   },
   miners: { title: 'miners', describe: ({ miners }) => `${miners} miners` },
   blockSeconds: { title: 'target, s', describe: ({ blockSeconds }) => `${blockSeconds} s blocks` },
+  finalityDepth: { title: 'depth', describe: ({ finalityDepth }) => `finality depth ${finalityDepth}` },
+  authorSpacing: {
+    title: 'author spacing',
+    describe: (row) => `author spacing ${formatSetting(row, 'authorSpacing')}`,
+  },
   topology: {
     title: 'topology',
     describe: ({ topology }) => (topology === 'full' ? 'full mesh' : `${topology} topology`),
   },
+};
+
+/** The description of a sweep leaves out these values. */
+const UNSPOKEN: Partial<NetworkSetting> = {
+  selfish: 0,
+  authorSpacing: false,
+  finalityDepth: DEFAULTS.finalityDepth,
 };
 
 const NAMES = Object.keys(SETTINGS) as SettingName[];
@@ -31,9 +49,7 @@ export function listVaried(rows: readonly NetworkRow[]): SettingName[] {
 /** What all rows have in common, and how to read their figures. */
 export function describeSweep({ rows, blocks, seeds, hashShares }: NetworkReport): string[] {
   const varied = listVaried(rows);
-  const fixed = NAMES.filter(
-    (name) => !varied.includes(name) && (name !== 'selfish' || rows[0]!.selfish > 0),
-  );
+  const fixed = NAMES.filter((name) => !varied.includes(name) && rows[0]![name] !== UNSPOKEN[name]);
   const parts = fixed.map((name) => SETTINGS[name].describe(rows[0]!));
   if (hashShares !== null)
     parts.push(`hash shares ${hashShares.map((share) => +share.toPrecision(2)).join(' ')}`);
@@ -77,7 +93,7 @@ const SHARES: Column[] = [
 /** Each row begins with the options that vary. A column without any figure is left out. */
 function buildTable(rows: readonly NetworkRow[], varied: readonly SettingName[], figures: Column[]): Table {
   const columns = [
-    ...varied.map((name): Column => [SETTINGS[name].title, (row) => String(row[name])]),
+    ...varied.map((name): Column => [SETTINGS[name].title, (row) => formatSetting(row, name)]),
     ...figures.filter(([, format]) => rows.some((row) => format(row) !== null)),
   ];
   return {
@@ -86,9 +102,25 @@ function buildTable(rows: readonly NetworkRow[], varied: readonly SettingName[],
   };
 }
 
+function buildMinerTable({ minerShares, selfish, largestMiner }: NetworkRow): Table {
+  const formula = formatPercent(largestMiner?.chainShareFormula);
+  return {
+    columns: ['miner', 'hash power, %', 'chain, %', ...(formula === null ? [] : ['formula'])],
+    rows: minerShares.map(({ hashShare, chainShare }, index) => [
+      index === 0 && selfish > 0 ? '1 (selfish)' : String(index + 1),
+      formatPercent(hashShare)!,
+      formatEstimate(chainShare, 100, 1),
+      ...(formula === null ? [] : [index === 0 ? formula : '-']),
+    ]),
+  };
+}
+
 export function buildTables({ rows }: NetworkReport): { heading: string | null; table: Table }[] {
   const varied = listVaried(rows);
   const main = { heading: null, table: buildTable(rows, varied, FIGURES) };
+
+  // The shares of every miner in several rows would fill pages; `miners.csv` has them.
+  if (rows.length === 1) return [main, { heading: "Each miner's share:", table: buildMinerTable(rows[0]!) }];
 
   const unequal = rows.filter(({ largestMiner }) => largestMiner !== null);
   if (unequal.length === 0) return [main];

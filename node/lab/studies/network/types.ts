@@ -1,7 +1,10 @@
 /** The options and results of `simulate network`. They are public, so this file imports nothing. */
 
-/** The hub of `star` is the last miner, `random` is a ring with chords, and `clusters` has chords only within each half. */
-export type NetworkTopology = 'full' | 'ring' | 'star' | 'random' | 'clusters';
+/**
+ * The hub of `star` is the last miner, and that of `selfish-hub` the first, which is the selfish one. `random` is a ring
+ * with chords, and `clusters` has chords only within each half.
+ */
+export type NetworkTopology = 'full' | 'ring' | 'star' | 'selfish-hub' | 'random' | 'clusters';
 
 /** Every combination of the lists is run once for each seed. */
 export interface NetworkSweep {
@@ -15,6 +18,10 @@ export interface NetworkSweep {
   topology?: readonly NetworkTopology[] | undefined;
   /** The share of the hash power, below 0.5, of one miner that mines selfishly. Default: 0, so none does. */
   selfish?: readonly number[] | undefined;
+  /** Whether miners must take turns, as in a founded community. It has no effect below six miners. Default: false. */
+  authorSpacing?: readonly boolean[] | undefined;
+  /** How deep a block must be to become final, from 1 to 200. Default: 12. */
+  finalityDepth?: readonly number[] | undefined;
   /** Each miner's hash power, in any unit. Default: equal. */
   hashShares?: readonly number[] | undefined;
   /** Counted blocks of each run, up to 20,000. Default: 500. */
@@ -32,6 +39,8 @@ export interface NetworkSetting {
   miners: number;
   topology: NetworkTopology;
   selfish: number;
+  authorSpacing: boolean;
+  finalityDepth: number;
 }
 
 /** The figures of one seed. Shares run from 0 to 1. */
@@ -46,6 +55,8 @@ export interface NetworkRun {
   timeToFinality: { medianMs: number; p95Ms: number } | null;
   /** The share of the counted blocks that the selfish miner, or else the largest one, has mined. */
   chainShare: number;
+  /** That of each miner. */
+  chainShares: number[];
 }
 
 /** A mean over the seeds. */
@@ -57,7 +68,7 @@ export interface NetworkEstimate {
 
 export interface NetworkRow extends NetworkSetting {
   staleShare: NetworkEstimate;
-  /** `1 - exp(-d (1 - 1/N) / T)`. Null unless the miners are honest, the mesh is full and d/T is at most 0.2. */
+  /** `1 - exp(-d (1 - 1/N) / T)`. Null with a selfish miner, author spacing, no full mesh, or d/T above 0.2. */
   staleShareFormula: number | null;
   /** The deepest of any seed. */
   deepestReorganisation: number;
@@ -68,9 +79,11 @@ export interface NetworkRow extends NetworkSetting {
   largestMiner: {
     hashShare: number;
     chainShare: NetworkEstimate;
-    /** Equation 8 of Eyal and Sirer with γ = 0. Null unless it is selfish, the mesh is full and d/T is at most 0.02. */
+    /** Equation 8 of Eyal and Sirer with γ = 0. Null if it is honest, with author spacing, no full mesh, or d/T above 0.02. */
     chainShareFormula: number | null;
   } | null;
+  /** Each miner's share of the hash power, and of the counted blocks. */
+  minerShares: { hashShare: number; chainShare: NetworkEstimate }[];
   runs: NetworkRun[];
 }
 
@@ -79,6 +92,7 @@ export interface NetworkReport {
   blocks: number;
   /** The blocks before those, in which the difficulty settles. */
   settlingBlocks: number;
+  /** That of the first row. */
   finalityDepth: number;
   seeds: string[];
   /** They add up to 1. Null: not given. */

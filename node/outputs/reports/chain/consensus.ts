@@ -30,15 +30,19 @@ export interface ConsensusFigures {
   timeToFinality: FinalityTimes | null;
 }
 
-/** The time to finality of each of a miner's blocks; null for a block that never became final on its node. */
-function listFinalityMs(blocks: readonly MinedBlock[], { finalHeights }: MinerRecord): (number | null)[] {
+/** When each of a miner's blocks on the chain became final on its node. One that never did is left out. */
+export function findFinalMs(
+  { mined, finalHeights }: MinerRecord,
+  isOnChain: (block: MinedBlock) => boolean,
+): [block: MinedBlock, finalMs: number][] {
   let next = 0;
 
-  return blocks
-    .toSorted((a, b) => a.height - b.height)
-    .map(({ height, minedMs }) => {
-      while (next < finalHeights.length && finalHeights[next]!.height < height) next++;
-      return next < finalHeights.length ? finalHeights[next]!.atMs - minedMs : null;
+  return mined
+    .filter(isOnChain)
+    .sort((a, b) => a.height - b.height)
+    .flatMap((block) => {
+      while (next < finalHeights.length && finalHeights[next]!.height < block.height) next++;
+      return next < finalHeights.length ? [[block, finalHeights[next]!.atMs]] : [];
     });
 }
 
@@ -54,8 +58,8 @@ export function measureConsensus(
     .flatMap(({ mined }) => mined)
     .filter((block) => hashes.has(block.height) && !isOnChain(block));
   const times = miners
-    .flatMap((miner) => listFinalityMs(miner.mined.filter(isOnChain), miner))
-    .filter((ms) => ms !== null);
+    .flatMap((miner) => findFinalMs(miner, isOnChain))
+    .map(([{ minedMs }, finalMs]) => finalMs - minedMs);
 
   // The missing blocks would be the slowest, so percentiles of the others would be too low.
   const isComplete = times.length === counted.length;
