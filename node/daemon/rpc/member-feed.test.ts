@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { createClient } from '../../library/client.ts';
+import { loadReadKey, replaceReadKey } from './read-key.ts';
+import { fakeMemberFeed } from './testing/member-feed.ts';
+import { startTestServer } from './testing/server.ts';
+import { client } from './testing/socket-client.ts';
+
+it('sends a snapshot and then changes, until the subscriber leaves', async () => {
+  const memberFeed = fakeMemberFeed();
+  const { url, token } = await startTestServer({ memberFeed });
+  const [reader, owner] = [await client(url), await client(url, { authorization: `Bearer ${token}` })];
+  const { result: subscription } = await reader.call('sub_subscribe', { topic: 'member' });
+  await owner.call('sub_subscribe', { topic: 'member' });
+  memberFeed.change();
+
+  await expect.poll(reader.events).toMatchObject([
+    { seq: 0, data: { version: 0, snapshot: true, hasToken: false } },
+    { seq: 1, dropped: 0, data: { version: 1, snapshot: false } },
+  ]);
+  expect(owner.events()[0].data.hasToken).toBe(true);
+
+  await reader.call('sub_unsubscribe', { subscription });
+  expect(memberFeed.listeners.size).toBe(1);
+  owner.socket.terminate();
+  await expect.poll(() => memberFeed.listeners.size).toBe(0);
+});
+
+it('queues nothing for a subscriber that stops reading, and sends it a snapshot once it reads again', async () => {
+  const CHANGES = 100;
+  const memberFeed = fakeMemberFeed('x'.repeat(256 * 1024));
+  const { url } = await startTestServer({ memberFeed });
+  const { socket, call, events } = await client(url);
+  await call('sub_subscribe', { topic: 'member' });
+
+  socket.pause();
+  for (let i = 0; i < CHANGES; i++) {
+    memberFeed.change();
+    await setImmediate();
+  }
+  socket.resume();
+
+  // Only what the kernel's buffers held arrives before it.
+  await expect.poll(() => events().at(-1)?.data.version).toBe(CHANGES);
+  const { seq, dropped, data } = events().at(-1);
+  expect([data.snapshot, seq, dropped]).toEqual([true, CHANGES, CHANGES + 1 - events().length]);
+  expect(dropped).toBeGreaterThan(CHANGES / 2);
+});
+
+it('sends nothing more once the read key is replaced', async () => {
+  const memberFeed = fakeMemberFeed();
+  const { url, readKeyPath } = await startTestServer({ memberFeed, privateReads: 'all' });
+  replaceReadKey(readKeyPath);
+  const { socket, call, events } = await client(url, { authorization: `Bearer ${loadReadKey(readKeyPath)}` });
+  await call('sub_subscribe', { topic: 'member' });
+
+  replaceReadKey(readKeyPath);
+  memberFeed.change();
+  await once(socket, 'close');
+  expect(events().map(({ data }) => data.version)).toEqual([0]);
+});
+
+it('is refused by a node without a member, also with resume', async () => {
+  const { url } = await startTestServer({ memberFeed: { ...fakeMemberFeed(), hasMember: () => false } });
+  const library = createClient(url);
+  onTestFinished(library.close);
+
+  for (const resume of [false, true])
+    await expect(library.subscribe('member', () => {}, { resume })).rejects.toThrow('not a member');
+});
+
+it('resumes with a snapshot after a restart, as a reader once the given token has ended', async () => {
+  const first = await startTestServer({ memberFeed: fakeMemberFeed() });
+  const library = createClient({ url: first.url, token: first.token });
+  const events = [];
+  const subscription = await library.subscribe('member', (event) => events.push(event), { resume: true });
+  await expect.poll(() => events).toHaveLength(1);
+
+  await first.server.stop();
+  await startTestServer({ memberFeed: fakeMemberFeed(), port: first.port });
+  await expect
+    .poll(() => events, { timeout: 10_000 })
+    .toMatchObject([
+      { seq: 0, data: { snapshot: true, hasToken: true } },
+      { seq: 1, data: { snapshot: true, hasToken: false } },
+    ]);
+
+  library.close();
+  await subscription.closed;
+  expect(subscription.closeReason).toBe('client-closed');
+});
