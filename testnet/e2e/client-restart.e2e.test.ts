@@ -20,7 +20,7 @@ async function start(options) {
   return net;
 }
 
-it("the guide's bot bids once in every step, also after its node was killed", async () => {
+it("the guide's bot bids once in every step and prints its bills, also after its node was killed", async () => {
   const net = await start({});
   const bot = spawn(process.execPath, [BOT, net.nodes[1].dataDir], { stdio: ['ignore', 'pipe', 'inherit'] });
   onTestFinished(() => void bot.kill());
@@ -53,6 +53,10 @@ it("the guide's bot bids once in every step, also after its node was killed", as
   const { items } = await net.node('n01').call('market_listOrders', { member: 'n02' });
   const steps = items.map(({ step }) => step).filter((step) => step >= before && step <= last);
   expect(steps).toEqual(Array.from({ length: last - before + 1 }, (_, i) => last - i));
+
+  // Nobody sells, so the home has its energy from the grid.
+  await net.advance({ toStep: last });
+  await expect.poll(() => printed).toMatch(new RegExp(`^step ${last}: 0 Wh filled, bill -?\\d+\\.\\d{4} EUR`, 'm'));
   expect(bot.exitCode).toBeNull();
 });
 

@@ -112,6 +112,8 @@ it('member follows splits, heals and restarts, on a full and on a light node', a
     await compare();
   }
 
+  expect((await nodes[1].call('node_info')).roles).toContain('light');
+
   // The window has moved, and is as long as that of the list.
   const { step } = (await nodes[0].call('market_listOpenSteps')).items.at(-1);
   expect(step).toBeGreaterThan(24);
