@@ -59,6 +59,11 @@ function initCommand(y: Argv): Argv {
             describe: 'IANA zone, such as Europe/Rome',
           })
           .option('direction', DIRECTION_OPTION)
+          .option('export-meters', {
+            type: 'string',
+            array: true,
+            describe: 'Of the meters whose files state no direction, those that feed in, or none',
+          })
           .option('choose', {
             type: 'string',
             describe:

@@ -1,6 +1,7 @@
 /** The `--choose` option of `community init`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { type FileChoice, fileChoiceSchema, matchesFiles } from '../../../inputs/meter-exports/choices.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -41,15 +42,15 @@ export function parseChoices(texts: readonly string[]): FileChoice[] {
   return [...byFiles.values()];
 }
 
-/** The choices in a community file that is about to be replaced. */
-export function savedChoices(path: string): readonly FileChoice[] {
-  if (!existsSync(path) || !readFileSync(path, 'utf8').includes('fileChoices')) return [];
+/** The choices and directions in a community file that is about to be replaced. */
+export function savedChoices(path: string): Pick<CommunityFile, 'fileChoices' | 'meterDirections'> {
+  if (!existsSync(path) || !/fileChoices|meterDirections/.test(readFileSync(path, 'utf8'))) return {};
   try {
-    return readCommunityFile(path).file.fileChoices ?? [];
+    return readCommunityFile(path).file;
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     printNote(`notice: no choices are kept from the file that is replaced: ${error.message}`);
-    return [];
+    return {};
   }
 }
 

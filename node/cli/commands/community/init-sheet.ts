@@ -35,13 +35,19 @@ export function checkSheetPath(path: string, from: string | undefined): void {
 }
 
 /** A meter without a number goes by its file's name without the date, which also finds next month's download. */
-function nameMeter(meter: FoundMeter, meters: readonly FoundMeter[]): string {
+export function nameMeter(meter: FoundMeter, meters: readonly FoundMeter[]): string {
   if (meter.id !== '') return meter.id;
 
   const stem = meter.fileKey.endsWith('/') ? '' : basename(meter.fileKey);
   const isShorter = stem !== '' && meter.name.toLowerCase().includes(stem);
   return isShorter && matchMeters(keyMeters(meters, []), '', stem).length === 1 ? stem : meter.name;
 }
+
+/** The ids by which a member finds the downloads of these flows. */
+export const listMeterIds = (flows: DraftMember['flows'], meters: readonly FoundMeter[]): string[] =>
+  meters
+    .filter((meter) => meter.flows.some((flow) => flows.includes(flow)))
+    .map((meter) => nameMeter(meter, meters));
 
 export function draftRows(
   members: readonly DraftMember[],
@@ -50,9 +56,7 @@ export function draftRows(
 ): DraftRow[] {
   const measured = members.map(({ name, flows }) => ({
     name,
-    meter: meters
-      .filter((meter) => meter.flows.some((flow) => flows.includes(flow)))
-      .map((meter) => nameMeter(meter, meters))
+    meter: listMeterIds(flows, meters)
       .map((id) => (/[,;|]| [/+] /.test(id) ? `"${id}"` : id))
       .join('; '),
     ...(flows.some(({ needsKwp }) => needsKwp) && { 'pv.kwp': 1 }),

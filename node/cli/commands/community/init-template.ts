@@ -1,5 +1,6 @@
 /** The text of a new community file. */
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
+import type { MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
 import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
 import type { FileChoice } from '../../../inputs/meter-exports/choices.ts';
 import type { FoundMeter, LeftOutFile } from '../../../inputs/meter-exports/folder.ts';
@@ -21,8 +22,11 @@ interface Draft extends Terms {
   readonly choices: readonly FileChoice[];
   readonly leftOut: readonly LeftOutFile[];
   readonly billing: BillingSection;
-  /** The keys that replace the list of members. */
-  readonly sheet: { members: string; readings?: string } | undefined;
+  readonly directions: readonly MeterDirections[];
+  /** The spreadsheet that replaces the list of members. */
+  readonly sheet: string | undefined;
+  /** If set, members find their downloads in this folder, and name no files. */
+  readonly readings: string | undefined;
   /** The path of an export as the community file must give it. */
   pathOf(file: string): string;
 }
@@ -39,8 +43,11 @@ export function flowText({ channel, series, needsKwp }: FoundMeter['flows'][numb
   return `${channel} ${kwhText(totalWh(series))} kWh${needsKwp ? '/kWp' : ''}${gapsText}`;
 }
 
-function memberText({ name, ids, layout, flows }: DraftMember, pathOf: Draft['pathOf']): string {
+function memberText({ name, ids, layout, flows }: DraftMember, { pathOf, readings }: Draft): string {
   const flowLines = flows.flatMap((flow) => {
+    if (readings !== undefined)
+      return flow.needsKwp ? ['pv: { kwp: 1 }, // PLACEHOLDER: set kwp to the size of the plant.'] : [];
+
     const { file, ...options } = flow.source;
     const files =
       typeof file === 'string'
@@ -62,7 +69,7 @@ function memberText({ name, ids, layout, flows }: DraftMember, pathOf: Draft['pa
   return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
 }
 
-function filesText({ choices, leftOut }: Draft): string {
+function filesText({ choices, directions, leftOut, readings }: Draft): string {
   const lines = [
     ...leftOut.map(({ message }) => `// LEFT OUT: ${oneLine(message)}`),
     ...(choices.length === 0
@@ -73,6 +80,10 @@ function filesText({ choices, leftOut }: Draft): string {
           ...choices.map((choice) => `  { ${keysText(choice).join(', ')} },`),
           '],',
         ]),
+    ...(directions.length === 0
+      ? []
+      : [`meterDirections: [${directions.map((own) => `{ ${keysText(own).join(', ')} }`).join(', ')}],`]),
+    ...(readings === undefined ? [] : [`readings: ${literal(readings)},`]),
   ];
   return lines.map((line) => `  ${line}\n`).join('');
 }
@@ -103,16 +114,14 @@ function billingText({ billing }: Draft): string {
   return lines.length === 1 ? `{ ${lines[0]} }` : `{\n${lines.map((line) => `    ${line},\n`).join('')}  }`;
 }
 
-function membersText({ members, bills, pathOf, sheet }: Draft): string {
-  if (sheet)
-    return keysText(sheet)
-      .map((line) => `  ${line},`)
-      .join('\n');
+function membersText(draft: Draft): string {
+  const { members, bills, sheet } = draft;
+  if (sheet !== undefined) return `  members: ${literal(sheet)},`;
 
   return [
     '  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },',
     '  members: [',
-    ...members.map((member) => memberText(member, pathOf)),
+    ...members.map((member) => memberText(member, draft)),
     ...(bills.length > 0
       ? ['    // If a bill includes heating, add to its home: heating: "heat_pump" or "electric"']
       : []),

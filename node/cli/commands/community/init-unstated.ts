@@ -1,0 +1,38 @@
+/** What `community init` asks about files that state no direction or unit. */
+import { findMeterDirection, type MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
+import type { FoundMeter } from '../../../inputs/meter-exports/folder.ts';
+import {
+  type AskedMeter,
+  askDirections,
+  askUnits,
+  findDirectionGuess,
+} from '../../../outputs/billing/from-files/questions.ts';
+import { nameMeter } from './init-sheet.ts';
+
+const ALWAYS = { startMs: 0, endMs: Number.POSITIVE_INFINITY };
+
+/** The meters in the directions that the user has given, and what remains to ask about each. */
+export function applyDirections(found: readonly FoundMeter[], entries: readonly MeterDirections[]) {
+  const read = found.map((meter) => {
+    const id = nameMeter(meter, found);
+    const direction = findMeterDirection(entries, id);
+    const [flows, guess] = [meter.direct(direction), findDirectionGuess(meter, id, ALWAYS, direction)];
+
+    const asked: AskedMeter = {
+      member: meter.holder ?? id,
+      flows: flows.map((flow) => ({ ...flow, meter: id, span: ALWAYS, guess })),
+      isKnown: false,
+    };
+    return { meter: { ...meter, flows }, asked };
+  });
+  return { meters: read.map(({ meter }) => meter), asked: read.map(({ asked }) => asked) };
+}
+
+export function listOpenQuestions(asked: readonly AskedMeter[]): string[] {
+  const answer =
+    'Repeat the command with --force, and --export-meters and the meters that feed in, or --export-meters none.';
+  const questions = [...askDirections(asked, answer), ...askUnits(asked)];
+  return questions.length === 0
+    ? []
+    : ['A study uses the guesses above, but invoices need answers.', ...questions];
+}
