@@ -30,6 +30,8 @@ export type ProfileReadOptions = Pick<ProfileSource, (typeof READ_KEYS)[number]>
 export const profileFlag = (key: string): string => `--${spellFlag(key)}`;
 
 const REPEATABLE = [
+  'export-meters',
+  'exportMeters',
   'update',
   '_',
   '--',

@@ -30,7 +30,7 @@ export function applyDirections(found: readonly FoundMeter[], entries: readonly 
 
 export function listOpenQuestions(asked: readonly AskedMeter[]): string[] {
   const answer =
-    'Repeat the command with --force, and --export-meters and the meters that feed in, or --export-meters none.';
+    'Name those that do with --export-meters METER..., or add --export-meters none, and repeat with --force.';
   const questions = [...askDirections(asked, answer), ...askUnits(asked)];
   return questions.length === 0
     ? []
