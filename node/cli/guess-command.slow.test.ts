@@ -17,7 +17,7 @@ it.each([
   ['info', 'chain info'],
   ['block 5', 'chain block 5'],
   ['tx 12e4', 'chain tx 12e4'],
-  ['logs n03', 'testnet logs n03'],
+  ['logs n03', 'logs --node n03'],
   ['statement n03', 'prosumer statement --member n03'],
   ['chain height', 'chain info'],
   ['market price', 'price now'],

@@ -87,7 +87,7 @@ describe('a mistaken command', () => {
   });
 
   it.each([
-    ['stop', /"wattmesh testnet down", and a node with Ctrl-C/],
+    ['shutdown', /"wattmesh testnet down", and a node with "wattmesh stop"/],
     ['invoice', /mean: wattmesh billing\n/],
     ['help invoices', /mean: wattmesh billing\n/],
     ['help biling clsoe', /mean: wattmesh billing close\n/],

@@ -188,10 +188,13 @@ async function* listDefaults(seconds: number): AsyncGenerator<Candidate> {
 }
 
 /** The folder of `--data-dir` or else the default one, never a testnet's by default. Throws USAGE and FILE_ACCESS. */
-export function requireNodeFolder(options: Pick<NodeOptions, 'dir' | 'data-dir'>): string {
+export function requireNodeFolder(
+  options: Pick<NodeOptions, 'dir' | 'data-dir'>,
+  forTestnet = 'add --node NAME',
+): string {
   const given = options['data-dir'];
   if (given === undefined && options.dir !== undefined)
-    throw usageError('--dir selects no node for this command', 'add --node NAME');
+    throw usageError('--dir selects no node for this command', `for a testnet, ${forTestnet}`);
 
   const dataDir = resolve(given ?? defaultDataDir());
   requireOwnFolder(dataDir);
@@ -199,7 +202,7 @@ export function requireNodeFolder(options: Pick<NodeOptions, 'dir' | 'data-dir'>
 
   throw usageError(
     `there is no node in ${dataDir}`,
-    "name a node's folder with --data-dir DIR, or a testnet's node with --node NAME",
+    `name a node's folder with --data-dir DIR; for a testnet, ${forTestnet}`,
   );
 }
 

@@ -78,6 +78,10 @@ export async function checkPorts(settings: NodeConfig, dataDir: string): Promise
   const { ports } = dataFolder(dataDir);
   const changes = existsSync(ports) ? (await choosePorts(config, ports)).changes : [];
 
+  // A start would draw another substitute than this one.
+  for (const listener of [config.metering, config.p2p, config.rpc, config.homePage])
+    if (listener && changes.some(({ port }) => port === listener.port)) listener.port = 0;
+
   const held: Server[] = [];
   const listen: Listen = (options) =>
     new Promise((resolve) => {

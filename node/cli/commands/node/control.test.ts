@@ -86,8 +86,8 @@ describe('stop', () => {
   });
 
   it.each([
-    ['', 'there is no node in'],
-    ['--dir net', 'add --node NAME'],
+    ['', 'for a testnet, run: wattmesh testnet down'],
+    ['--dir net', 'wattmesh testnet down --dir net'],
     ['--node n01', 'wattmesh testnet kill n01'],
     ['--data-dir net/nodes/n01', 'wattmesh testnet down --dir'],
   ])("leaves a testnet's node alone with %j", async (flags, hint) => {

@@ -48,7 +48,7 @@ export async function printNodeLog(
 ): Promise<void> {
   if (args.node !== undefined) return printTestnetLogs(args, [args.node]);
 
-  const dataDir = requireNodeFolder(args);
+  const dataDir = requireNodeFolder(args, 'run: wattmesh testnet logs');
   const { log } = dataFolder(dataDir);
   const stats = statSync(log, { throwIfNoEntry: false });
   if (stats === undefined) printNote(`the node in ${dataDir} has no log yet`);

@@ -111,11 +111,20 @@ async function stopSelected(options: NodeOptions): Promise<string> {
   const isAddressed = options.rpc || (process.env.WATTMESH_RPC && options['data-dir'] === undefined);
   if (isAddressed) return stopAtAddress(options, null);
 
-  const dataDir = requireNodeFolder(options);
+  const dataDir = requireNodeFolder(options, 'run: wattmesh testnet down');
   requireNoTestnet(dataDir);
 
   if (await isInUse(dataDir)) return stopInFolder(dataDir, options);
-  return readRunningFile(dataDir) === null ? describeStopped(dataDir) : stopAtAddress(options, dataDir);
+  if (readRunningFile(dataDir) === null) return describeStopped(dataDir);
+
+  const message = await unlessGone(stopAtAddress(options, dataDir));
+  if (message !== null) return message;
+
+  throw new WattmeshError({
+    code: 'NODE_NONE',
+    message: `no node answers for ${dataDir}: it was killed, or runs in a container`,
+    remedy: "a killed node's folder is free; stop a container with the tool that started it",
+  });
 }
 
 export async function stop(options: NodeOptions): Promise<void> {
