@@ -21,22 +21,66 @@ export const EXIT_MEANING: Record<keyof typeof EXIT, string> = {
   interrupted: 'interrupted by a signal',
 };
 
-/** A command's help text, wrapped at `width`; null disables wrapping. */
-export async function helpOf(words: readonly string[], width: number | null = WIDTH): Promise<string> {
-  const help = await (await createParser(words)).wrap(width).getHelp();
-  return help.replaceAll(`${DATA_HOME}/`, '$XDG_DATA_HOME/');
+interface CommandHelp {
+  /** Such as `chain info`; empty for the program itself. */
+  name: string;
+  help: string;
 }
 
-async function sectionsOf(words: readonly string[]): Promise<string[]> {
-  const help = await helpOf(words);
-  const title = `${'#'.repeat(words.length + 2)} wattmesh ${words.join(' ')}`.trimEnd();
-  const sections = [
-    words.length === 0 ? fenced('text', groupCommands(help)) : `${title}\n\n${fenced('text', help)}`,
-  ];
+/** An option's row, with the lines that continue it. */
+const OPTION_ROW = /^ {2,6}(?:-\w, )?(--[\w-]+) .*\n(?: {10,}\S.*\n)*/gm;
+
+/** An option that this many commands describe alike is described once. */
+const MIN_SHARING = 20;
+const IN_EVERY_COMMAND = ['--help', '--version'];
+
+export const SHARED_OPTIONS_NOTE =
+  'A command names the shared options that it takes. All take --help and --version.';
+
+async function listHelp(words: readonly string[], width: number | null): Promise<CommandHelp[]> {
+  const text = await (await createParser(words)).wrap(width).getHelp();
+  const help = `${text.replaceAll(`${DATA_HOME}/`, '$XDG_DATA_HOME/')}\n`;
+
+  const all = [{ name: words.join(' '), help }];
   for (const inner of listCommands(help)) {
-    if (inner.length === words.length + 1) sections.push(...(await sectionsOf(inner)));
+    if (inner.length === words.length + 1) all.push(...(await listHelp(inner, width)));
   }
-  return sections;
+  return all;
+}
+
+const describeOption = (row: string): string => row.trim().split(/\s+/).slice(1).join(' ');
+
+/** Maps each shared option to its most frequent description. */
+function findSharedOptions(commands: readonly CommandHelp[]): Map<string, string> {
+  const counts = new Map<string, number>();
+  const shared = new Map<string, string>();
+
+  for (const [row, option = ''] of commands.flatMap(({ help }) => [...help.matchAll(OPTION_ROW)])) {
+    const count = (counts.get(option + describeOption(row)) ?? 0) + 1;
+    counts.set(option + describeOption(row), count);
+    if (count >= MIN_SHARING && count > (counts.get(`${option}${shared.get(option)}`) ?? 0))
+      shared.set(option, describeOption(row));
+  }
+  return new Map([...shared].filter(([option]) => !IN_EVERY_COMMAND.includes(option)));
+}
+
+/** Every command's help, wrapped at `width` unless that is null, with only the names of its shared options. */
+export async function readCommands(
+  width: number | null,
+): Promise<{ root: string; commands: CommandHelp[]; shared: Map<string, string> }> {
+  const [root, ...all] = await listHelp([], width);
+  const shared = findSharedOptions(all);
+
+  const commands = all.map(({ name, help }) => {
+    const taken: string[] = [];
+    const own = help.replace(OPTION_ROW, (row, option: string) => {
+      if (shared.get(option) === describeOption(row)) taken.push(option);
+      return taken.includes(option) || IN_EVERY_COMMAND.includes(option) ? '' : row;
+    });
+    const text = own.replace(/^[A-Z].*:\n(\n|$(?!\n))/gm, '').trimEnd();
+    return { name, help: taken.length === 0 ? text : `${text}\n\nShared options: ${taken.join(' ')}` };
+  });
+  return { root: root!.help.trimEnd(), commands, shared };
 }
 
 /** Runs `work` with machine-independent default paths. */
@@ -58,6 +102,7 @@ export function cliPage(): Promise<string> {
       EXIT_MEANING[name as keyof typeof EXIT],
     ]);
     const variables = Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => [code(name), text]);
+    const { root, commands, shared } = await readCommands(WIDTH);
     return page('Command line', [
       'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Results go to stdout, diagnostics to stderr. `--json` prints the result as JSON.',
       'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder.',
@@ -65,8 +110,17 @@ export function cliPage(): Promise<string> {
       'Every [setting of a node](config.md) has a variable, such as `WATTMESH_P2P_PORT` for `p2p.port`, or `WATTMESH_KEYS_PASSWORD_FILE` for `keysPasswordFile`. These are the others:',
       table(['Variable', 'Meaning'], variables),
       `## Exit codes\n\n${table(['Code', 'Meaning'], exits)}\n\nAn error prints \`error: MESSAGE (${code('CODE').replaceAll('`', '')})\` and, on the next line, what to do. All codes: [errors.md](errors.md).`,
+      `## Shared options\n\n${SHARED_OPTIONS_NOTE}`,
+      table(
+        ['Option', 'Meaning'],
+        [...shared].map(([option, text]) => [code(option), text]),
+      ),
       `## Commands`,
-      ...(await sectionsOf([])),
+      fenced('text', groupCommands(root)),
+      ...commands.map(
+        ({ name, help }) =>
+          `${'#'.repeat(name.split(' ').length + 2)} wattmesh ${name}\n\n${fenced('text', help)}`,
+      ),
     ]);
   });
 }

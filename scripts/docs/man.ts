@@ -1,10 +1,9 @@
 /** `wattmesh.1`: the man page, from the same help as `cli.md`. */
 
-import { listCommands } from '../../node/cli/command-help.ts';
 import { ENVIRONMENT_VARIABLES } from '../../node/cli/environment.ts';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import packageJson from '../../package.json' with { type: 'json' };
-import { EXIT_MEANING, helpOf, withPlainPaths } from './cli.ts';
+import { EXIT_MEANING, readCommands, SHARED_OPTIONS_NOTE, withPlainPaths } from './cli.ts';
 
 /** Escapes text, so that roff reads no line as a request and no character as an escape. */
 export function roff(text: string): string {
@@ -37,20 +36,11 @@ function bodyOf(help: string): string {
     if (title !== undefined) {
       section = title;
       if (title === 'Examples') blocks.push('.PP\nExamples:');
-    } else if (line.trim() === '' || section === 'Commands' || /^ +(?:--version|-h, --help) /.test(line))
-      continue;
+    } else if (line.startsWith('Shared options: ')) blocks.push(`.PP\n${roff(line)}`);
+    else if (line.trim() === '' || section === 'Commands') continue;
     else blocks.push(section === '' ? `.PP\n${roff(line.trim())}` : (itemOf(line) ?? roff(line.trim())));
   }
   return blocks.join('\n');
-}
-
-async function sectionsOf(words: readonly string[]): Promise<string[]> {
-  const help = await helpOf(words, null);
-  const own = words.length === 0 ? [] : [`.SS ${roff(`wattmesh ${words.join(' ')}`)}\n${bodyOf(help)}`];
-  const inner = listCommands(help).filter((one) => one.length === words.length + 1);
-  const all: string[] = [];
-  for (const one of inner) all.push(...(await sectionsOf(one)));
-  return [...own, ...all];
 }
 
 export function manPage(): Promise<string> {
@@ -58,13 +48,17 @@ export function manPage(): Promise<string> {
     const exits = Object.entries(EXIT).map(([name, code]) =>
       item(String(code), EXIT_MEANING[name as keyof typeof EXIT]),
     );
+    const { commands, shared } = await readCommands(null);
+    const sections = commands.map(({ name, help }) => `.SS ${roff(`wattmesh ${name}`)}\n${bodyOf(help)}`);
     const page = [
       '.\\" Made by node scripts/generate-docs.mjs from the code. Do not edit.',
       `.TH WATTMESH 1 "" "wattmesh ${packageJson.version}" "User Commands"`,
       `.SH NAME\nwattmesh \\- ${roff('energy community node: a local market settled on a proof-of-work chain')}`,
       '.SH SYNOPSIS\n.B wattmesh\n.I COMMAND\n[\\fIOPTIONS\\fR]',
       `.SH DESCRIPTION\n${roff('Results go to stdout, diagnostics to stderr. --json prints the result as JSON. Select a node with --rpc, --data-dir or --node. The default is the first responding node of the most recent testnet, then the node in the default data folder.')}`,
-      `.SH COMMANDS\n${(await sectionsOf([])).join('\n')}`,
+      `.SH SHARED OPTIONS\n${roff(SHARED_OPTIONS_NOTE)}`,
+      ...[...shared].map(([option, text]) => item(option, text)),
+      `.SH COMMANDS\n${sections.join('\n')}`,
       `.SH EXIT STATUS\n${exits.join('\n')}`,
       `.SH ENVIRONMENT\n${[
         item(
