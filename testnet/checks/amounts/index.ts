@@ -78,20 +78,22 @@ export async function checkAmounts(evidence: MarketEvidence, sources: Sources): 
     observed: memberSteps,
     evidence: `${memberSteps} member-steps recomputed from ${verification.height} blocks`,
   };
-  const unsettled = { skip: 'no final block settles a step' };
-  const unread = gap ?? (!data.complete && { unread: NO_CHAIN });
-  const refused = replay.refusedHeight !== null && {
-    unread: `the model stopped at block ${replay.refusedHeight}`,
-  };
+  const skip = 'no final block settles a step';
+
+  // Unread blocks outrank a model that stopped, and either outranks an audit's own findings.
+  const unread = gap ?? (data.complete ? null : { unread: NO_CHAIN });
+  const stopped =
+    replay.refusedHeight === null ? null : { unread: `the model stopped at block ${replay.refusedHeight}` };
+  const unexecuted = unread ?? stopped;
 
   return [
     concludeCheck(NAMES.terms, terms),
-    concludeCheck(NAMES.replay, { ...unsettled, ...recomputed, ...replay.divergence, ...unread }),
-    concludeCheck(NAMES.statements, { ...unsettled, ...(await statements.finish()), ...refused, ...unread }),
+    concludeCheck(NAMES.replay, { skip, ...recomputed, ...replay.divergence, ...unread }),
+    concludeCheck(NAMES.statements, { skip, ...(await statements.finish()), ...unexecuted }),
     concludeCheck(NAMES.oracles, { ...(await oracles.finish()), ...unread }),
-    concludeCheck(NAMES.auction, { ...(await auction.finish()), ...refused, ...unread }),
+    concludeCheck(NAMES.auction, { ...(await auction.finish()), ...unexecuted }),
     ...skipIfPruned(evidence, [
-      concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(!data.complete && unread) }),
+      concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(data.complete ? null : unread) }),
     ]),
   ];
 }

@@ -27,7 +27,9 @@ export function readSolarLog(path: string): SolarSample[] {
   const samples: SolarSample[] = [];
   for (const [, time, energy] of lines) {
     const sample = { atMs: Number(time), pvWh: Number(energy) };
-    // After the clock was set back, the samples ahead of it would look like a reset. A fall by weeks is a lost date.
+
+    // If the clock was corrected backwards, the samples ahead of it would look like a reset of the counter: drop them.
+    // If time jumps back by over 40 days, the clock lost its date instead: keep them.
     const fallMs = (samples.at(-1)?.atMs ?? 0) - sample.atMs;
     while (fallMs < KEEP_MS && (samples.at(-1)?.atMs ?? 0) > sample.atMs) samples.pop();
     samples.push(sample);

@@ -60,10 +60,15 @@ function commonRange(source: CommunitySource, inputs: readonly Coverage[], warn:
     const remedy = 'choose days within the data, or remove the key';
     throw source.fail(['period'], `does not overlap the data: ${limits}`, remedy);
   }
-  const isCut = (['startMs', 'endMs'] as const).some((edge) =>
-    (Number.isFinite(asked[edge]) ? [asked] : inputs).some((wanted) => wanted[edge] !== range[edge]),
-  );
-  if (isCut) warn(`only ${rangeText(range, timeZone)} is used, because ${limits}`);
+
+  // Without a period, all of every input is wanted.
+  const startsLater = Number.isFinite(asked.startMs)
+    ? asked.startMs < range.startMs
+    : inputs.some(({ startMs }) => startMs < range.startMs);
+  const endsEarlier = Number.isFinite(asked.endMs)
+    ? asked.endMs > range.endMs
+    : inputs.some(({ endMs }) => endMs > range.endMs);
+  if (startsLater || endsEarlier) warn(`only ${rangeText(range, timeZone)} is used, because ${limits}`);
   return range;
 }
 

@@ -74,8 +74,10 @@ const VARIANTS = {
 } satisfies Record<string, (plan: Plan) => Plan>;
 export type Protocol = keyof typeof VARIANTS | 'miner-changes';
 
+const LATER_TURNS = ['upgrade', '5', '7', 'upgrade', '5', '6-to-7', '5-to-7', '7'] as const;
+
 /** By seed, in turn. */
-const PROTOCOLS = ['6', 'upgrade', '5', '7', 'upgrade', '5', '6-to-7', '5-to-7', '7'] as const;
+const PROTOCOLS = ['miner-changes', ...LATER_TURNS, '6', ...LATER_TURNS] as const;
 
 export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   const { nodes, everything, pace = 'lesson' } = options;
@@ -83,14 +85,17 @@ export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
   return withLightNodes(drawFullNodes(seed, options), options.lights ?? (isTurn ? 2 : 0));
 }
 
+/** Miner changes need enough nodes, and choose their own faults. */
+function chooseProtocol(seed: bigint, { everything, nodes = CHANGING_NODES }: DrawOptions): Protocol {
+  const turn = PROTOCOLS[Number(seed % BigInt(PROTOCOLS.length))]!;
+  return turn === 'miner-changes' && (everything || nodes < CHANGING_NODES) ? '6' : turn;
+}
+
 function drawFullNodes(seed: bigint, options: DrawOptions): Plan {
-  const protocol = options.protocol ?? PROTOCOLS[Number(seed % BigInt(PROTOCOLS.length))]!;
   if (options.pace === 'founded') return drawFounded(seed, options);
-  const { nodes = CHANGING_NODES } = options;
-  // By default every second version 6 seed, where there are enough nodes.
-  const isTurn =
-    options.protocol === undefined && !options.everything && seed % 18n === 0n && nodes >= CHANGING_NODES;
-  if (protocol === 'miner-changes' || isTurn) {
+
+  const { protocol = chooseProtocol(seed, options), nodes = CHANGING_NODES } = options;
+  if (protocol === 'miner-changes') {
     return withMinerChanges(drawVersion5(seed, { ...options, nodes: Math.max(nodes, CHANGING_NODES) }));
   }
   return VARIANTS[protocol](drawVersion5(seed, options));
