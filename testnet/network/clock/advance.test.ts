@@ -1,10 +1,13 @@
 /** Which blocks an advance allows. `waiting.slow.test.ts` tests where it ends. */
 import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { faultsPath } from '../../../node/daemon/testnet-support/faults-file.ts';
+import { ownRecord } from '../../launcher/processes.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../testing/scripted-testnet.ts';
 import type { NetworkParts } from '../parts.ts';
 import { advance } from './advance.ts';
+import { advanceFor } from './requested-advance.ts';
 
 let net: ScriptedTestnet;
 let parts: NetworkParts;
@@ -26,6 +29,16 @@ const listGoals = () => parts.clock.runTo.mock.calls.map(([goal, , mining]) => (
 function isolateN03() {
   writeFileSync(faultsPath(net.testnet.dir), JSON.stringify({ links: {}, skewsMs: { n03: -60_000 } }));
 }
+
+it("counts a command's steps from the last settled one", async () => {
+  const path = join(net.testnet.dir, 'advance');
+  writeFileSync(`${path}.request`, '');
+  parts.clock.runTo.mockImplementation(async () => net.setAll({ height: net.nodes.n01.height + 1 }));
+
+  // Step 2 was settled at height 36, and step 5 is at 54.
+  const advanced = await advanceFor(parts, { path, sender: ownRecord(net.testnet.dir) }, { steps: 3 });
+  expect(advanced).toMatchObject({ from: { settledStep: 2 }, settledStep: 5, height: 54 });
+});
 
 it('mines one more block where rivals tie at the goal', async () => {
   parts.clock.runTo.mockImplementationOnce(async () => {

@@ -35,6 +35,7 @@ function fakeNode() {
   vi.spyOn(pool, 'clientOf').mockReturnValue({
     async call(method, params) {
       if (!node.isUp) throw failWith('NODE_UNREACHABLE');
+      if (method === 'chain_getInfo') node.beforeInfo?.();
       return answers[method](params);
     },
     async subscribe(_, onEvent) {
@@ -111,6 +112,29 @@ it('goes back with a saved testnet, whose final blocks follow from the last comm
     { event: 'block', hash: 'b4' },
     { event: 'final', height: 3, hash: 'b3' },
   ]);
+});
+
+it('shows a block before it calls it final, although the node was faster', async () => {
+  const node = fakeNode();
+  const command = runTyped(`chain blocks --follow --json --rpc ${NODE_URL}`);
+  await hasPrinted(process.stderr, 'following');
+
+  // Block 4 arrives and becomes final just after the follower has read block 3.
+  node.chain = ['g', 'a1', 'a2', 'a3'];
+  process.stdout.write.mockImplementationOnce(() => {
+    node.beforeInfo = () => {
+      Object.assign(node, { chain: [...node.chain, 'a4'], finalHeight: 4, beforeInfo: undefined });
+      setImmediate(node.ring);
+    };
+    return true;
+  });
+  node.ring();
+  await hasPrinted(process.stdout, '"final"');
+  const events = process.stdout.write.mock.calls.map(([line]) => JSON.parse(line));
+  interrupt('the test');
+  await command;
+
+  expect(events.map(({ event, height }) => `${event} ${height}`)).toEqual(['block 3', 'block 4', 'final 4']);
 });
 
 it('starts at --from, and prints JSON lines', async () => {
