@@ -12,7 +12,7 @@ import { markPaced, readPacedMark } from '../../../../testnet/launcher/paced-mar
 import { ownRecord } from '../../../../testnet/launcher/processes.ts';
 import { readClock, writeClock, writeState } from '../../../../testnet/launcher/state.ts';
 import * as launcher from '../../../../testnet/launcher/up.ts';
-import { sweepRequests } from '../../../../testnet/network/clock/clock-requests.ts';
+import { sweepRequests, writeAnswer } from '../../../../testnet/network/clock/clock-requests.ts';
 import { superviseTestnet } from '../../../../testnet/network/supervisor.ts';
 import { type ScriptedTestnet, scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import { gatedDevHandlers } from '../../../daemon/api/dev-gate.ts';
@@ -142,9 +142,34 @@ describe('lab_advance', () => {
     expect(sweepRequests(dir)).toEqual([]);
   });
 
-  it.each([[{ waitSeconds: 181 }], [{ steps: 1, seconds: 1 }]])('refuses %j', async (given) => {
-    await expect(advance(given)).rejects.toMatchObject({ name: 'ZodError' });
+  it('gives up on a supervisor that hangs in the middle of the advance', async () => {
+    const begun = advance({ waitSeconds: 60 });
+    await until('the request is written', () => sweepRequests(dir).length > 0);
+    writeAnswer(sweepRequests(dir)[0], { progress: { done: 1, total: 9 } });
+    shiftSystemClock(70_001);
+
+    await expect(begun).rejects.toMatchObject({
+      code: 'ADVANCE_TIMEOUT',
+      message: expect.stringContaining('does not answer'),
+    });
   });
+
+  it('passes on the miners of "by"', async () => {
+    const asked = advance({ blocks: 3, by: ['n02', 'n04'] });
+    await until('the request is written', () => sweepRequests(dir).length > 0);
+    const [request] = sweepRequests(dir);
+    writeAnswer(request, { error: { code: 'USAGE', message: '', remedy: '' } });
+
+    await expect(asked).rejects.toMatchObject({ code: 'USAGE' });
+    expect(request.goal).toEqual({ blocks: 3, by: ['n02', 'n04'] });
+  });
+
+  it.each([[{ waitSeconds: 181 }], [{ by: ['n01'] }], [{ steps: 1, seconds: 1 }]])(
+    'refuses %j',
+    async (given) => {
+      await expect(advance(given)).rejects.toMatchObject({ name: 'ZodError' });
+    },
+  );
 });
 
 describe('save', () => {

@@ -93,7 +93,7 @@ function runCommand(
 /** Runs `testnet advance`, and returns its result or throws its error. */
 async function advance(folder: string, given: Params<'lab_advance'>): Promise<Result<'lab_advance'>> {
   const flags = Object.entries(given).flatMap(([name, value]) =>
-    value === undefined ? [] : `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}=${value}`,
+    [value ?? []].flat().map((each) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}=${each}`),
   );
   const words = ['advance', ...flags, '--json', '--json-errors', '--dir', folder];
   const { exitCode, output, stdout } = await whileRunning(
