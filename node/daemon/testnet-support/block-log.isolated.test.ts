@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import { createBlockLog } from './block-log.ts';
 import { findBranches, trimBranches } from './branches.ts';
 
@@ -8,10 +9,12 @@ const nodes = new Map();
 vi.mock('../rpc/client-pool.ts', () => ({
   callOf:
     ({ url }) =>
-    async (method, { from, limit }) => {
+    async (method, { from, limit, orphan, hash }) => {
       const { chain, reorgs, side } = nodes.get(url);
-      if (method === 'chain_getReorgs') return reorgs;
-      if (method === 'chain_getTree') return { items: [...chain, ...side] };
+      if (method === 'chain_getReorgs')
+        return reorgs.filter(({ oldHash }) => oldHash === (orphan ?? oldHash));
+      if (method === 'chain_getBlock' && !side.some((block) => block.hash === hash))
+        throw new WattmeshError({ code: 'BLOCK_NOT_FOUND', message: '', remedy: '' });
       return {
         items: chain
           .slice(0, from + 1)
@@ -43,17 +46,44 @@ function follow(name, chain, finalHeight = 30) {
     oldHeight: old.height,
     forkHash: first.parent,
     forkHeight: first.height - 1,
+    newHeight: chain.length - 1,
+    depth: side.length,
+    blocks: side,
   };
-  nodes.set(name, { chain, finalHeight, side, reorgs: reorg ? [reorg, ...before.reorgs] : before.reorgs });
+  nodes.set(name, {
+    ...before,
+    chain,
+    finalHeight,
+    side,
+    reorgs: reorg ? [reorg, ...before.reorgs] : before.reorgs,
+  });
+}
+
+/** A node forgets its side blocks, and counts its reorganisations from 0. */
+function restart(name) {
+  Object.assign(nodes.get(name), { side: [], uncounted: nodes.get(name).reorgs.length });
+}
+
+async function survey(groups) {
+  const answers = [...nodes].map(([name, { chain, reorgs, finalHeight, uncounted = 0 }]) => {
+    const { hash, height } = chain.at(-1);
+    return {
+      name,
+      url: name,
+      pid: 1,
+      roles: [],
+      hash,
+      height,
+      finalHeight,
+      reorgs: reorgs.length - uncounted,
+    };
+  });
+  const branches = findBranches(log.blocks, groups, await log.update(answers));
+  return trimBranches(branches, 30);
 }
 
 async function look(groups) {
-  const answers = [...nodes].map(([name, { chain, reorgs, finalHeight }]) => {
-    const { hash, height } = chain.at(-1);
-    return { name, url: name, pid: 1, roles: [], hash, height, finalHeight, reorgs: reorgs.length };
-  });
-  const branches = findBranches(log.blocks, groups, await log.update(answers));
-  return trimBranches(branches, 30).map(({ fork, dropped, nodes, blocks }) =>
+  return (await survey(groups)).map(({ fork, dropped, nodes, blocks }) =>
     [dropped ? 'dropped' : 'followed', fork?.hash ?? 'trunk', blocks[0].hash, nodes.join()].join(' '),
   );
 }
@@ -112,6 +142,32 @@ describe('the branches of a testnet', () => {
     expect(await look([['n1', 'n2']])).toEqual(['followed trunk a375 n1,n2', 'dropped c40 b49 n2']);
   });
 
+  it('keep a dropped branch and its count after a restart, which leaves nobody with its blocks', async () => {
+    follow('n1', grow(COMMON, 'b', 3));
+    follow('n1', grow(COMMON, 'a', 4));
+    const branch = { dropped: true, race: false, nodes: ['n1'], blocks: Array(3).fill({ author: 'b' }) };
+    expect((await survey([['n1']]))[1]).toMatchObject({ ...branch, holders: ['n1'] });
+
+    restart('n1');
+    expect((await survey([['n1']]))[1]).toMatchObject({ ...branch, holders: [] });
+    log = createBlockLog();
+    expect((await survey([['n1']]))[1]).toMatchObject({ ...branch, holders: [] });
+    expect(log.countReorgs({ name: 'n1', reorgs: 0, maxReorgDepth: 0 })).toEqual({
+      reorgs: 1,
+      maxReorgDepth: 3,
+    });
+  });
+
+  it('show the blocks that a wiped node lost, unless the others follow them', async () => {
+    follow('n1', grow(COMMON, 'a', 8));
+    follow('n2', grow(COMMON, 'b', 4));
+    follow('n3', grow(COMMON, 'a', 6));
+    await look([['n1', 'n3'], ['n2']]);
+
+    for (const name of ['n2', 'n3']) nodes.get(name).chain = COMMON.slice(0, 20);
+    expect(await look([['n1', 'n2', 'n3']])).toEqual(['followed trunk a48 n1,n2,n3', 'dropped c40 b44 n2']);
+  });
+
   it.each([
     ['forget an old race', 2, []],
     ['keep the one block of a miner that was cut off', 20, ['dropped c40 b41 n2']],
@@ -120,7 +176,7 @@ describe('the branches of a testnet', () => {
     follow('n2', grow(COMMON, 'b', 1));
     await look([['n1', 'n2']]);
 
-    for (const name of ['n1', 'n2']) follow(name, grow(COMMON, 'a', 60));
+    for (const height of [2, 60]) for (const name of ['n1', 'n2']) follow(name, grow(COMMON, 'a', height));
     expect(await look([['n1', 'n2']])).toEqual(['followed trunk a100 n1,n2', ...kept]);
   });
 });

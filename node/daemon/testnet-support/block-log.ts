@@ -1,11 +1,12 @@
 /** Collects the headers of every branch that a testnet's nodes follow or have left. */
 
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { callOf, type RpcCall } from '../rpc/client-pool.ts';
 import { MAX_LIMIT } from '../rpc/schema/common.ts';
 import type { LabNode } from '../rpc/schema/lab.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { LONG_BRANCH, type SeenBlock, type SeenBlocks, walkBack } from './branches.ts';
+import { LONG_LAG, type SeenBlock, type SeenBlocks, walkBack } from './branches.ts';
 
 const ANSWER_LIMIT_MS = 3000;
 /** Heights kept below the highest tip: over an hour at the demo's pace. */
@@ -39,38 +40,55 @@ async function readChain(blocks: Blocks, call: RpcCall, node: Follower, floor: n
   }
 }
 
-/** Records the branch that a node has left. Finality deletes such a branch from the node, which leaves only its ends. */
-async function readDropped(blocks: Blocks, call: RpcCall, node: Follower, reorg: Reorg, lastTip: string) {
-  const { oldHash, oldHeight, forkHash, forkHeight } = reorg;
-  const listAbove = (hash: string) => [...walkBack(blocks, hash)].filter(({ height }) => height > forkHeight);
-  const isLinked = (hash: string): boolean => listAbove(hash).at(-1)?.parent === forkHash;
+function buildsOn(blocks: Blocks, tip: string, ancestor: SeenBlock): boolean {
+  for (const block of walkBack(blocks, tip)) if (block.height <= ancestor.height) return block === ancestor;
+  return false;
+}
 
-  if (!isLinked(oldHash) && oldHeight > node.finalHeight && !node.roles.includes('light')) {
-    const depth = Math.min(MAX_LIMIT, Math.max(node.height, oldHeight) - forkHeight + CONTEXT_HEIGHTS);
-    keep(blocks, (await call('chain_getTree', { depth })).items);
-  }
-
-  if (!isLinked(oldHash)) {
-    const isSameBranch = isLinked(lastTip) && !listAbove(node.hash).some(({ hash }) => hash === lastTip);
-    const parent = isSameBranch && blocks.get(lastTip)!.height < oldHeight ? lastTip : forkHash;
-    keep(blocks, [{ height: oldHeight, hash: oldHash, parent, author: null }]);
-  }
-
-  const tip = blocks.get(oldHash)!;
+function markLeft(tip: SeenBlock, node: Follower): void {
   tip.leftBy = (tip.leftBy ?? new Set<string>()).add(node.name);
 }
 
-/** The node's reorganisations that are not recorded yet. `before` is its last answer. */
-async function readReorgs(blocks: Blocks, call: RpcCall, node: Follower, before: Follower | undefined) {
-  // A node counts its reorganisations from its start.
-  if (node.reorgs === (before?.pid === node.pid ? before.reorgs : 0)) return [];
+const isRace = ({ depth, oldHeight, newHeight }: Reorg): boolean =>
+  depth === 1 && newHeight - oldHeight < LONG_LAG;
 
-  const reorgs = await call('chain_getReorgs', { limit: REORGS_READ });
-  return reorgs.filter(({ oldHash }) => !blocks.get(oldHash)?.leftBy?.has(node.name));
+/** Records the branch that a node has left. The node's record of it outlasts the blocks. */
+async function readDropped(blocks: Blocks, call: RpcCall, node: Follower, reorg: Reorg): Promise<void> {
+  const { oldHash, oldHeight, forkHash, forkHeight } = reorg;
+
+  if (![...walkBack(blocks, oldHash)].some(({ parent }) => parent === forkHash)) {
+    const [record] = await call('chain_getReorgs', { limit: 1, orphan: oldHash, blocks: true });
+    // An ended testnet of a release up to 0.10.0 names only the ends.
+    const dropped = record?.blocks ?? [{ height: oldHeight, hash: oldHash, author: null }];
+    keep(
+      blocks,
+      dropped.map((block, i) => ({ ...block, parent: dropped[i - 1]?.hash ?? record?.forkHash ?? forkHash })),
+    );
+  }
+
+  const tip = blocks.get(oldHash)!;
+  markLeft(tip, node);
+  tip.wasBehind ||= !isRace(reorg);
+  if (forkHeight >= node.finalHeight && !node.roles.includes('light'))
+    tip.keptBy = (tip.keptBy ?? new Set<string>()).add(node.name);
+}
+
+/** Asks a node whether it still stores the branches that it dropped. */
+async function checkKept(blocks: Blocks, call: RpcCall, node: Follower): Promise<void> {
+  for (const { hash, keptBy } of blocks.values()) {
+    if (!keptBy?.has(node.name)) continue;
+
+    await call('chain_getBlock', { hash }).catch((error: unknown) => {
+      if (!(error instanceof WattmeshError) || error.code !== 'BLOCK_NOT_FOUND') throw error;
+      keptBy.delete(node.name);
+    });
+  }
 }
 
 export interface BlockLog {
   readonly blocks: SeenBlocks;
+  /** Counts a node's reorganisations across its restarts. */
+  countReorgs(node: LabNode): Pick<LabNode, 'reorgs' | 'maxReorgDepth'>;
   /** Reads what is new, and returns the tips of the nodes that are not too far behind to be placed. */
   update(nodes: readonly Follower[]): Promise<Map<string, string>>;
 }
@@ -78,6 +96,8 @@ export interface BlockLog {
 export function createBlockLog(): BlockLog {
   const blocks: Blocks = new Map();
   const read = new Map<string, Follower>();
+  /** By node, the depth of each of its reorganisations. */
+  const depths = new Map<string, Map<string, number>>();
 
   /** `linked` collects the tips whose chains are known down to `floor`. */
   const readNode = async (
@@ -88,9 +108,16 @@ export function createBlockLog(): BlockLog {
   ): Promise<void> => {
     const call = callOf({ url: node.url, timeoutMs: ANSWER_LIMIT_MS });
     const before = read.get(node.name);
-    const reorgs = (await readReorgs(blocks, call, node, before)).filter(
-      ({ forkHeight }) => forkHeight >= oldest,
-    );
+
+    // A node counts its reorganisations from its start, but also lists the earlier ones.
+    const hasNews = before?.pid !== node.pid || before.reorgs !== node.reorgs;
+    const listed = hasNews ? await call('chain_getReorgs', { limit: before ? REORGS_READ : MAX_LIMIT }) : [];
+    for (const { atMs, oldHash, depth } of listed)
+      getOrInsert(depths, node.name, () => new Map()).set(`${atMs} ${oldHash}`, depth);
+
+    const reorgs = listed
+      .filter((reorg) => reorg.forkHeight >= (isRace(reorg) ? floor : oldest))
+      .filter(({ oldHash }) => !blocks.get(oldHash)?.leftBy?.has(node.name));
 
     if (reorgs.length > 0 || !linked.has(node.hash)) {
       const lowest = Math.min(floor, ...reorgs.map(({ forkHeight }) => forkHeight));
@@ -98,12 +125,22 @@ export function createBlockLog(): BlockLog {
       linked.add(node.hash);
     }
 
-    for (const reorg of reorgs) await readDropped(blocks, call, node, reorg, before?.hash ?? '');
+    for (const reorg of reorgs) await readDropped(blocks, call, node, reorg);
+    await checkKept(blocks, call, node);
+
+    // Damage and a deep fork take blocks from a node without a record.
+    const lastTip = blocks.get(before?.hash ?? '');
+    if (lastTip !== undefined && !buildsOn(blocks, node.hash, lastTip)) markLeft(lastTip, node);
     read.set(node.name, node);
   };
 
   return {
     blocks,
+    countReorgs({ name, reorgs, maxReorgDepth }) {
+      const known = [...(depths.get(name)?.values() ?? [])];
+      if (reorgs === null) return { reorgs, maxReorgDepth };
+      return { reorgs: Math.max(reorgs, known.length), maxReorgDepth: Math.max(maxReorgDepth!, ...known) };
+    },
     async update(nodes) {
       const top = Math.max(0, ...nodes.map(({ height }) => height));
       const oldest = Math.max(0, top - KEPT_HEIGHTS);
@@ -127,8 +164,7 @@ export function createBlockLog(): BlockLog {
       }
 
       const placed = near.filter(({ hash }) => linked.has(hash));
-      for (const { hash, height } of placed)
-        if (top - height >= LONG_BRANCH) blocks.get(hash)!.wasBehind = true;
+      for (const { hash, height } of placed) if (top - height >= LONG_LAG) blocks.get(hash)!.wasBehind = true;
       return new Map(placed.map(({ name, hash }) => [name, hash]));
     },
   };

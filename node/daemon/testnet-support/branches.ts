@@ -10,12 +10,14 @@ export interface SeenBlock {
   author: string | null;
   /** Nodes that had this block as their tip, and left it in a reorganisation. */
   leftBy?: Set<string>;
+  /** Those of them that still store it. A restart or finality deletes a dropped branch. */
+  keptBy?: Set<string>;
   /** It was still a node's tip when others were well ahead. */
   wasBehind?: boolean;
 }
 
-/** A branch that is this long, or is followed this far behind the highest tip, is more than a race between miners. */
-export const LONG_BRANCH = 4;
+/** A block that is followed this far behind the highest tip is more than a race between miners. */
+export const LONG_LAG = 4;
 
 export type SeenBlocks = ReadonlyMap<string, SeenBlock>;
 
@@ -102,12 +104,13 @@ export function findBranches(
     // What hangs on no known block is the rest of an old branch, or a part of the chain that a node is syncing.
     if (followers === null && fork === undefined) return;
 
-    const isBrief = tip.height - (fork?.height ?? 0) < LONG_BRANCH && !own.some(({ wasBehind }) => wasBehind);
+    const isBrief = tip.height === (fork?.height ?? 0) + 1 && !tip.wasBehind;
     branches.push({
       fork: fork === undefined ? null : { height: fork.height, hash: fork.hash },
       dropped: followers === null,
       race: followers === null && isBrief,
       nodes: followers ?? leavers.get(own.at(-1)!.hash)!,
+      ...(followers === null && { holders: [...(tip.keptBy ?? [])].sort() }),
       blocks: own.map(({ height, hash, author }) => ({ height, hash, author })),
     });
   };

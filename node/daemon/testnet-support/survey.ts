@@ -133,7 +133,7 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
 
     const guests = findGuests(nodes);
     return {
-      nodes,
+      nodes: nodes.map((node) => ({ ...node, ...log.countReorgs(node) })),
       guests,
       groups,
       branches,

@@ -56,7 +56,7 @@ function labNode() {
     height: uint32().nullable(),
     hash: hash().nullable(),
     finalHeight: uint32().nullable(),
-    reorgs: uint32().nullable(),
+    reorgs: uint32().nullable().describe('also those from before a restart'),
     maxReorgDepth: uint32().nullable(),
     staleBlocks: uint32().nullable(),
     hashesPerSecond: uint().nullable(),
@@ -71,8 +71,11 @@ function labBranch() {
       .nullable()
       .describe('the block of an earlier branch that it builds on'),
     dropped: z.boolean(),
-    race: z.boolean().describe('dropped at once, as when two miners find a block at the same time'),
+    race: z
+      .boolean()
+      .describe('one block that was dropped at once, as when two miners find a block at the same time'),
     nodes: z.array(nodeName()).describe('those that follow it, or that dropped it'),
+    holders: z.array(nodeName()).optional().describe('of a dropped branch: the nodes that still store it'),
     blocks: z
       .array(z.strictObject({ height: uint32(), hash: hash(), author: accountName().nullable() }))
       .describe('newest first; blocks that are old or no longer stored may be missing'),
@@ -205,6 +208,12 @@ export const labMethods = {
           steps: uint32().min(1).optional().describe('until this many more steps are settled; default: 1'),
           toStep: uint32().optional().describe('until this step is settled'),
           blocks: uint32().min(1).optional().describe('by this many blocks'),
+          by: z
+            .array(nodeName())
+            .min(1)
+            .max(MAX_NAMED_NODES)
+            .optional()
+            .describe('with blocks: only these nodes mine, on their own tip'),
           seconds: uint32().min(1).optional().describe('by this much chain time'),
           waitSeconds: uint(MAX_ADVANCE_SECONDS)
             .min(1)
@@ -217,7 +226,8 @@ export const labMethods = {
           ({ steps, toStep, blocks, seconds }) =>
             [steps, toStep, blocks, seconds].filter((goal) => goal !== undefined).length <= 1,
           { message: 'give only one of steps, toStep, blocks and seconds' },
-        ),
+        )
+        .refine(({ by, blocks }) => by === undefined || blocks !== undefined, { message: 'by needs blocks' }),
     result: () =>
       z.strictObject({
         ...position().shape,

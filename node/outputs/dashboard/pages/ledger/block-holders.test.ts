@@ -4,9 +4,15 @@ import { completeHash, locateBlock } from './block-holders.ts';
 /** The hash of a branch's block, such as `0a12…` for block 12 of branch a. */
 const hashOf = (letter, height) => `0${letter}${height}`.padEnd(64, 'f');
 
-function buildBranch(letter, heights, nodes, { fork = null, dropped = false, author = 'p-0000' } = {}) {
-  const blocks = heights.map((height) => ({ height, hash: hashOf(letter, height), author }));
-  return { fork: fork && { height: fork[1], hash: hashOf(...fork) }, dropped, nodes, blocks };
+function buildBranch(letter, heights, nodes, { fork = null, holders } = {}) {
+  const blocks = heights.map((height) => ({ height, hash: hashOf(letter, height), author: 'p-0000' }));
+  return {
+    fork: fork && { height: fork[1], hash: hashOf(...fork) },
+    dropped: holders !== undefined,
+    nodes,
+    holders,
+    blocks,
+  };
 }
 
 const buildNode = (name, height, more) => ({ name, height, finalHeight: 9, state: 'up', roles: [], ...more });
@@ -24,9 +30,8 @@ const network = {
     buildBranch('a', [13, 12, 11, 10], ['n01', 'n02']),
     buildBranch('b', [13, 12], ['n03', 'n04', 'n05'], { fork: ['a', 11] }),
     buildBranch('c', [13], ['n06'], { fork: ['b', 12] }),
-    buildBranch('d', [12, 11], ['n02', 'n06'], { fork: ['a', 10], dropped: true }),
-    buildBranch('e', [12], ['n02'], { fork: ['d', 11], dropped: true }),
-    buildBranch('f', [11], ['n01'], { fork: ['a', 10], dropped: true, author: null }),
+    buildBranch('d', [12, 11], ['n02', 'n06'], { fork: ['a', 10], holders: ['n06'] }),
+    buildBranch('e', [12], ['n02', 'n05'], { fork: ['d', 11], holders: ['n05'] }),
   ],
 };
 
@@ -40,9 +45,8 @@ it.each([
 });
 
 it.each([
-  ['until a block after its fork is final', 'd', 12, ['n06']],
-  ['no longer than the dropped branch that it builds on', 'e', 12, []],
-  ['nowhere if only a record names it', 'f', 11, []],
+  ['only on the nodes that still store it', 'd', 12, ['n06']],
+  ['on no silent node', 'e', 12, []],
 ])('finds a dropped block %s', (_, letter, height, holders) => {
   expect(locateBlock(network, hashOf(letter, height))).toEqual({ height, isDropped: true, holders });
 });

@@ -36,25 +36,14 @@ function listFollowers(network: Network, branch: LabBranch, height: number): str
   return [...branch.nodes, ...offshoots.flatMap((offshoot) => listFollowers(network, offshoot, height))];
 }
 
-/** The height at which a dropped branch, or the dropped one that it builds on, leaves a followed branch. */
-function findForkHeight(network: Network, { fork }: LabBranch): number {
-  const parent = fork && findBranch(network, fork.hash);
-  return parent?.dropped ? findForkHeight(network, parent) : (fork?.height ?? 0);
-}
-
 export function locateBlock(network: Network, hash: string): Whereabouts {
   const branch = findBranch(network, hash);
   if (branch === undefined) return { height: null, isDropped: false, holders: [] };
 
-  const { height, author } = branch.blocks.find((block) => block.hash === hash)!;
-  const hasBlock = (node: LabNode): boolean => {
-    if (!branch.dropped)
-      return listFollowers(network, branch, height).includes(node.name) && (node.height ?? 0) >= height;
-
-    // A node deletes a dropped branch once a block after the fork is final.
-    const isKept = author !== null && (node.finalHeight ?? 0) <= findForkHeight(network, branch);
-    return isKept && branch.nodes.includes(node.name);
-  };
+  const { height } = branch.blocks.find((block) => block.hash === hash)!;
+  const names = branch.holders ?? listFollowers(network, branch, height);
+  const hasBlock = (node: LabNode): boolean =>
+    names.includes(node.name) && (branch.dropped || (node.height ?? 0) >= height);
 
   const holders = listRunningFullNodes(network).filter(hasBlock);
   return { height, isDropped: branch.dropped, holders: holders.map(({ name }) => name) };
