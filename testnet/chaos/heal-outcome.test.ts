@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareSides, describeOutcome, isUnited } from './heal-outcome.ts';
+import { compareSides, describeOutcome, findLosses, isUnited } from './heal-outcome.ts';
 
 /** Hashes are a branch's letter and a height, such as `a41`. */
 const at = (hash) => ({ hash, height: Number(hash.slice(1)) });
@@ -33,6 +33,7 @@ describe('the outcome of healing', () => {
       droppedBlocks: 4,
       unreadBlocks: 0,
       transactions,
+      losses: [],
       faults: [],
     };
     expect(describeOutcome(outcome, [{ node: 'n2', member: 'p-0001', peerId: null }])).toEqual([
@@ -45,6 +46,31 @@ describe('the outcome of healing', () => {
       '    bb  reading from p-0000, step 8',
       '  1 expired: 1 x order',
       '    aa  order from n2 (p-0001), step 7',
+    ]);
+  });
+
+  it('names the blocks that a node lost during this split, and does not call it caught up', () => {
+    const event = (type, text, nodes = []) => ({ type, text, nodes });
+    const losses = findLosses([
+      event('fault', 'partition'),
+      event('loss', 'lost block 7', ['n3']),
+      event('faultEnded', 'heal'),
+      event('fault', 'partition'),
+      event('loss', 'lost blocks 30 to 79', ['n2']),
+      event('fault', 'slow'),
+      event('faultEnded', 'heal'),
+      { ...event('reorg', 'took another branch', ['n2']), reorg: { wasLost: true } },
+    ]);
+    const sides = [
+      { nodes: ['n1'], won: true },
+      { nodes: ['n2', 'n3'], won: false, droppedBlocks: 0 },
+    ];
+
+    expect(describeOutcome({ sides, losses, transactions: [], faults: [] }, []).slice(1)).toEqual([
+      'Won:  n1',
+      'Caught up without dropping a block: n3',
+      'Damage: n2 lost blocks 30 to 79',
+      'Damage: n2 took another branch',
     ]);
   });
 

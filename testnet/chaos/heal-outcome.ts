@@ -4,6 +4,7 @@ import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import { displayName, type HomeNames } from '../../node/chain/protocol/home-names.ts';
 import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
+import type { TestnetEvent } from '../launcher/history/events.ts';
 
 /** Blocks keep coming, so a node this far below the tip has caught up. */
 const MAX_LAG = 2;
@@ -37,6 +38,8 @@ export interface HealOutcome {
   /** Dropped blocks that the nodes deleted before their transactions could be read. */
   unreadBlocks: number;
   transactions: RevertedTransaction[];
+  /** The history's events of blocks that a node lost during the split, such as through a damaged database. */
+  losses: TestnetEvent[];
   /** Those that remain, such as dead nodes. */
   faults: string[];
 }
@@ -94,11 +97,27 @@ export function compareSides(before: LabNetwork, after: LabNetwork): { sides: Si
   return { sides, dropped: [...new Set(losers.flatMap(({ lost }) => lost ?? []))] };
 }
 
+/** Finds the lost blocks in a history, since the first of the link faults that were healed last. */
+export function findLosses(events: readonly TestnetEvent[]): TestnetEvent[] {
+  const isLinkFault = ({ type, fault, nodes }: TestnetEvent): boolean =>
+    type === 'fault' && fault !== 'skew' && nodes.length === 0;
+  const earlier = events.slice(0, events.findLastIndex(isLinkFault) + 1);
+  const healed = earlier.findLastIndex(({ text }) => text === 'heal');
+  const begun = events.findIndex((event, i) => i > healed && isLinkFault(event));
+  return begun < 0 ? [] : events.slice(begun).filter(({ type, reorg }) => type === 'loss' || reorg?.wasLost);
+}
+
 const countOf = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-function describeSide({ nodes, won, keptHeight, droppedBlocks }: Side): string {
+function describeSide(
+  { nodes, won, keptHeight, droppedBlocks }: Side,
+  losses: readonly TestnetEvent[],
+): string | [] {
   if (won) return `Won:  ${listNames(nodes)}`;
-  if (droppedBlocks === 0) return `Caught up without dropping a block: ${listNames(nodes)}`;
+  if (droppedBlocks === 0) {
+    const intact = nodes.filter((node) => !losses.some((loss) => loss.nodes.includes(node)));
+    return intact.length === 0 ? [] : `Caught up without dropping a block: ${listNames(intact)}`;
+  }
 
   const heights = droppedBlocks === 1 ? keptHeight + 1 : `${keptHeight + 1} to ${keptHeight + droppedBlocks}`;
   return `Lost: ${listNames(nodes)} dropped ${countOf(droppedBlocks, 'block')} (${heights})`;
@@ -126,12 +145,18 @@ function describeFate(
 }
 
 export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[]): string[] {
-  const { durationMs, height, sides, droppedBlocks, unreadBlocks, transactions, faults } = outcome;
+  const { durationMs, height, sides, droppedBlocks, unreadBlocks, transactions, losses, faults } = outcome;
   const lines = [`One chain after ${(durationMs / 1000).toFixed(1)} s, at height ${height}`];
 
   if (sides.length < 2 || sides.every((side) => !side.won && side.droppedBlocks === 0))
     lines.push('The nodes already followed one branch');
-  else lines.push(...[...sides].sort((a, b) => Number(b.won) - Number(a.won)).map(describeSide));
+  else
+    lines.push(
+      ...[...sides]
+        .sort((a, b) => Number(b.won) - Number(a.won))
+        .flatMap((side) => describeSide(side, losses)),
+    );
+  for (const { nodes, text } of losses) lines.push(`Damage: ${listNames(nodes)} ${text}`);
 
   if (droppedBlocks > 0) lines.push(`The dropped blocks held ${countOf(transactions.length, 'transaction')}`);
   for (const fate of ['mined again', 'expired', 'pending', 'unknown']) {

@@ -4,12 +4,19 @@ import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { readHistory } from '../launcher/history/history.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { createTimeSource, type TimeSource } from '../network/clock/manual-clock.ts';
 import type { Network } from '../network/network.ts';
 import { askOutcome, type TransactionOutcome } from '../network/outcomes.ts';
 import { waitUntil } from '../setup/wait.ts';
-import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
+import {
+  compareSides,
+  findLosses,
+  type HealOutcome,
+  isUnited,
+  type RevertedTransaction,
+} from './heal-outcome.ts';
 
 const ONE_CHAIN_LIMIT_MS = 120_000;
 /** Reverted transactions return to the mempool, and are normally in the next block. */
@@ -141,8 +148,18 @@ export async function healAndWait(
 
   const height = after.branches[0]!.blocks[0]!.height;
   const unreadBlocks = droppedBlocks - read.length;
+  const losses = sides.length < 2 ? [] : findLosses(readHistory(testnet).events);
   return {
     silent,
-    outcome: { durationMs, height, sides, droppedBlocks, unreadBlocks, transactions, faults: after.faults },
+    outcome: {
+      durationMs,
+      height,
+      sides,
+      droppedBlocks,
+      unreadBlocks,
+      transactions,
+      losses,
+      faults: after.faults,
+    },
   };
 }

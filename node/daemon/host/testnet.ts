@@ -27,6 +27,7 @@ import { watchDisturbances } from '../testnet-support/disturbances.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
 import { watchHistory } from '../testnet-support/history.ts';
 import {
+  type ChainPosition,
   type Journal,
   type JournalEntry,
   openJournal,
@@ -53,7 +54,7 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
   clearStopMark(folder.root);
   const isLight = config.roles.includes('light');
   const labDir = config.dev && config.lab !== null ? resolve(folder.root, config.lab) : null;
-  const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+  const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log, locateChain(core));
   const disturbances = watchDisturbances(journal, core, metering);
   const history = watchHistory(journal, core, {
     isLight,
@@ -89,7 +90,11 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
       if (notice.type === 'tip') {
         disturbances.onTip();
         if (reorg !== undefined) noteReorganisation(journal, reorg);
-        if (!hasOldTip()) noteTip(journal, core, isLight);
+
+        const ancestors = notice.connected.map(({ node }) => toHex(node.signed.header.body.parent)).reverse();
+        const position = { ...locateChain(core), ancestors };
+        if (hasOldTip()) journal.note({ event: 'alive', ...readStamp(), ...position });
+        else noteTip(journal, core, position, isLight);
       }
 
       history.onNotice(notice);
@@ -113,13 +118,17 @@ function noteReorganisation(journal: Journal, record: ReorgRecord): void {
   journal.note({ event: 'reorganised', reorg, realMs: readRealMs() });
 }
 
-function noteTip(journal: Journal, core: Core, isLight: boolean): void {
-  const { idHex: hash, height, author } = core.chain.tip();
+function locateChain({ chain }: Core): ChainPosition {
+  const [tip, final] = [chain.tip(), chain.final()];
+  return { hash: tip.idHex, height: tip.height, finalHeight: final.height, finalHash: final.idHex };
+}
+
+function noteTip(journal: Journal, core: Core, position: ChainPosition, isLight: boolean): void {
   const { blocksMined, blocksStale } = core.stats();
   // A light node holds only its member's transactions.
-  const transactionCount = isLight ? undefined : core.chain.block(hash)?.transactions.length;
-  const place = { height, miner: accountName(author), finalHeight: core.chain.final().height };
-  journal.note({ event: 'tip', hash, ...place, transactionCount, ...readStamp(), blocksMined, blocksStale });
+  const transactionCount = isLight ? undefined : core.chain.block(position.hash)?.transactions.length;
+  const block = { ...position, miner: accountName(core.chain.tip().author), transactionCount };
+  journal.note({ event: 'tip', ...block, ...readStamp(), blocksMined, blocksStale });
 }
 
 /** A light node does not learn why the miners dropped its transaction, so they record it. */

@@ -47,6 +47,16 @@ export interface JournalBlock {
   miner?: string;
 }
 
+/** Where a node's chain stands. Release 0.11.0 recorded it only for a new tip, and without `ancestors` and `finalHash`. */
+export interface ChainPosition {
+  hash: string;
+  height: number;
+  /** The parent first, down to the last block that the node had before. */
+  ancestors?: string[];
+  finalHeight: number;
+  finalHash: string;
+}
+
 const FATES = ['pending', 'mined', 'orphaned', 'dropped', 'final', 'unknown'] as const;
 
 /**
@@ -55,14 +65,14 @@ const FATES = ['pending', 'mined', 'orphaned', 'dropped', 'final', 'unknown'] as
  */
 export type JournalEntry =
   /** Releases up to 0.4.0 recorded no version, and no reorganisations. Those up to 0.7.0 recorded no intents. */
-  | {
+  | ({
       event: 'started';
       atMs: number;
       version?: string;
       recordsIntents?: boolean;
       isAfterSave?: boolean;
       realMs?: number;
-    }
+    } & Partial<ChainPosition>)
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number]; realMs?: number }
   /** A deep fork, at the restart that follows it. */
   | ({ event: 'abandoned'; forkHeight: number; oldHeight: number; oldHash: string } & Stamp)
@@ -75,8 +85,17 @@ export type JournalEntry =
       block?: JournalBlock;
       reason?: string;
     } & Stamp)
-  /** `ended`: the disturbances whose fault was removed at this time. `idleFromMs`: it mines again, after a stop then. */
-  | { event: 'alive'; atMs: number; ended?: string[]; idleFromMs?: number }
+  /**
+   * `ended`: the disturbances whose fault was removed at this time. `idleFromMs`: it mines again, after a stop then.
+   * With a position, the node is catching up: a `tip` would count as the propagation of a block.
+   */
+  | ({
+      event: 'alive';
+      atMs: number;
+      realMs?: number;
+      ended?: string[];
+      idleFromMs?: number;
+    } & Partial<ChainPosition>)
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
   | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean; hasCheckpoint?: boolean }
@@ -103,18 +122,16 @@ export type JournalEntry =
       };
     }
   | { event: 'mined'; height: number; hash: string; atMs: number }
-  | {
+  | ({
       event: 'tip';
       hash: string;
       atMs: number;
       blocksMined: number;
       blocksStale: number;
-      height?: number;
       miner?: string;
-      finalHeight?: number;
       transactionCount?: number | undefined;
       realMs?: number;
-    }
+    } & Partial<ChainPosition>)
   | {
       event: 'expired';
       transaction: {
@@ -148,7 +165,12 @@ export const MAX_TIPS = 20_000;
 export const journalPath = (dataDir: string): string => join(dataDir, 'journal.jsonl');
 
 /** Records a start. A failed write is logged and does not stop the node. */
-export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger, 'warn'>): Journal {
+export function openJournal(
+  dataDir: string,
+  startedMs: number,
+  log: Pick<Logger, 'warn'>,
+  position?: ChainPosition,
+): Journal {
   const path = journalPath(dataDir);
   let bytes = 0;
   // A partial line left by a power cut would corrupt the next one.
@@ -180,6 +202,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
     recordsIntents: true,
     realMs: readRealMs(),
     ...(isAfterSave && { isAfterSave }),
+    ...position,
   });
   return { startedMs, isAfterSave, note };
 }
@@ -189,10 +212,18 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   const time = z.number().min(0).max(MAX_TIME_MS);
   const timed = z.object({ atMs: time, realMs: time.optional() });
   const block = z.object({ height: z.int(), hash: z.string(), miner: z.string().optional() });
+  const position = {
+    hash: z.string(),
+    height: z.int(),
+    ancestors: z.array(z.string()),
+    finalHeight: z.int(),
+    finalHash: z.string(),
+  };
+  const placed = timed.extend(z.object(position).partial().shape);
   const ofStep = z.object({ step: z.int() });
 
   return {
-    started: timed,
+    started: placed,
     reorganised: z.object({
       reorg: reorganisation().extend({ atMs: time, blocks: z.array(orphanedBlock()).optional() }),
       realMs: time.optional(),
@@ -204,7 +235,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
       block: block.optional(),
       reason: z.string().optional(),
     }),
-    alive: timed.extend({ ended: z.array(z.string()).optional() }),
+    alive: placed.extend({ ended: z.array(z.string()).optional() }),
     recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
     final: timed.extend({ height: z.int() }),
     acknowledged: z.object({
@@ -224,9 +255,8 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     learnt: ofStep,
     refused: z.object({ refusal: ofStep }),
     mined: timed.extend(block.shape),
-    tip: timed.extend({
+    tip: placed.extend({
       ...block.partial({ height: true }).shape,
-      finalHeight: z.int().optional(),
       transactionCount: z.int().optional(),
       blocksMined: z.int(),
       blocksStale: z.int(),

@@ -26,6 +26,7 @@ export interface TestnetEvent {
     | 'stop'
     | 'save'
     | 'reorg'
+    | 'loss'
     | 'finalityStalled'
     | 'finalityResumed'
     | 'accepted'
@@ -43,8 +44,13 @@ export interface TestnetEvent {
   fault?: string;
   id?: string;
   block?: TestnetBlock;
-  /** `blocks` are the dropped ones, oldest first, and `writes` the ids of the clients' writes in them. */
-  reorg?: { depth: number; forkHeight: number; blocks: TestnetBlock[]; writes: string[] };
+  /**
+   * `blocks` are the dropped ones, oldest first, and `writes` the ids of the clients' writes in them.
+   * `wasLost`: the node had lost them, and then took another branch.
+   */
+  reorg?: { depth: number; forkHeight: number; blocks: TestnetBlock[]; writes: string[]; wasLost?: true };
+  /** The blocks that a node had when it stopped, and lacked at its next start. `hash` is that of the highest. */
+  loss?: { fromHeight: number; toHeight: number; hash: string };
   /** Where finality stalled or resumed. */
   finalHeight?: number;
 }

@@ -1,5 +1,5 @@
 /** The history of invented folders. `testnet/kit/history.e2e.test.ts` has real nodes write them. */
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -25,6 +25,13 @@ const manifest = createManifest({
 /** Of the branch `a` or `b`. */
 const hashOf = (branch, height) => `000${branch}${String(height).padStart(6, '0')}`.padEnd(64, 'f');
 
+/** A node's position on a branch. `b` leaves `a` after block 58. */
+function locate(branch, height, finalHeight) {
+  const find = (at) => hashOf(at > 58 ? branch : 'a', at);
+  const ancestors = Array.from({ length: height }, (_, i) => find(height - 1 - i));
+  return { hash: hashOf(branch, height), height, ancestors, finalHeight, finalHash: find(finalHeight) };
+}
+
 /** A folder whose four miners started at noon. Real time passes with each entry, in the order of the calls. */
 function createFolder() {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-history-'));
@@ -40,9 +47,12 @@ function createFolder() {
     }
   };
   createActions(dir);
-  note(ALL, 0, { event: 'started' });
+  const start = (nodes, seconds, position = locate('a', 0, 0)) =>
+    note(nodes, seconds, { event: 'started', ...position });
+  start(ALL, 0);
 
   return {
+    start,
     dir,
     path,
     note,
@@ -57,11 +67,10 @@ function createFolder() {
       });
     },
     tip(nodes, seconds, branch, height, finalHeight = 0) {
-      const block = { hash: hashOf(branch, height), height, miner: branch === 'a' ? 'p-0000' : 'p-0002' };
+      const block = { ...locate(branch, height, finalHeight), miner: branch === 'a' ? 'p-0000' : 'p-0002' };
       note(nodes, seconds, {
         event: 'tip',
         ...block,
-        finalHeight,
         transactionCount: 2,
         blocksMined: 0,
         blocksStale: 0,
@@ -151,7 +160,12 @@ describe('a minority split', () => {
     expect(net.tell({ id: '7BBE' })).toEqual(LIFE);
     expect(listTypes(READING)).toEqual(['mined n03', 'reorg n03', 'orphaned n03', 'dropped n03']);
     expect(listTypes('000b000060')).toEqual(['mined n03', 'reorg n03']);
-    expect(listTypes('000a000059')).toEqual([`mined ${MAJORITY}`, `final ${ALL}`]);
+    expect(listTypes('000a000059')).toEqual([
+      `mined ${MAJORITY}`,
+      'final n01,n02',
+      'mined n03',
+      'final n03,n04',
+    ]);
   });
 
   it.each([
@@ -161,6 +175,109 @@ describe('a minority split', () => {
   ])('refuses the id %s with %s', (id, code) => {
     expect(() => createSplit().read({ id })).toThrow(expect.objectContaining({ code }));
   });
+});
+
+describe('a loser whose database was damaged', () => {
+  const ORPHAN = hashOf('b', 60);
+  const listTypes = (net, id) => net.read({ id }).events.map(({ type, nodes }) => `${type} ${nodes}`);
+
+  /** n03 starts again with 29 blocks. */
+  function createLoss() {
+    const net = createFolder();
+    net.tip(ALL, 30, 'a', 58, 40);
+    net.accept('n03', 31);
+    net.tip(['n03'], 41, 'b', 59, 40);
+    net.fate('n03', 41, 'mined', { block: { height: 59, hash: hashOf('b', 59) } });
+    net.tip(['n03'], 42, 'b', 60, 40);
+    net.tip(MAJORITY, 43, 'a', 59, 40);
+    net.act(50, 'kill', 'killed', ['n03']);
+    net.start(['n03'], 51, locate('a', 29, 16));
+    return net;
+  }
+
+  /** Leaves what release 0.11.0 recorded. */
+  function removeHashes(net) {
+    for (const node of ALL) {
+      const entries = readFileSync(net.path(node), 'utf8')
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      const old = entries.map(({ ancestors, finalHash, ...entry }) =>
+        entry.event === 'started' ? { event: 'started', atMs: entry.atMs, realMs: entry.realMs } : entry,
+      );
+      writeFileSync(net.path(node), old.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+    }
+  }
+
+  it('has lost its blocks, and dropped only those whose rivals it took', () => {
+    const net = createLoss();
+    net.note(['n03'], 52, { event: 'alive', ...locate('a', 50, 38) });
+    net.note(['n03'], 53, { event: 'alive', ...locate('a', 59, 40) });
+    net.tip(ALL, 80, 'a', 75, 62);
+
+    expect(net.tell().slice(4)).toEqual([
+      '12:00:51 n03 started',
+      '12:00:51 n03 lost blocks 30 to 60 (tip 000b000060) while it was stopped',
+      '12:00:53 n03 took another branch in place of the lost 2 blocks above 58 (tip 000b000060); mined by n03',
+      '12:00:53 n03 7bbed704 was orphaned with block 59 (000b000059)',
+    ]);
+    expect(listTypes(net, ORPHAN)).toEqual(['mined n03', 'loss n03', 'reorg n03']);
+    expect(listTypes(net, hashOf('a', 40)).slice(2)).toEqual(['loss n03', 'mined n03', 'final n03']);
+  });
+
+  it('drops nothing if it fetches the same blocks again', () => {
+    const net = createLoss();
+    net.note(['n03'], 52, { event: 'alive', ...locate('b', 60, 40) });
+    expect(net.read().events.at(-1)).toMatchObject({ loss: { fromHeight: 30, toHeight: 60, hash: ORPHAN } });
+  });
+
+  it('has a note on its orphan if it never returns to the chain', () => {
+    const net = createLoss();
+    expect(net.read({ id: ORPHAN }).notes).toEqual([]);
+
+    net.tip(MAJORITY, 80, 'a', 75, 60);
+    expect(net.read({ id: ORPHAN }).notes).toEqual([
+      'block 60 (000b000060) is orphaned: the final chain has 000a000060 at its height',
+    ]);
+  });
+
+  it('is claimed no more than the journals of 0.11.0 show', () => {
+    const net = createLoss();
+    net.tip(MAJORITY, 44, 'a', 60, 59);
+    net.tip(ALL, 80, 'a', 75, 62);
+    removeHashes(net);
+
+    expect(listTypes(net, hashOf('a', 59))).toEqual([`mined ${MAJORITY}`, `final ${MAJORITY}`]);
+    expect(listTypes(net, ORPHAN)).toEqual(['mined n03']);
+    expect(net.read({ id: ORPHAN }).notes).toEqual([
+      'the journals cannot tell whether n03 lost blocks at a restart',
+      'the journals cannot tell whether block 60 (000b000060) became final',
+    ]);
+  });
+
+  it('is not a node that restarts for a deep fork', () => {
+    const net = createFolder();
+    net.tip(['n03'], 42, 'b', 60, 40);
+    net.start(['n03'], 50, locate('a', 75, 60));
+    net.note(['n03'], 50, { event: 'abandoned', forkHeight: 58, oldHeight: 60, oldHash: ORPHAN });
+    expect(listTypes(net, hashOf('b', 59))).toEqual(['mined n03', 'reorg n03']);
+  });
+});
+
+it('tells a repeated write once, and its finality although the accepting node has stopped', () => {
+  const net = createFolder();
+  net.accept('n03', 1);
+  net.tip(ALL, 2, 'a', 1);
+  net.fate('n03', 2, 'mined', { block: { height: 1, hash: hashOf('a', 1) } });
+  net.accept('n03', 3);
+  net.act(4, 'kill', 'killed', ['n03']);
+  net.tip(MAJORITY, 30, 'a', 13, 1);
+
+  expect(net.tell({ id: ORDER })).toEqual([
+    '12:00:01 n03 accepted order 7bbed704 for step 4',
+    '12:00:02 n01-n04 7bbed704 is in block 1 (000a000001)',
+    '12:00:30 n01,n02,n04 7bbed704 is final in block 1 (000a000001)',
+  ]);
 });
 
 it("shows a race of one block only on request, or if it undid a client's write", () => {
@@ -252,6 +369,22 @@ describe('finality', () => {
     ]);
   });
 
+  it('tells the miners of each time, but not those between the kills of one command', () => {
+    const net = createFolder();
+    const short = (nodes) => [{ nodes, miners: nodes.length, quorum: 4 }];
+    net.tip(ALL, 1, 'a', 20, 5);
+    net.act(10, 'kill', 'killed', ['n04'], short(['n01', 'n02', 'n03']));
+    net.act(47, 'kill', 'killed', ['n03'], short(['n01', 'n02']));
+    net.act(47, 'kill', 'killed', ['n02'], short(['n01']));
+
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:10 n04 killed',
+      '12:00:10 n01-n03 finality stalled at block 5: 3 miners within reach, 4 needed',
+      '12:00:47 n02,n03 killed',
+      '12:00:47 n01 finality still stalled at block 5: 1 miner within reach, 4 needed',
+    ]);
+  });
+
   it('resumes before its next stall, which another node met first', () => {
     const net = createFolder();
     const short = (nodes) => [{ nodes, miners: 2, quorum: 3 }];
@@ -318,7 +451,7 @@ describe('stops and starts', () => {
     net.accept('n03', 20);
     net.act(20, 'kill', 'killed', ['n03']);
     net.act(30, 'kill', 'killed', ['n04']);
-    net.note(['n01', 'n02'], 31, { event: 'started' });
+    net.start(['n01', 'n02'], 31);
 
     expect(net.tell().slice(1)).toEqual([
       '12:00:20 n01,n02 killed',
@@ -395,6 +528,34 @@ it("keeps a journal's order where its clock was set back", () => {
   net.note(['n03'], 16, { event: 'started' });
   expect(net.read().events.map(({ type }) => type)).toEqual(['start', 'accepted', 'reorg', 'start']);
 });
+
+it.each([
+  ['nodes/n03/journal.jsonl', 'atMs', 0, 3_600_000],
+  ['nodes/n03/journal.jsonl', 'atMs', 1, 8e12],
+  ['nodes/n03/journal.jsonl', 'atMs', 1, 30_000],
+  ['nodes/n03/journal.jsonl', 'atMs', 5, -1e10],
+  ['nodes/n03/journal.jsonl', 'realMs', 5, 1e12],
+  ['nodes/n01/journal.jsonl', 'atMs', -1, 8e12],
+  ['actions.jsonl', 'atMs', 0, 8e12],
+])(
+  'notes a damaged stamp in %s (%s of line %i, off by %i), and moves no other event',
+  (file, field, index, errorMs) => {
+    const net = createSplit();
+    const listOthers = () => net.tell().filter((line) => !/started|partition|stalled|resumed/.test(line));
+    const before = listOthers();
+
+    const lines = readFileSync(join(net.dir, file), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    lines.at(index)[field] += errorMs;
+    writeFileSync(join(net.dir, file), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+
+    expect(net.read().notes).toEqual([expect.stringContaining('has a damaged time stamp')]);
+    expect(listOthers()).toEqual(before);
+    expect(net.read().events.filter(({ atMs }) => atMs < NOON_MS || atMs > NOON_MS + 81_000)).toEqual([]);
+  },
+);
 
 it('has one note for the folder of an earlier release, which has no actions', () => {
   const net = createFolder();

@@ -8,18 +8,20 @@ import { sum } from '../../../node/platform/util/sums.ts';
 import { usageError } from '../../../node/platform/util/usage-error.ts';
 import {
   describeReorg,
+  explainOpenBlock,
   type Followed,
   followTransactions,
   listBlockLife,
+  listDrops,
   listLives,
-  listOrphans,
-  listReorgEntries,
+  listLosses,
   listWriteIds,
 } from './chain.ts';
 import type { TestnetEvent, TestnetHistory } from './events.ts';
 import { listStalls } from './finality.ts';
 import { listLifecycle } from './lifecycle.ts';
 import { mergeSightings, type Sighting } from './merge.ts';
+import { type Traced, traceChains } from './moves.ts';
 import { shortenId } from './names.ts';
 import { compareStamps, type Entry, listEntries, readSources, type Sources } from './sources.ts';
 
@@ -34,7 +36,7 @@ const MAX_CANDIDATES = 10;
 const NOTHING_OMITTED = { blocks: 0, agentTransactions: 0, races: 0 };
 
 /** Finds the one block or transaction that the journals know by this prefix. Throws USAGE, ID_NOT_FOUND, ID_AMBIGUOUS. */
-function findSubject(sources: Sources, query: string): { id: string; kind: 'block' | 'transaction' } {
+function findSubject(sources: Traced, query: string): { id: string; kind: 'block' | 'transaction' } {
   const prefix = parseIdPrefix(query);
   if (prefix === null) {
     throw usageError(
@@ -49,8 +51,9 @@ function findSubject(sources: Sources, query: string): { id: string; kind: 'bloc
 
   for (const id of listWriteIds(sources)) offer(id, 'transaction');
   for (const [, { hash }] of listEntries(sources, 'tip')) offer(hash, 'block');
-  for (const [, entry] of listReorgEntries(sources)) {
-    for (const { hash, transactions } of listOrphans(entry)) {
+  for (const hash of sources.blocks.keys()) offer(hash, 'block');
+  for (const { blocks } of listDrops(sources)) {
+    for (const { hash, transactions = [] } of blocks) {
       offer(hash, 'block');
       for (const id of transactions) offer(id, 'transaction');
     }
@@ -82,8 +85,8 @@ function findSubject(sources: Sources, query: string): { id: string; kind: 'bloc
   });
 }
 
-function listReorgs(sources: Sources, writes: Followed): Sighting[] {
-  return listReorgEntries(sources).map((each) => describeReorg(sources, each, writes));
+function listReorgs(sources: Traced, writes: Followed): Sighting[] {
+  return listDrops(sources).map((each) => describeReorg(sources, each, writes));
 }
 
 /** Whether a node held its dropped tip while a fault ended. Then that fault undid the block, and no race. */
@@ -99,7 +102,7 @@ function followsFault({ actions, journals }: Sources, { stamp, nodes, content }:
   return before.findLast((entry) => entry.event === 'tip')?.hash === content.reorg!.blocks.at(-1)?.hash;
 }
 
-function tellLife(sources: Sources, query: string): TestnetEvent[] {
+function tellLife(sources: Traced, query: string): { events: TestnetEvent[]; notes: string[] } {
   const { id, kind } = findSubject(sources, query);
   const writeIds = listWriteIds(sources);
   const writes = followTransactions(sources, writeIds);
@@ -110,10 +113,17 @@ function tellLife(sources: Sources, query: string): TestnetEvent[] {
     content.reorg!.blocks.some(({ hash }) => isItsBlock(hash)),
   );
   if (kind === 'transaction')
-    return mergeSightings([...reorgs, ...listLives(sources, new Set([id]), followed)]);
+    return { events: mergeSightings([...reorgs, ...listLives(sources, new Set([id]), followed)]), notes: [] };
 
   const ofWrites = listLives(sources, writeIds, writes).filter(({ content }) => content.block?.hash === id);
-  return mergeSightings([...reorgs, ...listBlockLife(sources, id), ...ofWrites]);
+  const events = mergeSightings([
+    ...listLosses(sources, id),
+    ...reorgs,
+    ...listBlockLife(sources, id),
+    ...ofWrites,
+  ]);
+  const isOpen = !events.some(({ type }) => type === 'final' || type === 'reorg');
+  return { events, notes: isOpen ? explainOpenBlock(sources, id) : [] };
 }
 
 /** Counts all blocks, and the transactions of the block that stood last at each height. */
@@ -150,29 +160,34 @@ export function readHistory(
   { dir, manifest }: { dir: string; manifest: Manifest },
   { id, all = false }: HistoryOptions = {},
 ): TestnetHistory {
-  const sources = readSources(dir, manifest);
+  const sources = traceChains(readSources(dir, manifest));
   const lifecycle = listLifecycle(sources);
-  const finish = (events: TestnetEvent[], omitted: TestnetHistory['omitted']): TestnetHistory => ({
-    events,
-    omitted,
-    notes: [...sources.notes, ...describeUnfinished(events, lifecycle.stopped)],
-  });
-  if (id !== undefined) return finish(tellLife(sources, id), { ...NOTHING_OMITTED });
+  const listNotes = (events: TestnetEvent[]) => [
+    ...sources.notes,
+    ...describeUnfinished(events, lifecycle.stopped),
+  ];
+  if (id !== undefined) {
+    const { events, notes } = tellLife(sources, id);
+    return { events, omitted: { ...NOTHING_OMITTED }, notes: [...listNotes(events), ...notes] };
+  }
 
   const writeIds = listWriteIds(sources);
   const writes = followTransactions(sources, writeIds);
   const reorgs = listReorgs(sources, writes);
-  const isNotable = (each: Sighting): boolean =>
-    each.content.reorg!.depth > 1 || each.content.reorg!.writes.length > 0 || followsFault(sources, each);
+  const isNotable = (each: Sighting): boolean => {
+    const { depth, writes: undone, wasLost } = each.content.reorg!;
+    return depth > 1 || undone.length > 0 || wasLost || followsFault(sources, each);
+  };
   const shown = new Set(reorgs.flatMap((each) => (all || isNotable(each) ? each.key : [])));
   const isShown = ({ key }: Sighting): boolean => shown.has(key);
   const races = new Set(reorgs.flatMap((each) => (isShown(each) ? [] : each.key))).size;
 
   const events = mergeSightings([
     ...lifecycle.sightings,
+    ...listLosses(sources),
     ...reorgs.filter(isShown),
     ...listLives(sources, writeIds, writes),
     ...listStalls(sources, manifest),
   ]);
-  return finish(events, { ...countOrdinary(sources, writes), races });
+  return { events, omitted: { ...countOrdinary(sources, writes), races }, notes: listNotes(events) };
 }

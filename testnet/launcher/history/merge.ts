@@ -46,16 +46,16 @@ function compareSightings({ stamp: a }: Sighting, { stamp: b }: Sighting): numbe
 export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
   const groups: Group[] = [];
   const open = new Map<string, Group>();
-  const lastFinalityPlaces = new Map<string, number>();
+  const lastPlaces = new Map<string, number>();
   let lastActionKey = '';
 
   for (const sighting of sightings.toSorted(compareSightings)) {
     const { stamp, nodes, key, detail = 0, content } = sighting;
     let group = open.get(key);
 
-    // A node's stalls and resumptions must not join a line above its last one.
-    const isFinality = content.type === 'finalityStalled' || content.type === 'finalityResumed';
-    const minPlace = isFinality ? (lastFinalityPlaces.get(nodes[0]!) ?? 0) : 0;
+    // What a node tells of finality, a transaction or a block must not join a line above the last that it told of it.
+    const subject = content.finalHeight === undefined ? (content.id ?? content.block?.hash) : 'finality';
+    const minPlace = subject === undefined ? 0 : (lastPlaces.get(`${nodes[0]} ${subject}`) ?? 0);
 
     if (group === undefined || group.place < minPlace || !canJoin(group, sighting)) {
       if (ACTIONS.includes(content.type)) {
@@ -76,7 +76,7 @@ export function mergeSightings(sightings: readonly Sighting[]): TestnetEvent[] {
       open.set(key, group);
     }
 
-    if (isFinality) lastFinalityPlaces.set(nodes[0]!, group.place);
+    lastPlaces.set(`${nodes[0]} ${subject}`, group.place);
     group.lastAtMs = stamp.atMs;
     for (const node of nodes) group.nodes.add(node);
     if (detail > (group.best.detail ?? 0)) group.best = sighting;
