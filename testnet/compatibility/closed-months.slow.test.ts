@@ -7,8 +7,6 @@ import { startWinterChain } from '../../node/cli/commands/billing/testing/winter
 import { run } from '../../node/cli/testing/served-chain.ts';
 import { unpackArchive } from './testing/fixture.ts';
 
-const RELEASES = ['0.9.0', '0.10.0'];
-
 /** Unpacks an archive on the day of its recorded revision. */
 function restore(name) {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-closed-'));
@@ -22,7 +20,8 @@ function restore(name) {
   const read = (path) => readFileSync(at(path), 'utf8');
   const answers = JSON.parse(read('answers.json'));
   vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(`${answers.revised[0].issueDate}T12:00Z`) });
-  return { dir, at, read, ...answers };
+  const edit = (from, to) => writeFileSync(at('community.json5'), read('community.json5').replace(from, to));
+  return { dir, at, read, edit, ...answers };
 }
 
 async function runBilling(...argv) {
@@ -31,22 +30,50 @@ async function runBilling(...argv) {
   return JSON.parse(out);
 }
 
-it.each(RELEASES)('keeps a month from files of %s, and revises it by calculation 5', async (release) => {
-  const { at, read, closed, revised } = restore(`${release}-from-files.zip`);
+const SHOP = ["name: 'Shop'", "name: 'Shop', connectionKw: 100"];
+const MILL = ['"fileChoices": [', '"fileChoices": ['];
+
+it.each([
+  ['0.9.0', 5, ['', '']],
+  ['0.10.0', 5, SHOP],
+  ['0.11.0', 6, MILL],
+])('keeps a month from files of %s, and revises it as calculation %i', async (release, number, setting) => {
+  const { at, read, edit, closed, revised } = restore(`${release}-from-files.zip`);
   const month = ['--month=2026-06', '--estimate=similar-days', '--community', at('community.json5')];
   const entry = read('billing/journal/000001/entry.json');
-
   expect(await runBilling('close', ...month)).toMatchObject({ alreadyClosed: true, bills: closed });
+
+  edit(...setting);
   expect(await runBilling('close', ...month, '--revise')).toMatchObject({ alreadyClosed: true });
 
-  writeFileSync(at('community.json5'), read('community.json5').replace('buyPerKwh: 0.25', 'buyPerKwh: 0.28'));
+  edit('buyPerKwh: 0.25', 'buyPerKwh: 0.28');
   expect(await runBilling('close', ...month, '--revise', '--reprice')).toMatchObject({ bills: revised });
   expect(read('billing/journal/000001/entry.json')).toBe(entry);
-  expect(read('billing/journal/000002/entry.json')).toMatch(/"calculation": ?5/);
+  expect(JSON.parse(read('billing/journal/000002/entry.json'))).toMatchObject({
+    entry: { calculation: number },
+  });
 });
 
-it.each(RELEASES)(
-  'keeps a month on a chain of %s, and co-signs and revises it by calculation 4',
+it("names the setting that keeps Shop's hour of 60 kWh, which an estimate would replace", async () => {
+  const { at, closed } = restore('0.10.0-from-files.zip');
+  const month = ['--month=2026-06', '--estimate=similar-days', '--community', at('community.json5')];
+  const { code, err } = await run('billing', 'close', ...month, '--revise');
+
+  const billed = closed.find(({ name }) => name === 'Shop').importKwh.toFixed(3);
+  expect(code).toBe(5);
+  expect(err).toMatch(new RegExp(`"Shop": import ${billed} kWh, now .*"connectionKw".*--recalculate`, 's'));
+});
+
+it('closes the next month as 0.11.0 did, without asking for the directions and units that it guessed', async () => {
+  const { at, edit, next } = restore('0.11.0-from-files.zip');
+  edit(...MILL);
+
+  const july = await runBilling('close', '--month=2026-07', '--community', at('community.json5'));
+  expect(july.bills).toMatchObject(next);
+});
+
+it.each(['0.9.0', '0.10.0', '0.11.0'])(
+  'keeps a month on a chain of %s, and revises it only with --recalculate',
   async (release) => {
     const { dir, at, read, months, closed, revision, revised } = restore(`${release}-on-chain.zip`);
     const [first, second] = await startWinterChain(dir);
@@ -67,17 +94,18 @@ it.each(RELEASES)(
     expect(await close()).toMatchObject({ alreadyClosed: true, bills: closed });
     expect(await close('--revise')).toMatchObject({ alreadyClosed: true, bills: [] });
 
+    const longer = [at('january-longer.csv'), '--member=p-0001'];
+    const cosign = ['cosign', at('revision.tx'), ...longer, ...second.options];
+    for (const command of [['reconcile', ...longer, '--book', ...first.options], cosign])
+      expect((await run('billing', ...command)).err).toMatch(
+        /error: .*2028-01.*nothing was booked.*--recalculate/s,
+      );
+
     // Today's regulator proposes the same bytes, and today's co-signer accepts that release's proposal.
     expect(await reconcile('january-longer.csv')).toMatchObject(revision);
-    await reconcile('january-longer.csv', '--book', '--out', at('today.tx'));
+    await reconcile('january-longer.csv', '--book', '--recalculate', '--out', at('today.tx'));
     expect(read('today.tx')).toBe(read('revision.tx'));
-    await runBilling(
-      'cosign',
-      at('revision.tx'),
-      at('january-longer.csv'),
-      '--member=p-0001',
-      ...second.options,
-    );
+    await runBilling(...cosign, '--recalculate');
 
     expect(await close('--revise')).toMatchObject({ bills: revised });
   },

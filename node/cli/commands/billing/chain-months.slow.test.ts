@@ -200,24 +200,54 @@ async function expectToBook(amounts: string[], ...more: string[]): Promise<strin
  * zero, the flat gets back 0.20 + 2 x 0.30, and the roof sells its kWh for 0.10 instead of 0.20.
  */
 describe('a file with empty cells that release 0.7.0 settled', () => {
-  const NOTICE = /keeps calculation 2.*2 member\(s\) by up to 0\.80 EUR.*FILES --month 2028-01 --recalculate/;
+  const STOP = /error: .*2028-01.*p-0001: import 94\.000 kWh, now 91\.000.*--month.*--recalculate.*fund/s;
 
-  it('is co-signed and read as before, until both regulators recalculate', async () => {
-    await restoreRelease('9e36450c');
-    expect((await succeed(1, 'cosign', at('january.tx'), ...file())).err).toMatch(NOTICE);
-    expect(await expectToBook(['0.00'])).toMatch(NOTICE);
+  it('books nothing until both regulators recalculate', async () => {
+    await restoreRelease('9e36450c', 'january.tx');
+    cpSync(at('home0/billing/final'), at('home1/billing/final'), { recursive: true });
+    expect((await billing(0, 'reconcile', ...file(), '--book')).err).toMatch(STOP);
 
     await expectToBook(['-0.10', '0.80'], '--recalculate');
     await propose(...file(), '--recalculate');
-    expect((await billing(1, 'cosign', at('next.tx'), ...file())).err).toContain('add --recalculate');
+    expect((await billing(1, 'cosign', at('next.tx'), ...file())).err).toMatch(STOP);
     await succeed(1, 'cosign', at('next.tx'), ...file(), '--recalculate');
-    expect(await expectToBook(['0.00', '0.00'])).not.toContain('keeps calculation');
+    expect(await expectToBook(['0.00', '0.00'])).not.toContain('calculation');
   });
 
-  it('is read as before by a node without the record', async () => {
+  it("is left as it is beside the next month's file, with --month", async () => {
+    await restoreRelease('9e36450c', 'january.tx');
+    const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-02 ${hour}:00,${hour === 18 ? 4 : 0}`);
+    writeFileSync(at('february.csv'), ['start,import kWh', ...rows].join('\n'));
+    const both = [at('february.csv'), ...file()];
+
+    expect((await billing(0, 'reconcile', ...both, '--book')).err).toMatch(STOP);
+    await propose(...both, '--month=2028-02');
+  });
+
+  it('is not changed by a node without the record', async () => {
     await restoreRelease('9e36450c', 'january.tx');
     rmSync(at('home0/billing'), { recursive: true });
-    expect(await expectToBook(['0.00'])).toMatch(NOTICE);
+    expect((await billing(0, 'reconcile', ...file(), '--book')).err).toMatch(/error: .*copy billing\/final/s);
+  });
+
+  it('must be proposed again if it is still unsigned', async () => {
+    await restoreRelease('9e36450c');
+    expect((await billing(1, 'cosign', at('january.tx'), ...file())).err).toMatch(/error: .*propose again/s);
+  });
+
+  it('is not changed by a node without the record, even with files for the whole month', async () => {
+    await restoreRelease('9e36450c', 'january.tx');
+    rmSync(at('home0/billing'), { recursive: true });
+    const writeMonth = (member, heading, kwh) => {
+      const hours = Array.from({ length: 31 * 24 }, (_, hour) => new Date(Date.UTC(2027, 11, 31, 23 + hour)));
+      const rows = hours.map((time, hour) => `${member},${time.toISOString()},${hour % 24 === 12 ? kwh : 0}`);
+      writeFileSync(at(`${member}.csv`), [`meter,start,${heading} kWh`, ...rows].join('\n'));
+      return at(`${member}.csv`);
+    };
+    const files = [writeMonth('p-0000', 'export', 1), writeMonth('p-0001', 'import', 3)];
+
+    expect((await billing(0, 'reconcile', ...files, '--book')).err).toMatch(/error: .*--supersede/s);
+    await propose(...files, '--supersede');
   });
 
   it('has zeros if the proposal was never signed', async () => {
@@ -233,31 +263,13 @@ describe('a file with empty cells that release 0.7.0 settled', () => {
 describe('a file with an outage that release 0.8.0 settled', () => {
   const NOTICE = /keeps calculation 3.*2 member\(s\) by up to 0\.80 EUR.*--recalculate/;
 
-  it('is co-signed and read as before, until a recalculation takes the zeros back', async () => {
-    await restoreRelease('f9e100e7');
-    expect((await succeed(1, 'cosign', at('january.tx'), ...file())).err).toMatch(NOTICE);
+  it('keeps the zeros until a recalculation takes them back, as a node without the record does', async () => {
+    await restoreRelease('f9e100e7', 'january.tx');
     expect(await expectToBook(['0.00', '0.00'])).toMatch(NOTICE);
 
     await expectToBook(['0.10', '-0.80'], '--recalculate');
-    await book(...file(), '--recalculate');
+    await book(...file(), '--recalculate', '--supersede');
     expect(await expectToBook(['0.00', '0.00'])).not.toContain('keeps calculation');
-  });
-
-  it('is read as before by a node without the record', async () => {
-    await restoreRelease('f9e100e7', 'january.tx');
-    rmSync(at('home0/billing'), { recursive: true });
-    expect(await expectToBook(['0.00', '0.00'])).toMatch(NOTICE);
-  });
-
-  it('is also co-signed and recognised as release 0.7.0 read it', async () => {
-    await restoreRelease('f9e100e7');
-    const content = readFileSync(at('january.csv'));
-    await restoreRelease('9e36450c');
-    writeFileSync(at('january.csv'), content);
-    rmSync(at('home0/billing'), { recursive: true });
-
-    await succeed(1, 'cosign', at('january.tx'), ...file());
-    expect(await expectToBook(['0.00'])).toContain('keeps calculation 2');
   });
 
   it('has a gap if the proposal was never signed', async () => {
@@ -265,22 +277,12 @@ describe('a file with an outage that release 0.8.0 settled', () => {
     await expectToBook(['-0.10', '0.50']);
   });
 
-  it('lends its reading to no month that the latest calculation has settled', async () => {
-    await restoreRelease('f9e100e7');
-    await book(...file());
+  it('is held to the checks of this release', async () => {
+    await restoreRelease('f9e100e7', 'january.tx');
+    const rows = Array.from({ length: 24 }, (_, hour) => `2028-01-20 ${hour}:00,${hour === 18 ? 300 : 0}`);
+    writeFileSync(at('january.csv'), ['start,import kWh', ...rows].join('\n'));
 
-    const { code, err } = await billing(0, 'reconcile', at('gas.csv'), '--member=p-0001');
-    expect([code === 0, err]).toEqual([false, expect.stringContaining('is not the sum of')]);
-  });
-
-  it('is co-signed and recognised even if the latest calculation refuses it', async () => {
-    await restoreRelease('f9e100e7');
-    rmSync(at('home0/billing'), { recursive: true });
-    const gas = [at('gas.csv'), '--member=p-0001'];
-    expect((await billing(0, 'reconcile', ...gas)).err).toContain('is not the sum of');
-
-    await succeed(1, 'cosign', at('gas.tx'), ...gas);
-    expect((await succeed(0, 'reconcile', ...gas)).err).toMatch(/keeps calculation 3.*would refuse/);
+    expect((await billing(0, 'reconcile', ...file(), '--book')).err).toMatch(/error: .*300\.0 kW.*--month/);
   });
 });
 
@@ -330,14 +332,11 @@ describe('official files that cannot be right', () => {
     await expectToBook([]);
   });
 
-  it('are not booked with a constant column, which does not block a proposal that was made with it', async () => {
+  it('are not booked with a constant column, until an option says that it is energy', async () => {
     writeJanuary('Import (kWh)', () => 1);
     expect((await tryBooking()).err).toMatch(/error: the import of p-0001 is 1\.000 kWh in nearly every row/);
 
-    // An earlier release proposes the same postings without this option.
-    await propose(...file(), '--supersede', '--no-cumulative');
-    await succeed(1, 'cosign', at('next.tx'), ...file(), '--supersede');
-    expect((await billing(1, 'reconcile', ...file(), '--book')).code).toBe(0);
+    await book(...file(), '--supersede', '--no-cumulative');
   });
 });
 
@@ -383,7 +382,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 5, fundCarriedNanoEur: '-200000000' },
+      { calculation: 6, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 
@@ -407,14 +406,16 @@ describe('months of release baa75c9b', () => {
     expect(await close('2027-12', '--revise')).toBe(-1);
   });
 
-  it('are revised by their own calculation, which a co-signer refuses for an open month', async () => {
+  it('take official data only with a recalculation, and no proposal of that release', async () => {
     const cosign = () => billing(1, 'cosign', at('december.tx'), at('december.csv'), '--member=p-0001');
     expect((await cosign()).err).toMatch(/follows calculation 1.*upgrade/s);
 
     cpSync(at('home0/billing/final'), at('home1/billing/final'), { recursive: true });
-    await propose(at('december.csv'), '--member=p-0001');
-    expect(await cosign()).toMatchObject({ code: 0 });
-    expect(await close('2027-12', '--revise')).toBe(0.3);
+    expect((await cosign()).err).toMatch(/error: these files change the amounts of 2027-12/);
+
+    // The extra kWh costs 0.30, and the recalculation refunds 1.00.
+    await book(at('december.csv'), '--member=p-0001', '--recalculate');
+    expect(await close('2027-12', '--revise')).toBe(-0.7);
   });
 
   it('are not read once a newer release has settled them', async () => {

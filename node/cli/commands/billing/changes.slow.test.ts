@@ -337,12 +337,12 @@ describe('an EDA report', () => {
     expect(page('2026-06/2027-00002')).toContain('missing for 240 h');
   });
 
-  it('keeps the L3 values and documents of a month that an earlier release closed', async () => {
+  it('keeps the documents of a month that an earlier release closed with L3 values, until --recalculate', async () => {
     const { close, restore, page } = edaLane({ isPending: true });
     restore('eda');
-    expect(await close('2026-06', '--revise')).toMatchObject({
-      bills: [],
-      err: expect.stringContaining('--recalculate'),
+    expect(await close('2026-06', '--revise', '--estimate', 'similar-days')).toMatchObject({
+      code: 5,
+      err: expect.stringMatching(/no longer give the amounts.*--recalculate/s),
     });
     expect(page('2026-06/2026-00001')).toMatch(/Credit note.*20 % VAT on -25.60 EUR/);
     expect(page('2026-06/2026-00001')).toMatch(/Total of this document\s+-25.60\s+-5.12/);

@@ -86,17 +86,12 @@ it('warns of an unread column on a chain, and proposes the list only if it is co
   expect(question).toHaveBeenCalledOnce();
 });
 
-it('reads a closed month as before, and with --recalculate gets its zeros and both tariffs', async () => {
+it('gives a closed month its zeros and both tariffs with --recalculate', async () => {
   const { at, write } = restoreJune();
   function readMembers(flags, options) {
     const request = { ...openBooks({ community: at('community.json5'), json: false }), ...flags };
     return monthFromFiles(request, '2026-06', options).totals.members;
   }
-
-  expect(readMembers({}, { estimate: 'similar-days' })[1]).toMatchObject({
-    name: 'Left',
-    estimate: { steps: 12 },
-  });
 
   const community = readFileSync(at('community.json5'), 'utf8');
   write('community.json5', community.replace('"meter": "tarief"', '"meter": "right"'));

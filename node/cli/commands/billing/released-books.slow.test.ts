@@ -103,21 +103,31 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
     return { ...result, ...JSON.parse(out) };
   }
 
-  function restoreEdited(from: string, to: string) {
+  const revise = (lane, ...flags: string[]) => lane.billing('close', '--month=2026-06', '--revise', ...flags);
+
+  function restoreEdited(from: string | RegExp, to: string) {
     const lane = restoreLane(files);
     setDay(revised[0].issueDate);
     lane.write('community.json5', readFileSync(lane.at('community.json5'), 'utf8').replace(from, to));
     return lane;
   }
 
-  it('is read as before, also in a revision', async () => {
-    const again = await closeJune(restoreLane(files), '--estimate=similar-days');
+  it('stays closed, and is not revised with other energy', async () => {
+    const lane = restoreEdited('"buyPerKwh": 0.25', '"buyPerKwh": 0.28');
+    const again = await closeJune(lane, '--estimate=similar-days');
     expect(again).toMatchObject({ code: 0, alreadyClosed: true, bills: closed });
 
-    const lane = restoreEdited('"buyPerKwh": 0.25', '"buyPerKwh": 0.28');
-    const { bills, err } = await closeJune(lane, '--estimate=similar-days', '--revise', '--reprice');
-    expect(bills).toMatchObject(revised);
-    expect(err).toMatch(/keeps the calculation.* empty cell as zero.*--recalculate would correct .*"Left"/);
+    const { code, err } = await revise(lane, '--estimate=similar-days', '--reprice');
+    expect(code).toBe(5);
+    expect(err).toMatch(/"Left": import 120\.000 kWh, now 108\.000.*--recalculate/s);
+  });
+
+  it('bills no estimate of zero for a meter that has another id now', async () => {
+    const lane = restoreEdited(/"name": "(?:Left|Right)"/g, '$&, "connectionKw": 15');
+    const { code, err } = await revise(lane, '--estimate=similar-days', '--recalculate');
+
+    expect(code).toBe(5);
+    expect(err).toMatch(/meter "right" .* is not billed.*"Right": no download .*"meter".*--update Right/s);
   });
 
   it('gets the zeros and both tariffs with --recalculate', async () => {
@@ -134,6 +144,6 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
       { name: 'Left', receivedKwh: 108, estimatedSteps: 0 },
       { name: 'Right', receivedKwh: 90 },
     ]);
-    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?6/);
+    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?7/);
   });
 });

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import JSON5 from 'json5';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
+import { attachDownloads } from '../../../inputs/community/file/downloads.ts';
 import { loadCommunity } from '../../../inputs/community/file/load.ts';
 import { readMeasurements } from '../../../inputs/community/file/measurements.ts';
 import { hasPlaceholderTariff } from '../../../inputs/community/file/placeholder.ts';
@@ -101,15 +102,18 @@ describe('wattmesh community init', () => {
   });
 
   it('merges the files of one meter, by number or by name', () => {
-    const members = init({
-      'a.csv': day(15, 'IT1,1', 'POD,kWh'),
-      'b.csv': day(16, 'IT1,2', 'POD,kWh'),
-      'mill_01.csv': day(15, 1),
-      'mill_02.csv': day(16, 2),
-      'shop/ExportData_2025-01-15.csv': day(15, 1),
-      'shop/ExportData_2025-01-16.csv': day(16, 2),
-      'README.txt': 'Our meters',
-    });
+    const members = init(
+      {
+        'a.csv': day(15, 'IT1,1', 'POD,kWh'),
+        'b.csv': day(16, 'IT1,2', 'POD,kWh'),
+        'mill_01.csv': day(15, 1),
+        'mill_02.csv': day(16, 2),
+        'shop/ExportData_2025-01-15.csv': day(15, 1),
+        'shop/ExportData_2025-01-16.csv': day(16, 2),
+        'README.txt': 'Our meters',
+      },
+      { exportMeters: ['none'] },
+    );
     expect(members).toEqual([
       { name: 'a', meter: 'IT1', import: { file: ['a.csv', 'b.csv'] } },
       { name: 'mill', import: { file: ['mill_01.csv', 'mill_02.csv'] } },
@@ -176,10 +180,33 @@ describe('wattmesh community init', () => {
     const [{ remedy }] = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]).leftOut;
     const choose = /--choose '(.*)\.\.\.'/.exec(remedy)[1];
     expect(choose).toBe('mill-*.csv:stamp=');
-    expect(init({}, { force: true, choose: `${choose}end` })).toHaveLength(2);
+    expect(init({}, { force: true, choose: `${choose}end`, exportMeters: [] })).toHaveLength(2);
     expect(init({ 'mill-2025-01-16.csv': cut(16) }, { force: true })).toHaveLength(2);
     const { series } = readMeasurements(readCommunityFile(out), () => {})[1];
     expect([series.startMs[0], series.startMs[3]]).toEqual([Date.UTC(2025, 0, 15), Date.UTC(2025, 0, 16)]);
+  });
+
+  it('asks for a direction that no file states, and writes no guess as one', () => {
+    const members = init({ 'flat.csv': day(15, 0.5, 'Import kWh'), 'mill.csv': day(15, 2.5) });
+    const { questions } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
+    expect(questions.join('\n')).toMatch(/mill: 60\.000 kWh.*--export-meters/s);
+    expect(members).toEqual(['flat', 'mill'].map((name) => ({ name, meter: name })));
+
+    const answered = [{ import: { file: 'flat.csv' } }, { export: { file: 'mill.csv' } }];
+    expect(init({}, { force: true, exportMeters: ['mill'] })).toMatchObject(answered);
+    expect(init({}, { force: true })).toMatchObject(answered);
+  });
+
+  it('saves that answer for a spreadsheet, and a study follows it', () => {
+    const options = { from: join(folder, 'd'), members: join(folder, 'members.csv'), exportMeters: ['mill'] };
+    init({ 'd/flat.csv': day(15, 0.5), 'd/mill.csv': day(15, 2.5) }, options);
+
+    const { file } = attachDownloads(readCommunityFile(out), () => {});
+    expect(file.meterDirections).toEqual([{ export: ['mill'], import: ['flat'] }]);
+    expect(file.members.map((member) => [!!member.import, !!member.export])).toEqual([
+      [true, false],
+      [false, true],
+    ]);
   });
 
   it('joins the metering points of a pair of files', () => {

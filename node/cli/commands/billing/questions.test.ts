@@ -1,0 +1,161 @@
+/** What a meter file does not state is asked once. The home uses 287.72 kWh in June, at 0.30; export earns 0.05. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { appendEntry } from '../../../outputs/billing/books/journal.ts';
+import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
+import { BOTH, JUNE, kwh, startJune, use, writeImport, writeRows } from './testing/flat.ts';
+
+/** 9 kWh a day, around noon. */
+const sun = (hour: number) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
+const writeValues = (heading: string, flow = use, hours = [0, JUNE]) =>
+  writeRows(heading, (hour) => kwh(flow(hour)), hours);
+const UNDIRECTED = 'Messwert in kWh';
+
+function start(...args) {
+  const lane = startJune(...args);
+  const change = (keys) =>
+    lane.write(
+      'community.json5',
+      JSON.stringify({ ...JSON.parse(readFileSync(lane.at('community.json5'), 'utf8')), ...keys }),
+    );
+
+  async function run(words: string, month = '2026-06') {
+    const { out, ...result } = await lane.billing(...words.split(' '), '--month', month, '--json');
+    return { ...result, ...(result.code === 0 && JSON.parse(out)) };
+  }
+
+  /** Books June on the reader's guesses, as earlier releases did. */
+  const bookGuess = () => appendEntry(lane.open().books, prepareIssue(lane.open(), lane.read().totals).issue);
+  return { ...lane, change, run, bookGuess };
+}
+
+describe('a meter without a direction', () => {
+  it('stops the first close, until a list says whether it feeds in', async () => {
+    const { run, write } = start(writeValues(UNDIRECTED));
+    expect(await run('close --yes --confirm-layout')).toMatchObject({
+      code: 5,
+      err: expect.stringMatching(/flat \("Flat"\): 287\.720 kWh.*--export-meters/s),
+    });
+    expect((await run('close --export-meters flta')).err).toContain('choose among "flat"');
+
+    expect((await run('close --export-meters flat')).bills).toMatchObject([
+      { exportKwh: 287.72, total: -14.39 },
+    ]);
+
+    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
+    expect((await run('preview', '2026-07')).bills).toMatchObject([{ importKwh: 0, exportKwh: 297.68 }]);
+  });
+
+  it('is asked about if it joins after an answer, and if it follows the sun', async () => {
+    const { run, write, change } = start(writeValues(UNDIRECTED));
+    expect(await run('preview --export-meters none')).toMatchObject({
+      isComplete: true,
+      bills: [{ total: 86.32 }],
+    });
+
+    write('d/roof.csv', writeValues(UNDIRECTED, sun));
+    change({ members: ['flat', 'roof'].map((meter) => ({ name: meter, meter })) });
+    const { isComplete, errors } = await run('preview');
+    expect([isComplete, errors[0].match(/^ {2}.*/gm)]).toEqual([
+      false,
+      ['  roof: 270.000 kWh that look like export'],
+    ]);
+  });
+
+  it('is not asked about after an invoice, while the guess agrees with it', async () => {
+    const { run, write, bookGuess } = start(writeValues(UNDIRECTED));
+    await bookGuess();
+
+    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
+    expect(await run('preview', '2026-07')).toMatchObject({ isComplete: true });
+
+    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, sun, [JUNE, BOTH]));
+    expect((await run('close', '2026-07')).err).toContain('--export-meters');
+  });
+
+  it('is asked about if its member had another meter', async () => {
+    const { run, write, change, bookGuess } = start(writeValues(UNDIRECTED));
+    await bookGuess();
+
+    write('d/mill.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
+    change({ members: [{ name: 'Flat', meter: 'mill' }] });
+    expect((await run('close', '2026-07')).err).toContain('--export-meters');
+  });
+
+  it('concerns only the billed days, and no file whose name gives the direction', async () => {
+    const { run, write, change } = start(writeImport(use));
+    write('d/flat-2026-07.csv', writeValues('value', use, [JUNE, BOTH]));
+    write(
+      'd/mill-einspeisung.csv',
+      writeValues(UNDIRECTED, (hour) => use(hour + 1)),
+    );
+    change({
+      members: [
+        { name: 'Flat', meter: 'flat' },
+        { name: 'Mill', meter: 'mill' },
+      ],
+    });
+
+    expect(await run('preview')).toMatchObject({
+      isComplete: true,
+      bills: [{ exportKwh: 0 }, { importKwh: 0 }],
+    });
+  });
+
+  it('keeps both of its directions when it is listed', async () => {
+    const cells = (hour) => `${sun(hour) ? '0.000' : kwh(use(hour))},${kwh(sun(hour))}`;
+    const { run } = start(writeRows('Wert 1 (kWh),Wert 2 (kWh)', cells));
+
+    expect((await run('close --export-meters none')).err).toMatch(
+      /like import, and 270\.000 kWh that look like export/,
+    );
+    const { bills } = await run('preview --export-meters flat');
+    expect([bills[0].importKwh > 100, bills[0].exportKwh]).toEqual([true, 270]);
+  });
+});
+
+describe('a layout without a unit', () => {
+  it('stops the first close, in one message with the directions, until an entry gives the unit', async () => {
+    const { run, write, change } = start(writeValues('Bezug'));
+    write(
+      'd/mill.csv',
+      writeValues(UNDIRECTED, (hour) => use(hour + 1)),
+    );
+    change({
+      members: [
+        { name: 'Flat', meter: 'flat' },
+        { name: 'Mill', meter: 'mill' },
+      ],
+    });
+
+    const { err } = await run('close --yes --confirm-layout');
+    expect(err).toMatch(/--export-meters.*"unit": "UNIT" }\n +flat \("Flat"\): 287\.720 kWh/s);
+
+    const entry = JSON.parse(err.match(/\{ "layout".*\}/)[0]);
+    change({ fileChoices: [{ ...entry, unit: 'Wh' }] });
+    expect(await run('preview --export-meters none')).toMatchObject({
+      errors: [],
+      bills: [{ importKwh: 0.288 }, {}],
+    });
+  });
+
+  it('is not asked about after an invoice', async () => {
+    const { run, write, bookGuess } = start(writeValues('Bezug'));
+    await bookGuess();
+
+    write('d/flat-2026-07.csv', writeValues('Bezug', use, [JUNE, BOTH]));
+    expect(await run('preview', '2026-07')).toMatchObject({ isComplete: true });
+  });
+});
+
+it('needs billing.model at the first close only', async () => {
+  const { run, write, bookGuess } = start(writeImport(use), {}, { billing: {} });
+  expect((await run('close --yes')).err).toMatch(/error: billing\.model is not set/);
+
+  await bookGuess();
+  write('d/flat-2026-07.csv', writeValues('Import (kWh)', use, [JUNE, BOTH]));
+  expect(await run('preview', '2026-07')).toMatchObject({
+    isComplete: true,
+    err: expect.stringContaining('warning: billing.model is not set'),
+  });
+});
