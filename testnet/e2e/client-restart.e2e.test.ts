@@ -56,7 +56,9 @@ it("the guide's bot bids once in every step and prints its bills, also after its
 
   // Nobody sells, so the home has its energy from the grid.
   await net.advance({ toStep: last });
-  await expect.poll(() => printed).toMatch(new RegExp(`^step ${last}: 0 Wh filled, bill -?\\d+\\.\\d{4} EUR`, 'm'));
+  await expect
+    .poll(() => printed)
+    .toMatch(new RegExp(`^step ${last}: 0 Wh filled, bill -?\\d+\\.\\d{4} EUR`, 'm'));
   expect(bot.exitCode).toBeNull();
 });
 
