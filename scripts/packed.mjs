@@ -50,7 +50,7 @@ function run(cwd, command, ...words) {
 function tryInvoices(folder, command) {
   const meters = join(ROOT, 'docs/examples/meters');
   run(folder, ...command, 'community', 'init', '--from', meters, '--time-zone', 'Europe/Rome');
-  const month = ['--month', '2025-04', '--from', '2025-04-28'];
+  const month = ['--month', '2025-04', '--from', '2025-04-28', '--export-meters', 'none'];
   run(folder, ...command, 'billing', 'close', '--community', 'community.json5', ...month);
 }
 

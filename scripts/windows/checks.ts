@@ -95,7 +95,7 @@ async function checkNode(): Promise<void> {
 
 async function checkBilling(): Promise<void> {
   const month = '--community community.json5 --month 2025-04 --from 2025-04-28';
-  await succeed('community init --from docs/examples/meters --time-zone Europe/Rome');
+  await succeed('community init --from docs/examples/meters --time-zone Europe/Rome --export-meters none');
   await succeed(`billing preview ${month}`);
 
   await whileOpen('billing/2025-04-preview/invoices.csv', async () => {
