@@ -208,12 +208,6 @@ export const labMethods = {
           steps: uint32().min(1).optional().describe('until this many more steps are settled; default: 1'),
           toStep: uint32().optional().describe('until this step is settled'),
           blocks: uint32().min(1).optional().describe('by this many blocks'),
-          by: z
-            .array(nodeName())
-            .min(1)
-            .max(MAX_NAMED_NODES)
-            .optional()
-            .describe('with blocks: only these nodes mine, on their own tip'),
           seconds: uint32().min(1).optional().describe('by this much chain time'),
           waitSeconds: uint(MAX_ADVANCE_SECONDS)
             .min(1)
@@ -221,6 +215,12 @@ export const labMethods = {
             .describe(
               'real time after which it stops; the error ADVANCE_TIMEOUT then has the fields of the result',
             ),
+          by: z
+            .array(nodeName())
+            .min(1)
+            .max(MAX_NAMED_NODES)
+            .optional()
+            .describe('with blocks: only these nodes mine, on their own tip'),
         })
         .refine(
           ({ steps, toStep, blocks, seconds }) =>

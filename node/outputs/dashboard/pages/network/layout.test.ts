@@ -68,6 +68,17 @@ describe('the block tree', () => {
     ]);
   });
 
+  it('keeps a long dropped branch in view beside later ones of two blocks', () => {
+    const drop = (high, low) => ({
+      dropped: true,
+      fork: { height: low - 1 },
+      blocks: blocks('b', high, low),
+    });
+    const trunk = { dropped: false, fork: null, blocks: blocks('a', 500, 90) };
+    const { lanes } = layOutTree([trunk, drop(402, 401), drop(302, 301), drop(116, 101)], 480);
+    expect(lanes.map(({ tipHeight }) => tipHeight)).toEqual([500, 116, 402]);
+  });
+
   it('draws no line to a parent through another branch, and uses at most five lanes', () => {
     const branch = (name, high, parent, forkHeight, race) => ({
       dropped: race,

@@ -20,7 +20,7 @@ const MAX_DROPPED = 2;
 /** A dropped branch with unknown blocks leaves the picture once the final block is this far above its tip. */
 const PARTIAL_BRANCH_HEIGHTS = 24;
 
-/** Whether each of its blocks was read. Finality deletes a dropped branch from the nodes, which keep only its ends. */
+/** Whether each of its blocks was read. An ended testnet of an earlier release has only the ends of a dropped branch. */
 export function isWhole({ blocks, fork }: LabBranch): boolean {
   return (
     blocks.length === blocks[0]!.height - (fork?.height ?? 0) && blocks.every(({ author }) => author !== null)
@@ -91,8 +91,11 @@ export function layOutTree(
   finalHeight: number,
 ): { rows: Row[]; lanes: Lane[] } {
   const isOld = ({ blocks }: LabBranch): boolean => finalHeight - blocks[0]!.height > PARTIAL_BRANCH_HEIGHTS;
+  // Two races in a row also drop two blocks. Such a branch must not push an incident out of the picture for long.
+  const yields = (branch: LabBranch): number => Number(branch.blocks.length === 2 && isOld(branch));
   const lost = branches
     .filter((branch) => branch.dropped && !branch.race && (isWhole(branch) || !isOld(branch)))
+    .sort((a, b) => yields(a) - yields(b))
     .slice(0, MAX_DROPPED);
   const lasting = [...branches.filter(({ dropped }) => !dropped), ...lost];
   const rows = chooseRows(lasting, finalHeight);
