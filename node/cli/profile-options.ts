@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { spellFlag } from '../inputs/community/run-option-lists.ts';
 import { CHANNELS } from '../inputs/meter-exports/series.ts';
-import type { ProfileSource } from '../inputs/meter-exports/source.ts';
+import { type ProfileSource, profileSourceSchema } from '../inputs/meter-exports/source.ts';
 import { PROFILE_UNITS } from '../inputs/meter-exports/units.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 
@@ -16,6 +16,8 @@ const READ_KEYS = [
   'residualColumn',
   'surplusColumn',
   'checkTotals',
+  'registerFactor',
+  'registerDirection',
   'unit',
   'cumulative',
   'stamp',
@@ -76,6 +78,12 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
       type: 'boolean',
       describe: '--no-check-totals accepts totals that do not add up',
     })
+    .option('register-factor', { type: 'number', describe: 'Factor of a current transformer' })
+    .option('register-direction', {
+      type: 'string',
+      choices: ['import', 'export'] as const,
+      describe: 'What a register without a direction counts',
+    })
     .option('unit', { type: 'string', choices: PROFILE_UNITS, describe: 'Unit of the values' })
     .option('cumulative', {
       type: 'boolean',
@@ -106,7 +114,11 @@ export function withProfileReadOptions<T>(y: Argv<T>) {
       type: 'string',
       describe: 'Name of the workbook sheet, or of a file in a zip archive',
     })
-    .check(refuseRepeats);
+    .check(refuseRepeats)
+    .check(({ 'register-factor': factor }) => {
+      if (profileSourceSchema.shape.registerFactor.safeParse(factor).success) return true;
+      throw usageError('--register-factor is not a factor', 'give a number above 0, such as 40');
+    });
 }
 
 /** A yargs check: only files, columns to be added, choices and yearly bills may have several values. */

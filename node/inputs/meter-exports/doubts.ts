@@ -29,20 +29,27 @@ function followsOwnUse(file: ProfileFile, column: Column, others: readonly Colum
   );
 }
 
+const listOthers = (file: ProfileFile, column: Column): Column[] =>
+  file.columns.filter(({ index, meter }) => index !== column.index && meter === column.meter);
+
+/** Whether a column holds only what is left of a flow after sharing. */
+export function isRemainder(file: ProfileFile, column: Column): boolean {
+  const isStated = file.layout.roles || file.columns[column.index]!.statedBy === 'code';
+  return !isStated && namesRest(column.name) && !followsOwnUse(file, column, listOthers(file, column));
+}
+
 function doubtRest(file: ProfileFile, column: Column, channel: Channel): Doubt | undefined {
-  const isStated = file.layout.roles || column.statedBy === 'code';
-  if (isStated || !namesRest(column.name) || (channel !== 'import' && channel !== 'export')) return undefined;
+  if (!isRemainder(file, column) || (channel !== 'import' && channel !== 'export')) return undefined;
 
-  const others = file.columns.filter(({ index, meter }) => index !== column.index && meter === column.meter);
-  if (followsOwnUse(file, column, others)) return undefined;
-
-  const shared = others.filter((other) => other.unit && namesSharing(other.name) && !isZero(other));
+  const shared = listOthers(file, column).filter(
+    (other) => other.unit && namesSharing(other.name) && !isZero(other),
+  );
   const beside = shared.length > 0 ? `, beside ${listOf(shared.map(({ name }) => name))}` : '';
   const error = new ChoiceError(
     file.headerLine,
     `"${column.name}" seems to be only the ${channel} that is left after sharing${beside}`,
     (nameOf) =>
-      `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
+      `download the meter's whole ${channel}. If other columns add up to the whole with it, name them all with ${nameOf(`${channel}Column`)}`,
   );
   return { error, isProven: shared.length > 0 };
 }

@@ -4,7 +4,8 @@ import { HOUR_MS } from '../../platform/util/time.ts';
 import { listOf } from '../tables/table.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { findFirstReadingWh } from './idle-registers.ts';
-import { listOwnRegister, listRegistersBeside } from './register-columns.ts';
+import { readPowerBeside } from './power-check.ts';
+import { readOwnRegister, readRegisterBeside } from './register-columns.ts';
 import { isZero } from './relations.ts';
 import {
   type Channel,
@@ -17,6 +18,7 @@ import {
   sumSeries,
   totalWh,
 } from './series.ts';
+import type { ProfileSource } from './source.ts';
 import type { ProfileUnit } from './units.ts';
 
 interface Summand extends Pick<FileSeries, 'series' | 'form'> {
@@ -24,6 +26,8 @@ interface Summand extends Pick<FileSeries, 'series' | 'form'> {
   readonly unit: ProfileUnit;
   readonly cumulative: boolean;
 }
+
+type Request = ProfileSource & { readonly channel: Channel; readonly isBilled: boolean | undefined };
 
 /** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
 function addColumns(file: ProfileFile, parts: readonly Summand[], notices: Set<string>): Series {
@@ -39,15 +43,16 @@ function addColumns(file: ProfileFile, parts: readonly Summand[], notices: Set<s
   return sum;
 }
 
-function listRegisters(file: ProfileFile, summands: readonly Summand[], series: Series) {
+function readChecks(file: ProfileFile, summands: readonly Summand[], series: Series, request: Request) {
   const columns = summands.map(({ column }) => column);
 
   // Zeros beside a register look like one themselves.
   if (!summands.some(({ cumulative, column }) => cumulative && !isZero(column)))
-    return listRegistersBeside(file, columns);
-  return summands.every(({ cumulative }) => cumulative)
-    ? listOwnRegister(columns, summands[0]!.unit, series)
-    : [];
+    return { register: readRegisterBeside(file, columns, request.channel, request) };
+  if (!summands.every(({ cumulative }) => cumulative)) return {};
+
+  const register = readOwnRegister(columns, summands[0]!.unit, series, request);
+  return { register, power: readPowerBeside(file, columns[0]!) };
 }
 
 /** Readings span one interval less than their rows. Beside a register that never moves, that one is a standstill too. */
@@ -56,11 +61,10 @@ function withStillEdges(series: Series, { timeline }: Column): Series {
   return { ...series, standstills: missingIn(series, rows) };
 }
 
-/** `usesRegisters` is false if no register may overrule the values. */
 export function sumFile(
   file: ProfileFile,
   summands: readonly Summand[],
-  { usesRegisters, isBilled }: { usesRegisters: boolean; isBilled: boolean | undefined },
+  request: Request,
   notices: Set<string>,
 ): FileSeries {
   const series = addColumns(file, summands, notices);
@@ -70,11 +74,11 @@ export function sumFile(
   const isAssumed = summands.some((own) => own.form === 'assumed');
 
   return {
-    series: isIdle && isBilled ? withStillEdges(series, column) : series,
+    series: isIdle && request.isBilled ? withStillEdges(series, column) : series,
     form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
     assumed: summands.filter((own) => own.form === 'assumed').map((own) => own.series),
     readingWh: findFirstReadingWh(column),
-    registers: usesRegisters ? listRegisters(file, summands, series) : [],
+    ...(request.checkTotals !== false && readChecks(file, summands, series, request)),
   };
 }
 

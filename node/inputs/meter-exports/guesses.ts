@@ -4,7 +4,6 @@ import { DAY_MS } from '../../platform/util/time.ts';
 import { ChoiceError } from './choices.ts';
 import { trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { findLargerPower } from './repetitions.ts';
 import { periodOf, ROUNDING_WH, type Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
 
@@ -67,26 +66,6 @@ function doubtCode(file: ProfileFile, column: Column): ChoiceError | undefined {
   );
 }
 
-/** Behind a current transformer, a register shows a fraction of the energy that the load profile beside it has. */
-export function doubtRegister(
-  file: ProfileFile,
-  column: Column,
-  options: ProfileSource,
-): ChoiceError | undefined {
-  if (column.statedBy === 'user' || options.checkTotals === false) return undefined;
-
-  const power = findLargerPower(file, column);
-  if (power === undefined) return undefined;
-
-  const option = column.role === 'export' ? 'exportColumn' : 'importColumn';
-  return new ChoiceError(
-    file.headerLine,
-    `"${power.name}" has many times the energy of the register "${column.name}", as behind a current transformer`,
-    (nameOf) =>
-      `if the power is right, choose it with ${nameOf(option)}; if the register is, set false with ${nameOf('checkTotals')}`,
-  );
-}
-
 export function findGuess(
   file: ProfileFile,
   column: Column,
@@ -96,6 +75,5 @@ export function findGuess(
   const unit = options.unit ?? column.unit;
   const mayHaveCode = options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
   const doubt = unit === undefined ? doubtUnit(file, column, isRegister) : undefined;
-  if (isRegister) return doubt ?? doubtRegister(file, column, options);
-  return doubt ?? (mayHaveCode ? doubtCode(file, column) : undefined);
+  return doubt ?? (mayHaveCode && !isRegister ? doubtCode(file, column) : undefined);
 }

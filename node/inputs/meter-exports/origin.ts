@@ -1,4 +1,5 @@
 /** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
+import { isRemainder } from './doubts.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { joinPeriods, type Origin, type Period } from './series.ts';
 import type { ProfileSource } from './source.ts';
@@ -20,8 +21,16 @@ export function describeOrigin(
   summands: readonly { column: Column; cumulative: boolean }[],
 ): Origin {
   const lacksUnit = options.unit === undefined && summands.some(({ column }) => column.unit === undefined);
+  const [first, second] = summands.map(({ column }) => column) as [Column, Column?];
 
   return {
+    path: file.path,
+    layout: file.layoutName,
+    columns: second ? summands.map(({ column }) => column.name) : first.name,
+    isChosen:
+      first.statedBy === 'user' &&
+      (options.importColumn ?? options.loadColumn ?? options.direction) !== undefined,
+    isRemainder: !second && isRemainder(file, first),
     rows: joinPeriods(summands.flatMap(({ column, cumulative }) => listRows(column, cumulative))),
     isDirectionGuessed: summands.some(({ column }) => hasGuessedDirection(file, column)),
     layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,

@@ -217,7 +217,7 @@ describe('a column that repeats a counted one', () => {
 
   it("is not another meter's register, which is counted if it is named with the counted one", () => {
     const text = buildTable('Start;Import (kWh);Meter reading (kWh)', use, register(other));
-    expect(read(text).notices).toMatch(/not read: "Meter reading \(kWh\)";.* name it and the counted ones/);
+    expect(read(text).notices).toMatch(/the register counted 138.000 kWh .* add up to 34.500 kWh/);
 
     // No reading ends the last hour, which has 3 kWh.
     expect(read(text, { importColumn: ['Import (kWh)', 'Meter reading (kWh)'] }).kwh).toBe(177);

@@ -1,11 +1,20 @@
-/** Compares a series with its register, from each movement of the register to the next. */
+/** Joins a register's readings over all of a meter's files, and lists the steps from each of its movements to the next. */
 import { partitionPoint } from '../../platform/util/binary-search.ts';
-import { sumBy } from '../../platform/util/sums.ts';
-import { HOUR_MS } from '../../platform/util/time.ts';
-import { AGREEING_SHARE, findDigit, listMoves } from './register-factor.ts';
-import { FINE_DIGIT_WH, type MatchedRegister } from './register-match.ts';
-import { MIN_JUMP_WH } from './registers.ts';
-import { measure, type Period, type Series } from './series.ts';
+import { sum } from '../../platform/util/sums.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
+import { findUsualPeakW } from './connection.ts';
+import { timeOfDay } from './daylight.ts';
+import { MIN_JUMP_WH, withoutGlitches } from './registers.ts';
+import {
+  type FileSeries,
+  measure,
+  type Period,
+  type Register,
+  type RegisterReading,
+  resolutionsOf,
+  type Series,
+} from './series.ts';
+import { usualDistance } from './timeline.ts';
 
 /** A standstill, if any, and the movement that ends it. */
 export interface RegisterStep extends Period {
@@ -13,32 +22,44 @@ export interface RegisterStep extends Period {
   readonly readingWh: number;
   readonly riseWh: number;
   readonly valuesWh: number;
-  /** What the values' own rounding can explain. The register's last digit comes on top. */
-  readonly roundingWh: number;
-  readonly hasGap: boolean;
   /** Whether the series was computed from the register here. */
   readonly isOwn: boolean;
   /** Whether the meter was reset or replaced, so that the rise is no energy. */
   readonly isChange: boolean;
 }
 
-export interface PowerBounds {
+export interface MeterRegister {
+  /** The first reading and each movement, before the factor. */
+  readonly moves: readonly RegisterReading[];
+  /** In order of time, but not always adjacent. The time after the last movement has none. */
+  readonly steps: readonly RegisterStep[];
+  readonly factor: number;
+  /** The last digit of the readings, after the factor, times the number of tariffs. */
+  readonly digitWh: number;
+  /** The series that it is compared with, and the most power that this can have. */
+  readonly values: Series;
   readonly limitW: number;
-  readonly usualPeakW: number;
+  /** The time for which the files have values or readings. A step may reach beyond it. */
+  readonly rows: Period;
 }
 
 /** A home that was vacant so far may begin to heat with this much. */
 const MIN_LASTING_W = 3000;
-/** Fewer steps that differ from their values are outages, and no noise. */
-const MIN_NOISY_STEPS = 12;
-const MIN_NOISY_SHARE = 0.05;
-/** A minute and a half of a quarter of an hour. */
-const LATE_SHARE = 0.1;
+/** Fewer movements may fit another time by chance. */
+const MIN_TELLING_MOVES = 4;
 
-/** The most energy that a meter can have counted in a time: a car's charge, and its usual peak throughout. */
-export function computeCapacityWh({ limitW, usualPeakW }: PowerBounds, lengthMs: number): number {
+/** The largest power of ten that divides all values, up to a whole kWh. Zeros show none. */
+export function findDigit(values: readonly number[] | Float64Array): number {
+  const divides = (digit: number) =>
+    values.every((value) => Math.abs(value / digit - Math.round(value / digit)) < 1e-4);
+  return (values.some(Boolean) && [1000, 100, 10].find(divides)) || 1;
+}
+
+/** The most energy that a lone register can have counted in a time: a car's charge, and its usual peak throughout. */
+export function computeCapacityWh(values: Series, limitW: number, lengthMs: number): number {
   const hours = lengthMs / HOUR_MS;
-  return Math.min(limitW * hours, MIN_JUMP_WH + Math.max(MIN_LASTING_W, usualPeakW) * hours);
+  const lastingW = hours * limitW > MIN_JUMP_WH ? Math.max(MIN_LASTING_W, findUsualPeakW(values)) : 0;
+  return Math.min(limitW * hours, MIN_JUMP_WH + lastingW * hours);
 }
 
 /** The start of the first interval with energy from an instant on, or else the end of the series. */
@@ -48,116 +69,116 @@ export function findNextEnergyMs({ startMs, endMs, wh }: Series, fromMs: number)
   return startMs[i] ?? Math.max(fromMs, endMs.at(-1)!);
 }
 
-function selectValues({ startMs, endMs, wh }: Series, period: Period): Float64Array {
-  const first = partitionPoint(0, wh.length, (k) => endMs[k]! <= period.startMs);
-  const end = partitionPoint(first, wh.length, (k) => startMs[k]! < period.endMs);
-  return wh.subarray(first, end);
+const findPeriod = ({ readings }: Register): Period => ({
+  startMs: readings[0]!.atMs,
+  endMs: readings.at(-1)!.atMs,
+});
+
+/** As with their values, the file that ends later counts where two overlap. The registers are in that order. */
+function joinReadings(registers: readonly Register[]): RegisterReading[] {
+  let joined: RegisterReading[] = [];
+  for (const { readings } of registers)
+    joined = joined.filter(({ atMs }) => atMs < readings[0]!.atMs).concat(readings);
+
+  // A portal may write 0 during an outage that has not ended yet.
+  return withoutGlitches(joined.slice(0, joined.findLastIndex(({ wh }) => wh > 0) + 1));
 }
 
-/** A register that is read a moment late has some of the next interval's energy. An exact one gets no such allowance. */
-function allowForLateReadings(steps: RegisterStep[], digitsWh: number): RegisterStep[] {
-  const active = steps.filter(({ valuesWh, isOwn }) => valuesWh > 0 && !isOwn);
-  const noisy = active.filter(({ riseWh, valuesWh }) => Math.abs(riseWh - valuesWh) > digitsWh).length;
-  if (noisy < Math.max(MIN_NOISY_STEPS, MIN_NOISY_SHARE * active.length)) return steps;
+const isMove = ({ wh }: RegisterReading, i: number, all: readonly RegisterReading[]): boolean =>
+  i === 0 || Math.abs(wh - all[i - 1]!.wh) > 1e-3;
 
-  return steps.map((step, i) => {
-    const besideWh = (steps[i - 1]?.valuesWh ?? 0) + (steps[i + 1]?.valuesWh ?? 0);
-    return { ...step, roundingWh: step.roundingWh + LATE_SHARE * besideWh };
+/** The movements of a register that changes at one time of day, which the clocks may shift by an hour. Otherwise undefined. */
+function listDailyMoves(readings: readonly RegisterReading[]): RegisterReading[] | undefined {
+  const spacingMs = Math.min(DAY_MS, usualDistance(readings.map(({ atMs }) => atMs)));
+  const timely = readings.filter(
+    (own, i) => i > 0 && isMove(own, i, readings) && own.atMs - readings[i - 1]!.atMs <= spacingMs + HOUR_MS,
+  );
+  const findDelayMs = ({ atMs }: RegisterReading) => timeOfDay(atMs - timely[0]!.atMs + HOUR_MS) - HOUR_MS;
+  if (10 * timely.filter((own) => findDelayMs(own) > HOUR_MS).length >= timely.length) return undefined;
+
+  // At a file's start and after missing rows, a repeated reading is older than its first row.
+  return readings.flatMap((own, i) => {
+    if (!isMove(own, i, readings)) return [];
+    const isOld = findDelayMs(own) > HOUR_MS && readings[i + 1]?.wh === own.wh && !timely.includes(own);
+    return isOld ? { ...own, atMs: own.atMs - findDelayMs(own) } : own;
   });
 }
 
-/** The time after the register's last movement has no step, because nothing can be said of it yet. */
-export function listSteps(series: Series, register: MatchedRegister, bounds: PowerBounds): RegisterStep[] {
-  const { readings, factor, digitWh, ownPeriods } = register;
-  const valueDigitWh = findDigit(series.wh);
-  const moves = listMoves(readings);
+/** A reading is taken at either end of its row, or an hour off. Those of a daily register are up to a day off. */
+function placeMoves(readings: readonly RegisterReading[], values: Series, factor: number): RegisterReading[] {
+  const daily = listDailyMoves(readings);
+  const moves = daily ?? readings.filter(isMove);
+  if (daily === undefined && moves.length < MIN_TELLING_MOVES) return moves;
+
+  const rowMs = Math.min(DAY_MS, resolutionsOf(values)[0]!.lengthMs);
+  const hours = Array.from({ length: daily ? 25 : 2 }, (_, hour) => hour * HOUR_MS);
+  const ofRows =
+    daily && rowMs < HOUR_MS ? hours.flatMap((ms) => [ms - rowMs, -ms - rowMs]) : [rowMs, -rowMs];
+  const shifts = [...new Set([...hours.flatMap((ms) => [ms, -ms]), ...ofRows])];
+
+  // Each movement adds at most 1, and the root favours exact fits, so that an outage does not outweigh the others.
+  const misfits = shifts.map((shiftMs) =>
+    sum(
+      moves.slice(1).map((to, i) => {
+        const riseWh = factor * Math.abs(to.wh - moves[i]!.wh);
+        const { wh } = measure(values, moves[i]!.atMs + shiftMs, to.atMs + shiftMs);
+        return Math.sqrt(Math.abs(riseWh - wh) / (riseWh + wh));
+      }),
+    ),
+  );
+  const shiftMs = shifts[misfits.indexOf(Math.min(...misfits))]!;
+  return moves.map(({ atMs, wh }) => ({ atMs: atMs + shiftMs, wh }));
+}
+
+/** `values` is the files' merged series. Undefined if they have no register. */
+export function joinRegister(
+  files: readonly FileSeries[],
+  values: Series,
+  limitW: number,
+): MeterRegister | undefined {
+  const registers = files
+    .flatMap(({ register }) => (register !== undefined && register.readings.length > 1 ? register : []))
+    .sort((a, b) => findPeriod(a).endMs - findPeriod(b).endMs);
+  const readings = joinReadings(registers);
+  if (readings.length < 2) return undefined;
+
+  const factor = registers.findLast((own) => own.factor !== undefined)?.factor ?? 1;
+  const tariffs = Math.max(...registers.map((own) => own.tariffs ?? 1));
+  const digitWh = tariffs * factor * findDigit(readings.map(({ wh }) => wh));
+  const ownPeriods = registers.filter(({ kind }) => kind === 'own').map(findPeriod);
+  const moves =
+    ownPeriods.length === registers.length ? readings.filter(isMove) : placeMoves(readings, values, factor);
 
   const steps = moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
     const startMs = moves[i]!.atMs;
-    const riseWh = factor * (readingWh - moves[i]!.wh);
-    const { wh: valuesWh, coveredMs } = measure(series, startMs, endMs);
+    const [riseWh, valuesWh] = [factor * (readingWh - moves[i]!.wh), measure(values, startMs, endMs).wh];
     const isOwn = ownPeriods.some((own) => own.startMs < endMs && startMs < own.endMs);
-    const values = selectValues(series, { startMs, endMs });
-    const roundingWh = isOwn
-      ? 2
-      : valueDigitWh * Math.max(1, values.filter(Boolean).length) + AGREEING_SHARE * valuesWh;
 
     // A portal may also fill an outage with the reading that follows it.
-    const lackingWh = riseWh - valuesWh - digitWh - roundingWh;
-    const untilMs = isOwn || lackingWh <= 0 ? endMs : findNextEnergyMs(series, endMs);
-    const isChange = riseWh < 0 || lackingWh > computeCapacityWh(bounds, untilMs - startMs);
-
-    // A coarse digit hides what the first and the last step of an outage lack, so their zeros count as a gap.
-    const hasGap = coveredMs < endMs - startMs || (!isOwn && digitWh > FINE_DIGIT_WH && values.includes(0));
-    return { startMs, endMs, readingWh, riseWh, valuesWh, roundingWh, hasGap, isOwn, isChange };
+    const lackingWh = riseWh - valuesWh - digitWh;
+    const untilMs = isOwn || lackingWh <= 0 ? endMs : findNextEnergyMs(values, endMs);
+    const exceedsLimit = isOwn || lackingWh > (limitW * (endMs - startMs)) / HOUR_MS;
+    const isJump =
+      exceedsLimit && lackingWh > 0 && lackingWh > computeCapacityWh(values, limitW, untilMs - startMs);
+    return { startMs, endMs, readingWh, riseWh, valuesWh, isOwn, isChange: riseWh < 0 || isJump };
   });
-  return allowForLateReadings(steps, digitWh + valueDigitWh);
-}
 
-/** Consecutive steps whose values may be wrong or incomplete. */
-export interface Episode extends Period {
-  /** The register's rise less the values; 0 within rounding. */
-  readonly lackingWh: number;
-  readonly riseWh: number;
-  readonly valuesWh: number;
-  readonly isOwn: boolean;
-  readonly followsChange: boolean;
-}
+  // Nobody replaces a meter twice in a row: these values are too small for the limit that follows from them.
+  const jumps = (step?: RegisterStep) => step?.isChange === true && !step.isOwn && step.riseWh > 0;
+  const judged = steps.map((step, i) =>
+    jumps(step) && (jumps(steps[i - 1]) || jumps(steps[i + 1])) ? { ...step, isChange: false } : step,
+  );
 
-function sumSteps(steps: readonly RegisterStep[], before: RegisterStep | undefined, digitWh: number) {
-  const [riseWh, valuesWh] = [sumBy(steps, (step) => step.riseWh), sumBy(steps, (step) => step.valuesWh)];
-  const roundingWh = digitWh + sumBy(steps, (step) => step.roundingWh);
-  return {
-    startMs: steps[0]!.startMs,
-    endMs: steps.at(-1)!.endMs,
-    lackingWh: Math.abs(riseWh - valuesWh) > roundingWh ? riseWh - valuesWh : 0,
-    riseWh,
-    valuesWh,
-    roundingWh,
-    isOwn: steps.every(({ isOwn }) => isOwn),
-    followsChange: before?.isChange === true,
+  // A file without a register is not checked by its neighbours.
+  const unchecked = files.flatMap(({ register, series }) =>
+    register ? [] : series.startMs[series.wh.length >> 1]!,
+  );
+  const isChecked = ({ startMs, endMs }: Period) =>
+    startMs < endMs && !unchecked.some((ms) => startMs <= ms && ms < endMs);
+
+  const rows = {
+    startMs: Math.min(values.startMs[0]!, readings[0]!.atMs),
+    endMs: Math.max(values.endMs.at(-1)!, readings.at(-1)!.atMs),
   };
-}
-
-/**
- * A home with PV has zeros or gaps in most steps, and the allowance of such a long run would hide an outage. So only the
- * steps next to a difference are judged with it. The others form runs of their own, in which small losses add up.
- */
-function classifySteps(steps: readonly RegisterStep[], digitWh: number): ('sound' | 'gap' | 'difference')[] {
-  const differ = (...run: RegisterStep[]) =>
-    Math.abs(sumBy(run, (own) => own.riseWh - own.valuesWh)) > digitWh + sumBy(run, (own) => own.roundingWh);
-  const isOff = steps.map((step) => !step.isChange && (step.valuesWh === 0 || differ(step)));
-  const hasGap = steps.map((step) => !step.isChange && step.hasGap);
-
-  return steps.map((step, i) => {
-    if (isOff[i]) return 'difference';
-    if (!hasGap[i]) return 'sound';
-
-    const isBeside = [i - 1, i + 1].some((k) => isOff[k] || (hasGap[k] && differ(step, steps[k]!)));
-    return isBeside ? 'difference' : 'gap';
-  });
-}
-
-export function listEpisodes(steps: readonly RegisterStep[], digitWh: number): Episode[] {
-  const classes = classifySteps(steps, digitWh);
-
-  const episodes: ReturnType<typeof sumSteps>[] = [];
-  for (let first = 0, end = 1; first < steps.length; first = end++) {
-    while (classes[end] === classes[first]) end++;
-    if (classes[first] !== 'sound')
-      episodes.push(sumSteps(steps.slice(first, end), steps[first - 1], digitWh));
-  }
-
-  // A register that was off by some amount for a while, and was put right, has counted nothing more.
-  const open: typeof episodes = [];
-  for (const episode of episodes.filter(({ lackingWh, isOwn }) => lackingWh !== 0 && !isOwn)) {
-    const undone = open.findLastIndex(
-      (other) =>
-        other.lackingWh * episode.lackingWh < 0 &&
-        Math.abs(other.lackingWh + episode.lackingWh) <= other.roundingWh + episode.roundingWh,
-    );
-    if (undone < 0) open.push(episode);
-    else for (const own of [episode, ...open.splice(undone, 1)]) own.lackingWh = 0;
-  }
-  return episodes;
+  return { moves, steps: judged.filter(isChecked), factor, digitWh, values, limitW, rows };
 }

@@ -35,15 +35,10 @@ export interface RegisterReading {
 
 /** A cumulative register of one file, or the sum of its tariffs. */
 export interface Register {
-  /** The same for the same columns in another file. */
-  readonly key: string;
-  /**
-   * The series was computed from its `own` register. A `named` one is meant to count it, and any other must prove that.
-   * Of two directions, a `following` one fits this better, and a `foreign` one is taken for the other's.
-   */
-  readonly kind: 'own' | 'named' | 'appliance' | 'following' | 'foreign' | 'other';
-  /** The shape of the other direction's values, if the register may as well count those. */
-  readonly opposite?: readonly Series[];
+  /** The series was computed from its `own` register. An `undirected` one may count the other direction instead. */
+  readonly kind: 'own' | 'beside' | 'undirected';
+  /** Of a current transformer, if the user states one, or of readings in Wh that name no unit. */
+  readonly factor?: number | undefined;
   /** How many registers beside the values were added. Each is rounded by itself. */
   readonly tariffs?: number;
   /** In order of time. Without a unit, they are taken for kWh. */
@@ -51,6 +46,14 @@ export interface Register {
 }
 
 export interface Origin {
+  readonly path: string;
+  readonly layout: string;
+  /** The name of the column, or of those that are added. */
+  readonly columns: string | readonly string[];
+  /** Whether an option says that these columns hold what the meter draws. */
+  readonly isChosen: boolean;
+  /** Whether the series is only what is left after sharing. */
+  readonly isRemainder: boolean;
   /** The times for which the file has rows, even empty ones. */
   readonly rows: readonly Period[];
   readonly isDirectionGuessed: boolean;
@@ -68,8 +71,9 @@ export interface FileSeries {
   readonly assumed?: readonly Series[];
   /** The column's first value, if its heading names a register. */
   readonly readingWh?: number | undefined;
-  /** The registers that may count this series. */
-  readonly registers?: readonly Register[];
+  readonly register?: Register | undefined;
+  /** The power beside a series that was computed from a register. */
+  readonly power?: { readonly series: Series; readonly columns: string | readonly string[] } | undefined;
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');

@@ -28,6 +28,16 @@ export const profileSourceSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('False bills a file whose totals, register or allocation do not add up; default true'),
+  registerFactor: z
+    .number()
+    .positive()
+    .max(100_000)
+    .optional()
+    .describe("Factor of a current transformer, by which the file's registers are multiplied; default 1"),
+  registerDirection: z
+    .enum(['import', 'export'])
+    .optional()
+    .describe('What a register without a direction counts, beside values of both'),
   importSign: z
     .enum(['positive', 'negative'])
     .optional()

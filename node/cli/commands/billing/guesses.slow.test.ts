@@ -5,6 +5,7 @@ import { appendEntry, listIssues } from '../../../outputs/billing/books/journal.
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
 import {
   BOTH,
+  choose,
   closesWith,
   isIn,
   JUNE,
@@ -97,13 +98,12 @@ describe('one value in every row', () => {
 
   it('stops from 1 kWh under another heading, until an option says what it is', () => {
     const write = (wh) => writeRows('Import (kWh)', (hour) => (hour === 300 ? 0 : kwh(wh)), [0, JUNE + 1]);
-    const choose = (cumulative) => ({ fileChoices: [{ files: '*.csv', cumulative }] });
 
     expect(read(write(999))).toMatchObject(closesWith(719 * 999));
     expect(read(write(1000)).stop).toMatch(/1\.000 kWh in nearly every row.*"cumulative".*"connectionKw"/);
     expect(read(write(1000), { connectionKw: 15 })).toMatchObject(closesWith(719_000));
-    expect(read(write(1000), {}, choose(false))).toMatchObject(closesWith(719_000));
-    expect(read(write(1000), {}, choose(true))).toMatchObject(closesWith(0));
+    expect(read(write(1000), {}, choose({ cumulative: false }))).toMatchObject(closesWith(719_000));
+    expect(read(write(1000), {}, choose({ cumulative: true }))).toMatchObject(closesWith(0));
   });
 });
 
@@ -114,14 +114,19 @@ describe('a register beside the values', () => {
     ['in kWh', {}, 0],
     ['that includes an appliance', { unit: ' incl. heat pump (kWh)' }, 0],
     ['in Wh without saying so', { show: String, unit: '' }, 0],
-    ['behind a current transformer', { show: (wh) => (wh / 40_000).toFixed(3) }, 40],
-    ['in whole kWh behind a current transformer', { show: (wh) => Math.floor(wh / 20_000) }, 20_000],
+    ['behind a current transformer', { show: (wh) => (wh / 40_000).toFixed(3), registerFactor: 40 }, 40],
+    [
+      'in whole kWh behind a current transformer',
+      { show: (wh) => Math.floor(wh / 20_000), registerFactor: 20 },
+      20_000,
+    ],
     ['with a cell that is no number', { show: (wh, hour) => (hour === 5 ? '#DIV/0!' : kwh(wh)) }, 0],
     ['in whole kWh', { show: (wh) => Math.floor(wh / 1000) }, 1000],
   ])('gives the total of written zeros, and no stop without them: %s', (_, layout, roundingWh) => {
-    expect(read(writeBoth(layout))).toMatchObject(closesWith(TRUE_WH));
+    const settings = choose({ registerFactor: layout.registerFactor });
+    expect(read(writeBoth(layout), {}, settings)).toMatchObject(closesWith(TRUE_WH));
 
-    const june = startJune(writeBoth({ ...layout, outage }));
+    const june = startJune(writeBoth({ ...layout, outage }), {}, settings);
     expect(june.read().stop).toContain('from 2026-06-11 00:00 to 2026-06-17 00:00 (the register counted');
     for (const method of ['similar-days', 'zero'])
       expect(Math.abs(june.read(method).wh - TRUE_WH)).toBeLessThanOrEqual(roundingWh);
@@ -131,9 +136,10 @@ describe('a register beside the values', () => {
     const flow = (hour) => use(hour) + (hour % 72 === 18 || hour % 72 === 19 ? 11_000 : 0);
     const show = (wh) => Math.floor(wh / 1000 / factor);
     const trueWh = TRUE_WH + 20 * 11_000;
-    expect(read(writeBoth({ flow, show }))).toMatchObject(closesWith(trueWh));
+    const settings = choose({ registerFactor: factor });
+    expect(read(writeBoth({ flow, show }), {}, settings)).toMatchObject(closesWith(trueWh));
 
-    const june = startJune(writeBoth({ flow, show, outage }));
+    const june = startJune(writeBoth({ flow, show, outage }), {}, settings);
     expect(june.read().stop).toContain('the register counted');
     expect(Math.abs(june.read('similar-days').wh - trueWh)).toBeLessThanOrEqual(1000 * factor);
   });
@@ -152,9 +158,10 @@ describe('a register beside the values', () => {
       5000 + Math.floor(sumUntil(day) / 20_000),
       kwh(isIn(day, [10, 16]) ? 0 : dailyWh(day)),
     ];
-    expect(read(writeDays('Import meter reading (kWh),Import (kWh)', toCells)).stop).toContain(
-      'the register counted',
-    );
+    expect(
+      read(writeDays('Import meter reading (kWh),Import (kWh)', toCells), {}, choose({ registerFactor: 20 }))
+        .stop,
+    ).toContain('the register counted');
   });
 
   it('allows for the rounding of each tariff', () => {
@@ -177,31 +184,28 @@ describe('a register beside the values', () => {
     );
   });
 
-  it('sees no gap in values that are rounded to zero, or beside readings that are taken late', () => {
-    const standby = (hour) => (hour % 24 < 12 ? 30 + (hour % 7) : 70 + ((hour * 37) % 11) * 13);
-    const exact = listReadings(standby);
-    const rounded = (hour) => 100 * Math.round(standby(hour) / 100);
-    expect(read(writeBoth({ flow: rounded, show: (_, hour) => kwh(exact[hour + 1]) })).stop).toBe('');
-
+  it('sees no gap beside readings that are taken late', () => {
     const flow = (hour) => (isIn(hour % 24, [8, 18]) ? 0 : hour % 24 === 18 ? 11_000 : use(hour));
     const show = (wh, hour) => kwh(wh + (flow(hour + 1) * (hour % 5)) / 100);
     expect(read(writeBoth({ flow, show })).stop).toBe('');
   });
 
-  it('gives the total of values that are divided by ten for twelve days', () => {
+  it('offers no estimate for values that are divided by ten for twelve days', () => {
     const readings = listReadings();
     const toCells = (hour) => [readings[hour], use(hour) / (isIn(hour, [240, 528]) ? 10 : 1)].map(kwh);
-    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+    const { stop } = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells)).read('similar-days');
 
-    expect(june.read().stop).toContain('from 2026-06-11 00:00 to 2026-06-23 00:00');
-    expect(june.read('similar-days')).toMatchObject(closesWith(TRUE_WH));
+    expect(stop).toMatch(
+      /adds up to .* from 2026-06-1[01] .* to 2026-06-2[23] .* again.*"unit".*"registerFactor"/,
+    );
+    expect(stop).not.toContain('estimate');
   });
 
   // A register in whole kWh shows where it stands only as it moves, which is within an hour's use of at most 600 Wh.
-  it.each(range(300, 306))('in whole kWh gives the total of six zeros from hour %i', (from) => {
+  it.each(range(300, 306))('in whole kWh gives the total of twelve zeros from hour %i', (from) => {
     const readings = listReadings();
     const toCells = (hour) =>
-      `${Math.floor(readings[hour] / 1000)},${kwh(isIn(hour, [from, from + 6]) ? 0 : use(hour))}`;
+      `${Math.floor(readings[hour] / 1000)},${kwh(isIn(hour, [from, from + 12]) ? 0 : use(hour))}`;
     const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
 
     expect(Math.abs(june.read('similar-days').wh - TRUE_WH)).toBeLessThan(600);

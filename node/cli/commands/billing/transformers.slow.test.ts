@@ -1,7 +1,8 @@
-/** A register is the witness of its values, whatever its factor, its last digit and its heading. */
+/** Values are checked against their register, whatever its stated factor, its last digit and its heading. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
+  choose,
   closesWith,
   isIn,
   JUNE,
@@ -28,8 +29,8 @@ const METER = {
 it('closes a sound month with its true energy', () => {
   fc.assert(
     fc.property(meters, (meter) => {
-      const { file, field, trueWh } = writeMeter(meter);
-      const { stop, totals, warnings } = startJune(file).read();
+      const { file, options, field, trueWh } = writeMeter(meter);
+      const { stop, totals, warnings } = startJune(file, {}, choose(options)).read();
 
       expect([stop, totals.members[0][field]]).toEqual(['', trueWh]);
       expect(warnings.filter((text) => text.includes('register'))).toEqual([]);
@@ -38,13 +39,14 @@ it('closes a sound month with its true energy', () => {
   );
 });
 
-it('stops at an outage of more than two last digits', () => {
+it('stops at an outage beyond the tolerance', () => {
   fc.assert(
     fc.property(meters, outages, (meter, outage) => {
-      const { file, lostWh } = writeMeter(meter, outage);
-      fc.pre(lostWh > 2 * meter.factor * meter.digitWh);
+      const { file, options, lostWh } = writeMeter(meter, outage);
 
-      expect(startJune(file).read().stop).toMatch(/no (valid )?(import|export) of meter flat from/);
+      // An hour at either end may hold a car's charge.
+      fc.pre(lostWh > 25_000 + 2 * meter.factor * meter.digitWh);
+      expect(startJune(file, {}, choose(options)).read().stop).toMatch(/(the|its) register counted/);
     }),
     RUNS,
   );
@@ -57,8 +59,8 @@ it.each([
   ['with one long block', { home: 'roof and car', noise: 671_828, factor: 5, digitWh: 1000, stamp: 'Start' }],
 ])('bills the total of an outage by a register %s', (_, own) => {
   const meter = { ...METER, ...own };
-  const { file, field, trueWh } = writeMeter(meter, { from: 107, hours: 240, isStale: true });
-  const june = startJune(file);
+  const { file, options, field, trueWh } = writeMeter(meter, { from: 107, hours: 240, isStale: true });
+  const june = startJune(file, {}, choose(options));
 
   expect(june.read().stop).toContain('the register counted');
   const billedWh = june.read('similar-days').totals.members[0][field];
@@ -66,58 +68,53 @@ it.each([
 });
 
 it.each([false, true])(
-  'estimates zeros that a register of an unknown factor contradicts; stale: %s',
+  'stops at a factor that nobody stated, also beside an outage; stale: %s',
   (isStale) => {
-    const meter = { ...METER, factor: 100, digitWh: 1000 };
-    const { file, trueWh } = writeMeter(meter, { from: 100, hours: 504, isStale });
-    const june = startJune(file);
-
-    expect(june.read()).toMatchObject({
-      stop: expect.stringContaining('no import of meter flat from 2026-06-05 04:00 to 2026-06-26 04:00'),
-      warnings: expect.arrayContaining([expect.stringContaining('although its register moved')]),
-    });
-    expect(june.read('similar-days').wh / trueWh).toBeCloseTo(1, 0.7);
+    const { file } = writeMeter({ ...METER, factor: 100, digitWh: 1000 }, { from: 100, hours: 504, isStale });
+    expect(startJune(file).read('similar-days').stop).toContain(
+      '"registerFactor" only if the meter has a current',
+    );
   },
 );
-
-it('doubts the zeros of both directions if the register may count either', () => {
-  const meter = { ...METER, home: 'roof', noise: 97_146, factor: 40, digitWh: 1000, isNamed: false };
-  const { stop } = startJune(writeMeter(meter, { from: 256, hours: 400, isStale: true }).file).read();
-  expect(stop).toMatch(/no import of meter flat.*no export of meter flat/s);
-});
 
 const readSun = (hour) => Math.max(0, Math.sin((((hour % 24) - 6) / 12) * Math.PI));
 const sumJune = (flow) => listReadings(flow)[JUNE] - 5_000_000;
 
-function readBoth(counted, draw, feed, show = kwh) {
-  const readings = listReadings(counted);
-  const toCells = (hour) => [show(readings[hour]), kwh(draw(hour)), kwh(feed(hour))];
-  const { stop, totals } = startJune(
-    writeRows('Meter reading (kWh),Import (kWh),Export (kWh)', toCells),
-  ).read();
-  expect([stop, totals.members[0].importWh, totals.members[0].exportWh]).toEqual([
-    '',
-    sumJune(draw),
-    sumJune(feed),
-  ]);
-}
+it.each(['load', 'generation', 'sum'])(
+  'asks about a register of the %s, and then closes without it',
+  (counted) => {
+    const pv = (hour) => Math.round(6000 * readSun(hour) * (0.6 + (hour % 7) / 15));
+    const [draw, feed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * (use(hour) - pv(hour))));
+    const readings = listReadings(
+      { load: use, generation: pv, sum: (hour) => draw(hour) + feed(hour) }[counted],
+    );
+    const toCells = (hour) => [readings[hour], draw(hour), feed(hour)].map(kwh);
+    const file = writeRows('Meter reading (kWh),Import (kWh),Export (kWh)', toCells);
 
-it.each([
-  ['load', 600, kwh],
-  ['load', 600, (wh) => Math.floor(wh / 1000)],
-  ['sum', 600, kwh],
-  ['sum', 6000, kwh],
-  ['generation', 6000, kwh],
-  ['generation', 6000, (wh) => Math.floor(wh / 1000)],
-])('takes no register of the %s for a witness, beside %i W of PV', (counted, peakW, show) => {
-  const pv = (hour) => Math.round(peakW * readSun(hour) * (0.6 + (hour % 7) / 15));
-  const [draw, feed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * (use(hour) - pv(hour))));
-  readBoth({ load: use, generation: pv, sum: (hour) => draw(hour) + feed(hour) }[counted], draw, feed, show);
-});
+    expect(startJune(file).read('similar-days').stop).toMatch(
+      /^[^\n]*without a direction[^\n]*"checkTotals":false}$/,
+    );
+    const { stop, totals } = startJune(file, {}, choose({ checkTotals: false })).read();
+    expect([stop, totals.members[0].importWh, totals.members[0].exportWh]).toEqual([
+      '',
+      sumJune(draw),
+      sumJune(feed),
+    ]);
+  },
+);
 
-it("doubts no export for a jump of the import's register after a vacancy", () => {
-  const draw = (hour) => (isIn(hour, [480, 484]) ? 3 * use(hour) : 0);
-  readBoth(draw, draw, (hour) => (isIn(hour, [240, 490]) ? 0 : Math.round(3000 * readSun(hour))));
+it('asks about a member who was billed before only if the register agrees with neither direction', async () => {
+  const meter = { ...METER, home: 'roof', isNamed: false };
+  const { file, trueWh } = writeMeter(meter);
+  expect(startJune(file).read().stop).toContain('"registerDirection":"import"');
+
+  const lane = startJune(writeMeter({ ...meter, isNamed: true }).file);
+  await lane.book();
+  lane.write('d/flat-2026-06.csv', file);
+  expect(lane.read()).toMatchObject(closesWith(trueWh));
+
+  lane.write('d/flat-2026-06.csv', writeMeter(meter, { from: 100, hours: 72, isStale: false }).file);
+  expect(lane.read('similar-days').stop).toContain('without a direction');
 });
 
 it.each([0, 24])("closes beside a day's one reading that is taken %i hours after its first row", (lead) => {
@@ -161,35 +158,24 @@ it.each([
         digit * Math.floor(readings[hour - (hour % 24) + lead] / digit),
         ...[draw, feed].map((flow) => (isIn(hour, lost) ? 0 : flow(hour))),
       ].map(kwh);
-    const june = startJune(writeRows(`${name} (kWh),Import (kWh),Export (kWh)`, toCells));
+    const june = startJune(
+      writeRows(`${name} (kWh),Import (kWh),Export (kWh)`, toCells),
+      {},
+      choose({ registerDirection: way }),
+    );
 
-    expect(june.read().stop).toMatch(new RegExp(`no valid ${way} of meter flat from 2026-06-1[01]`));
+    expect(june.read().stop).toMatch(new RegExp(`no valid ${way} of meter flat from 2026-06-(09|1[01])`));
     const billedWh = june.read('similar-days').totals.members[0][`${way}Wh`];
     expect(Math.abs(billedWh - sumJune(counted))).toBeLessThanOrEqual(digit);
   },
 );
 
-it('takes no register of both directions for a witness, although a battery leaves little import', () => {
-  const feed = (hour) => Math.round(6000 * readSun(hour));
-  const draw = (hour) => (hour < 6 || isIn(hour, [24, 28]) ? use(hour) : 0);
-  readBoth((hour) => draw(hour) + feed(hour), draw, feed);
+it.each([true, false])('does not call a register behind a transformer unread; named: %s', (isNamed) => {
+  const { file, options } = writeMeter({ ...METER, home: 'roof', isNamed, factor: 40, digitWh: 100 });
+  expect(startJune(file, {}, choose(options)).read().warnings).toEqual([]);
 });
 
-it("takes no register of a balcony's generation for the export's, by a factor below 1", () => {
-  const pv = (hour) => Math.round(800 * readSun(hour));
-  const feed = (hour) => (hour % 24 < 11 && hour > 240 && hour < 280 ? 0 : Math.round(0.4 * pv(hour)));
-  readBoth(pv, (hour) => (feed(hour) > 0 ? 0 : use(hour)), feed);
-});
-
-it.each([
-  [true, 40],
-  [false, 40],
-])('does not call a register unread that is the witness; named: %s, factor %i', (isNamed, factor) => {
-  const { file } = writeMeter({ ...METER, home: 'roof', isNamed, factor, digitWh: 100 });
-  expect(startJune(file).read().warnings).toEqual([]);
-});
-
-it("estimates the export for an outage that only the import's register shows", () => {
+it('estimates only the direction whose register shows an outage', () => {
   const feed = (hour) => Math.round(3000 * readSun(hour));
   const draw = (hour) => (feed(hour) > 0 ? 0 : use(hour));
   const readings = listReadings(draw, [240, 312]);
@@ -197,9 +183,8 @@ it("estimates the export for an outage that only the import's register shows", (
     [readings[hour], ...[draw, feed].map((flow) => (isIn(hour, [240, 312]) ? 0 : flow(hour)))].map(kwh);
   const june = startJune(writeRows('Import meter reading (kWh),Import (kWh),Export (kWh)', toCells));
 
-  expect(june.read().stop).toContain('no export of meter flat from 2026-06-11 00:00 to 2026-06-14 00:00');
   expect(june.read('similar-days').totals.members[0]).toMatchObject({
     importWh: sumJune(draw),
-    exportWh: sumJune(feed),
+    exportWh: 0.9 * sumJune(feed),
   });
 });

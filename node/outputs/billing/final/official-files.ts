@@ -16,6 +16,7 @@ import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
+import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
 import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';
@@ -100,6 +101,19 @@ function describeOverload(
   return `the ${name} reaches ${formatKw(computePowerW(highest))} at ${minuteText(highest.startMs, timeZone)}, more than its limit of ${formatKw(limitW)}; check --unit and --cumulative, and empty a false cell, so that the member's own reading counts. Only if the power is real, raise the connection with "regulator update-member ${member} --connection-w WATTS"`;
 }
 
+/** A co-signer has no books, so every meter counts as known from earlier months. */
+function listFileFaults(sources: OfficialSources, span: Interval, timeZone: string): string[] {
+  return [...sources].flatMap(([member, meters]) =>
+    meters.flatMap(({ channels }) => {
+      const flows = DIRECTIONS.flatMap((channel) =>
+        channels[channel] ? { ...channels[channel], channel, name: `${channel} of ${member}`, span } : [],
+      );
+      const faults = flows.flatMap((flow) => describeFileFault(flow, timeZone) ?? []);
+      return [...faults, ...askForRegisterDirection(flows, true)];
+    }),
+  );
+}
+
 /** The amounts that cannot be, or that would rest on a guess. */
 export function listGuessedAmounts(
   { meters, sources, unitDoubt }: OfficialReading,
@@ -119,6 +133,9 @@ export function listGuessedAmounts(
       return describeOverload(member, name, series, onChain.get(member) ?? 0, month.period.timeZone) ?? [];
     }),
   );
+
+  for (const fault of listFileFaults(sources, time, month.period.timeZone))
+    problems.push(`${fault}. Name the community file with --community`);
 
   const needsPrices = month.recorded.steps.some(({ policy }) => followsWholesale(policy.tariff));
   return needsPrices && unitDoubt !== undefined ? [...problems, unitDoubt] : problems;

@@ -57,7 +57,7 @@ function zeroFiles(flow: Flow, idle: readonly FileSeries[]): Flow {
     const { startMs, wh } = file.series;
     const readings = Array.from(startMs, (atMs) => ({ atMs, wh: wh[0]! }));
     const series = { ...file.series, wh: wh.map(() => 0) };
-    return { ...file, series, assumed: [], registers: [{ key: '', kind: 'own', readings }] };
+    return { ...file, series, assumed: [], register: { kind: 'own', readings } };
   });
   return { ...flow, byFile, series: mergeSeries(byFile.map(({ series }) => series)).series };
 }
@@ -71,8 +71,8 @@ function standsAllMonth({ series, span, byFile = [] }: Flow, month: Period): boo
   return hasCounted && measure(series!, month.startMs, month.endMs).wh === 0;
 }
 
-function isStill({ form, series, registers = [] }: FileSeries): boolean {
-  const { readings = [] } = registers.find(({ kind }) => kind === 'named') ?? {};
+function isStill({ form, series, register }: FileSeries): boolean {
+  const readings = register?.kind === 'beside' ? register.readings : [];
   const isStuck =
     readings.length > 0 && readings.every(({ wh }) => wh === readings[0]!.wh && wh > MIN_REGISTER_WH);
   return form === 'idle' || (isStuck && totalWh(series) === 0);

@@ -16,6 +16,7 @@ import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports
 import { isDirectionNotice } from '../../../inputs/meter-exports/guessed-directions.ts';
 import type { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import type { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
+import type { MeterRegister } from '../../../inputs/meter-exports/register-steps.ts';
 import {
   type Channel,
   type FileSeries,
@@ -23,7 +24,6 @@ import {
   periodOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
-import type { Witness } from '../../../inputs/meter-exports/witness.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 import { type DirectionGuess, findDirectionGuess } from './questions.ts';
@@ -35,7 +35,7 @@ export interface Flow {
   /** What each file gave for `series`. */
   readonly byFile?: readonly FileSeries[];
   /** Its register, and the gaps whose total that gave to `series`. */
-  readonly witness?: Witness | undefined;
+  readonly register?: MeterRegister | undefined;
   readonly counted?: readonly Period[] | undefined;
   readonly allocation: Allocation | undefined;
   /** The meter's id, or ''. */

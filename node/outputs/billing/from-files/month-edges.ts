@@ -1,5 +1,4 @@
 /** Checks a month against the closed months beside it, so that a register's energy is billed once. */
-import { isDeepStrictEqual } from 'node:util';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
@@ -75,7 +74,11 @@ function warnOfNextMonth(request: IssueRequest, month: string, closing: readonly
   if (recorded === undefined || listIssues(request.books, next).length === 0) return [];
 
   const hasMoved = closing.some((own) =>
-    recorded.some((other) => other.register === own.register && !isDeepStrictEqual(other, own)),
+    recorded.some(
+      (other) =>
+        other.register === own.register &&
+        (other.readingWh !== own.readingWh || other.laterWh !== own.laterWh),
+    ),
   );
   return hasMoved
     ? [`a register now ends ${month} at another reading, from which ${next} was billed; revise ${next} too`]

@@ -29,8 +29,9 @@ export interface Gap {
   readonly isAtEdge: boolean;
   /** A file begins or ends with a register that stands still, so the meter may have been idle. */
   readonly hasStandstill: boolean;
-  /** What the register counted in these times, if the values lacked it. */
+  /** What the register counted in these times, if the values lacked it, and the flow's energy with that. */
   readonly countedWh?: number;
+  readonly totalWh?: number;
 }
 
 /** Wh per step of the membership at one metering point. */
@@ -119,15 +120,17 @@ function splitGap(
 
   const known = gap.periods.filter(isCounted);
   const countedWh = sumBy(known, ({ startMs, endMs }) => measure(series!, startMs, endMs).wh);
+  const wholeWh = series ? measure(series, span.startMs, span.endMs).wh : 0;
   const unknown = [false, true].map((hasStandstill) => ({
     ...gap,
     periods: gap.periods.filter((period) => !isCounted(period) && isStill(period) === hasStandstill),
     isAtEdge: gap.isAtEdge && standstills.length === 0,
     hasStandstill,
   }));
-  return [...unknown, { ...gap, periods: known, isAtEdge: false, hasStandstill: false, countedWh }].filter(
-    ({ periods }) => periods.length > 0,
-  );
+  return [
+    ...unknown,
+    { ...gap, periods: known, isAtEdge: false, hasStandstill: false, countedWh, totalWh: wholeWh },
+  ].filter(({ periods }) => periods.length > 0);
 }
 
 /** A step that lacks a value is estimated by `method`; the caller decides whether that is acceptable. */

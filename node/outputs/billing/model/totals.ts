@@ -112,9 +112,6 @@ export interface ClosingReading {
   /** The reading after its last movement, before any factor, and the time of that. */
   readonly readingWh: number;
   readonly atMs: number;
-  /** Of a current transformer or a unit. An assumed one is the least that the values need. */
-  readonly factor: number;
-  readonly isFactorAssumed: boolean;
   /** The energy that was billed from then to the month's end. */
   readonly laterWh: number;
   /** Set if the month billed a gap by this register: the gap's start, and the energy from then to the month's end. */

@@ -82,3 +82,6 @@ export function startJune(flat: string, member = {}, settings = {}) {
 }
 
 export const closesWith = (wh: number) => ({ wh, stop: '' });
+
+/** Settings that apply these options to the flat's files. */
+export const choose = (options: object) => ({ fileChoices: [{ files: 'flat-*.csv', ...options }] });

@@ -67,6 +67,8 @@ export function writeMeter(meter: Meter, { from, hours, isStale }: Outage = NO_O
   const header = `${stamp},${name} (kWh),Import (kWh)${hasRoof ? ',Export (kWh)' : ''}`;
   return {
     file: [header, ...rows].join('\n'),
+    /** What the operator must say about it. */
+    options: { registerFactor: factor, registerDirection: isExport ? 'export' : 'import' },
     field: isExport ? ('exportWh' as const) : ('importWh' as const),
     trueWh: counts.at(-1)! - counts[0]!,
     lostWh: counts[from + hours]! - counts[from]!,

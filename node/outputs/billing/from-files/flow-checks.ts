@@ -9,37 +9,37 @@ import {
   formatKw,
   listOverloads,
 } from '../../../inputs/meter-exports/connection.ts';
+import { followsSun } from '../../../inputs/meter-exports/daylight.ts';
+import { fillFromRegister } from '../../../inputs/meter-exports/register-gaps.ts';
 import { MIN_JUMP_WH } from '../../../inputs/meter-exports/registers.ts';
 import {
   type Interval,
-  intervalsOf,
   joinPeriods,
   overlaps,
-  type Period,
   type Series,
   sliceSeries,
-  totalWh,
   withoutIntervals,
 } from '../../../inputs/meter-exports/series.ts';
-import { consultRegister, type Witnessed } from '../../../inputs/meter-exports/witness.ts';
-import { DAY_MS } from '../../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
-import { type Flow, nameFlow } from './meters.ts';
+import { askForRegisterDirection, describeFileFault, formatChoice, selectFiles } from '../file-faults.ts';
+import { type Flow, isDraw, nameFlow } from './meters.ts';
+import { groupByPoint } from './readings.ts';
 
 interface Context {
   readonly member: MemberSection;
   readonly timeZone: string;
   readonly isEstimating: boolean;
+  /** Whether the books have an invoice for the member. */
+  readonly wasBilled: boolean;
   readonly warn: Warn;
 }
 
 /** A spike and its correction take two intervals. More than that, or many of them, are no glitch of the portal. */
 const MAX_ISOLATED_RUN = 2;
 const MAX_ISOLATED_SHARE = 0.01;
-/** For a shorter time, one direction is often zero while the other has energy. */
-const MIN_SHARED_OUTAGE_MS = DAY_MS / 2;
 
 function areIsolated(overloads: readonly Interval[], { wh }: Series): boolean {
   if (overloads.length >= wh.length) return false;
@@ -49,27 +49,11 @@ function areIsolated(overloads: readonly Interval[], { wh }: Series): boolean {
   );
 }
 
-function warnOfRegister(
-  flow: Flow,
-  { witness, doubted, surplus }: Witnessed,
-  { timeZone, warn }: Context,
-): void {
+function warnOfChange(flow: Flow, { timeZone, warn }: Context): void {
   const format = (ms: number) => minuteText(ms, timeZone);
 
-  const zeros = doubted.find((own) => overlaps(own, flow.span));
-  if (zeros !== undefined)
-    warn(
-      `the ${nameFlow(flow)} is zero from ${format(zeros.startMs)} to ${format(zeros.endMs)}, although its register moved; that counts as a gap`,
-    );
-
-  const excess = surplus.find((own) => overlaps(own, flow.span));
-  if (excess !== undefined)
-    warn(
-      `the ${nameFlow(flow)} is ${withKwh(excess.wh)} more than its register counted from ${format(excess.startMs)} to ${format(excess.endMs)}; the values are billed`,
-    );
-
   // An interval above the limit has an error of its own.
-  const change = witness?.steps.find(
+  const change = flow.register?.steps.find(
     (step) =>
       step.isChange &&
       overlaps(step, flow.span) &&
@@ -112,67 +96,52 @@ function checkLimit(flow: Flow, series: Series, limitW: number, context: Context
   };
 }
 
-interface Checked {
-  readonly flow: Flow;
-  readonly errors: readonly string[];
-  /** The gaps that its register shows. */
-  readonly outages?: readonly Period[] | undefined;
+/** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
+function describeSolarDraw(flow: Flow, series: Series, timeZone: string): string | undefined {
+  const file = selectFiles(flow.byFile ?? [], flow.span).find(({ origin }) => origin?.isChosen === false);
+  const billed = sliceSeries(series, flow.span);
+  if (!isDraw(flow) || !file || !billed || billed.endMs.at(-1)! - billed.startMs[0]! < DAY_MS - HOUR_MS)
+    return undefined;
+  if (!followsSun({ ...billed, values: billed.wh }, timeZone)) return undefined;
+
+  const { columns } = file.origin!;
+  const [feed, draw] = ['export', flow.channel].map((own) =>
+    formatChoice(file, { [`${own}Column`]: columns }),
+  );
+  return `the ${nameFlow(flow)} is zero at night and peaks around noon, like solar generation; if it is fed in, add ${feed} to "fileChoices". If the member uses energy only by day, add ${draw}`;
 }
 
-function checkFlow(flow: Flow, isBehindMeter: boolean, context: Context): Checked {
-  const { series, byFile = [], span } = flow;
-  if (series === undefined) return { flow, errors: [] };
+function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flow: Flow; errors: string[] } {
+  const { series, byFile = [], span } = given;
+  if (series === undefined) return { flow: given, errors: [] };
 
   const { connectionKw } = context.member;
-  const constant = connectionKw === undefined ? describeConstant(nameFlow(flow), byFile, span) : undefined;
-  if (constant !== undefined) return { flow, errors: [constant] };
+  const name = nameFlow(given);
+  const constant = connectionKw === undefined ? describeConstant(name, byFile, span) : undefined;
+  if (constant !== undefined) return { flow: given, errors: [constant] };
 
   // The limit follows from the month alone, so that later downloads do not change it.
   const connectionW = connectionKw === undefined ? undefined : fromKilo(connectionKw);
   const limitW = findLimitW(sliceSeries(series, span) ?? series, connectionW, isBehindMeter);
+  const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW) };
+  warnOfChange(flow, context);
 
-  const found = consultRegister(series, byFile, limitW);
-  if (found !== undefined) warnOfRegister(flow, found, context);
-
-  const checked = checkLimit(flow, found?.series ?? series, limitW, context);
+  const fault =
+    describeFileFault(flow, context.timeZone) ?? describeSolarDraw(flow, flow.series, context.timeZone);
+  const checked = checkLimit(flow, flow.series, limitW, context);
   return {
-    flow: { ...flow, series: checked.series, witness: found?.witness, counted: found?.counted },
-    errors: checked.errors,
-    outages: found && [...found.counted, ...found.doubted],
+    flow: { ...flow, series: checked.series },
+    errors: fault === undefined ? checked.errors : [fault],
   };
-}
-
-/** An outage hits both directions of a meter. One without a register has it too, where it stays zero. */
-function shareOutages(flow: Flow, all: readonly Checked[], { timeZone, warn }: Context): Flow {
-  const { series, witness, meter, span } = flow;
-  if (series === undefined || witness !== undefined || totalWh(series) === 0) return flow;
-
-  const shared = all
-    .flatMap((other) => (other.flow !== flow && other.flow.meter === meter ? (other.outages ?? []) : []))
-    .flatMap((outage) => {
-      const during = sliceSeries(series, outage);
-      const runs = during === undefined ? [] : joinPeriods(intervalsOf(during).filter(({ wh }) => wh === 0));
-
-      // Beside a battery, the gap may span weeks in which this direction was measured, and was zero each night.
-      return runs.sort((a, b) => b.endMs - b.startMs - (a.endMs - a.startMs)).slice(0, 1);
-    })
-    .filter(({ startMs, endMs }) => endMs - startMs >= MIN_SHARED_OUTAGE_MS);
-
-  const first = shared.find((own) => overlaps(own, span));
-  if (first !== undefined)
-    warn(
-      `the ${nameFlow(flow)} is zero from ${minuteText(first.startMs, timeZone)} to ${minuteText(first.endMs, timeZone)}, while the other direction's values were lost; that counts as a gap`,
-    );
-  return { ...flow, series: withoutIntervals(series, joinPeriods(shared)) };
 }
 
 /** Returns the flows with the energy that their registers counted, and an error for each that cannot be right. */
-export function witnessFlows(flows: readonly Flow[], context: Context): { flows: Flow[]; errors: string[] } {
+export function checkFlows(given: readonly Flow[], context: Context): { flows: Flow[]; errors: string[] } {
   const isBehindMeter =
-    flows.length > 1 && flows.some(({ channel }) => channel === 'load' || channel === 'pv');
-  const checked = flows.map((flow) => checkFlow(flow, isBehindMeter, context));
-  return {
-    flows: checked.map(({ flow }) => shareOutages(flow, checked, context)),
-    errors: checked.flatMap(({ errors }) => errors),
-  };
+    given.length > 1 && given.some(({ channel }) => channel === 'load' || channel === 'pv');
+  const checked = given.map((flow) => checkFlow(flow, isBehindMeter, context));
+  const flows = checked.map(({ flow }) => flow);
+
+  const questions = groupByPoint(flows).flatMap((own) => askForRegisterDirection(own, context.wasBilled));
+  return { flows, errors: [...checked.flatMap(({ errors }) => errors), ...questions] };
 }

@@ -1,0 +1,48 @@
+/** Files that do not hold a meter's energy stop the close. Three days are enough to show that. */
+import { expect, it } from 'vitest';
+import { choose, kwh, listReadings, startJune, use, writeRows } from './testing/flat.ts';
+
+const DAYS = [0, 72];
+const sun = (hour) => Math.round(3000 * Math.max(0, Math.sin((((hour % 24) - 6) / 12) * Math.PI)));
+const read = (file, options = {}) => startJune(file, { left: '2026-06-02' }, choose(options)).read();
+
+it('stops at an import that follows the sun, until its column is chosen', () => {
+  const file = writeRows('Import (kWh)', (hour) => kwh(sun(hour)), DAYS);
+
+  expect(read(file).stop).toMatch(/"exportColumn":"Import \(kWh\)".*"importColumn":"Import \(kWh\)"/);
+  expect(read(file, { direction: 'import' }).stop).toContain('like solar generation');
+  expect(read(file, { importColumn: 'Import (kWh)' })).toMatchObject({ stop: '', warnings: [] });
+  expect(read(file, { exportColumn: 'Import (kWh)' })).toMatchObject({ stop: '', wh: 0 });
+});
+
+it('stops at a remainder as the only import, even if it is chosen', () => {
+  const toCells = (hour) => `${kwh(use(hour))},0.100`;
+  const alone = writeRows('Restverbrauch (kWh)', (hour) => kwh(use(hour)), DAYS);
+  const both = ['Restverbrauch (kWh)', 'Eigendeckung (kWh)'];
+
+  expect(read(alone).stop).toContain("a download of the meter's whole consumption");
+  expect(read(alone, { importColumn: both[0] }).stop).toContain('left after sharing');
+  expect(read(writeRows(both.join(), toCells, DAYS), { importColumn: both }).stop).toBe('');
+});
+
+it.each([
+  [0.74, true],
+  [0.76, false],
+  [1.24, false],
+  [1.26, true],
+])('at power of %d times its register, stops: %s', (share, stops) => {
+  const readings = listReadings();
+  const toCells = (hour) => [readings[hour], share * use(hour)].map(kwh);
+  const { stop } = read(writeRows('Import meter reading (kWh),Import (kW)', toCells, DAYS));
+
+  expect(stop).toEqual(stops ? expect.stringContaining('but the power beside it') : '');
+});
+
+it('stops at values in another unit than their heading says, until the printed entry gets theirs', () => {
+  const readings = listReadings((hour) => 2 * use(hour));
+  const toCells = (hour) => [readings[hour], 2 * use(hour)].map(kwh);
+  const file = writeRows('Import meter reading (kWh),Import (Wh)', toCells, DAYS);
+
+  const entry = JSON.parse(/\{.*\}/.exec(read(file).stop)[0]);
+  expect(read(file, { ...entry, unit: 'kWh' })).toMatchObject({ stop: '', wh: readings[48] - readings[0] });
+});
