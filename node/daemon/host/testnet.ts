@@ -24,7 +24,9 @@ import type { ObservationSource } from '../roles/oracle/oracle.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import { openDecisionRecord, recordDecisions } from '../testnet-support/decisions.ts';
 import { watchDisturbances } from '../testnet-support/disturbances.ts';
+import { watchFates } from '../testnet-support/fates.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
+import { watchGossip } from '../testnet-support/heard-gossip.ts';
 import { watchHistory } from '../testnet-support/history.ts';
 import {
   type ChainPosition,
@@ -57,11 +59,13 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
   const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log, locateChain(core));
   const disturbances = watchDisturbances(journal, core, metering);
   const history = watchHistory(journal, core, {
-    isLight,
     isCorrupted: wasCorrupted(folder.root),
     hasCheckpoint: config.chain.checkpoint !== undefined,
   });
-  stack.push({ name: 'journal', stop: disturbances.stop }, { name: 'history', stop: history.stop });
+  const noteFates = watchFates(journal, core.chain);
+  const gossip = isLight ? null : watchGossip(journal, core);
+  for (const part of [disturbances, history, gossip])
+    if (part) stack.push({ name: 'journal', stop: part.stop });
 
   /** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
   const hasOldTip = (): boolean => core.chain.tip().timestampMs < journal.startedMs;
@@ -75,7 +79,7 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
     recorder: recordDecisions(journal, genesis),
     decisions: config.review ? undefined : openDecisionRecord(folder.decisions, log),
     recordAnswers: history.recordAnswers,
-    onGossip: history.onGossip,
+    onGossip: (topic: string, bytes: Uint8Array) => gossip?.onGossip(topic, bytes),
     onLinks: disturbances.setLinks,
     onSkew: disturbances.setSkew,
     onDelivery: (delivery: HomeDelivery) => journal.note({ event: 'delivered', delivery }),
@@ -91,13 +95,12 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
         disturbances.onTip();
         if (reorg !== undefined) noteReorganisation(journal, reorg);
 
-        const ancestors = notice.connected.map(({ node }) => toHex(node.signed.header.body.parent)).reverse();
-        const position = { ...locateChain(core), ancestors };
+        const position = { ...locateChain(core), ancestors: listAncestors(core, notice) };
         if (hasOldTip()) journal.note({ event: 'alive', ...readStamp(), ...position });
         else noteTip(journal, core, position, isLight);
       }
 
-      history.onNotice(notice);
+      noteFates(notice);
       if (notice.type === 'dropped') noteDrop(journal, core, notice);
     },
   };
@@ -121,6 +124,12 @@ function noteReorganisation(journal: Journal, record: ReorgRecord): void {
 function locateChain({ chain }: Core): ChainPosition {
   const [tip, final] = [chain.tip(), chain.final()];
   return { hash: tip.idHex, height: tip.height, finalHeight: final.height, finalHash: final.idHex };
+}
+
+/** The parents of a notice's new blocks, newest first. A light node's notice may also repeat older blocks. */
+function listAncestors({ chain }: Core, { connected }: Extract<Notice, { type: 'tip' }>): string[] {
+  const added = connected.toReversed().filter(({ node }, i) => node.height === chain.tip().height - i);
+  return added.map(({ node }) => toHex(node.signed.header.body.parent));
 }
 
 function noteTip(journal: Journal, core: Core, position: ChainPosition, isLight: boolean): void {

@@ -6,7 +6,7 @@ export interface SeenBlock {
   hash: string;
   /** An earlier ancestor if the blocks between are unknown. */
   parent: string;
-  /** Null: every node has deleted the block, and only the record of a reorganisation names it. */
+  /** Null: only an earlier release's record of a reorganisation names the block. */
   author: string | null;
   /** Nodes that had this block as their tip, and left it in a reorganisation. */
   leftBy?: Set<string>;

@@ -11,7 +11,7 @@ import type { Journal } from './journal.ts';
 /** The most authors and senders to keep in a step, because a peer may invent them. */
 const MAX_SENDERS = 4096;
 
-export interface GossipWatch {
+interface GossipWatch {
   onGossip(topic: string, bytes: Uint8Array): void;
   stop(): void;
 }

@@ -18,7 +18,7 @@ function startNode(entries, finalHeight, isCorrupted = false) {
   };
   const echo = (answer) => answer;
   const handlers = { chain_getInfo: echo, tx_submit: echo, regulator_propose: echo };
-  return watchHistory(journal, core, { isLight: true, isCorrupted }).recordAnswers(handlers);
+  return watchHistory(journal, core, { isCorrupted }).recordAnswers(handlers);
 }
 
 it('knows every method that answers with the id of a new transaction', () => {

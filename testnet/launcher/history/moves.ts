@@ -95,6 +95,7 @@ function traceNode({ entries }: NodeJournal, blocks: Traced['blocks'], moves: Ma
   let isKnown = true;
 
   for (const entry of entries) {
+    if (entry.event === 'reorganised') tip = blocks.get(entry.reorg.forkHash);
     if (entry.event !== 'started' && entry.event !== 'tip' && entry.event !== 'alive') continue;
 
     const next = blocks.get(entry.hash ?? '');
