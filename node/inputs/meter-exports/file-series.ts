@@ -48,7 +48,7 @@ function readChecks(file: ProfileFile, summands: readonly Summand[], series: Ser
 
   // Zeros beside a register look like one themselves.
   if (!summands.some(({ cumulative, column }) => cumulative && !isZero(column)))
-    return { register: readRegisterBeside(file, columns, request.channel, request) };
+    return { register: readRegisterBeside(file, columns, series, request) };
   if (!summands.every(({ cumulative }) => cumulative)) return {};
 
   const register = readOwnRegister(columns, summands[0]!.unit, series, request);

@@ -1,7 +1,7 @@
 /** Finds the cumulative register of a file that counts a channel's energy. Its heading decides that, and never the values. */
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
-import { HOUR_MS } from '../../platform/util/time.ts';
 import { narrow } from '../tables/time-columns.ts';
+import { computePowerW, findUsualPeakW } from './connection.ts';
 import { trendOf } from './cumulative.ts';
 import { isDraw, isFeed, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
@@ -17,7 +17,7 @@ type RegisterOptions = Pick<ProfileSource, 'registerFactor' | 'registerDirection
 /** Glitches and resets. A counter of the day's yield or of a net flow falls more often, and proves nothing. */
 const FREE_FALLS = 5;
 const ROWS_PER_FALL = 200;
-/** Whole numbers without a unit that usually rise by more than this, read as kWh, are Wh. */
+/** Whole numbers without a unit are Wh if, read as kWh, they usually rise by more than this and by far more than the values. */
 const MAX_ASSUMED_W = 20_000;
 
 function seldomFalls(column: Column): boolean {
@@ -137,27 +137,26 @@ export function findRegisterColumns(
   };
 }
 
-function seemsWh(readings: readonly RegisterReading[]): boolean {
-  const powers = readings
+function seemsWh(readings: readonly RegisterReading[], values: Series): boolean {
+  const moves = readings.filter(({ wh }, i) => wh !== readings[i - 1]?.wh);
+  const powers = moves
     .slice(1)
-    .map(({ atMs, wh }, i) => ((wh - readings[i]!.wh) * HOUR_MS) / (atMs - readings[i]!.atMs));
-  return (
-    readings.every(({ wh }) => wh % 1000 === 0) &&
-    nearestRankQuantile(powers.filter(Boolean), 0.5) > MAX_ASSUMED_W
-  );
+    .map(({ atMs, wh }, i) => computePowerW({ startMs: moves[i]!.atMs, endMs: atMs, wh: wh - moves[i]!.wh }));
+  const limitW = Math.max(MAX_ASSUMED_W, 5 * findUsualPeakW(values));
+  return readings.every(({ wh }) => wh % 1000 === 0) && nearestRankQuantile(powers, 0.5) > limitW;
 }
 
 export function readRegisterBeside(
   file: ProfileFile,
   columns: readonly Column[],
-  channel: Channel,
-  options: RegisterOptions,
+  series: Series,
+  options: RegisterOptions & { readonly channel: Channel },
 ): Register | undefined {
-  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, options);
+  const { registers, isUndirected } = findRegisterColumns(file, columns, options.channel, options);
   if (registers.length === 0) return undefined;
 
   const readings = sumReadings(registers);
-  const isWh = registers[0]!.unit === undefined && seemsWh(readings);
+  const isWh = registers[0]!.unit === undefined && seemsWh(readings, series);
   return {
     kind: isUndirected ? 'undirected' : 'beside',
     factor: options.registerFactor ?? (isWh ? 1 / 1000 : undefined),

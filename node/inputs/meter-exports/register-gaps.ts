@@ -171,7 +171,7 @@ function placeLacking(comparison: Comparison, stretch: Stretch): Interval[] {
   });
 }
 
-/** Whether a register that agrees with the values shows that the missing ones were zero. A coarse one stands still in a short gap anyway. */
+/** Whether a still register shows that missing values were zero. A coarse one stands still in a short gap anyway. */
 function provesZero({ digitWh, meanW }: Comparison, { missing }: Stretch): boolean {
   return digitWh <= FINE_DIGIT_WH || meanW * sumHours(missing) > 2 * digitWh;
 }
