@@ -119,7 +119,7 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
 
     const { code, err } = await revise(lane, '--estimate=similar-days', '--reprice');
     expect(code).toBe(5);
-    expect(err).toMatch(/"Left": import 120\.000 kWh, now 108\.000.*--recalculate/s);
+    expect(err).toMatch(/"Left": .*received 120\.000 kWh, now 108\.000.*--recalculate/s);
   });
 
   it('bills no estimate of zero for a meter that has another id now', async () => {
