@@ -31,7 +31,7 @@ async function runBilling(...argv) {
 }
 
 const SHOP = ["name: 'Shop'", "name: 'Shop', connectionKw: 100"];
-const MILL = ['"fileChoices": [', '"fileChoices": ['];
+const MILL = ['"fileChoices": [', '"fileChoices": [{ files: "mill.csv", registerFactor: 40 },'];
 
 it.each([
   ['0.9.0', 5, ['', '']],
@@ -66,9 +66,11 @@ it("names the setting that keeps Shop's hour of 60 kWh, which an estimate would 
 
 it('closes the next month as 0.11.0 did, without asking for the directions and units that it guessed', async () => {
   const { at, edit, next } = restore('0.11.0-from-files.zip');
-  edit(...MILL);
+  const close = ['close', '--month=2026-07', '--community', at('community.json5')];
+  expect((await run('billing', ...close)).err).toMatch(/error: .*"Mill".*registerFactor/s);
 
-  const july = await runBilling('close', '--month=2026-07', '--community', at('community.json5'));
+  edit(...MILL);
+  const july = await runBilling(...close);
   expect(july.bills).toMatchObject(next);
 });
 

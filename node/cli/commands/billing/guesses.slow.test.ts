@@ -356,8 +356,9 @@ describe('the next close', () => {
     await appendEntry(lane.open().books, prepareIssue(lane.open(), totals).issue);
     lane.write('d/flat-2026-07.csv', july);
 
-    expect(lane.read()).toMatchObject(closesWith(268_600));
-    expect(lane.read('zero').warnings.join()).toContain('--recalculate would correct "Flat"');
+    expect((await lane.billing('close', '--month=2026-06', '--revise', '--estimate=zero')).err).toMatch(
+      /import 268\.600 kWh, now 287\.720.*--recalculate/s,
+    );
     expect(lane.read(undefined, '2026-07')).toMatchObject({
       ...closesWith(297_680),
       warnings: expect.arrayContaining([expect.stringMatching(/19\.120 kWh.*--revise --recalculate/)]),

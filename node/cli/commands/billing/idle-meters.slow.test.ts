@@ -505,26 +505,21 @@ describe('a month of calculation 4', () => {
     return lane;
   }
 
-  it('is not offered a correction that changes nothing', async () => {
+  it('is revised as long as its zeros stay', async () => {
     const { run } = await closeAsFourth(writeEmptyZeros(stopAt(696)));
 
     for (const flags of [[], ['--estimate=zero']])
-      expect(await run('preview', ...flags)).toMatchObject({
-        bills: [],
-        err: expect.not.stringContaining('--recalculate'),
-      });
-    expect((await run('preview', '--estimate=similar-days')).err).toContain('would correct "Roof", "Flat"');
+      expect(await run('preview', ...flags)).toMatchObject({ bills: [], isComplete: true });
+    expect((await run('preview', '--estimate=similar-days')).errors.join()).toContain('--recalculate');
   });
 
-  it('tells a change of energy from a correction', async () => {
+  it('is revised with other energy on which no amount depends', async () => {
     const { run } = await closeAsFourth(writeEmptyZeros(stopAt(716)));
-    expect((await run('preview', '--estimate=similar-days')).err).toContain(
-      '--recalculate would change the energy of "Flat", but no amount',
-    );
+    expect(await run('preview', '--estimate=similar-days')).toMatchObject({ bills: [], isComplete: true });
   });
 
   it.each(['time,Import kWh', 'Start,Import meter reading (kWh)'])(
-    'keeps the idle meter of %s as energy',
+    'gives up the idle meter of %s as energy only with --recalculate',
     async (headings) => {
       const fileChoices = [{ files: 'flat.csv', cumulative: false }];
       const { run, at, write } = await closeAsFourth(writeFlat(headings, 4312, { until: 744 }), {
@@ -536,8 +531,8 @@ describe('a month of calculation 4', () => {
       );
 
       expect(await run('close', '--revise')).toMatchObject({
-        alreadyClosed: true,
-        err: expect.stringContaining('--recalculate would correct "Roof", "Flat"'),
+        code: 5,
+        err: expect.stringMatching(/"Flat": import 3104640\.000 kWh, now 0\.000.*--recalculate/s),
       });
       expect((await run('close', '--revise', '--recalculate')).bills[1]).toMatchObject({
         importKwh: 0,

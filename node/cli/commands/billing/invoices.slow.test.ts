@@ -35,9 +35,9 @@ it('bills only shared energy, in a form that a household can recompute', async (
   expect(read('billing/2027-01/credit-transfers.xml')).toMatch(/"EUR">35\.40<.*DE89370400440532013000/s);
 });
 
-it('bills all energy at the pool price without a model, and warns', async () => {
+it('bills all energy at the pool price, and warns of its VAT', async () => {
   const { close } = street((file) => {
-    file.billing = {};
+    file.billing = { model: 'community' };
     file.tariff = { buyPerKwh: 0.25, vatPercent: 20, feedInPerKwh: 0.1 };
   });
   const closed = await close('2027-01');
@@ -49,7 +49,7 @@ it('bills all energy at the pool price without a model, and warns', async () => 
     amountDue: 213.9,
     saving: 9.3,
   });
-  expect(closed.err).toMatch(/billing\.model is not set.*grid energy carries 20 % VAT/s);
+  expect(closed.err).toContain('grid energy carries 20 % VAT');
 });
 
 it('prorates joining and leaving, passes a meter on, and applies VAT per line', async () => {
@@ -283,6 +283,7 @@ it('bills an unedited draft of community init at the pool price', async () => {
     '2025-04',
     '--from',
     '2025-04-28',
+    '--export-meters=none',
   );
   expect(code, err).toBe(0);
   expect(err).not.toContain('billing.model');

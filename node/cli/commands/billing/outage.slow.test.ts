@@ -92,27 +92,14 @@ it.each(['zero', 'similar-days'])('states once what two tariffs lack, with --est
   );
 });
 
-it('promises no correction that --recalculate would refuse', async () => {
-  const { write, run } = restoreJune({ isClosed: true });
-  const rows = Array.from({ length: 721 }, (_, hour) =>
-    [new Date(Date.UTC(2026, 5, 1, hour)).toISOString(), 21.5, hour < 300 ? 1.25 : 1.26].join(','),
-  );
-  write('d/flat.csv', ['End,Import meter reading (kWh),Export (kWh)', ...rows].join('\n'));
-
-  const { err } = await run('preview');
-  expect(err).toMatch(/--recalculate would stop: "Flat": the export .*never falls/);
-  expect(err).not.toContain('would correct');
-});
-
 it('keeps a closed month, says where it would differ, and corrects it on request', async () => {
   const { run } = restoreJune({ isClosed: true });
 
-  const kept = await run('close', '--revise');
-  expect(kept).toMatchObject({ code: 0, alreadyClosed: true });
-  const { err } = await run('preview');
-  expect(err).toMatch(/--recalculate would stop at gaps: "Flat": .*2026-06-21 00:00 to 2026-07-01/);
-  expect(err).not.toContain('would correct');
-  expect((await run('preview', '--estimate=similar-days')).err).toMatch(/would correct .*"Flat", "Barn"/);
+  const { code, err } = await run('close', '--revise', '--estimate=similar-days');
+  expect(code).toBe(5);
+  expect(err).toMatch(
+    /"Flat": import 312\.000 kWh, now .* --estimate zero\n.*"Barn": import 300\.000 kWh, now 175/,
+  );
 
   expect((await run('close', '--revise', '--recalculate')).code).toBe(5);
   expect((await run('close', '--revise', '--recalculate', '--estimate=similar-days')).bills).toMatchObject([

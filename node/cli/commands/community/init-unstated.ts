@@ -1,12 +1,7 @@
 /** What `community init` asks about files that state no direction or unit. */
-import { findMeterDirection, type MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
+import { directFlows, type MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
 import type { FoundMeter } from '../../../inputs/meter-exports/folder.ts';
-import {
-  type AskedMeter,
-  askDirections,
-  askUnits,
-  findDirectionGuess,
-} from '../../../outputs/billing/from-files/questions.ts';
+import { type AskedMeter, askDirections, askUnits } from '../../../outputs/billing/from-files/questions.ts';
 import { nameMeter } from './init-sheet.ts';
 
 const ALWAYS = { startMs: 0, endMs: Number.POSITIVE_INFINITY };
@@ -15,14 +10,8 @@ const ALWAYS = { startMs: 0, endMs: Number.POSITIVE_INFINITY };
 export function applyDirections(found: readonly FoundMeter[], entries: readonly MeterDirections[]) {
   const read = found.map((meter) => {
     const id = nameMeter(meter, found);
-    const direction = findMeterDirection(entries, id);
-    const [flows, guess] = [meter.direct(direction), findDirectionGuess(meter, id, ALWAYS, direction)];
-
-    const asked: AskedMeter = {
-      member: meter.holder ?? id,
-      flows: flows.map((flow) => ({ ...flow, meter: id, span: ALWAYS, guess })),
-      isKnown: false,
-    };
+    const flows = directFlows(meter, id, ALWAYS, entries).map((flow) => ({ ...flow, meter: id }));
+    const asked: AskedMeter = { member: meter.holder ?? id, flows, isKnown: false };
     return { meter: { ...meter, flows }, asked };
   });
   return { meters: read.map(({ meter }) => meter), asked: read.map(({ asked }) => asked) };

@@ -1,5 +1,7 @@
 /** `meterDirections`: the directions of the meters whose downloads state none. */
 import * as z from 'zod';
+import type { FoundMeter } from '../../meter-exports/folder.ts';
+import { overlaps, type Period } from '../../meter-exports/series.ts';
 import { bareMeterKey } from './billing-schema.ts';
 
 const meters = (what: string) =>
@@ -28,4 +30,26 @@ export function findMeterDirection(
       entry[direction]?.some((id) => isSameMeter(id, meter)),
     );
   return entries?.map(findIn).findLast((direction) => direction !== undefined);
+}
+
+export interface DirectionGuess {
+  /** The name by which an answer lists the meter. */
+  readonly id: string;
+  /** Whether the meter seems to have both directions. */
+  readonly isPaired: boolean;
+  readonly answer: keyof MeterDirections | undefined;
+}
+
+/** A meter's flows in the direction that `entries` give it. They have a `guess` if a download within `span` states none. */
+export function directFlows(
+  meter: FoundMeter,
+  id: string,
+  span: Period,
+  entries?: readonly MeterDirections[],
+) {
+  const answer = findMeterDirection(entries, id);
+  const guessed = meter.guessed.filter((period) => overlaps(period, span));
+  const guess =
+    guessed.length === 0 ? undefined : { id, isPaired: guessed.some((own) => own.isPaired), answer };
+  return meter.direct(answer).map((flow) => ({ ...flow, span, guess }));
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../inputs/community/file/downloads.ts';
 import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
-import { findMeterDirection } from '../../../inputs/community/file/meter-directions.ts';
+import { type DirectionGuess, directFlows } from '../../../inputs/community/file/meter-directions.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
@@ -26,7 +26,6 @@ import {
 } from '../../../inputs/meter-exports/series.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
-import { type DirectionGuess, findDirectionGuess } from './questions.ts';
 
 export interface Flow {
   readonly channel: Channel;
@@ -237,10 +236,8 @@ export function folderFlows(
     if (meter === undefined) return [absent('import', span, id)];
     unused.delete(meter);
 
-    const direction = findMeterDirection(source.file.meterDirections, id ?? member.name);
-    const guess = findDirectionGuess(meter, id ?? member.name, span, direction);
-    return meter.direct(direction).map((flow) => {
-      const { channel, allocation, needsKwp, source: file } = flow;
+    return directFlows(meter, id ?? member.name, span, source.file.meterDirections).map((flow) => {
+      const { channel, allocation, guess, needsKwp, source: file } = flow;
       const { series, byFile } = needsKwp ? reader.series(file, channel, findKwp(source, member, id)) : flow;
       return { channel, series, byFile, allocation, meter: id ?? meter.id, span, guess };
     });

@@ -1,9 +1,12 @@
 /** Asks for the directions and units that meter files do not state, so that no guess becomes an amount. */
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import { isSameMeter, type MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
+import {
+  type DirectionGuess,
+  isSameMeter,
+  type MeterDirections,
+} from '../../../inputs/community/file/meter-directions.ts';
 import { writeChoice } from '../../../inputs/community/file/save-choice.ts';
-import type { FoundMeter } from '../../../inputs/meter-exports/folder.ts';
-import { measure, overlaps, type Period, periodOf } from '../../../inputs/meter-exports/series.ts';
+import { measure, overlaps, periodOf } from '../../../inputs/meter-exports/series.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { groupBy } from '../../../platform/util/maps.ts';
 import { addMonths } from '../../../platform/util/time.ts';
@@ -15,30 +18,12 @@ import type { Invoice } from '../model/invoice.ts';
 import type { MonthMember } from './members.ts';
 import type { Flow } from './meters.ts';
 
-export interface DirectionGuess {
-  /** The name by which an answer lists the meter. */
-  readonly id: string;
-  /** Whether the meter seems to have both directions. */
-  readonly isPaired: boolean;
-  readonly answer: keyof MeterDirections | undefined;
-}
-
 /** A meter and its flows. Those of an undirected meter have a `guess`. */
 export interface AskedMeter {
   readonly member: string;
   readonly flows: readonly Flow[];
   /** Whether an invoice shows that its files were read in this way before. */
   readonly isKnown: boolean;
-}
-
-export function findDirectionGuess(
-  { guessed }: FoundMeter,
-  id: string,
-  span: Period,
-  answer: DirectionGuess['answer'],
-): DirectionGuess | undefined {
-  const billed = guessed.filter((period) => overlaps(period, span));
-  return billed.length === 0 ? undefined : { id, isPaired: billed.some((own) => own.isPaired), answer };
 }
 
 const measureWh = ({ series, span }: Flow): number =>
