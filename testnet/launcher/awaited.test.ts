@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import * as listing from '../../node/daemon/testnet-support/listing.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
@@ -24,4 +26,23 @@ it.each([
   const awaited = listAwaited(testnet).map(({ name, peers }) => (peers ? `${name}:${peers}` : name));
   vi.restoreAllMocks();
   expect(awaited.join(' ')).toBe(expected);
+});
+
+it.each([
+  [null, [1, 1, 1, 1]],
+  [1000, [undefined, undefined, undefined, undefined]],
+])('with a ban until %s, a start awaits these numbers of peers: %j', (untilMs, expected) => {
+  const { testnet } = scriptTestnet();
+  const folder = join(testnet.dir, 'nodes', 'n01');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    join(folder, 'peers.json'),
+    JSON.stringify({ added: [], bans: [{ peerId: 'n02', untilMs }] }),
+  );
+
+  const nodes = testnet.manifest.nodes.map((node) => ({ ...node, peerId: node.name, paused: false }));
+  vi.spyOn(listing, 'listLocalTestnet').mockReturnValueOnce({ nodes, faults: { links: {}, skewsMs: {} } });
+
+  expect(listAwaited(testnet).map(({ peers }) => peers)).toEqual(expected);
+  vi.restoreAllMocks();
 });
