@@ -5,6 +5,8 @@ import { addressCommands } from './printed-commands.ts';
 it.each([
   'Check progress: wattmesh member status[node]',
   'wait: wattmesh status[node] shows its progress',
+  'lift the ban: wattmesh peers unban 12D3KooWExample[node]',
+  'wattmesh peers[node] adds a column',
   'wattmesh meters list --json[node] shows the expected topics',
   'retry; "wattmesh market step 0[node]" shows when it opens',
   'cancel an order (wattmesh market cancel ID[node]), or pay',

@@ -49,6 +49,7 @@ export function findAddressee([group = '', action]: readonly string[]): Addresse
 
 /** Plain words are prose, except in a command's name and as the first argument of a few commands. */
 const NAME = [
+  'peers (?:add|drop|ban|unban)',
   '(?:status|stop|logs|log-level|top|peers|rpc|init|start|dev|doctor)',
   '(?:regulator (?:miner|oracle|key)|testnet chaos|lesson check|key export|meters password) [a-z][\\w-]*',
   '[a-z]+ [a-z][a-z-]*',
