@@ -153,6 +153,7 @@ describe('headers', () => {
     for (const [request, status] of [
       [{ method: 'OPTIONS', headers: { origin } }, 204],
       [{ body, headers: { origin } }, 200],
+      [{ body: '{"jsonrpc":"2.0","method":"node_info"}', headers: { origin } }, 204],
       [{ body, headers: { origin, authorization: 'Bearer 00' } }, 401],
     ]) {
       expect(await http(url, request)).toMatchObject({ status, headers });

@@ -133,6 +133,21 @@ it.each([
   expect(result ?? error.data.reason).toEqual(expected);
 });
 
+it.each([
+  [1, 30_000, true],
+  [1, 40_000, false],
+  [20, 1000, true],
+  [40, 1000, false],
+])('keeps only short responses on the heap: %i results of %i characters', async (count, length, isText) => {
+  const handlers = { web3_clientVersion: () => 'é'.repeat(length) };
+  const dispatcher = createDispatcher({ handlers, limits: DEFAULT_LIMITS, log() {}, checkResults: false });
+  const body = JSON.stringify(Array(count).fill(callBody('web3_clientVersion')));
+
+  const answer = await dispatcher.handle(body, { access: 'read', subscriptions: null });
+  expect(typeof answer === 'string').toBe(isText);
+  expect(JSON.parse(answer).map(({ result }) => result)).toEqual(Array(count).fill('é'.repeat(length)));
+});
+
 it('runs only the calls that write for a client that has left, whatever their names', async () => {
   const names = ['chain_getInfo', 'dev_getLinks', 'dev_draftContract', 'mining_stop', 'market_submitOrder'];
   const ran = [];

@@ -66,6 +66,19 @@ export function setRefusalStatus(reply: FastifyReply, status: number): FastifyRe
   return status === 401 ? reply.code(status).header('www-authenticate', 'Bearer') : reply.code(status);
 }
 
+/** Writes a JSON response itself, because `reply.send` would add to the cost of every small call. */
+export function sendAnswer(reply: FastifyReply, text: string | Buffer | null): void {
+  const { raw } = reply.hijack();
+  if (text === null) return void raw.writeHead(204).end();
+
+  raw.writeHead(200, {
+    'content-type': 'application/json; charset=utf-8',
+    'cache-control': 'no-store',
+    'content-length': Buffer.byteLength(text),
+  });
+  raw.end(text);
+}
+
 function unused(): never {
   throw new Error('no route has a schema');
 }

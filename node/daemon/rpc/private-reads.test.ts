@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { rmSync, statSync, writeFileSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { replaceReadKey } from './read-key.ts';
+import { replaceReadKey, watchReadKey } from './read-key.ts';
 import { METHOD_NAMES } from './schema/methods.ts';
-import { callBody, exampleHandlers, http, rpc, startTestServer } from './testing/server.ts';
+import { callBody, exampleHandlers, http, rpc, startTestServer, temporaryFolder } from './testing/server.ts';
 import { block, client } from './testing/socket-client.ts';
 
 const bearer = (secret) => ({ authorization: `Bearer ${secret}` });
@@ -120,6 +121,30 @@ it('refuses a replaced key at once, and ends its subscriptions before their next
   expect((await http(`${url}/metrics`, { headers: bearer(key) })).status).toBe(401);
   expect((await http(`${url}/metrics`, { headers: bearer(next) })).status).toBe(200);
   expect(statSync(readKeyPath).mode & 0o777).toBe(0o600);
+});
+
+it('trusts a key for a millisecond, which a replacement waits out', async () => {
+  const path = join(await temporaryFolder(), 'read-key');
+  const isReadKey = watchReadKey(path);
+  let nowMs = 0;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, ms) => {
+    nowMs += ms;
+  });
+
+  const first = replaceReadKey(path);
+  expect(isReadKey(first)).toBe(true);
+  const second = replaceReadKey(path);
+  expect([isReadKey(first), isReadKey(second)]).toEqual([false, true]);
+
+  const own = 'k'.repeat(40);
+  writeFileSync(path, own);
+  expect([isReadKey(own), isReadKey(second)]).toEqual([true, false]);
+
+  rmSync(path);
+  nowMs += 1;
+  expect(isReadKey(own)).toBe(false);
 });
 
 it('accepts a key as an editor saves it, and nothing for an empty, short or missing one', async () => {

@@ -92,7 +92,9 @@ export type AnyMethod = MethodDefinition<z.ZodObject, z.ZodType>;
 
 export const METHOD_NAMES = Object.keys(METHODS) as MethodName[];
 
-/** Looks up a method by name, ignoring inherited object properties; null if unknown. */
+const BY_NAME = new Map(Object.entries(METHODS) as unknown as [string, AnyMethod][]);
+
+/** Null if the method is unknown. */
 export function findMethod(name: string): AnyMethod | null {
-  return Object.hasOwn(METHODS, name) ? (METHODS[name as MethodName] as unknown as AnyMethod) : null;
+  return BY_NAME.get(name) ?? null;
 }
