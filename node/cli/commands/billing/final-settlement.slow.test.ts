@@ -187,7 +187,7 @@ it("stops the close if the files lack a PV home's export", async () => {
 
 it('refuses to undo a settlement whose data it lacks', async () => {
   const { err } = await billing(0, 'reconcile', '--month=2027-10', '--book', '--books', at('empty'));
-  expect(err).toMatch(/would undo it.*BILLING_MISMATCH/);
+  expect(err).toMatch(/may undo it.*BILLING_MISMATCH/);
 });
 
 it('lets a member check its share, with or without a node', async () => {

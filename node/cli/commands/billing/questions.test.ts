@@ -67,10 +67,23 @@ describe('a meter without a direction', () => {
     await bookGuess();
 
     write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
-    expect(await run('preview', '2026-07')).toMatchObject({ isComplete: true });
+    expect(await run('preview', '2026-07')).toMatchObject({
+      isComplete: true,
+      err: expect.stringContaining('import is billed as before'),
+    });
 
     write('d/flat-2026-07.csv', writeValues(UNDIRECTED, sun, [JUNE, BOTH]));
-    expect((await run('close', '2026-07')).err).toContain('--export-meters');
+    expect((await run('close', '2026-07')).err).toMatch(/error: .*--export-meters/s);
+  });
+
+  it('can be confirmed or corrected after an invoice', async () => {
+    const { run, bookGuess } = start(writeValues(UNDIRECTED));
+    await bookGuess();
+    expect((await run('preview --export-meters none')).err).not.toContain('billed as before');
+
+    // The invoice of 86.32 becomes a credit of 14.39.
+    const { bills } = await run('close --revise --export-meters flat --update Flat');
+    expect(bills).toMatchObject([{ total: -100.71 }]);
   });
 
   it('is asked about if its member had another meter', async () => {

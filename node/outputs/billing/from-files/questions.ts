@@ -72,6 +72,23 @@ export function lacksDirection(meter: AskedMeter): boolean {
   return guess.answer === undefined || (guess.isPaired && guess.answer === 'import');
 }
 
+/** The meters that are read as import only because they were billed so before. */
+const listAssumedImports = (meters: readonly AskedMeter[]): DirectionGuess[] =>
+  meters
+    .filter(({ isKnown, flows }) => isKnown && flows.every((flow) => sideOf(flow) === 'importWh'))
+    .flatMap((meter) => findGuess(meter) ?? [])
+    .filter(({ answer }) => answer === undefined);
+
+/** An earlier release may have billed a plant as a consumer. */
+export function warnOfAssumedImports(meters: readonly AskedMeter[]): string[] {
+  const ids = listAssumedImports(meters).map(({ id }) => id);
+  return ids.length === 0
+    ? []
+    : [
+        `${listOf(ids)}: no direction is stated, and import is billed as before; name those that feed in with --export-meters, or add --export-meters none`,
+      ];
+}
+
 const listLayoutsWithoutUnit = ({ byFile = [], span }: Flow): string[] =>
   byFile.flatMap(
     ({ series, origin }) => (overlaps(periodOf(series), span) && origin?.layoutWithoutUnit) || [],
@@ -140,7 +157,8 @@ export function answerDirections(
     );
 
   const isListed = ({ id }: DirectionGuess) => exporting.some((other) => isSameMeter(id, other));
-  const asked = meters.filter(lacksDirection).map((meter) => findGuess(meter)!);
+  const open = meters.filter(lacksDirection).map((meter) => findGuess(meter)!);
+  const asked = open.length > 0 ? open : listAssumedImports(meters);
   const listIds = (some: readonly DirectionGuess[]) => [...new Set(some.map(({ id }) => id))];
   const answer = {
     export: listIds(guesses.filter((own) => isListed(own) && own.answer !== 'export')),
