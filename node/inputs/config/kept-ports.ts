@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import * as z from 'zod';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
+import { hasCode } from '../../platform/util/errors.ts';
 import { bindHost } from '../../platform/util/hosts.ts';
 import { readJsonFile } from './json-file.ts';
 import type { NodeConfig } from './node-config.ts';
@@ -72,7 +72,7 @@ export function readKeptPorts(path: string): KeptPorts | null {
   try {
     return existsSync(path) ? readJsonFile(path, KeptPorts) : {};
   } catch (error) {
-    if (error instanceof WattmeshError) return null;
+    if (hasCode(error, 'CONFIG_INVALID')) return null;
     throw error;
   }
 }

@@ -169,6 +169,7 @@ const STOPPING = [
   ['keys that all may read', chmod('keys.json', 0o604), 'KEYS_OPEN', 'chmod 600'],
   ['a wrong password', () => encrypt('wrong'), 'KEYS_PASSWORD', 'wrong password'],
   ['keys in use', runCopy, 'KEYS_IN_USE', 'same key'],
+  ['unreadable ports', chmod('ports.json', 0), 'FILE_ACCESS', 'ports.json'],
   ['a read-only log', chmod('node.log', 0o400), 'FILE_ACCESS', 'node.log'],
   ['a closed chain', chmod('chain', 0), 'STORE_NO_PERMISSION', 'chain'],
   ['a read-only database', chmod('chain/data', 0o500), 'STORE_NO_PERMISSION', 'chain/data'],

@@ -1,12 +1,13 @@
 /** The findings of `wattmesh doctor` about the ports of a stopped node. */
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { createServer, type ListenOptions, type Server } from 'node:net';
 import { requireLoopback, rpcListenError } from '../../../daemon/rpc/listen-rules.ts';
+import { checkNeed } from '../../../daemon/setup/start/access.ts';
 import { brokerListenError } from '../../../home/metering/broker-port.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { choosePorts } from '../../../inputs/config/kept-ports.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { READ } from '../../../platform/files/path-access.ts';
 import { p2pListenError, resolveAddressOptions } from '../../../platform/p2p/addresses/listen-address.ts';
 import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
 import { type Finding, finding, toBadFinding } from './checks.ts';
@@ -76,7 +77,8 @@ export async function checkPorts(settings: NodeConfig, dataDir: string): Promise
   // Before the first start, no port is kept, and any free one will do.
   const config = structuredClone(settings);
   const { ports } = dataFolder(dataDir);
-  const changes = existsSync(ports) ? (await choosePorts(config, ports)).changes : [];
+  const isKept = checkNeed({ path: ports, kind: 'file', rights: READ, isRequired: true }, dataDir) === null;
+  const changes = isKept ? (await choosePorts(config, ports)).changes : [];
 
   // A start would draw another substitute than this one.
   for (const listener of [config.metering, config.p2p, config.rpc, config.homePage])

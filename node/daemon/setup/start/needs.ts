@@ -108,7 +108,8 @@ export function listFirstNeeds(folder: DataFolder): Need[] {
 }
 
 export function listConfiguredNeeds(folder: DataFolder, config: NodeConfig): Need[] {
-  const { household, metering, feeds } = config;
+  const { household, metering, feeds, p2p, rpc, homePage } = config;
+  const keepsPorts = [metering, p2p, rpc, homePage].some((listener) => listener?.port === 0);
   const homeFiles = [feeds.homeModel, household?.tariffFile].flatMap((name) =>
     name === undefined ? [] : [resolve(folder.root, name)],
   );
@@ -118,6 +119,7 @@ export function listConfiguredNeeds(folder: DataFolder, config: NodeConfig): Nee
     ...(metering === null ? [] : listReadingsNeeds(folder.readings)),
     ...(metering === null || metering.broker === 'embedded' ? [] : [needFile(folder.mqttClientId)]),
     ...(household !== null && metering === null ? [needFile(folder.household)] : []),
+    ...(keepsPorts ? [needFile(folder.ports)] : []),
     ...(config.dev ? [needFile(folder.copyId)] : []),
     ...homeFiles.map((path) => needFile(path)),
     ...listPluginNeeds(folder, config),
