@@ -17,11 +17,23 @@ const listMethods = (calls) => calls.map(([method]) => method);
 it('registers once the node is in sync, and returns once that is in a block', async () => {
   const { code, out, calls } = await ask('member register --wait', {
     member_register: inTurn(failWith('NODE_NOT_IN_SYNC'), {}),
-    tx_get: inTurn({ status: 'pending' }, { status: 'mined' }),
+    member_status: inTurn({ status: 'submitted' }, { status: 'registered' }),
   });
 
   expect([code, out]).toEqual([0, expect.stringContaining(': registered\n')]);
-  expect(listMethods(calls)).toEqual(['member_register', 'member_register', 'tx_get', 'tx_get']);
+  expect(listMethods(calls)).toEqual([
+    'member_register',
+    'member_register',
+    'member_status',
+    'tx_get',
+    'member_status',
+  ]);
+});
+
+it('ends the wait for a registration that was dropped', async () => {
+  const answers = { member_status: { status: 'unknown' }, tx_get: failWith('TX_DROPPED') };
+
+  expect((await ask('member register --wait', answers)).err).toContain('TX_DROPPED');
 });
 
 it('does not repeat a registration that is refused for another reason', async () => {

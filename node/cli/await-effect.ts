@@ -49,6 +49,26 @@ async function hasManualClock({ client }: Target): Promise<boolean> {
   return (await client.call('node_info')).pacedClock?.testnet?.manualClock === true;
 }
 
+/** `pollUntil`, which advances a manual clock block by block. */
+async function pollChain<T>(target: Target, goal: string, find: () => Promise<T | null>): Promise<T> {
+  const isManual = await hasManualClock(target);
+  return withNextBlock(target, (nextBlock) => pollUntil(goal, find, isManual ? nextBlock : undefined));
+}
+
+/** Asks for the state, because a light node does not see the block of its registration. */
+export async function awaitRegistration(target: Target, id: string): Promise<void> {
+  const reader = target.follow('read');
+
+  await pollChain(target, 'the registration is in a block', async () => {
+    const { status } = await reader.call('member_status');
+    if (status === 'registered' || status === 'admitted') return status;
+
+    // This throws once the registration can no longer reach a block.
+    await reader.call('tx_get', { id });
+    return null;
+  });
+}
+
 /** Returns the height of the transaction's block. */
 export async function awaitBlock(target: Target, sent: Sent, until: 'mined' | 'final'): Promise<number> {
   printNote(`submitted ${sent.id}; waiting until it is ${until}`);
@@ -68,8 +88,5 @@ export async function awaitMiners(
     return found.pendingMiners.some((change) => change.height === height) ? null : found;
   };
 
-  const isManual = await hasManualClock(target);
-  return withNextBlock(target, (nextBlock) =>
-    pollUntil('the change is in force', find, isManual ? nextBlock : undefined),
-  );
+  return pollChain(target, 'the change is in force', find);
 }

@@ -32,9 +32,9 @@ async function register(args: NodeOptions & { requestId: string | undefined; wai
   const submit = () => target.client.call('member_register', { requestId });
   if (!args.wait) return submit();
 
-  const { awaitBlock, submitInSync } = await import('../../await-effect.ts');
+  const { awaitRegistration, submitInSync } = await import('../../await-effect.ts');
   const sent = await submitInSync(submit);
-  await awaitBlock(target, sent, 'mined');
+  await awaitRegistration(target, sent.id);
   return sent;
 }
 
