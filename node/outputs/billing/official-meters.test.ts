@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ProfileReader } from '../../inputs/meter-exports/reader.ts';
 import { totalWh } from '../../inputs/meter-exports/series.ts';
+import { officialData } from './final/official-steps.ts';
 import { assignMeters } from './official-meters.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-official-'));
@@ -52,4 +53,29 @@ it('reads zeros and varying energy beside a register that stands still', () => {
   const headings = 'Import meter reading (kWh),Export (kWh)';
   expect(readBesideStill(headings, () => 0)).toEqual([0, 0]);
   expect(readBesideStill(headings, (hour) => hour % 2)).toEqual([0, 24_000]);
+});
+
+it("replaces a record's values wherever a file has rows, even empty ones at its end", () => {
+  const file = join(folder, 'short.csv');
+  const rows = [1, 2, '', ''].map((kwh, hour) => `2026-06-01T0${hour + 1}:00Z,${kwh}`);
+  writeFileSync(file, ['Start,Import (kWh)', ...rows].join('\n'));
+  const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
+  const { byMember } = assignMeters(meters, new Map(), {
+    member: 'p-0001',
+    heldDuring: () => undefined,
+    connections: new Map(),
+  });
+
+  const steps = Array.from({ length: 6 }, (_, step) => ({ step, readings: [{ member: 1 }] }));
+  const period = { calendarStartMs: Date.UTC(2026, 5, 1), stepMs: 3_600_000 };
+  const booked = { import: Array(6).fill(7), export: Array(6).fill(9) };
+  const settle = (isReplacing) =>
+    officialData(
+      { period, fromStep: 0, untilStep: 6, recorded: { steps } },
+      { meters: byMember, isReplacing },
+      { members: new Map([[1, booked]]), prices: [] },
+    ).members.get(1);
+
+  expect(settle(false)).toEqual({ ...booked, import: [7, 1000, 2000, 7, 7, 7] });
+  expect(settle(true)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
 });

@@ -1,7 +1,9 @@
-/** What a meter file does not state is asked once. The home uses 287.72 kWh in June, at 0.30; export earns 0.05. */
-import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+/** Which meters are asked about. The home uses 287.72 kWh in June. */
+import { expect, it } from 'vitest';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
+import { checkModel } from '../../../outputs/billing/checks/terms.ts';
+import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
+import { answerDirections } from '../../../outputs/billing/from-files/questions.ts';
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
 import { BOTH, JUNE, kwh, startJune, use, writeImport, writeRows } from './testing/flat.ts';
 
@@ -9,166 +11,102 @@ import { BOTH, JUNE, kwh, startJune, use, writeImport, writeRows } from './testi
 const sun = (hour: number) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
 const writeValues = (heading: string, flow = use, hours = [0, JUNE]) =>
   writeRows(heading, (hour) => kwh(flow(hour)), hours);
-const UNDIRECTED = 'Messwert in kWh';
+const listMembers = (...meters) => ({
+  members: meters.map((meter) => ({ name: meter === 'flat' ? 'Flat' : meter, meter })),
+});
+const [UNDIRECTED, JULY] = ['Messwert in kWh', '2026-07'];
 
 function start(...args) {
   const lane = startJune(...args);
-  const change = (keys) =>
-    lane.write(
-      'community.json5',
-      JSON.stringify({ ...JSON.parse(readFileSync(lane.at('community.json5'), 'utf8')), ...keys }),
-    );
 
-  async function run(words: string, month = '2026-06') {
-    const { out, ...result } = await lane.billing(...words.split(' '), '--month', month, '--json');
-    return { ...result, ...(result.code === 0 && JSON.parse(out)) };
+  /** `keys` replace those of the community file. */
+  function read(keys = {}, month = '2026-06') {
+    const request = lane.open();
+    const source = { ...request.source, file: { ...request.source.file, ...keys } };
+    const { stop, meters, totals, warnings } = monthFromFiles({ ...request, source }, month, {});
+    const energy = totals.members.map(({ importWh, exportWh }) => [importWh, exportWh]);
+    return { asked: stop?.remedy.match(/(?<=^ +)\S.*/gm) ?? [], meters, energy, warnings };
   }
+  const answer = (...exporting) => ({
+    meterDirections: [answerDirections(read().meters, exporting)].filter(Boolean),
+  });
 
   /** Books June on the reader's guesses, as earlier releases did. */
   const bookGuess = () => appendEntry(lane.open().books, prepareIssue(lane.open(), lane.read().totals).issue);
-  return { ...lane, change, run, bookGuess };
+  return { ...lane, read, answer, bookGuess };
 }
 
-describe('a meter without a direction', () => {
-  it('stops the first close, until a list says whether it feeds in', async () => {
-    const { run, write } = start(writeValues(UNDIRECTED));
-    expect(await run('close --yes --confirm-layout')).toMatchObject({
-      code: 5,
-      err: expect.stringMatching(/flat \("Flat"\): 287\.720 kWh.*--export-meters/s),
-    });
-    expect((await run('close --export-meters flta')).err).toContain('choose among "flat"');
+it('asks for a direction, and reads the meter as the answer says', () => {
+  const { read, answer } = start(writeValues(UNDIRECTED));
+  expect(read().asked).toEqual(['flat ("Flat"): 287.720 kWh that look like import']);
 
-    expect((await run('close --export-meters flat')).bills).toMatchObject([
-      { exportKwh: 287.72, total: -14.39 },
-    ]);
+  expect(read(answer('none'))).toMatchObject({ asked: [], energy: [[287_720, 0]] });
+  expect(read(answer('flat'))).toMatchObject({ asked: [], energy: [[0, 287_720]] });
+});
 
-    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
-    expect((await run('preview', '2026-07')).bills).toMatchObject([{ importKwh: 0, exportKwh: 297.68 }]);
+it('asks about a meter that joins after an answer, even if it follows the sun', () => {
+  const { read, answer, write } = start(writeValues(UNDIRECTED));
+  const answered = answer('none');
+
+  write('d/roof.csv', writeValues(UNDIRECTED, sun));
+  expect(read({ ...answered, ...listMembers('flat', 'roof') }).asked).toEqual([
+    'roof: 270.000 kWh that look like export',
+  ]);
+});
+
+it('does not ask after an invoice, while the meter is the same and the guess agrees', async () => {
+  const { read, write, bookGuess } = start(writeValues(UNDIRECTED));
+  await bookGuess();
+
+  write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
+  expect(read({}, JULY)).toMatchObject({
+    asked: [],
+    warnings: [expect.stringContaining('billed as before')],
   });
 
-  it('is asked about if it joins after an answer, and if it follows the sun', async () => {
-    const { run, write, change } = start(writeValues(UNDIRECTED));
-    expect(await run('preview --export-meters none')).toMatchObject({
-      isComplete: true,
-      bills: [{ total: 86.32 }],
-    });
+  write('d/mill.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
+  expect(read({ members: [{ name: 'Flat', meter: 'mill' }] }, JULY).asked).toHaveLength(1);
 
-    write('d/roof.csv', writeValues(UNDIRECTED, sun));
-    change({ members: ['flat', 'roof'].map((meter) => ({ name: meter, meter })) });
-    const { isComplete, errors } = await run('preview');
-    expect([isComplete, errors[0].match(/^ {2}.*/gm)]).toEqual([
-      false,
-      ['  roof: 270.000 kWh that look like export'],
-    ]);
-  });
+  write('d/flat-2026-07.csv', writeValues(UNDIRECTED, sun, [JUNE, BOTH]));
+  expect(read({}, JULY).asked).toHaveLength(1);
+});
 
-  it('is not asked about after an invoice, while the guess agrees with it', async () => {
-    const { run, write, bookGuess } = start(writeValues(UNDIRECTED));
-    await bookGuess();
+it('asks only about the billed days, and about no file whose name gives the direction', () => {
+  const { read, write } = start(writeImport(use));
+  write('d/flat-2026-07.csv', writeValues('value', use, [JUNE, BOTH]));
+  write('d/mill-einspeisung.csv', writeValues(UNDIRECTED));
 
-    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
-    expect(await run('preview', '2026-07')).toMatchObject({
-      isComplete: true,
-      err: expect.stringContaining('import is billed as before'),
-    });
-
-    write('d/flat-2026-07.csv', writeValues(UNDIRECTED, sun, [JUNE, BOTH]));
-    expect((await run('close', '2026-07')).err).toMatch(/error: .*--export-meters/s);
-  });
-
-  it('can be confirmed or corrected after an invoice', async () => {
-    const { run, bookGuess } = start(writeValues(UNDIRECTED));
-    await bookGuess();
-    expect((await run('preview --export-meters none')).err).not.toContain('billed as before');
-
-    // The invoice of 86.32 becomes a credit of 14.39.
-    const { bills } = await run('close --revise --export-meters flat --update Flat');
-    expect(bills).toMatchObject([{ total: -100.71 }]);
-  });
-
-  it('is asked about if its member had another meter', async () => {
-    const { run, write, change, bookGuess } = start(writeValues(UNDIRECTED));
-    await bookGuess();
-
-    write('d/mill.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
-    change({ members: [{ name: 'Flat', meter: 'mill' }] });
-    expect((await run('close', '2026-07')).err).toContain('--export-meters');
-  });
-
-  it('concerns only the billed days, and no file whose name gives the direction', async () => {
-    const { run, write, change } = start(writeImport(use));
-    write('d/flat-2026-07.csv', writeValues('value', use, [JUNE, BOTH]));
-    write(
-      'd/mill-einspeisung.csv',
-      writeValues(UNDIRECTED, (hour) => use(hour + 1)),
-    );
-    change({
-      members: [
-        { name: 'Flat', meter: 'flat' },
-        { name: 'Mill', meter: 'mill' },
-      ],
-    });
-
-    expect(await run('preview')).toMatchObject({
-      isComplete: true,
-      bills: [{ exportKwh: 0 }, { importKwh: 0 }],
-    });
-  });
-
-  it('keeps both of its directions when it is listed', async () => {
-    const cells = (hour) => `${sun(hour) ? '0.000' : kwh(use(hour))},${kwh(sun(hour))}`;
-    const { run } = start(writeRows('Wert 1 (kWh),Wert 2 (kWh)', cells));
-
-    expect((await run('close --export-meters none')).err).toMatch(
-      /like import, and 270\.000 kWh that look like export/,
-    );
-    const { bills } = await run('preview --export-meters flat');
-    expect([bills[0].importKwh > 100, bills[0].exportKwh]).toEqual([true, 270]);
+  expect(read(listMembers('flat', 'mill'))).toMatchObject({
+    asked: [],
+    energy: [
+      [287_720, 0],
+      [0, 287_720],
+    ],
   });
 });
 
-describe('a layout without a unit', () => {
-  it('stops the first close, in one message with the directions, until an entry gives the unit', async () => {
-    const { run, write, change } = start(writeValues('Bezug'));
-    write(
-      'd/mill.csv',
-      writeValues(UNDIRECTED, (hour) => use(hour + 1)),
-    );
-    change({
-      members: [
-        { name: 'Flat', meter: 'flat' },
-        { name: 'Mill', meter: 'mill' },
-      ],
-    });
+it('keeps both directions of a meter, once it is listed', () => {
+  const cells = (hour) => `${sun(hour) ? '0.000' : kwh(500 + (hour % 2) * 100)},${kwh(sun(hour))}`;
+  const { read, answer } = start(writeRows('Wert 1 (kWh),Wert 2 (kWh)', cells));
 
-    const { err } = await run('close --yes --confirm-layout');
-    expect(err).toMatch(/--export-meters.*"unit": "UNIT" }\n +flat \("Flat"\): 287\.720 kWh/s);
-
-    const entry = JSON.parse(err.match(/\{ "layout".*\}/)[0]);
-    change({ fileChoices: [{ ...entry, unit: 'Wh' }] });
-    expect(await run('preview --export-meters none')).toMatchObject({
-      errors: [],
-      bills: [{ importKwh: 0.288 }, {}],
-    });
-  });
-
-  it('is not asked about after an invoice', async () => {
-    const { run, write, bookGuess } = start(writeValues('Bezug'));
-    await bookGuess();
-
-    write('d/flat-2026-07.csv', writeValues('Bezug', use, [JUNE, BOTH]));
-    expect(await run('preview', '2026-07')).toMatchObject({ isComplete: true });
-  });
+  expect(read({ meterDirections: [{ import: ['flat'] }] }).asked).toHaveLength(1);
+  expect(read(answer('flat'))).toMatchObject({ asked: [], energy: [[30 * 14 * 550, 270_000]] });
 });
 
-it('needs billing.model at the first close only', async () => {
-  const { run, write, bookGuess } = start(writeImport(use), {}, { billing: {} });
-  expect((await run('close --yes')).err).toMatch(/error: billing\.model is not set/);
+it("asks for a layout's unit until an entry gives it, but not after an invoice", async () => {
+  const { read, write, bookGuess } = start(writeValues('Bezug'));
+  expect(read().asked[0]).toBe('{ "layout": "Start | Bezug", "unit": "UNIT" }');
+  expect(read({ fileChoices: [{ layout: 'Start | Bezug', unit: 'kWh' }] }).asked).toEqual([]);
 
   await bookGuess();
-  write('d/flat-2026-07.csv', writeValues('Import (kWh)', use, [JUNE, BOTH]));
-  expect(await run('preview', '2026-07')).toMatchObject({
-    isComplete: true,
-    err: expect.stringContaining('warning: billing.model is not set'),
-  });
+  write('d/flat-2026-07.csv', writeValues('Bezug', use, [JUNE, BOTH]));
+  expect(read({}, JULY).asked).toEqual([]);
+});
+
+it('stops without billing.model only while the books are empty', async () => {
+  const { open, bookGuess } = start(writeImport(use), {}, { billing: {} });
+  expect(checkModel(open())).toMatchObject([{ level: 'stop' }]);
+
+  await bookGuess();
+  expect(checkModel(open())).toMatchObject([{ level: 'warning' }]);
 });
