@@ -1,6 +1,7 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
 import { basename, dirname } from 'node:path';
 import { patternFor } from '../../inputs/meter-exports/choices.ts';
+import { followsSun } from '../../inputs/meter-exports/daylight.ts';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
 import {
@@ -10,6 +11,7 @@ import {
   sliceSeries,
 } from '../../inputs/meter-exports/series.ts';
 import { findMismatch } from '../../inputs/meter-exports/sum-check.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { withKwh } from '../reports/format.ts';
 import { minuteText } from '../reports/statement/rows.ts';
 
@@ -21,11 +23,11 @@ interface BilledFlow extends FilledSeries {
   readonly span: Period;
 }
 
-export const selectFiles = (files: readonly FileSeries[], period: Period): FileSeries[] =>
+const selectFiles = (files: readonly FileSeries[], period: Period): FileSeries[] =>
   files.filter(({ series }) => sliceSeries(series, period));
 
 /** An entry of `fileChoices` for a file and its later downloads. Other members' folders may have files of the same name. */
-export function formatChoice({ origin }: FileSeries, choice: object): string {
+function formatChoice({ origin }: FileSeries, choice: object): string {
   const { path } = origin!;
   return JSON.stringify({ files: patternFor(`${basename(dirname(path))}/${basename(path)}`), ...choice });
 }
@@ -55,8 +57,24 @@ function describeRemainder({ name, channel, byFile, span }: BilledFlow) {
   return `${origin.path} has only "${origin.columns}", which is the ${name} that is left after sharing; replace it by a download of the meter's whole consumption`;
 }
 
+/** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
+function describeSolarDraw({ name, channel, series, byFile, span }: BilledFlow, timeZone: string) {
+  const file = selectFiles(byFile, span).find(({ origin }) => origin?.isChosen === false);
+  if (file === undefined || (channel !== 'import' && channel !== 'load')) return undefined;
+
+  const billed = sliceSeries(series, span)!;
+  const hasWholeDay = billed.endMs.at(-1)! - billed.startMs[0]! >= DAY_MS - HOUR_MS;
+  if (!hasWholeDay || !followsSun({ ...billed, values: billed.wh }, timeZone)) return undefined;
+
+  const choose = (own: Channel) => formatChoice(file, { [`${own}Column`]: file.origin!.columns });
+  return `the ${name} is zero at night and peaks around noon, like solar generation; if it is fed in, add ${choose('export')} to "fileChoices". If the member uses energy only by day, add ${choose(channel)}`;
+}
+
 export const describeFileFault = (flow: BilledFlow, timeZone: string): string | undefined =>
-  describeRemainder(flow) ?? describeSums(flow, timeZone) ?? describePower(flow);
+  describeRemainder(flow) ??
+  describeSums(flow, timeZone) ??
+  describePower(flow) ??
+  describeSolarDraw(flow, timeZone);
 
 /**
  * Asks what a register without a direction counts. `flows` are those of one meter. A meter that `isKnown` from earlier

@@ -320,6 +320,25 @@ describe('official files that cannot be right', () => {
     await expectToBook(['-0.10', '0.80'], '--no-check-totals');
   });
 
+  it('are not booked with more energy than their register counted, until its factor is stated', async () => {
+    let wh = 5_000_000;
+    writeJanuary('Meter reading (kWh),Import (kWh)', (hour) => {
+      wh += use(hour) / 5;
+      return `${wh / 1000},${use(hour) / 1000}`;
+    });
+
+    expect((await tryBooking()).err).toMatch(/error: the import of p-0001 adds up to .*"registerFactor"/);
+    expect((await tryBooking('--register-factor=0')).err).toContain('--register-factor is not a factor');
+    await expectToBook(['0.00'], '--register-factor=5');
+  });
+
+  it('are not booked with an import that follows the sun, until its column is chosen', async () => {
+    writeJanuary('Import (kWh)', (hour) => Math.max(0, 4.5 - Math.abs((hour % 24) - 11)) / 5);
+    expect((await tryBooking()).err).toMatch(/error: the import of p-0001 is zero at night/);
+
+    await book(...file(), '--supersede', '--import-column=Import (kWh)');
+  });
+
   it('keep a gap in which a register of whole kWh shows nothing, as earlier releases do', async () => {
     const flow = (hour: number) => (hour % 24 >= 10 && hour % 24 < 15 ? 0 : 2 * use(hour));
     let wh = 5_000_000;

@@ -64,7 +64,10 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
     seen.add(series);
     return [{ name, hasBattery: true, flows: { import: official.import, export: official.export } }];
   });
-  return checkPlausibility(members, month.period.timeZone, findBilledTime(month));
+
+  // `listGuessedAmounts` stops at an import that follows the sun, unless an option confirms it.
+  const findings = checkPlausibility(members, month.period.timeZone, findBilledTime(month));
+  return findings.filter(({ kind }) => kind !== 'solar-import');
 }
 
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({

@@ -9,7 +9,6 @@ import {
   formatKw,
   listOverloads,
 } from '../../../inputs/meter-exports/connection.ts';
-import { followsSun } from '../../../inputs/meter-exports/daylight.ts';
 import { fillFromRegister } from '../../../inputs/meter-exports/register-gaps.ts';
 import { MIN_JUMP_WH } from '../../../inputs/meter-exports/registers.ts';
 import {
@@ -20,12 +19,12 @@ import {
   sliceSeries,
   withoutIntervals,
 } from '../../../inputs/meter-exports/series.ts';
-import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
+import { DAY_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
-import { askForRegisterDirection, describeFileFault, formatChoice, selectFiles } from '../file-faults.ts';
-import { type Flow, isDraw, nameFlow } from './meters.ts';
+import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
+import { type Flow, nameFlow } from './meters.ts';
 import { groupByPoint } from './readings.ts';
 
 interface Context {
@@ -96,21 +95,6 @@ function checkLimit(flow: Flow, series: Series, limitW: number, context: Context
   };
 }
 
-/** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
-function describeSolarDraw(flow: Flow, series: Series, timeZone: string): string | undefined {
-  const file = selectFiles(flow.byFile ?? [], flow.span).find(({ origin }) => origin?.isChosen === false);
-  const billed = sliceSeries(series, flow.span);
-  if (!isDraw(flow) || !file || !billed || billed.endMs.at(-1)! - billed.startMs[0]! < DAY_MS - HOUR_MS)
-    return undefined;
-  if (!followsSun({ ...billed, values: billed.wh }, timeZone)) return undefined;
-
-  const { columns } = file.origin!;
-  const [feed, draw] = ['export', flow.channel].map((own) =>
-    formatChoice(file, { [`${own}Column`]: columns }),
-  );
-  return `the ${nameFlow(flow)} is zero at night and peaks around noon, like solar generation; if it is fed in, add ${feed} to "fileChoices". If the member uses energy only by day, add ${draw}`;
-}
-
 function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flow: Flow; errors: string[] } {
   const { series, byFile = [], span } = given;
   if (series === undefined) return { flow: given, errors: [] };
@@ -126,8 +110,7 @@ function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flo
   const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW) };
   warnOfChange(flow, context);
 
-  const fault =
-    describeFileFault(flow, context.timeZone) ?? describeSolarDraw(flow, flow.series, context.timeZone);
+  const fault = describeFileFault(flow, context.timeZone);
   const checked = checkLimit(flow, flow.series, limitW, context);
   return {
     flow: { ...flow, series: checked.series },
