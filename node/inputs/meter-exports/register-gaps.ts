@@ -6,6 +6,7 @@ import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { computePowerW, findHighest, findLimitW, listOverloads } from './connection.ts';
 import {
+  computeCapacityWh,
   findDigit,
   findNextEnergyMs,
   joinRegister,
@@ -158,6 +159,9 @@ function placeLacking(comparison: Comparison, stretch: Stretch): Interval[] {
   const isAhead = following.length > 0 && !canHold(holes, highestW);
   const chosen = isAhead ? [...holes, ...following] : holes;
   if (!canHold(chosen, powerW)) return [];
+
+  // A meter is often replaced during an outage, and the new one's reading is no energy.
+  if (lackingWh > computeCapacityWh(values, limitW, sumHours(chosen) * HOUR_MS)) return [];
 
   // A register that went on counting shows when the energy flowed.
   const weigh = (part: Sum) => (part.holes.length > 0 ? Math.max(0, part.lackingWh) : 0);

@@ -55,7 +55,7 @@ export function findDigit(values: readonly number[] | Float64Array): number {
   return (values.some(Boolean) && [1000, 100, 10].find(divides)) || 1;
 }
 
-/** The most energy that a lone register can have counted in a time: a car's charge, and its usual peak throughout. */
+/** The most energy that a meter is likely to have counted in a time: a car's charge, and its usual peak throughout. */
 export function computeCapacityWh(values: Series, limitW: number, lengthMs: number): number {
   const hours = lengthMs / HOUR_MS;
   const lastingW = hours * limitW > MIN_JUMP_WH ? Math.max(MIN_LASTING_W, findUsualPeakW(values)) : 0;

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fillFromRegister } from './register-gaps.ts';
-import { periodOf, seriesOf, totalWh } from './series.ts';
+import { intervalsOf, periodOf, seriesOf, totalWh } from './series.ts';
 import { findMismatch } from './sum-check.ts';
 
 const [HOUR, HOURS] = [3_600_000, 240];
@@ -46,7 +46,7 @@ function check(value, read, factor = undefined) {
     mismatch: findMismatch(filled.series, filled.register, periodOf(series)),
     addedWh: totalWh(filled.series) - totalWh(series),
     gaps: filled.counted.map(({ startMs, endMs }) => [startMs / HOUR, endMs / HOUR]),
-    rows: filled.series.wh.length,
+    rows: intervalsOf(filled.series),
   };
 }
 
@@ -133,7 +133,7 @@ it('takes missing rows beside a still register for zero, and otherwise for a gap
   const idle = countWith(lose(100, 130));
   const value = lose(100, 130, Number.NaN);
 
-  expect(check(value, (hour) => idle(hour + 1))).toMatchObject({ ...SOUND, rows: HOURS });
+  expect(check(value, (hour) => idle(hour + 1))).toMatchObject({ ...SOUND, rows: { length: HOURS } });
   expect(check(lose(100, 101, Number.NaN), exact)).toMatchObject({ gaps: [[100, 101]], addedWh: use(100) });
 });
 
@@ -160,4 +160,44 @@ it('offers no estimate for the sunny hours of a home whose other values are a te
 it('takes no plant whose values are a tenth for a series of new meters', () => {
   const read = (hour) => 200 * exact(hour);
   expect(check((hour) => 20 * use(hour) - 3000, read).mismatch).toBeDefined();
+});
+
+it('keeps every value, and counts no hour twice, whatever the outages', () => {
+  const outage = fc.record({
+    // A later reading must confirm the one that an outage repeats.
+    from: fc.integer({ min: 1, max: 150 }),
+    hours: fc.integer({ min: 1, max: 60 }),
+    blank: fc.constantFrom(0, Number.NaN),
+    shows: fc.constantFrom('live', 'before', 'after', 'nothing'),
+  });
+
+  fc.assert(
+    fc.property(
+      fc.array(outage, { maxLength: 4 }),
+      fc.constantFrom(...Object.values(WAYS)),
+      (outages, way) => {
+        const find = (hour) => outages.find(({ from, hours }) => from <= hour && hour < from + hours);
+        const read = (hour) => {
+          const { from, hours, shows = 'live' } = find(hour) ?? {};
+          const shown = { live: hour, before: from - 1, after: Math.min(HOURS, from + hours) - 1 }[shows];
+          return shown === undefined ? Number.NaN : way(count, shown);
+        };
+        const { rows } = check((hour) => find(hour)?.blank ?? use(hour), read);
+
+        const isSound = ({ startMs, wh }, i) =>
+          Number.isInteger(wh) &&
+          wh >= 0 &&
+          !(startMs < rows[i - 1]?.endMs) &&
+          (find(startMs / HOUR) || wh === use(startMs / HOUR));
+        expect(rows.filter((row, i) => !isSound(row, i))).toEqual([]);
+        expect(totalWh({ wh: rows.map(({ wh }) => wh) })).toBeLessThanOrEqual(count(HOURS) - count(0) + 3000);
+      },
+    ),
+    { numRuns: 60 },
+  );
+});
+
+it('offers no estimate for the reading of a meter that was replaced during an outage', () => {
+  const read = (hour) => (hour >= 166 && hour < 200 ? Number.NaN : WAYS['of a new meter'](count, hour));
+  expect(check(lose(166, 200), read)).toMatchObject({ mismatch: expect.anything(), addedWh: 0 });
 });
