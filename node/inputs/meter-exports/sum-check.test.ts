@@ -158,8 +158,9 @@ it('offers no estimate for the sunny hours of a home whose other values are a te
 });
 
 it('takes no plant whose values are a tenth for a series of new meters', () => {
-  const read = (hour) => 200 * exact(hour);
-  expect(check((hour) => 20 * use(hour) - 3000, read).mismatch).toBeDefined();
+  const tenth = (hour) => 10_000 + use(hour);
+  const own = countWith((hour) => 10 * tenth(hour));
+  expect(check(tenth, (hour) => own(hour + 1)).mismatch).toBeDefined();
 });
 
 it('keeps every value, and counts no hour twice, whatever the outages', () => {
