@@ -12,6 +12,8 @@ export interface Place {
   readonly link: { readonly href: string; readonly index: number; readonly top: number } | null;
   /** The indexes of the unfolded sections. */
   readonly unfolded: readonly number[];
+  /** The address of the rows that were shown. A page that follows the chain names it in `data-rows`. */
+  readonly rows?: string | undefined;
 }
 
 export interface Visit {
@@ -38,6 +40,7 @@ export function readPlace(): Place {
     scrollY,
     link: index < 0 ? null : { href, index, top: focused.getBoundingClientRect().top },
     unfolded: listSections().flatMap(({ open }, index) => (open ? index : [])),
+    rows: select('main [data-rows]')[0]?.dataset.rows,
   };
 }
 

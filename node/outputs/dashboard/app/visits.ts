@@ -41,13 +41,28 @@ function loadPlaces(): void {
 
 const createEntry = (): string => Math.random().toString(36).slice(2);
 
-/** Writes the entry's name into the history, and the shared range into the address of a page that a link opened. */
-function completeEntry(carriesRange: boolean): void {
+/** Adds the parameters that show the rows which were left, because the chain has moved on since. */
+function keepRows(url: URL, rows: string): void {
+  const left = new URL(rows, url);
+  // A page that is left at once may not have replaced the previous one yet.
+  if (left.pathname !== url.pathname) return;
+
+  for (const [name, value] of left.searchParams)
+    if (!url.searchParams.has(name)) url.searchParams.set(name, value);
+}
+
+/**
+ * Writes the entry's name into the history. Completes the address of a page that a link opened with the shared range,
+ * and that of a page to which the user has returned with its rows.
+ */
+function completeEntry(carriesRange: boolean, returnedTo: Place | undefined): void {
   const url = new URL(location.href);
   if (RANGE_PATHS.includes(url.pathname)) {
     range = url.searchParams.get(RANGE_PARAMETER) ?? (carriesRange ? range : null);
     if (range !== null) url.searchParams.set(RANGE_PARAMETER, range);
   }
+
+  if (returnedTo?.rows !== undefined) keepRows(url, returnedTo.rows);
 
   page = namePage(location);
   if (history.state?.entry !== entry || url.href !== location.href) {
@@ -72,9 +87,9 @@ function onNavigation({ type }: Event): void {
     rememberPlace();
     entry = stored ?? createEntry();
   }
-  completeEntry(!isInPlace && type !== 'popstate');
 
   const place = type === 'popstate' ? places.get(entry) : undefined;
+  completeEntry(!isInPlace && type !== 'popstate', place);
   if (!isNewPage && place === undefined) return;
 
   visit = { place, movesFocus: isNewPage };
@@ -89,7 +104,9 @@ export function followHistory(): void {
 
   entry = history.state?.entry ?? createEntry();
   visit = { place: places.get(entry), movesFocus: false };
-  completeEntry(false);
+  // A reloaded page goes on following the chain.
+  const [load] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  completeEntry(false, load?.type === 'back_forward' ? visit.place : undefined);
 
   // The router announces its own changes with the first two events.
   for (const type of ['pushState', 'replaceState', 'popstate']) addEventListener(type, onNavigation);

@@ -95,7 +95,7 @@ function Blocks({ from }: { from: string | null }) {
   return (
     <Await query={blocks}>
       {({ items, nextFrom, asOf }) => (
-        <>
+        <div data-rows={items[0] && `/ledger?from=${items[0].height}`}>
           <Table
             caption={text.blocks}
             rows={items}
@@ -125,7 +125,7 @@ function Blocks({ from }: { from: string | null }) {
             olderFrom={nextFrom}
             tipHeight={asOf.height}
           />
-        </>
+        </div>
       )}
     </Await>
   );

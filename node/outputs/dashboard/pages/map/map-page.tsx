@@ -35,14 +35,14 @@ export default function MapPage() {
           const traded = [contract, fill].map(({ data }) => data?.items[0]?.step ?? 0);
           const step = stepOf(query, latest) ?? opening ?? Math.min(latest, Math.max(...traded));
           return (
-            <>
+            <div data-rows={`/map?step=${step}`}>
               <StepChoice
                 step={step}
                 latest={latest}
                 onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
               />
               <StepMap members={households} step={step} />
-            </>
+            </div>
           );
         }}
       </Await>

@@ -69,7 +69,7 @@ function RunningMarket({ offer, delivering }: { offer: Offer; delivering: number
     <>
       <Heading step={step} latest={inPlay.at(-1)!} />
       <StepBar shown={step} inPlay={inPlay} offer={offer} />
-      <div className="grid">
+      <div className="grid" data-rows={`/market?step=${step}`}>
         <Panel title={text.bookOf(step)}>
           {isLight ? (
             <p className="quiet">{text.lightNode}</p>

@@ -15,7 +15,11 @@ const text = messages.member;
 function ShownSteps(given: { id: string; fromStep: number; toStep: number; isLinked: boolean }) {
   const { id, fromStep, toStep, isLinked } = given;
   return (
-    <p className="steps" data-arrival={isLinked || undefined}>
+    <p
+      className="steps"
+      data-arrival={isLinked || undefined}
+      data-rows={isLinked ? undefined : `/member?steps=${fromStep}-${toStep}`}
+    >
       <span>
         {fromStep === toStep
           ? `${messages.app.step} ${count(fromStep)}`
