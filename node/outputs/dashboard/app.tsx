@@ -22,7 +22,7 @@ import { onVisit, readVisit } from './app/visits.ts';
 import { setCommunityLocale } from './format.ts';
 import { messages } from './messages.ts';
 import { LivePage } from './pages/live/live-page.tsx';
-import { connectLive } from './rpc/live.ts';
+import { connectLive, useLightUpdates } from './rpc/live.ts';
 import { useRpc } from './rpc/queries.ts';
 
 /** All pages but the first are loaded lazily. */
@@ -56,6 +56,7 @@ export function App() {
   const visit = useDeferredValue(useSyncExternalStore(onVisit, readVisit));
 
   useEffect(connectLive, []);
+  useLightUpdates();
   // This runs before the effects of the page, which may set a more exact title.
   useLayoutEffect(() => setTitle(messages.pages[page]), [page]);
   useLayoutEffect(() => arrive(visit), [visit]);

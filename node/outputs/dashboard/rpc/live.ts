@@ -1,11 +1,11 @@
 /** The node's WebSocket events. They trigger refetches; the figures themselves come from RPC calls. */
-import { useSyncExternalStore } from 'react';
+import { useEffect, useSyncExternalStore } from 'react';
 import { KEY_PROTOCOL } from '../../../daemon/rpc/key-protocol.ts';
 import type { SubscriptionEvent, Topic, TopicData } from '../../../daemon/rpc/schema/rpc.ts';
 import { watchLine } from '../../../daemon/rpc/silence.ts';
 import { call } from './client.ts';
 import { takeReading } from './meter.ts';
-import { refresh } from './queries.ts';
+import { refresh, useRpc } from './queries.ts';
 import { readSecret, SENDABLE_KEY } from './read-key.ts';
 import { type StripBlock, withNew, withRead } from './strip.ts';
 
@@ -21,6 +21,7 @@ const FIRST_RETRY_MS = 250;
 const LAST_RETRY_MS = 4000;
 /** A burst of events within this delay triggers a single refetch. */
 const REFRESH_PAUSE_MS = 300;
+const LIGHT_POLL_MS = 2000;
 const TOPICS: readonly Topic[] = ['newBlock', 'newStep', 'reorg', 'meter'];
 /** A page cannot send a WebSocket ping, so it makes the cheapest call. */
 const PING = JSON.stringify({ jsonrpc: '2.0', id: 'ping', method: 'web3_clientVersion' });
@@ -141,6 +142,20 @@ function onEvent(topic: Topic | undefined, event: SubscriptionEvent): void {
     update({ heardAtMs: Date.now() });
     refreshSoon('all');
   }
+}
+
+/** A light node has no events for blocks and steps, so its page asks for the tip. */
+export function useLightUpdates(): void {
+  const isLight = useRpc('node_info', {}, { fresh: 'step' }).data?.roles.includes('light') === true;
+  const tip = useRpc('chain_getInfo', {}, { fresh: { everyMs: LIGHT_POLL_MS }, enabled: isLight }).data?.hash;
+
+  useEffect(() => {
+    if (tip === undefined) return;
+
+    update({ heardAtMs: Date.now() });
+    refreshSoon('block');
+    refreshSoon('step');
+  }, [tip]);
 }
 
 /** Merges the fetched latest main-chain blocks, newest first. */

@@ -1,6 +1,7 @@
 /** RPC queries, cached until a chain event invalidates them. */
 import {
   keepPreviousData,
+  type Query,
   QueryClient,
   queryOptions,
   type UseQueryResult,
@@ -61,7 +62,9 @@ export function refresh(what: 'block' | 'step' | 'all'): void {
   running.set(what, isRunning);
   if (isRunning) return;
 
-  void queryClient.invalidateQueries(what === 'all' ? {} : { queryKey: [what] }).finally(() => {
+  // Asking again for what a light node does not keep would make its note flicker.
+  const predicate = ({ state }: Query) => (state.error as RpcFailure | null)?.code !== 'LIGHT_DISABLED';
+  void queryClient.invalidateQueries(what === 'all' ? {} : { queryKey: [what], predicate }).finally(() => {
     const isDue = running.get(what);
     running.delete(what);
     if (isDue) refresh(what);
