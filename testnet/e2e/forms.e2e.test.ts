@@ -125,7 +125,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     expect((await listLimits(energyWh)).sort()).toEqual([110_000, 110_000, 120_000]);
   });
 
-  it('lets no held Enter confirm a loss, and drops the result with its order', async () => {
+  it('lets no held Enter confirm a loss, and follows the order to its cancellation', async () => {
     await openMarket('3', '2500');
     await hold('Enter', 5);
     await page.getByRole('dialog').getByText('At worst').waitFor();
@@ -134,14 +134,44 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await press(button('Submit anyway'));
     await page.getByText('You can cancel it below').waitFor();
     await page.locator('tr', { hasText: '0.003' }).getByRole('button', { name: 'Cancel order' }).click();
-    await page.getByText('Submitted for step').waitFor({ state: 'detached' });
+    await page.getByText('Its cancellation waits for a block').waitFor();
     expect(await page.getByText('You can cancel it below').count()).toBe(0);
+  });
+
+  it('follows an order to its end on a light node, which reports no blocks', async () => {
+    const { url, token } = net.node('n04');
+    await openPage(page, url, `market#token=${token}`);
+    await submit().click();
+    await page.getByText('It waits for a block').waitFor();
+
+    await net.advance({ steps: 3 });
+    await page.getByText(/^Your order for step .* It was not filled\./).waitFor();
+  });
+
+  it('drops a refusal of both sides with the order that caused it', async () => {
+    await openMarket('6', '10');
+    await submit().click();
+    await page.getByText('It waits for a block').waitFor();
+    await net.advance({ blocks: 1 });
+    await page.getByText('It is in the order book').waitFor();
+
+    await page.getByLabel('Side').selectOption('sell');
+    await submit().click();
+    const refusal = page.getByText('You cannot buy and sell in one step');
+    await refusal.waitFor();
+
+    await page.locator('tr', { hasText: '0.006' }).getByRole('button', { name: 'Cancel order' }).click();
+    await page.getByText('cancel requested').waitFor();
+    expect(await refusal.count()).toBe(1);
+    await net.advance({ blocks: 1 });
+    await refusal.waitFor({ state: 'detached' });
   });
 
   it('repeats an order that lacked the token, whose error goes with its cause', async () => {
     await openMarket('4', '10', 'wrong');
     await submit().click();
     await page.locator('form [role="alert"]').waitFor();
+    expect(await page.locator('form .token-note:visible').count()).toBe(1);
 
     await page.getByLabel('RPC token').fill(net.node(REGULATOR).token!);
     await page.locator('form [role="alert"]').waitFor({ state: 'detached' });
@@ -255,6 +285,28 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
       expect(items.map(({ untilStep }) => untilStep)).toEqual([nextStep + 20]);
     },
   );
+
+  it('asks before a suspension shortens another, which may still wait for a block', async () => {
+    const { nextStep } = await call('regulator_getPolicy');
+    const action = { kind: 'suspend', member: 'p-0001', untilStep: nextStep + 20, evidence: '34'.repeat(32) };
+    await call('regulator_propose', { action });
+    await open('regulator');
+    await sanctions().getByLabel('Member').selectOption('p-0001');
+    await sanctions().getByLabel('Evidence').fill(action.evidence);
+    await sanctions().getByLabel('Duration (steps)').fill('4');
+
+    const warning = `would end after step ${nextStep + 3} instead of step ${nextStep + 19}.`;
+    await sanctions().getByText(warning).waitFor();
+    await button('Suspend').click();
+    await page.getByRole('dialog').getByText(warning).waitFor();
+    await button(/^Suspend n02/).click();
+    await sanctions().getByText('Signed: Suspend n02').waitFor();
+
+    await net.advance({ blocks: 2 });
+    await page.getByText(`through step ${nextStep + 19}, but replaced in step`).waitFor();
+    await call('regulator_propose', { action: { kind: 'lift', member: 'p-0001' } });
+    await net.advance({ blocks: 2 });
+  });
 
   it('shows the failure of a policy although another objective was chosen meanwhile', async () => {
     const objective = page.getByLabel('Objective to replay');

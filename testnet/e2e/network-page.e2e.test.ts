@@ -151,6 +151,13 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
     expect(await page.locator('.peers .node.down').count()).toBe(0);
   });
 
+  it('returns the focus from "Close" to the button that began the action', async () => {
+    await openNetwork();
+    await press(button('+1 block'));
+    await button('Close').press('Enter');
+    expect(await hasFocus(button('+1 block'))).toBe(true);
+  });
+
   it.each(INPUTS)('splits, mines ten blocks and heals in three clicks, by %s', async (_, use) => {
     await openNetwork();
     const before = (await survey()).branches[0].blocks[0].height;

@@ -8,10 +8,14 @@ import { Frame } from './app/frame.tsx';
 import { Await } from './app/parts.tsx';
 import { useHome } from './home/client.ts';
 import { HomePage } from './home/home-page.tsx';
+import { Totals } from './pages/billing/billing-page.tsx';
+import { OrderBook } from './pages/market/order-book.tsx';
+import { OrderResult } from './pages/market/order-result.tsx';
 import { Registration } from './pages/member/registration.tsx';
 import { BlockTree } from './pages/network/block-tree.tsx';
 import { Health } from './pages/network/health.tsx';
-import { dismissAction, runAction } from './rpc/actions.ts';
+import { AuditLog } from './pages/regulator/audit-log.tsx';
+import { dismissAction, listStoppedNodes, runAction } from './rpc/actions.ts';
 import { noteAnswer, noteFailure } from './rpc/outage.ts';
 
 vi.mock('./home/client.ts', () => ({ useHome: vi.fn() }));
@@ -202,4 +206,110 @@ it('names twelve other nodes while its own does not answer', () => {
   const text = renderFrame('live', answers);
   expect(text).toContain('n0 has not answered since');
   expect(text).toContain(`each has a dashboard: ${names.slice(1, 13).join(' ')}\n`);
+});
+
+it('names the remedy of a stall beside buttons that cannot end it', () => {
+  const draw = (outlastsFaults) => {
+    const finalityStall = {
+      isCertain: true,
+      message: 'finality has stopped',
+      remedy: 'mine again',
+      outlastsFaults,
+    };
+    const activeFaults = [{ kind: 'slow', nodes: ['n1'] }];
+    return renderFrame('live', {
+      lab_getNodes: { nodes: [], faults: [], activeFaults, verbs: ['heal'], finalityStall },
+    });
+  };
+
+  expect(draw(true)).toMatch(/Heal\s+Finality has stopped; mine again\./);
+  expect(draw(undefined)).toMatch(
+    /Heal\s+Finality has stopped\. Blocks from before the fault can still become final\./,
+  );
+});
+
+it.each([
+  ['RPC_UNAUTHORISED', []],
+  ['NODE_UNREACHABLE', ['n1', 'n2']],
+])('after a Kill that fails with %s, counts as stopped: %j', async (code, stopped) => {
+  onTestFinished(dismissAction);
+  const stop = { nodes: ['n1', 'n2'], undo: '' };
+  await runAction('kill', 'Kill', () => Promise.reject({ code }), stop);
+  expect(listStoppedNodes()).toEqual(stopped);
+
+  await runAction('kill', 'Kill', async () => ({ ok: false }), stop);
+  expect(listStoppedNodes()).toEqual([]);
+});
+
+it('names no time zone before the node has', () => {
+  expect(renderFrame('live')).not.toContain('Steps and readings are in');
+  expect(renderFrame('live', { node_info: {} })).toContain('Steps and readings are in');
+});
+
+it('counts every open amount in one of the totals on Billing', () => {
+  // a owes 0.60 and pays 5.00; b owes 2.00 and pays 0.50; c is owed 1.00 and gets 1.25; d owes nothing and pays 0.10.
+  const closing = { a: -60, b: -200, c: 100, d: 0 };
+  const paidSinceCents = { a: 500, b: 50, c: -125, d: 10 };
+  const bills = Object.entries(closing).map(([member, closingCents]) => ({ member, closingCents }));
+
+  expect(render(createElement(Totals, { billed: { bills, currency: 'EUR' }, paidSinceCents }))).toBe(
+    'Due from members2.60 EUR1.75 EUR still open, including 0.25 EUR overpaid' +
+      'Owed to members1.00 EUR4.50 EUR still open, including 4.50 EUR overpaid',
+  );
+});
+
+it('says in the audit log which suspension ended otherwise, and in which step a payment was booked', () => {
+  const entry = (kind, fromStep, untilStep, more = {}) => ({
+    kind,
+    member: 'p-0001',
+    fromStep,
+    untilStep,
+    blockHash: 'ab',
+    ...more,
+  });
+  const items = [
+    entry('payment', 0, 0, { posting: { amountNanoEur: '1000000000', bookedStep: 31 } }),
+    entry('lift', 30, 0),
+    entry('suspend', 13, 17),
+    entry('lift', 10, 0, { member: 'p-0002' }),
+    entry('suspend', 8, 28),
+  ];
+  const text = render(createElement(AuditLog), { regulator_listActions: { items } });
+
+  expect(text).toMatch(/Payment p-0001 31 /i);
+  expect(text).toMatch(/13 through step 16 .*8 through step 27, but replaced in step 13 /s);
+});
+
+it.each([
+  [{ state: 'open' }, /^Submitted for step 3.*: buy 500 Wh .*\. It is in the order book\. ab$/],
+  [{ state: 'clearing' }, /^Your order for step 3.* It waits for the auction\. ab$/],
+  [{ state: 'unfilled', filledWh: 0 }, /^Your order for step 3.* It was not filled\. ab$/],
+  [
+    { state: 'partly-filled', filledWh: 200, priceMicroEurPerKwh: 120_000 },
+    /^Your order for step 3.* It was partly filled\. It traded 200 Wh at 12\.00 ct\/kWh\. ab$/,
+  ],
+])('names what became of an order: %j', (listed, sentence) => {
+  const target = { calendarMs: 0, tariff: { buyMicroEurPerKwh: 300_000, sellMicroEurPerKwh: 50_000 } };
+  const order = { terms: { side: 'buy', energyWh: 500, limitMicroEurPerKwh: 150_000 }, target };
+  const result = createElement(OrderResult, { order, answer: { id: 'ab', step: 3 } });
+
+  expect(render(result, { market_listOrders: { items: [{ id: 'ab', ...listed }] } }).trim()).toMatch(
+    sentence,
+  );
+});
+
+it('cuts no level off an order book', () => {
+  const orders = Array.from({ length: 30 }, (_, i) => ({ side: 'buy', energyWh: 1, limitMicroEurPerKwh: i }));
+  expect(render(createElement(OrderBook, { step: 1 }), { market_getOrders: { orders } })).toContain(
+    'Show all 30',
+  );
+});
+
+it("does not pass on a remedy that names the node's methods", () => {
+  const error = {
+    code: 'TRADE_NOT_FOUND',
+    message: 'trade ab not found',
+    remedy: 'market_listTrades lists the ids',
+  };
+  expect(render(createElement(Await, { query: { error } }))).toContain('choose a trade on the Market page');
 });

@@ -14,13 +14,30 @@ interface ActionButtonProps extends ButtonProps {
   actionId: string;
 }
 
+/** The button that began the last action. */
+let opener: HTMLElement | undefined;
+
+/** Closes the line, whose button has the focus, and returns that to where the action began. */
+function closeLine(): void {
+  (opener?.isConnected ? opener : document.querySelector('main'))?.focus({ preventScroll: true });
+  dismissAction();
+}
+
 /** It is unavailable while any action runs. */
-export function ActionButton({ actionId, isAvailable = true, ...rest }: ActionButtonProps) {
+export function ActionButton({ actionId, isAvailable = true, onClick, ...rest }: ActionButtonProps) {
   const action = useAction();
   const runningId = action?.state === 'running' ? action.id : null;
 
   return (
-    <Button {...rest} isAvailable={isAvailable && runningId === null} aria-busy={runningId === actionId} />
+    <Button
+      {...rest}
+      isAvailable={isAvailable && runningId === null}
+      aria-busy={runningId === actionId}
+      onClick={(event) => {
+        opener = event.currentTarget;
+        onClick?.(event);
+      }}
+    />
   );
 }
 
@@ -84,7 +101,7 @@ export function ActionLine() {
         <div className={isBad ? 'bad' : action.state}>
           <Outcome action={action} />
           {action.state !== 'running' && (
-            <button type="button" className="link" onClick={dismissAction}>
+            <button type="button" className="link" onClick={closeLine}>
               {text.dismiss}
             </button>
           )}

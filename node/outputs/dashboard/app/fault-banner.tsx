@@ -62,7 +62,10 @@ function useVisited(): [readonly Remedy[], (remedy: Remedy) => void] {
 
 function listSentences({ faults, finalityStall: stall }: Testnet, hasButtons: boolean): string[] {
   if (stall === undefined) return faults;
-  return [...faults, hasButtons ? stall.message : `${stall.message}; ${stall.remedy}`];
+
+  const buttonsSuffice = hasButtons && !stall.outlastsFaults;
+  const notice = buttonsSuffice ? stall.message : `${stall.message}; ${stall.remedy}`;
+  return stall.isCertain ? [...faults, notice, text.stillFinal] : [...faults, notice];
 }
 
 /** With `keepsPlace`, it also shows without faults and has room for several, so that nothing below it moves. */

@@ -25,7 +25,8 @@ import { NodeWarnings } from './warnings.tsx';
 const TICK_MS = 1000;
 
 export function Frame({ page, children }: { page: PageName; children: ReactNode }) {
-  const hasMember = typeof useRpc('node_info', {}, { fresh: 'step' }).data?.member === 'string';
+  const node = useRpc('node_info', {}, { fresh: 'step' }).data;
+  const hasMember = typeof node?.member === 'string';
   const isLive = useOutage() === null;
   return (
     <>
@@ -69,7 +70,7 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
           {page !== 'network' && <FaultBanner />}
           {page !== 'network' && <NodeWarnings />}
           {children}
-          <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>
+          {node && <p className="quiet">{messages.app.timeZone(communityFormats().timeZone)}</p>}
         </UnlessOutage>
         <ForgetReadKey />
       </main>

@@ -15,6 +15,7 @@ import { useDraft } from './draft.ts';
 import { LightNote } from './light-note.tsx';
 import { nameOf, useHomes } from './names.ts';
 import { findPage, type PageChoice, type TablePage, usePageChoice } from './paging.ts';
+import { TokenNote } from './token.tsx';
 import { ledgerHref } from './urls.ts';
 
 /** A titled part of a page. */
@@ -53,7 +54,7 @@ export function Figures(given: { source: { readonly hash: string } | string; chi
 
 /** A labelled figure. Links to the row's source, or with `href` to its underlying data. */
 export function Figure(given: {
-  label: string;
+  label: ReactNode;
   value: ReactNode;
   hint?: string;
   href?: string;
@@ -76,10 +77,7 @@ export function Figure(given: {
 /** The node's own words about parameters are for programs. */
 function explainFailure({ code, message, remedy }: RpcFailure): [cause: string, remedy: string] {
   if (code === 'RPC_INVALID_PARAMS') return [messages.app.badValue, messages.app.badValueRemedy];
-  return [
-    toSentence(message),
-    code === 'PROSUMER_NOT_FOUND' ? messages.app.chooseMember : toSentence(remedy),
-  ];
+  return [toSentence(message), messages.app.remedies[code] ?? toSentence(remedy)];
 }
 
 export const describeFailure = (failure: RpcFailure): string => explainFailure(failure).join(' ');
@@ -87,6 +85,8 @@ export const describeFailure = (failure: RpcFailure): string => explainFailure(f
 /** An RPC error and its remedy. */
 export function Failure({ failure }: { failure: RpcFailure | null }) {
   if (failure === null) return null;
+  if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote isAlert />;
+
   return (
     <p role="alert" className="notice bad">
       {describeFailure(failure)}

@@ -58,15 +58,15 @@ export function TokenInput() {
   );
 }
 
-/** Says where the token is and where it goes, until one is set. */
-export function TokenNote() {
+/** Says where the token is and where it goes, until one is set. An alert hides its panel's other note. */
+export function TokenNote({ isAlert = false }: { isAlert?: boolean }) {
   const state = useTokenState();
   const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
   const hasEnded = useEnding() !== undefined;
   if (state === 'given' || hasEnded) return null;
 
   return (
-    <p className="quiet token-note">
+    <p className={`token-note ${isAlert ? 'notice bad' : 'quiet'}`} role={isAlert ? 'alert' : undefined}>
       {state === 'refused' ? text.refused : text.needed} {text.source(dataDir)}{' '}
       <button type="button" className="link" onClick={() => document.getElementById(FIELD_ID)?.focus()}>
         {text.enter}

@@ -52,18 +52,8 @@ export function NumberField({ rule, ...field }: FieldProps & { rule: NumberRule 
     field.onChange(writeNumber(Math.min(rule.max, Math.max(rule.min, value + change)), rule));
   };
 
-  return (
-    <Field
-      {...field}
-      problem={problem}
-      role="spinbutton"
-      inputMode={chooseKeypad(rule)}
-      aria-valuemin={rule.min / one}
-      aria-valuemax={rule.max / one}
-      aria-valuenow={value === undefined ? undefined : value / one}
-      onKeyDown={stepByKey}
-    />
-  );
+  // It has no role "spinbutton", with which VoiceOver on iOS opens no keypad.
+  return <Field {...field} problem={problem} inputMode={chooseKeypad(rule)} onKeyDown={stepByKey} />;
 }
 
 interface StepFieldProps extends NumberRule {

@@ -11,7 +11,8 @@ export const billing = {
   notStarted: 'No step of this month is final yet.',
   owedBy: 'Due from members',
   owedTo: 'Owed to members',
-  open: (amount: string) => `${amount} still open`,
+  open: (amount: string, overpaid?: string) =>
+    `${amount} still open${overpaid === undefined ? '' : `, including ${overpaid} overpaid`}`,
   number: 'Number',
   due: 'Due',
   paidSince: 'Paid since',

@@ -28,7 +28,16 @@ export const app = {
   cancel: 'Cancel',
   badValue: "The node cannot use a value in this form or in the page's address.",
   badValueRemedy: 'Check it, and try again.',
-  chooseMember: 'Choose a member from the list on the Member page.',
+  /** By error code, in place of the node's remedies, which name methods of JSON-RPC. */
+  remedies: {
+    BLOCK_NOT_FOUND: 'Choose a block on the Ledger page, or try again later.',
+    LIGHT_DISABLED: 'Use the dashboard of a full node.',
+    PREDICTION_NOT_FOUND: 'Price predictions are issued after each settled step.',
+    PROSUMER_NOT_FOUND: 'Choose a member from the list on the Member page.',
+    SETTLEMENT_NOT_FOUND: "Choose a step from the member's statement, or wait until this one is settled.",
+    TRADE_NOT_FOUND: 'Check the ID, or choose a trade on the Market page.',
+    TX_NOT_FOUND: 'Check the ID, or try again once a block includes the transaction.',
+  } as Partial<Record<string, string>>,
   number: {
     notNumber: (hasDecimals: boolean) =>
       hasDecimals ? 'Enter a number, such as 12.5 or 12,5.' : 'Enter a whole number.',
@@ -101,6 +110,7 @@ export const app = {
     none: (nodes: number) =>
       `No faults. ${nodes === 1 ? 'The only node is running' : `All ${nodes} nodes are running and connected`}.`,
     unknown: (node: string) => `${node} serves this page and is being stopped, so the faults are unknown.`,
+    stillFinal: 'Blocks from before the fault can still become final.',
     remedies: {
       heal: () => 'Heal',
       start: (names: readonly string[]) => `Start ${nameNodes(names)}`,

@@ -108,7 +108,8 @@ export const ledger = {
   verifying: 'Verifying …',
   proven: 'Proof verified.',
   provenFinal: 'The block is final: more than two thirds of the miners have confirmed it twice.',
-  notProvenFinal: (miner: string) => `Not shown to be final: only one miner, ${miner}, has confirmed it.`,
+  notProvenFinal: (miners: readonly string[]) =>
+    `Not shown to be final: this proof rests on ${many(String(miners.length), 'miner')} (${miners.join(', ')}). More than two thirds of the miners must confirm a block twice.`,
   unprovenQuorum: (quorum: number, miners: number) =>
     `Not shown to be final: ${quorum} of ${miners} miners confirmed this, but the proof does not show that the change to this lower quorum was final. The block may be on an abandoned branch. Update this node, then verify again.`,
   community: 'Verified against this genesis root. Compare it with a copy from a trusted source:',
@@ -117,7 +118,8 @@ export const ledger = {
   refused: 'Proof rejected.',
   otherItem: 'The node sent a proof of something other than what this page asked for.',
   openTrade: 'Trade',
-  refusedAt: (where: string, message: string) => `${where} ${message}`,
+  refusedAt: (where: string, message: string) =>
+    `${/^proofs\[0\](\.encoded)?$/.test(where) ? 'The proven item' : where} ${message.replace(/\.?$/, '.')}`,
   changed: (at: number) => `Character ${at} of the proof was changed before verification.`,
   tamperTitle: 'Tamper with a receipt',
   tamperIntro: (step: number, seller: string, buyer: string) =>

@@ -16,6 +16,10 @@ export const member = {
   fundHolds: (amount: string) => `The fund holds ${amount}.`,
   bonusPaid: (amount: string) => `The statement below includes ${amount} of bonuses.`,
   household: 'Household',
+  registered: 'Registered values',
+  registeredHint: 'Each of these may be a default that nobody entered.',
+  expulsion: (member: string, step: number) =>
+    `${member} will be expelled in step ${step}, unless the regulator lifts the sanction before then.`,
   meterLive: 'Live meter',
   meterOwn: 'Raw meter readings. Totals are recorded on the chain when the step is settled.',
   noMeter: 'No MQTT meter is configured on this node.',

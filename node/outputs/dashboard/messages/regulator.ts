@@ -142,6 +142,8 @@ export const regulator = {
     height: (height: number) => `at height ${height}`,
     protocol: (version: number) => `protocol ${version}`,
     lastStep: (step: number) => `through step ${step}`,
+    lifted: (planned: string, step: number) => `${planned}, but lifted in step ${step}`,
+    replaced: (planned: string, step: number) => `${planned}, but replaced in step ${step}`,
   },
   log: 'Audit log',
   noActs: 'No entries yet.',

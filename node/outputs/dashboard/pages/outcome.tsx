@@ -1,5 +1,6 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
 import { type ReactNode, useState } from 'react';
+import { Link } from 'wouter';
 import type { FigureKey } from '../../../chain/accounting/figures.ts';
 import type { SharingOutcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { nameFigure } from '../app/figures.ts';
@@ -107,13 +108,15 @@ function WorseOff({ isOfRun }: { isOfRun: boolean }) {
   const lossNanoEur = run ? String(-BigInt(run.leastSavingNanoEur)) : community.largestLossNanoEur;
   if (members === null || lossNanoEur === null) return null;
 
+  const label = nameFigure(run ? 'membersWorseOffWithStores' : 'meteredWorseOff');
+  const isListed = Boolean(ending?.run?.worseOff?.length);
   return (
     <Figure
-      label={nameFigure(run ? 'membersWorseOffWithStores' : 'meteredWorseOff')}
+      label={isListed ? <Link href={WORSE_OFF_HREF}>{label}</Link> : label}
       value={text.of(count(members), count(community.outcome.members))}
       hint={members === 0 ? text.worseOffHint : text.largestLoss(formatLoss(lossNanoEur))}
       bad={Number(lossNanoEur) >= HALF_CENT_NANO_EUR}
-      {...(ending?.run?.worseOff?.length && { href: WORSE_OFF_HREF })}
+      {...(isListed && { href: WORSE_OFF_HREF })}
     />
   );
 }

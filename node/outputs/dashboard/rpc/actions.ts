@@ -2,7 +2,7 @@
 import { useSyncExternalStore } from 'react';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { messages } from '../messages.ts';
-import { call, type RpcFailure } from './client.ts';
+import { call, isUnanswered, type RpcFailure } from './client.ts';
 import { onOutage, readOutage } from './outage.ts';
 import { queryClient } from './queries.ts';
 import { onToken, readToken } from './token.ts';
@@ -52,7 +52,7 @@ export function useIsStoppingSelf(): boolean {
   return current?.state === 'running' && current.stop !== undefined;
 }
 
-/** The nodes that went with this page's node, which therefore could not report it. */
+/** The nodes that went with this page's node, which therefore could not report it. None once it has answered. */
 let stoppedNodes: readonly string[] = [];
 
 export const listStoppedNodes = (): readonly string[] => stoppedNodes;
@@ -84,10 +84,13 @@ export async function runAction(
 
   try {
     const answer = await send();
+    stoppedNodes = [];
     await queryClient.invalidateQueries();
     setAction({ state: 'answered', answer });
   } catch (error) {
-    setAction({ state: 'failed', label, stop, failure: error as RpcFailure });
+    const failure = error as RpcFailure;
+    if (!isUnanswered(failure)) stoppedNodes = [];
+    setAction({ state: 'failed', label, stop, failure });
     void queryClient.invalidateQueries();
   }
 }

@@ -101,17 +101,21 @@ function Month({ period }: { period: Period }) {
   );
 }
 
-function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
+export function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
   const total = (cents: (bill: Bill) => number) =>
     `${centsText(sumBy(bills, (bill) => Math.max(0, cents(bill))))} ${currency}`;
-  const side = (sign: number) => ({
-    value: total((bill) => sign * bill.closingCents),
-    hint: text.open(
-      total((bill) =>
-        sign * bill.closingCents > 0 ? sign * (bill.closingCents + paidSinceCents[bill.member]!) : 0,
-      ),
-    ),
-  });
+
+  // A payment that exceeds its bill leaves an open amount on the other side.
+  const side = (sign: number) => {
+    const open = (bill: Bill) => sign * (bill.closingCents + paidSinceCents[bill.member]!);
+    const overpaid = (bill: Bill) => (sign * bill.closingCents > 0 ? 0 : open(bill));
+    const hasOverpaid = bills.some((bill) => overpaid(bill) > 0);
+    return {
+      value: total((bill) => sign * bill.closingCents),
+      hint: text.open(total(open), hasOverpaid ? total(overpaid) : undefined),
+    };
+  };
+
   return (
     <dl className="figures">
       <Figure label={text.owedBy} {...side(-1)} />

@@ -119,13 +119,13 @@ function VerdictView({ verdict }: { verdict: ProofVerdict }) {
         <HashLink what="block" hash={verdict.blockHash} />
       </p>
       <p>
-        {verdict.vouchedBy === null ? (
+        {verdict.witnesses === null ? (
           text.provenFinal
         ) : (
           <strong>
             {verdict.unprovenQuorum
               ? text.unprovenQuorum(verdict.unprovenQuorum.quorum, verdict.unprovenQuorum.miners)
-              : text.notProvenFinal(verdict.vouchedBy)}
+              : text.notProvenFinal(verdict.witnesses)}
           </strong>
         )}
       </p>

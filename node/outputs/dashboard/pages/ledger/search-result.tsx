@@ -12,6 +12,7 @@ import { readOf, useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { completeHash } from './block-holders.ts';
 import { DetailPage } from './detail-page.tsx';
+import { readSearch } from './read-search.ts';
 
 const text = messages.ledger;
 /** Digits beyond the typed ones, which tell the candidates apart. */
@@ -28,11 +29,12 @@ function locateMatch({ kind, id, blockHeight, settlement }: Found['items'][numbe
 
 /** Needs `query` as its key, or it would open the previous match while it searches. */
 export function SearchResult({ query, kind }: { query: string; kind?: 'block' }) {
+  const wanted = readSearch(query);
   // Not cached, because `latest` soon names another block.
-  const search = useQuery({ ...readOf('chain_search', { query, ...(kind && { kind }) }), gcTime: 0 });
+  const search = useQuery({ ...readOf('chain_search', { ...wanted, ...(kind && { kind }) }), gcTime: 0 });
   return (
     <DetailPage title={text.searchTitle(query)}>
-      <Await query={search}>{(found) => <Matches query={query} found={found} />}</Await>
+      <Await query={search}>{(found) => <Matches query={wanted.query} found={found} />}</Await>
     </DetailPage>
   );
 }

@@ -2,7 +2,11 @@
 import './ssz-runtime.ts';
 import { createProofRules } from '../../../../chain/consensus/finality-proof.ts';
 import { accountName } from '../../../../chain/protocol/accounts.ts';
-import { checkProofText, type UnprovenQuorum } from '../../../../chain/protocol/proof-check.ts';
+import {
+  checkProofText,
+  listWitnesses,
+  type UnprovenQuorum,
+} from '../../../../chain/protocol/proof-check.ts';
 import { proofTextOf } from '../../../../daemon/rpc/proof-text.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { toHex } from '../../../../platform/util/bytes.ts';
@@ -19,8 +23,8 @@ export type ProofVerdict =
       blockHash: string;
       genesisRoot: string;
       facts: Facts;
-      /** Null if the block is shown to be final. */
-      vouchedBy: string | null;
+      /** The miners on whose signatures the block rests; null if it is shown to be final. */
+      witnesses: readonly string[] | null;
       unprovenQuorum: UnprovenQuorum | undefined;
     }
   | { ok: false; where: string; message: string; changed: number | null };
@@ -59,7 +63,7 @@ export function verifyProof(
     headers: checked.headers.length,
     blockHash: toHex(fact.blockId),
     genesisRoot: toHex(checked.genesisRoot),
-    vouchedBy: checked.final ? null : accountName(checked.vouchedBy[0]!),
+    witnesses: checked.final ? null : listWitnesses(checked.headers, fact.height).map(accountName),
     unprovenQuorum: checked.unprovenQuorum,
     facts: factsOf(fact),
   };

@@ -8,7 +8,6 @@ import { useRpc } from '../../rpc/queries.ts';
 import { rankOrders } from './stairs.ts';
 
 const text = messages.market;
-const DEPTH = 12;
 
 type Order = Result<'market_getOrders'>['orders'][number];
 
@@ -19,7 +18,7 @@ function listLevels(orders: readonly Order[], side: Order['side']) {
     byPrice.set(price, (byPrice.get(price) ?? 0) + energyWh);
 
   let sumWh = 0;
-  return [...byPrice].slice(0, DEPTH).map(([priceMicroEurPerKwh, energyWh]) => {
+  return [...byPrice].map(([priceMicroEurPerKwh, energyWh]) => {
     sumWh += energyWh;
     return { priceMicroEurPerKwh, energyWh, sumWh };
   });

@@ -3,7 +3,6 @@ import { useRef, useState } from 'react';
 import { Link } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
 import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
-import { Failure } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { setQuery } from '../../app/urls.ts';
 import { cents, communityFormats, money, price } from '../../format.ts';
@@ -14,6 +13,7 @@ import { handleSubmit, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
 import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { chooseOrderStep, type OpenStep } from './open-steps.ts';
+import { OrderFailure } from './order-failure.tsx';
 import { Notice, nameStep, OrderResult } from './order-result.tsx';
 import { hasTerms, isStepRefusal, listUnanswered, type Order, sendOrder, type Terms } from './submission.ts';
 
@@ -141,12 +141,11 @@ function OtherSteps({ steps, onChoose }: { steps: readonly OpenStep[]; onChoose:
 }
 
 /** Sends orders, and asks first about one that can lose much. */
-function useOrders(target: OpenStep | undefined) {
+function useOrders(target: OpenStep | undefined, chosen: string | null) {
   const { attempt, isSending, isSpent, submit, release } = useSubmission(sendOrder);
   const [asked, setAsked] = useState<Order | null>(null);
 
   // Choosing another step is an edit. The clock's move to another one is not, because it can fall between two presses.
-  const chosen = new URLSearchParams(useSearch()).get('step');
   const [chosenThen, setChosenThen] = useState(chosen);
   const isOtherStep = chosen !== chosenThen && target?.step !== attempt?.terms.target.step;
   const isLocked = isSpent && !isOtherStep;
@@ -185,11 +184,15 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
   const [draft, setDraft] = useState(createDraft);
   const button = useRef<HTMLButtonElement>(null);
 
+  // The form follows the address at once, because the page's book lags on a busy machine.
+  const chosen = new URLSearchParams(useSearch()).get('step');
+
   const terms = readTerms(draft);
   const repeated = terms && listUnanswered().find((order) => hasTerms(order, terms));
-  const target = repeated?.target ?? chooseOrderStep(open, shown);
+  const target = repeated?.target ?? chooseOrderStep(open, Number(chosen ?? shown));
   const order = terms && target && { terms, target };
-  const { attempt, isSending, isLocked, release, send, question } = useOrders(target);
+  const { attempt, isSending, isLocked, release, send, question } = useOrders(target, chosen);
+  const others = open.filter(({ step }) => step !== attempt?.terms.target.step);
 
   // The focus leaves a button that is about to disappear.
   const sendFromButton = (to: OpenStep, shownStep?: string) => {
@@ -225,14 +228,14 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
           </OnceButton>
         </p>
       )}
-      <Failure failure={attempt?.failure ?? null} />
-      {repeated && !isSending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
-      {isStepRefusal(attempt?.failure) && (
-        <OtherSteps
-          steps={open.filter(({ step }) => step !== attempt?.terms.target.step)}
-          onChoose={(other) => sendFromButton(other, String(other.step))}
-        />
+      {attempt?.failure && (
+        <OrderFailure order={attempt.terms} failure={attempt.failure} isOpen={others.length < open.length}>
+          {isStepRefusal(attempt.failure) && (
+            <OtherSteps steps={others} onChoose={(other) => sendFromButton(other, String(other.step))} />
+          )}
+        </OrderFailure>
       )}
+      {repeated && !isSending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
       {order && !isLocked && <LimitWarnings {...order} />}
       <TokenNote />
       <p className="order-step">

@@ -1,4 +1,4 @@
-/** What the node holds of the order that the form has sent, for as long as that order stands. */
+/** What has become of the order that the form has sent. */
 import type { ReactNode } from 'react';
 import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
@@ -13,7 +13,7 @@ const text = messages.market;
 
 type Listed = Result<'market_listOrders'>['items'][number];
 
-const WITHDRAWN: readonly Listed['state'][] = ['cancel-requested', 'cancelled'];
+const STANDING: readonly Listed['state'][] = ['pending', 'sealed', 'open'];
 const LOST: readonly Listed['state'][] = ['expired', 'dropped'];
 
 export const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
@@ -26,12 +26,16 @@ export function Notice({ children }: { children: ReactNode }) {
   );
 }
 
+function describeState({ state, filledWh, priceMicroEurPerKwh, note }: Listed): string {
+  const fill = filledWh ? text.fill(energy(filledWh), price(priceMicroEurPerKwh!)) : '';
+  return [text.states[state], fill, note && toSentence(note)].filter(Boolean).join(' ');
+}
+
 export function OrderResult({ order, answer }: { order: Order; answer: Result<'market_submitOrder'> }) {
   const listed = useRpc('market_listOrders', { step: answer.step, placedBy: 'owner' }).data?.items.find(
     ({ id }) => id === answer.id,
   );
-  const { state = 'pending', canCancel = true, note = null } = listed ?? {};
-  if (WITHDRAWN.includes(state)) return null;
+  const { state = 'pending', canCancel = true } = listed ?? {};
 
   // The sent terms stand in until the node lists the order, and where it hides a sealed one.
   const terms = {
@@ -46,16 +50,18 @@ export function OrderResult({ order, answer }: { order: Order; answer: Result<'m
   if (LOST.includes(state)) {
     return (
       <p role="alert" className="notice bad">
-        {text.lost(step, what)} {toSentence(note ?? '')} {link}
+        {text.lost(step, what)} {listed && describeState(listed)} {link}
       </p>
     );
   }
 
   const loss = warnOfLoss(terms, answer.tariff ?? order.target.tariff, { price, money });
+  const isStanding = STANDING.includes(state);
+  const describeOrder = answer.repeated ? text.sentBefore : isStanding ? text.sent : text.placed;
   return (
     <>
-      <p role="status" className="notice good">
-        {(answer.repeated ? text.sentBefore : text.sent)(step, what)} {link}
+      <p role="status" className={isStanding || listed?.filledWh ? 'notice good' : 'notice'}>
+        {describeOrder(step, what)} {listed && describeState(listed)} {link}
       </p>
       {loss && canCancel && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
       {state === 'pending' &&

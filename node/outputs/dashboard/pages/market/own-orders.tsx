@@ -8,8 +8,8 @@ import { calendar, toSentence } from '../../format.ts';
 import { OnceButton } from '../../forms/controls.tsx';
 import { useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { call } from '../../rpc/client.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { cancelOrder } from './submission.ts';
 
 const text = messages.market;
 const titles = text.orderColumns;
@@ -32,9 +32,7 @@ export function OwnOrders() {
 
 function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
   const orders = useRpc('market_listOrders', { limit: SHOWN_ORDERS[placedBy], placedBy });
-  const { attempt, isSending, submit, release } = useSubmission((id: string) =>
-    call('market_cancelOrder', { id }),
-  );
+  const { attempt, isSending, submit, release } = useSubmission(cancelOrder);
   const state = orders.data?.items.find(({ id }) => id === attempt?.terms)?.state;
   const warnings = state === 'cancel-requested' ? (attempt?.answer?.warnings ?? []) : [];
   const list = useRef<HTMLDivElement>(null);
@@ -62,7 +60,7 @@ function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
       <Await query={orders}>
         {({ items }) => <OrderTable orders={items} placedBy={placedBy} renderAction={renderAction} />}
       </Await>
-      <Failure failure={attempt?.failure ?? null} />
+      {!state?.startsWith('cancel') && <Failure failure={attempt?.failure ?? null} />}
       {warnings.length > 0 && (
         <p role="status" className="notice">
           {warnings.map(toSentence).join(' ')}

@@ -27,7 +27,7 @@ const STEP_REFUSAL_CODES = [
 export const isStepRefusal = (failure: RpcFailure | undefined): boolean =>
   failure !== undefined && STEP_REFUSAL_CODES.includes(failure.code);
 
-export const hasTerms = ({ terms }: Order, other: Terms): boolean =>
+export const hasTerms = ({ terms }: Order, other: { [Name in keyof Terms]: Terms[Name] | null }): boolean =>
   terms.side === other.side &&
   terms.energyWh === other.energyWh &&
   terms.limitMicroEurPerKwh === other.limitMicroEurPerKwh;
@@ -44,6 +44,16 @@ export const listUnanswered = (): readonly Order[] => unanswered;
 function reword(failure: RpcFailure): RpcFailure {
   const remedy = messages.market.remedies[failure.code];
   return remedy === undefined ? failure : new RpcFailure(failure.code, failure.message, remedy);
+}
+
+export async function cancelOrder(id: string): Promise<Result<'market_cancelOrder'>> {
+  try {
+    return await call('market_cancelOrder', { id });
+  } catch (error) {
+    const { code, message } = error as RpcFailure;
+    const isTooLate = code === 'TX_WINDOW_CLOSED' || code === 'ORDER_NOT_OPEN';
+    throw isTooLate ? new RpcFailure(code, message, messages.market.lateCancel) : error;
+  }
 }
 
 export async function sendOrder(order: Order): Promise<Result<'market_submitOrder'>> {

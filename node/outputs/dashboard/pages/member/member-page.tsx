@@ -76,6 +76,9 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
     <Await query={member}>
       {(data) => (
         <>
+          {data.expulsionStep !== undefined && (
+            <p className="notice bad">{text.expulsion(displayName(data.id), data.expulsionStep)}</p>
+          )}
           <OutcomeFigures member={id} />
           <Figures source={ledgerHref('account', id)}>
             <Figure
@@ -100,12 +103,18 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
               <Fields
                 fields={[
                   [messages.map.status, messages.map.statuses[data.status]],
+                  [text.substituted, energy(data.substitutedWh)],
+                ]}
+              />
+              <h3>{text.registered}</h3>
+              <p className="quiet">{text.registeredHint}</p>
+              <Fields
+                fields={[
                   [messages.map.pv, power(data.pvWp)],
                   [messages.map.battery, energy(data.batteryWh)],
                   [text.connection, power(data.connectionW)],
                   [text.home, text.homeOf(count(data.residents), count(data.areaM2), String(data.yearBuilt))],
                   [text.heating, text.heatings[data.heating] ?? text.heatings.at(-1)!],
-                  [text.substituted, energy(data.substitutedWh)],
                 ]}
               />
             </Panel>

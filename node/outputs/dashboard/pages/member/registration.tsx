@@ -35,7 +35,7 @@ export function Registration() {
               </OnceButton>
             </div>
           )}
-          <Failure failure={attempt?.failure ?? null} />
+          {!isKnown && <Failure failure={attempt?.failure ?? null} />}
         </>
       )}
     </Await>

@@ -1,9 +1,14 @@
 /** Suspends or expels a member, or lifts either. It says beforehand what will happen, and when. */
 import { useState } from 'react';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import {
+  findSuspensionEnd,
+  WAITING_DECREES,
+  warnOfShortening,
+} from '../../../../daemon/rpc/suspension-warning.ts';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { useDisplayName } from '../../app/names.ts';
-import { shortHash } from '../../format.ts';
+import { shortHash, toSentence } from '../../format.ts';
 import { Confirm, OnceButton } from '../../forms/controls.tsx';
 import { Field, NumberField } from '../../forms/fields.tsx';
 import { readNumber } from '../../forms/read-number.ts';
@@ -66,15 +71,22 @@ function KindChoice({ kind, onChange }: { kind: Kind; onChange(kind: Kind): void
   );
 }
 
+/** Undefined until the node has answered for this member. */
+function useStanding(id: string) {
+  const waiting = useRpc('tx_getPending', WAITING_DECREES).data?.items;
+  const member = useRpc('prosumer_get', { id }, { enabled: id !== '' }).data;
+  return waiting && member?.id === id
+    ? { ...member, suspensionEnd: findSuspensionEnd(member, waiting) }
+    : undefined;
+}
+
 function LiftPreview({ member, name }: { member: string; name: string }) {
-  const isSuspended = useMembers().data?.find(({ id }) => id === member)?.status === 'suspended';
-  const expulsion = useRpc('regulator_listActions', { limit: 1 }).data?.pending.find(
-    (change) => change.member === member && change.kind.endsWith('expulsion'),
-  );
+  const { status, expulsionStep } = useStanding(member) ?? {};
+  if (status === undefined) return null;
 
   const effects = [
-    isSuspended && text.preview.lift(name),
-    expulsion !== undefined && text.preview.cancel(name, expulsion.fromStep),
+    status === 'suspended' && text.preview.lift(name),
+    expulsionStep !== undefined && text.preview.cancel(name, expulsionStep),
   ].filter((effect) => effect !== false);
   return effects.length > 0 ? effects.join(' ') : text.preview.nothingToLift(name);
 }
@@ -116,7 +128,10 @@ function useSanction(draft: Draft, { nextStep, timeLockSteps }: Policy) {
     lift: <LiftPreview member={member} name={who} />,
     expel: text.preview.expel(who, nextStep + timeLockSteps),
   }[kind];
-  return { member, rule, typedSteps, evidence, preview, proposal: build() };
+  const presentEnd = useStanding(member)?.suspensionEnd ?? 0;
+  const warning =
+    kind === 'suspend' && untilStep !== undefined ? warnOfShortening(who, presentEnd, untilStep) : null;
+  return { member, rule, typedSteps, evidence, preview, warning, proposal: build() };
 }
 
 export function SanctionForm({ policy }: { policy: Policy }) {
@@ -124,7 +139,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
   const [isTried, setIsTried] = useState(false);
   const [asked, setAsked] = useState<Proposal | null>(null);
   const { attempt, isSending, isSpent, submit, release } = useSubmission(sendSanction);
-  const { member, rule, typedSteps, evidence, preview, proposal } = useSanction(draft, policy);
+  const { member, rule, typedSteps, evidence, preview, warning, proposal } = useSanction(draft, policy);
   const { kind } = draft;
 
   const edit = (change: Partial<Draft>) => {
@@ -136,7 +151,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
     setIsTried(true);
     if (proposal === undefined || isSending || isSpent) return;
 
-    (kind === 'expel' ? setAsked : submit)(proposal);
+    (kind === 'expel' || warning !== null ? setAsked : submit)(proposal);
   };
 
   return (
@@ -168,6 +183,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
           {preview} {kind !== 'lift' && evidence.id && text.cites(shortHash(evidence.id))}
         </p>
       )}
+      {!isSpent && warning && <p className="notice">{toSentence(warning)}</p>}
       <DecreeResult attempt={attempt} />
       {asked && (
         <Confirm
@@ -178,7 +194,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
             if (isConfirmed) submit(asked);
           }}
         >
-          <p>{preview}</p>
+          <p>{warning === null ? preview : toSentence(warning)}</p>
         </Confirm>
       )}
     </form>
