@@ -10,7 +10,7 @@ export const TOLERATED_SHARE = 0.01;
 /** Values with up to this last digit may be cut off, so that their errors add up. Coarser ones must cancel out. */
 export const FINE_DIGIT_WH = 10;
 
-export interface SumMismatch extends Period {
+interface SumMismatch extends Period {
   readonly riseWh: number;
   readonly valuesWh: number;
 }
