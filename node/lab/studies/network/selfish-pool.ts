@@ -3,15 +3,14 @@
  * chooses its branch; this decides only when its blocks are published.
  */
 
-import type { CoreEvent, Effect } from '../../../chain/core/events.ts';
 import { BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
 import { decode } from '../../../chain/protocol/codec.ts';
 import { messageId, perform } from '../../simulation/engine/machine.ts';
-import type { Adversary, Machine } from '../../simulation/engine/world.ts';
+import type { Adversary, Machine, Observer } from '../../simulation/engine/world.ts';
 
 export interface SelfishPool extends Adversary {
   /** Call it after each event of the pool's node. */
-  react(machine: Machine, event: CoreEvent): void;
+  react: NonNullable<Observer['onEvent']>;
 }
 
 /** The share of the chain that a selfish pool gets if it wins no ties: equation 8 with γ = 0. */
@@ -24,7 +23,7 @@ const readHeight = (announcement: Uint8Array): number =>
 
 /** With `relaysLast`, its answer to a block leaves before that block does, so it wins the ties behind it. */
 export function createSelfishPool(relaysLast: boolean): SelfishPool {
-  const relays: Effect[] = [];
+  const relays: (() => void)[] = [];
   let withheld: { height: number; bytes: Uint8Array }[] = [];
   let publicHeight = 0;
   let isTied = false;
@@ -51,7 +50,7 @@ export function createSelfishPool(relaysLast: boolean): SelfishPool {
     kind: 'selfish pool',
     perform(machine, effect) {
       if (relaysLast && effect.type === 'verdict') {
-        relays.push(effect);
+        relays.push(() => perform(machine, effect));
         return true;
       }
 
@@ -73,7 +72,7 @@ export function createSelfishPool(relaysLast: boolean): SelfishPool {
     answer: (_, asked) => (withheld.length > 0 && asked.protocol !== 'status' ? null : undefined),
     react(machine, event) {
       if (event.type === 'gossip' && event.topic === 'block') answerBlock(machine, readHeight(event.bytes));
-      for (const relay of relays.splice(0)) perform(machine, relay);
+      for (const relay of relays.splice(0)) relay();
     },
   };
 }
