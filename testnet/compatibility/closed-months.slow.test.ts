@@ -24,6 +24,18 @@ function restore(name) {
   return { dir, at, read, edit, ...answers };
 }
 
+/** Starts both regulators' nodes, with the settlements that the release booked. */
+async function restoreChain(dir, read) {
+  const nodes = await startWinterChain(dir);
+  onTestFinished(() => {
+    for (const node of nodes) node.close();
+  });
+
+  for (const name of ['november.tx', 'december.tx', 'january.tx'])
+    await nodes[1].callers.call('regulator_cosign', { transaction: read(name).trim() });
+  return nodes;
+}
+
 async function runBilling(...argv) {
   const { code, out, err } = await run('billing', ...argv, '--json');
   expect(code, err).toBe(0);
@@ -78,14 +90,7 @@ it.each(['0.9.0', '0.10.0', '0.11.0'])(
   'keeps a month on a chain of %s, and revises it only with --recalculate',
   async (release) => {
     const { dir, at, read, months, closed, revision, revised } = restore(`${release}-on-chain.zip`);
-    const [first, second] = await startWinterChain(dir);
-    onTestFinished(() => {
-      first.close();
-      second.close();
-    });
-    for (const name of ['november.tx', 'december.tx', 'january.tx']) {
-      await second.callers.call('regulator_cosign', { transaction: read(name).trim() });
-    }
+    const [first, second] = await restoreChain(dir, read);
 
     const reconcile = (file, ...flags) =>
       runBilling('reconcile', at(file), '--member=p-0001', ...flags, ...first.options);
@@ -112,3 +117,18 @@ it.each(['0.9.0', '0.10.0', '0.11.0'])(
     expect(await close('--revise')).toMatchObject({ bills: revised });
   },
 );
+
+it('lets both regulators of 0.11.0 book the next month without a new option', async () => {
+  const { dir, at, read } = restore('0.11.0-on-chain.zip');
+  const [first, second] = await restoreChain(dir, read);
+  const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-01 ${hour}:00,${hour === 18 ? 4 : 0}`);
+  writeFileSync(at('february.csv'), ['start,import kWh', ...rows].join('\n'));
+
+  const file = [at('february.csv'), '--member=p-0001'];
+  await runBilling('reconcile', ...file, '--book', '--out', at('february.tx'), ...first.options);
+  await runBilling('cosign', at('february.tx'), ...file, ...second.options);
+
+  // One more kWh from the grid.
+  const { members } = await runBilling('reconcile', '--month=2028-02', ...second.options);
+  expect(members).toMatchObject([{ member: 'p-0001', bookedNanoEur: '-300000000' }]);
+});

@@ -216,12 +216,12 @@ describe('a file with empty cells that release 0.7.0 settled', () => {
 
   it("is left as it is beside the next month's file, with --month", async () => {
     await restoreRelease('9e36450c', 'january.tx');
-    const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-02 ${hour}:00,${hour === 18 ? 4 : 0}`);
+    const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-01 ${hour}:00,${hour === 18 ? 4 : 0}`);
     writeFileSync(at('february.csv'), ['start,import kWh', ...rows].join('\n'));
     const both = [at('february.csv'), ...file()];
 
     expect((await billing(0, 'reconcile', ...both, '--book')).err).toMatch(STOP);
-    await propose(...both, '--month=2028-02');
+    expect((await propose(...both, '--month=2028-02')).out).toMatch(/^p-0001 .* -0\.30$/m);
   });
 
   it('is not changed by a node without the record', async () => {

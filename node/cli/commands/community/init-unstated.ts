@@ -1,6 +1,6 @@
 /** What `community init` asks about files that state no direction or unit. */
 import { directFlows, type MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
-import type { FoundMeter } from '../../../inputs/meter-exports/folder.ts';
+import type { FoundMeter, ReadFile } from '../../../inputs/meter-exports/folder.ts';
 import { type AskedMeter, askDirections, askUnits } from '../../../outputs/billing/from-files/questions.ts';
 import { nameMeter } from './init-sheet.ts';
 
@@ -15,6 +15,30 @@ export function applyDirections(found: readonly FoundMeter[], entries: readonly 
     return { meter: { ...meter, flows }, asked };
   });
   return { meters: read.map(({ meter }) => meter), asked: read.map(({ asked }) => asked) };
+}
+
+/** Shows a file's columns in the direction that the user has given its meter. */
+export function withAnswers(
+  { file, columns, stamp }: ReadFile,
+  asked: readonly AskedMeter[],
+  meters: readonly FoundMeter[],
+): ReadFile {
+  const answered = meters
+    .filter((_, i) => asked[i]!.flows.some(({ guess }) => guess?.answer && !guess.isPaired))
+    .flatMap(({ flows }) =>
+      flows.filter(
+        ({ channel, source }) => source.direction === channel && [source.file].flat().includes(file),
+      ),
+    );
+
+  const shown = columns.map((column) => {
+    const flow = answered.find(({ source: { meter = column.meter } }) => meter === column.meter);
+    const isRedirected = flow !== undefined && column.channels.length === 1;
+    return isRedirected
+      ? { ...column, channels: [flow.channel], reason: 'its direction was chosen' }
+      : column;
+  });
+  return { file, stamp, columns: shown };
 }
 
 export function listOpenQuestions(asked: readonly AskedMeter[]): string[] {

@@ -195,6 +195,9 @@ describe('wattmesh community init', () => {
     const answered = [{ import: { file: 'flat.csv' } }, { export: { file: 'mill.csv' } }];
     expect(init({}, { force: true, exportMeters: ['mill'] })).toMatchObject(answered);
     expect(init({}, { force: true })).toMatchObject(answered);
+
+    const { files } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
+    expect(files.map(({ columns }) => columns[0].channels)).toEqual([['import'], ['export']]);
   });
 
   it('saves that answer for a spreadsheet, and a study follows it', () => {
