@@ -10,7 +10,7 @@ export interface SeenBlock {
   author: string | null;
   /** Nodes that had this block as their tip, and left it in a reorganisation. */
   leftBy?: Set<string>;
-  /** Those of them that still store it. A restart or finality deletes a dropped branch. */
+  /** Those of them that still store it. Finality deletes a dropped branch, and a restart may. */
   keptBy?: Set<string>;
   /** It was still a node's tip when others were well ahead. */
   wasBehind?: boolean;

@@ -41,7 +41,7 @@ export function locateBlock(network: Network, hash: string): Whereabouts {
   if (branch === undefined) return { height: null, isDropped: false, holders: [] };
 
   const { height } = branch.blocks.find((block) => block.hash === hash)!;
-  const names = branch.holders ?? listFollowers(network, branch, height);
+  const names = branch.dropped ? (branch.holders ?? []) : listFollowers(network, branch, height);
   const hasBlock = (node: LabNode): boolean =>
     names.includes(node.name) && (branch.dropped || (node.height ?? 0) >= height);
 
