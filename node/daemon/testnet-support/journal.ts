@@ -155,7 +155,7 @@ export interface Journal {
 }
 
 /** A testnet may be left running. A report of steps beyond this size fails its checks. */
-const MAX_BYTES = 32 * 1024 * 1024;
+const MAX_BYTES = 48 * 1024 * 1024;
 /** A later time is damage, and would be no valid date. */
 export const MAX_TIME_MS = 1e14;
 const CHUNK_BYTES = 2 * 1024 * 1024;
