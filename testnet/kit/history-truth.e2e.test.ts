@@ -53,6 +53,7 @@ async function runIncident(net, { nodes, stopped, lookAtAll }, rng) {
       .map((item) => [rng.next(), item])
       .sort(([a], [b]) => a - b)
       .map(([, item]) => item);
+  const readWork = async (name) => BigInt(`0x${(await net.node(name).call('chain_getInfo')).work}`);
   const writes = [];
   let saves = 0;
 
@@ -92,8 +93,12 @@ async function runIncident(net, { nodes, stopped, lookAtAll }, rng) {
 
     for (const name of [loser, winners[0]]) await write(name);
     await mine(loser, 2 + draw(3));
-    if (draw(2) === 0) await disturb(loser);
+    const losingWork = await readWork(loser);
+    // Corruption could take the branch that the wipe is to take.
+    if (draw(2) === 0 && round !== wipedRound) await disturb(loser);
     for (const name of winners) await mine(name, 2 + draw(3));
+    // The side that has waited gets easier blocks, so more of them need not be more work.
+    while ((await readWork(winners[0])) <= losingWork) await mine(winners[0], 2);
     if (draw(2) === 0) await disturb(winners[0]);
 
     if (round === wipedRound) {
