@@ -95,5 +95,11 @@ export async function followMember(
 
 /** Rejects if the node refuses a topic. Otherwise a proxy that passes no WebSocket would look like an endless outage. */
 export async function checkSubscription(client: RpcClient, topic: Topic): Promise<void> {
-  await (await client.subscribe(topic, () => undefined)).unsubscribe();
+  try {
+    await (await client.subscribe(topic, () => undefined)).unsubscribe();
+  } catch (error) {
+    // A refusal leaves the WebSocket open, which would keep the program from ending.
+    client.close();
+    throw error;
+  }
 }

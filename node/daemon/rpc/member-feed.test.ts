@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { createClient } from '../../library/client.ts';
 import { loadReadKey, replaceReadKey } from './read-key.ts';
 import { fakeMemberFeed } from './testing/member-feed.ts';
@@ -62,12 +62,16 @@ it('sends nothing more once the read key is replaced', async () => {
 });
 
 it('is refused by a node without a member, also with resume', async () => {
-  const { url } = await startTestServer({ memberFeed: { ...fakeMemberFeed(), hasMember: () => false } });
+  const memberFeed = { ...fakeMemberFeed(), hasMember: () => false };
+  const { url, server } = await startTestServer({ memberFeed });
   const library = createClient(url);
-  onTestFinished(library.close);
 
   for (const resume of [false, true])
     await expect(library.subscribe('member', () => {}, { resume })).rejects.toThrow('not a member');
+
+  // An open connection would keep the program from ending.
+  library.close();
+  await expect.poll(() => server.stats().clients).toBe(0);
 });
 
 it('resumes with a snapshot after a restart, as a reader once the given token has ended', async () => {
