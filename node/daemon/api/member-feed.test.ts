@@ -128,6 +128,28 @@ it('reports a failed reading once, and makes up for it', async () => {
   expect(errors).toMatchObject([{ message: 'damaged' }]);
 });
 
+it('lists no steps between the tip and an order of the outbox while the node syncs again', async () => {
+  const earlier = await startWritingNode();
+  await earlier.mine(27);
+  const { step } = await earlier.call('market_submitOrder', { ...ORDER, step: undefined });
+  expect(step).toBeGreaterThan(1);
+
+  const { next } = openFeed(await startWritingNode({}, earlier.records)).follow();
+  expect(readSteps(await next()).map((rows) => rows.step)).toEqual([0, step]);
+});
+
+it('waits without a warning for the block that admits its member', async () => {
+  const node = await startWritingNode();
+  const { config, core } = node.access;
+  config.member = 4;
+  const readOutbox = vi.spyOn(core.outbox, 'list');
+  const { feed, follow, errors } = openFeed(node);
+  follow();
+
+  await until('two attempts', () => feed.refresh() ?? readOutbox.mock.calls.length > 1);
+  expect(errors).toEqual([]);
+});
+
 it('newStep fires when a step clears, although its phase stays', async () => {
   const node = await startWritingNode();
   const stages = [];

@@ -63,9 +63,10 @@ export function createMemberEvents(access: NodeAccess, onError: (error: unknown)
     try {
       publish(audience, await readMemberState(queriesOf(access), { account, context, revision, last }));
     } catch (error) {
-      // The next refresh tries again. It is no fault if a light node awaits its state, or the read was overtaken.
+      // The next refresh tries again. It is no fault if the node awaits the member's state, or the read was overtaken.
+      const isEarly = hasCode(error, 'LIGHT_DISABLED') || hasCode(error, 'PROSUMER_NOT_FOUND');
       const isOvertaken = chain.tip() !== tip || chain.baseHeight() !== baseHeight || audiences.size === 0;
-      if (isOvertaken || hasCode(error, 'LIGHT_DISABLED') || failedAt === tip.idHex) return;
+      if (isEarly || isOvertaken || failedAt === tip.idHex) return;
 
       failedAt = tip.idHex;
       onError(error);

@@ -6,7 +6,7 @@ import { groupBy } from '../../platform/util/maps.ts';
 import type { RpcContext } from '../rpc/schema/methods.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import { openView } from './history/view.ts';
-import { captureOrderSource, findRecentSteps, readStepOrders } from './orders/list.ts';
+import { captureOrderSource, findRecentSteps, listSteps, readStepOrders } from './orders/list.ts';
 import type { Queries } from './queries.ts';
 import { findFirstStatementStep } from './statements/kept-steps.ts';
 import { readStatement } from './statements/statement.ts';
@@ -33,7 +33,7 @@ interface Request {
   last: MemberState | null;
 }
 
-/** Reads the member's state at the tip. Throws LIGHT_DISABLED while a light node has no proven state. */
+/** Reads the member's state at the tip. Throws LIGHT_DISABLED or PROSUMER_NOT_FOUND while the node lacks it. */
 export async function readMemberState(
   queries: Queries,
   { account, context, revision, last }: Request,
@@ -46,24 +46,25 @@ export async function readMemberState(
   const finalHeight = Math.min(access.core.chain.finalOnDisk().height, view.tip.height);
 
   // A step whose statement the node lacks is left out, because it would seem empty.
-  const recent = findRecentSteps(access, source);
   const firstKnown = await findFirstStatementStep(queries, view, account);
   // A reorganisation can set the market clock back, but a step that has left the window does not return.
-  const fromStep = Math.max(recent.first, firstKnown, last?.fromStep ?? 0);
+  const fromStep = Math.max(findRecentSteps(access, source).first, firstKnown, last?.fromStep ?? 0);
 
+  // The steps need not be adjacent: while a node syncs again, its outbox is far ahead of its tip.
+  const listed = new Set([...listSteps(access, source), ...(last?.steps.keys() ?? [])]);
+  const followed = [...listed].filter((step) => step >= fromStep).sort((a, b) => a - b);
   const held = groupBy(source.held, ({ body }) => body.step);
-  const end = Math.max(recent.end - 1, ...held.keys(), ...(last?.steps.keys() ?? [])) + 1;
 
   // New blocks cannot change a step whose settlement is final.
   const { nextToSettle: firstLive } = await view.totals(Math.max(finalHeight, baseHeight));
   const inputs = new Map<number, string>();
-  for (let step = fromStep; step < end; step++) {
+  for (const step of followed) {
     const chain = step < firstLive ? null : [view.tip.idHex, finalHeight];
     const own = held.get(step)?.map(({ id, status, reason }) => [id, status, reason]);
     inputs.set(step, JSON.stringify([account, revision, baseHeight, chain, own]));
   }
 
-  const stale = [...inputs.keys()].filter((step) => last?.steps.get(step)?.inputs !== inputs.get(step));
+  const stale = followed.filter((step) => last?.steps.get(step)?.inputs !== inputs.get(step));
   const range = { id: member, fromStep: stale[0]!, toStep: stale.at(-1) };
   const statement = stale.length === 0 ? null : await readStatement(queries, view, range, Infinity);
 
@@ -75,7 +76,7 @@ export async function readMemberState(
   });
 
   const steps = new Map<number, ReadStep>();
-  for (const step of inputs.keys()) {
+  for (const step of followed) {
     const rows = stale.includes(step) ? await readRows(step) : last!.steps.get(step)!.rows;
     steps.set(step, { inputs: inputs.get(step)!, rows });
   }
