@@ -28,3 +28,14 @@ it('prints each change of an order once, also if a snapshot repeats it', () => {
   ]);
   expect(tell()).toEqual([`${named}no longer known to this node`]);
 });
+
+it('reports the orders of a step that a snapshot lacks, as after a return to a save', () => {
+  const log = createOrderLog();
+  log({ snapshot: true, fromStep: 0, steps: [{ step: 3, orders: [OPEN] }] });
+
+  expect(log({ snapshot: false, fromStep: 0, steps: [] })).toEqual([]);
+  expect(log({ snapshot: true, fromStep: 0, steps: [] })).toEqual([
+    'step 3  abababababab  no longer known to this node',
+  ]);
+  expect(log({ snapshot: true, fromStep: 0, steps: [{ step: 3, orders: [] }] })).toEqual([]);
+});

@@ -25,10 +25,14 @@ function describeOrder(order: Order): string {
 export function createOrderLog(): (data: MemberData) => string[] {
   const shown = new Map<number, Order[]>();
 
-  return ({ fromStep, steps }) => {
+  return ({ snapshot, fromStep, steps }) => {
     for (const step of shown.keys()) if (step < fromStep) shown.delete(step);
 
-    return steps.flatMap(({ step, orders }) => {
+    // A snapshot replaces everything, so a step that it lacks has no orders.
+    const changed = new Map<number, Order[]>(snapshot ? [...shown.keys()].map((step) => [step, []]) : []);
+    for (const { step, orders } of steps) changed.set(step, orders);
+
+    return [...changed].flatMap(([step, orders]) => {
       const earlier = shown.get(step) ?? [];
       shown.set(step, orders);
 
