@@ -123,15 +123,11 @@ it('refuses a replaced key at once, and ends its subscriptions before their next
   expect(statSync(readKeyPath).mode & 0o777).toBe(0o600);
 });
 
-it('trusts a key for a millisecond, which a replacement waits out', async () => {
+it('follows every change of the key file at once, also one by hand', async () => {
   const path = join(await temporaryFolder(), 'read-key');
   const isReadKey = watchReadKey(path);
-  let nowMs = 0;
-  onTestFinished(() => void vi.restoreAllMocks());
-  vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, ms) => {
-    nowMs += ms;
-  });
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
 
   const first = replaceReadKey(path);
   expect(isReadKey(first)).toBe(true);
@@ -140,10 +136,9 @@ it('trusts a key for a millisecond, which a replacement waits out', async () => 
 
   const own = 'k'.repeat(40);
   writeFileSync(path, own);
-  expect([isReadKey(own), isReadKey(second)]).toEqual([true, false]);
+  expect([isReadKey(second), isReadKey(own)]).toEqual([false, true]);
 
   rmSync(path);
-  nowMs += 1;
   expect(isReadKey(own)).toBe(false);
 });
 

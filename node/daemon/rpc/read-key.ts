@@ -9,8 +9,6 @@ import { isSameSecret, writeSecret } from './token.ts';
 /** Too long to guess, and fit for a header, a link and a WebSocket's subprotocol. */
 export const READ_KEY_TEXT = /^[\w-]{32,128}$/;
 const MAX_FILE_BYTES = 4096;
-/** How long a node trusts its last look at the key's file. A look for every request would slow small calls by a tenth. */
-const TRUST_MS = 1;
 
 /** Null if the file is missing, out of this user's reach, or holds something else. */
 export function loadReadKey(path: string): string | null {
@@ -23,17 +21,12 @@ export function loadReadKey(path: string): string | null {
   }
 }
 
-/** Returns a test for the key that the file holds. It reads the file only when that has changed. */
+/** Returns a test for the key that the file holds at that moment. It reads the file only when that has changed. */
 export function watchReadKey(path: string): (given: string) => boolean {
   let key: string | null = null;
   let loaded: Stats | null = null;
-  let trustEndsMs = 0;
 
   return (given) => {
-    const nowMs = performance.now();
-    if (nowMs < trustEndsMs && key !== null && isSameSecret(given, key)) return true;
-
-    trustEndsMs = nowMs + TRUST_MS;
     const file = statIfReachable(path);
     const isSameFile =
       file?.ino === loaded?.ino && file?.size === loaded?.size && file?.ctimeMs === loaded?.ctimeMs;
@@ -47,8 +40,5 @@ export function replaceReadKey(path: string): string {
   // With 128 bits, the dashboard's link fits one line of a terminal.
   const key = randomBytes(16).toString('hex');
   writeSecret(path, key);
-
-  // Once this returns, no node may still trust the earlier key.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TRUST_MS);
   return key;
 }
