@@ -54,6 +54,13 @@ it.each(['all', 'none'])('gives the key to nobody who lacks it (private reads: %
   }
 });
 
+it('reads the body as JSON, and refuses what is none', async () => {
+  const { url, key } = await startNode();
+  const post = async (body) => (await http(`${url}/link/key`, { body })).status;
+
+  expect([await post(` "${key}"\n`), await post(key), await post('"')]).toEqual([200, 403, 403]);
+});
+
 it("does not spend a code on another website's request", async () => {
   const { key, ask } = await startNode();
   const code = await ask('code', key);

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { parseJsonLines } from '../../platform/files/json-lines.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
 export const LINK_ROUTES = ['/link/code', '/link/key'];
@@ -14,7 +15,8 @@ const MAX_CODES = 100;
 
 /** The body is one JSON string. A header would not do: a proxy adds the key there for users who must not learn it. */
 function readSecret(body: unknown): string {
-  return /^"([\w-]{1,128})"$/.exec(String(body))?.[1] ?? '';
+  const { entries } = parseJsonLines([String(body)], (value) => (typeof value === 'string' ? value : ''));
+  return entries[0] ?? '';
 }
 
 function explainRefusal(): WattmeshError {
