@@ -150,7 +150,7 @@ export const DE: Words = {
     'Diese Seite ist privat. Führen Sie diesen Befehl auf dem Computer aus, auf dem Wattmesh läuft, und öffnen Sie den angezeigten Link:',
   folder: 'ORDNER',
   logIn: 'Anmelden',
-  linkRefused: 'Der Link hat nicht funktioniert. Ein Link gilt nur einmal und zehn Minuten lang.',
+  linkRefused: 'Der Link hat nicht funktioniert. Er ist falsch, schon benutzt oder zu alt.',
   keyStays: 'Sie sind weiterhin angemeldet und brauchen keinen Link.',
   logOut: 'Abmelden',
   stillLoggedIn:

@@ -149,7 +149,7 @@ export const EN = {
     'This page is private. To open it, run this command on the computer that runs Wattmesh, and follow the link that it shows:',
   folder: 'FOLDER',
   logIn: 'Log in',
-  linkRefused: 'The link did not work. A link works only once, and for ten minutes.',
+  linkRefused: 'The link did not work. It is wrong, already used or too old.',
   keyStays: 'You are still logged in, so you need no link.',
   logOut: 'Log out',
   stillLoggedIn:

@@ -147,7 +147,7 @@ export const IT: Words = {
     'Questa pagina è privata. Esegua questo comando sul computer su cui gira Wattmesh e apra il link che compare:',
   folder: 'CARTELLA',
   logIn: 'Accedi',
-  linkRefused: 'Il link non ha funzionato. Un link vale una sola volta, per dieci minuti.',
+  linkRefused: 'Il link non ha funzionato. È errato, già usato o scaduto.',
   keyStays: 'La sessione è ancora aperta, quindi non serve un link.',
   logOut: 'Esci',
   stillLoggedIn:

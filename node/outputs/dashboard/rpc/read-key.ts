@@ -12,6 +12,8 @@ let key: string | null = null;
 let isLinkRefused = false;
 /** Requests wait for this, or the page would call itself private until the link's key has arrived. */
 let linkOpened: Promise<void> = Promise.resolve();
+/** A link's token that the node has not judged yet, and the tab's token before it. */
+let linkToken: { given: string; earlier: string | null } | null = null;
 const listeners = new Set<() => void>();
 
 function setKey(next: string | null): void {
@@ -59,13 +61,19 @@ async function openLink(secret: string): Promise<void> {
   }
 }
 
-/** Takes the key from an earlier visit, and then from the link that `wattmesh status` prints. */
-function loadReadKey(): void {
-  setKey(readStored('localStorage', STORAGE_KEY) ?? key);
-
-  const [code, given] = [takeFromFragment('code'), takeFromFragment('key')];
+/** Takes a secret from the link that `wattmesh status` or `testnet up` prints. */
+function followLink(): void {
+  const [code, given, token] = [takeFromFragment('code'), takeFromFragment('key'), takeFromFragment('token')];
   const secret = code ?? given;
   if (secret !== null) linkOpened = openLink(secret);
+  if (token === null) return;
+
+  const isSendable = SENDABLE_KEY.test(token);
+  setLinkRefused(!isSendable);
+  if (!isSendable) return;
+
+  linkToken = { given: token, earlier: readToken() };
+  setToken(token);
 }
 
 /** Follows another tab that has got or forgotten the key. */
@@ -82,6 +90,18 @@ function refuseSecret(sent: string): void {
   if (key === sent) keepKey(null);
 }
 
+/** The first answer to a link's token judges the link. A refused link gives the tab its earlier token back. */
+function judgeLinkToken(sent: string, isRefused: boolean): void {
+  if (linkToken?.given !== sent) return;
+
+  const { earlier } = linkToken;
+  linkToken = null;
+  if (!isRefused || readToken() !== sent) return;
+
+  setLinkRefused(true);
+  if (earlier !== null) setToken(earlier);
+}
+
 /** Calls `listener` whenever the token, the key or a link's outcome changes. Returns a function that unsubscribes. */
 export function onSecret(listener: () => void): () => void {
   const stopToken = onToken(listener);
@@ -95,14 +115,12 @@ export function onSecret(listener: () => void): () => void {
 
 /** Loads the token and the key, now and whenever the address or another tab brings new ones. */
 export function loadSecrets(): void {
-  const load = (): void => {
-    loadToken();
-    loadReadKey();
-  };
+  loadToken();
+  setKey(readStored('localStorage', STORAGE_KEY));
+  followLink();
 
-  load();
   // Pasting a link into an open page changes only the fragment.
-  addEventListener('hashchange', load);
+  addEventListener('hashchange', followLink);
   addEventListener('storage', followStorage);
 }
 
@@ -122,7 +140,11 @@ export async function fetchWithSecret(path: string, init: RequestInit): Promise<
   const sent = readSecret();
   const headers = { ...init.headers, ...(sent !== null && { 'x-wattmesh-token': sent }) };
   const response = await fetch(path, { ...init, headers });
-  if (sent === null || !(await isUnauthorised(response))) return response;
+  if (sent === null) return response;
+
+  const isRefused = await isUnauthorised(response);
+  judgeLinkToken(sent, isRefused);
+  if (!isRefused) return response;
 
   refuseSecret(sent);
   return fetchWithSecret(path, init);

@@ -51,10 +51,10 @@ export function takeFromFragment(name: string): string | null {
   return given;
 }
 
-/** Takes the token from the URL's fragment, or else from before a reload. */
+/** Takes the token from before a reload. */
 export function loadToken(): void {
-  const found = takeFromFragment('token') ?? readStored('sessionStorage', STORAGE_KEY);
-  if (found !== null && found !== token) setToken(found);
+  const found = readStored('sessionStorage', STORAGE_KEY);
+  if (found !== null) setToken(found);
 }
 
 /** Calls `listener` whenever the token is set or deleted. Returns a function that unsubscribes. */
