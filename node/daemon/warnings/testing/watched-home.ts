@@ -180,6 +180,7 @@ export async function openWatchedHome(meter: object, household: object = {}) {
     taskChanges,
     look,
     getMetering: () => node.metering,
+    getMonitor: () => node.monitor,
     /** Runs through the given minute. */
     async run(untilMinute: number, device: Device) {
       for (; world.minute < untilMinute; world.minute += TICK_MINUTES) await tick(device);
