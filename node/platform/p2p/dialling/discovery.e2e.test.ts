@@ -36,6 +36,7 @@ describe('requests for addresses', () => {
     const askedAtMs = [];
     let answer = [];
     const dialer = createDialer({
+      choices: { listAddedPeers: () => [] },
       settings: { targetPeers: 8, redialMs: 100, exploreMs: 30_000, now: () => performance.now(), log() {} },
       node: { getConnections: () => [], getDialQueue: () => [] },
       gate: { denies: () => true },
