@@ -47,6 +47,8 @@ export interface MeterRegister {
 const MIN_LASTING_W = 3000;
 /** Fewer movements may fit another time by chance. */
 const MIN_TELLING_MOVES = 4;
+const MOST_OF_A_MONTH_MS = 27 * DAY_MS;
+const LONGEST_MONTH_MS = 31 * DAY_MS;
 
 /** The largest power of ten that divides all values, up to a whole kWh. Zeros show none. */
 export function findDigit(values: readonly number[] | Float64Array): number {
@@ -104,6 +106,32 @@ function listDailyMoves(readings: readonly RegisterReading[]): RegisterReading[]
   });
 }
 
+/**
+ * A weekly reading that the rows repeat is older than the first row. It is taken to have lasted as long as the longest
+ * later one, or a month if there is no other. Undefined for any other first reading.
+ */
+function findOldReading(
+  readings: readonly RegisterReading[],
+  values: Series,
+  digitWh: number,
+): RegisterReading | undefined {
+  const times = readings.filter(isMove).map(({ atMs }) => atMs);
+  if (times.length < 2 || isMove(readings[1]!, 1, readings)) return undefined;
+
+  // A monthly reading that lasts for most of a month was taken at the file's start.
+  if (times[1]! - times[0]! > MOST_OF_A_MONTH_MS) return undefined;
+
+  // A daily register lets a day's values pass at either end of an outage.
+  const lengths = times.map((startMs, i) => {
+    const endMs = times[i + 1] ?? readings.at(-1)!.atMs;
+    const [fromMs, toMs] = [startMs + DAY_MS + HOUR_MS, endMs - DAY_MS - HOUR_MS];
+    return fromMs < toMs && measure(values, fromMs, toMs).wh > digitWh ? endMs - startMs : 0;
+  });
+  const longestMs = lengths.reduce((most, ms) => Math.max(most, ms));
+  const atMs = times[1]! - (times.length === 2 && longestMs > 0 ? LONGEST_MONTH_MS : longestMs);
+  return atMs < times[0]! - HOUR_MS ? { ...readings[0]!, atMs } : undefined;
+}
+
 /** A reading is taken at either end of its row, or an hour off. Those of a daily register are up to a day off. */
 function placeMoves(readings: readonly RegisterReading[], values: Series, factor: number): RegisterReading[] {
   const daily = listDailyMoves(readings);
@@ -146,8 +174,10 @@ export function joinRegister(
   const tariffs = Math.max(...registers.map((own) => own.tariffs ?? 1));
   const digitWh = tariffs * factor * findDigit(readings.map(({ wh }) => wh));
   const ownPeriods = registers.filter(({ kind }) => kind === 'own').map(findPeriod);
-  const moves =
-    ownPeriods.length === registers.length ? readings.filter(isMove) : placeMoves(readings, values, factor);
+  const isLone = ownPeriods.length === registers.length;
+  const old = isLone ? undefined : findOldReading(readings, values, digitWh);
+  const later = readings.slice(old ? readings.findIndex(({ wh }) => wh !== old.wh) : 0);
+  const moves = isLone ? readings.filter(isMove) : [old ?? [], placeMoves(later, values, factor)].flat();
 
   const steps = moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
     const startMs = moves[i]!.atMs;

@@ -40,11 +40,12 @@ export function listMismatches(series: Series, register: MeterRegister, steps = 
   const cutWh = Math.min(FINE_DIGIT_WH, findDigit(register.values.wh)) / 2;
   const [most, least] = [accumulate(series, 1, cutWh), accumulate(series, -1, cutWh)];
 
-  // A reading counts give or take an hour. Beyond the rows, an hour may be like the highest, and so may a day.
+  // A reading counts give or take an hour. Beyond the rows, an hour may be like the highest, and so may each day.
   const findPeakWh = (ms: number) =>
     series.startMs.reduce((peak, own) => Math.max(peak, most(own + ms) - most(own)), 0);
   const [hourWh, dayWh] = [findPeakWh(HOUR_MS), findPeakWh(DAY_MS + HOUR_MS)];
-  const beyond = (ms: number) => Math.min(dayWh, (hourWh * Math.max(0, ms)) / HOUR_MS);
+  const beyond = (ms: number) =>
+    Math.min(dayWh * Math.max(1, ms / DAY_MS), (hourWh * Math.max(0, ms)) / HOUR_MS);
   const { rows } = register;
 
   // Of all earlier readings, only those at which the register was furthest behind the values, and ahead, can differ most.
