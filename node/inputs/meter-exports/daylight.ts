@@ -60,7 +60,7 @@ function isBroad({ startMs, values }: Readings, timeZone: string): boolean {
 }
 
 /** Whether values of at least zero vanish at night and rise to a peak around noon. Needs about a day of readings. */
-export function followsSun(readings: Readings, timeZone: string, nightShare = NIGHT_SHARE): boolean {
+export function followsSun(readings: Readings, timeZone: string): boolean {
   const means = hourlyMeans(readings, timeZone);
   const known = means.filter((value) => !Number.isNaN(value));
   const peak = Math.max(...known);
@@ -70,10 +70,10 @@ export function followsSun(readings: Readings, timeZone: string, nightShare = NI
   const sum = (pick: (hour: number) => boolean) =>
     means.reduce((total, value, hour) => total + (pick(hour) ? value || 0 : 0), 0);
   // A shop or a day tariff starts and stops at full strength.
-  const lit = known.filter((value) => value > 1.5 * nightShare * peak);
+  const lit = known.filter((value) => value > 1.5 * NIGHT_SHARE * peak);
   return (
     Math.min(lit[0]!, lit.at(-1)!) < 0.4 * peak &&
-    sum((hour) => hour >= 22 || hour < 4) / 6 < nightShare * peak &&
+    sum((hour) => hour >= 22 || hour < 4) / 6 < NIGHT_SHARE * peak &&
     sum((hour) => hour >= 8 && hour < 18) > 0.75 * sum(() => true) &&
     known.filter((value) => value > 0.05 * peak).length >= MIN_SUNNY_HOURS &&
     isBroad(readings, timeZone)

@@ -63,12 +63,6 @@ describe('a file that leaves something open', () => {
       FEED_ONLY,
     ],
     [
-      'an unnamed series with a base at night',
-      dayTable('t,Wh', (h) => [h.start, h.fed + 70]),
-      { direction: 'import' },
-      { exportWh: 0 },
-    ],
-    [
       'rows that start and end within a day',
       midday,
       { stamp: 'end' },

@@ -71,8 +71,8 @@ const mapped = (flow: Readings, change: (value: number) => number): Readings => 
 });
 
 /** Whether the column, with either sign, is solar generation. */
-export const isSolar = (file: ProfileFile, column: Column, nightShare?: number): boolean =>
-  followsSun(mapped(flowOf(file, column), Math.abs), file.localZone, nightShare);
+export const isSolar = (file: ProfileFile, column: Column): boolean =>
+  followsSun(mapped(flowOf(file, column), Math.abs), file.localZone);
 
 /** Whether a net flow counts export as positive. */
 export const isReversedNet = (file: ProfileFile, column: Column): boolean =>
