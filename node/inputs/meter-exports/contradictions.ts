@@ -1,4 +1,7 @@
 /** Finds saved choices that a file contradicts. They were usually made for an earlier download. */
+import { basename } from 'node:path';
+import { TableError } from '../tables/table.ts';
+import { type FileChoice, patternFor } from './choices.ts';
 import { trendOf } from './cumulative.ts';
 import type { Column, ProfileFile } from './file.ts';
 import type { ProfileSource } from './source.ts';
@@ -10,11 +13,7 @@ interface Contradiction {
   readonly evidence: string;
 }
 
-export function findContradictions(
-  file: ProfileFile,
-  column: Column,
-  options: ProfileSource,
-): Contradiction[] {
+function findContradictions(file: ProfileFile, column: Column, options: ProfileSource): Contradiction[] {
   const { unit, stamp, timeZone, cumulative } = options;
   const { stated, layout } = file;
   const found: Contradiction[] = [];
@@ -39,4 +38,29 @@ export function findContradictions(
     found.push({ option: 'cumulative', evidence: `"${column.name}" falls too often for a register` });
 
   return found;
+}
+
+/** A choice stands against the file only if it was saved for this very layout. Throws TableError. */
+export function refuseStaleChoice(
+  file: ProfileFile,
+  column: Column,
+  options: ProfileSource,
+  confirmed: readonly FileChoice[],
+): void {
+  const stale = findContradictions(file, column, options).find(
+    ({ option }) => !confirmed.some((choice) => choice[option] === options[option]),
+  );
+  if (stale === undefined) return;
+
+  const { option, evidence } = stale;
+  const entry = {
+    files: patternFor(basename(file.path)),
+    layout: file.layoutName,
+    [option]: options[option],
+  };
+  throw new TableError(
+    file.headerLine,
+    `the saved choice ${option}: ${JSON.stringify(options[option])} contradicts the file: ${evidence}`,
+    `remove that choice from the community file. If the file is wrong, add to fileChoices: ${JSON.stringify(entry)}`,
+  );
 }

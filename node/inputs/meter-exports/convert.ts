@@ -23,9 +23,8 @@ import type { ProfileSource } from './source.ts';
 import { usualDistance } from './timeline.ts';
 import { isPerKwp, isPower, PROFILE_UNITS, type ProfileUnit, scaleOf } from './units.ts';
 
-export interface Conversion
-  extends SignRequest,
-    Pick<ProfileSource, 'unit' | 'cumulative' | 'registerFactor'> {
+export interface Conversion extends SignRequest, Pick<ProfileSource, 'unit' | 'cumulative'> {
+  readonly factor?: number | undefined;
   readonly kwp: number | undefined;
   /** Treats timestamps as interval starts, with a notice, if their meaning is unknown. */
   readonly assumesStart?: boolean | undefined;
@@ -259,7 +258,7 @@ export function convert(
   if (conversion.cumulative === undefined && !isQuiet)
     notify(`"${column.name}" is read as a cumulative register`);
   if (!file.layout.states) checkOneRegister(column);
-  const readings = continuedReadings(file, column, scale * (conversion.registerFactor ?? 1), sequels);
+  const readings = continuedReadings(file, column, scale * (conversion.factor ?? 1), sequels);
   const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify, {
     // Billing may still count a jump, and names those that it does not.
     namesResets: !isQuiet,

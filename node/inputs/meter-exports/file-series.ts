@@ -6,6 +6,7 @@ import type { Column, ProfileFile } from './file.ts';
 import { findFirstReadingWh } from './idle-registers.ts';
 import { readPowerBeside } from './power-check.ts';
 import { readOwnRegister, readRegisterBeside } from './register-columns.ts';
+import { findRegisterFactor } from './register-factor.ts';
 import { isZero } from './relations.ts';
 import {
   type Channel,
@@ -51,7 +52,12 @@ function readChecks(file: ProfileFile, summands: readonly Summand[], series: Ser
     return { register: readRegisterBeside(file, columns, series, request) };
   if (!summands.every(({ cumulative }) => cumulative)) return {};
 
-  const register = readOwnRegister(columns, summands[0]!.unit, series, request);
+  const register = readOwnRegister(
+    columns,
+    summands[0]!.unit,
+    series,
+    findRegisterFactor(file, columns[0]!, request),
+  );
   return { register, power: readPowerBeside(file, columns[0]!) };
 }
 

@@ -45,7 +45,7 @@ it('checks a total that follows the id of its meter', () => {
 });
 
 it.each(['Restverbrauch (kWh)', 'Residual import (kWh)'])(
-  'warns that %s may not be the whole import, and stops only beside shared energy',
+  'warns that %s may not be the whole import',
   (heading) => {
     const warned = {
       wh: 24_000,
@@ -53,8 +53,7 @@ it.each(['Restverbrauch (kWh)', 'Residual import (kWh)'])(
     };
     expect(read(csv(heading, 1))).toMatchObject(warned);
     expect(read(csv(`${heading},Eigendeckung (kWh)`, '1,0'))).toMatchObject(warned);
-    expect(() => read(csv(`${heading},Eigendeckung (kWh)`, '1,2'))).toThrow('beside "Eigendeckung (kWh)"');
-    expect(read(csv(`${heading},Eigendeckung (kWh)`, '1,2'), {}, false)).toMatchObject(warned);
+    expect(read(csv(`${heading},Eigendeckung (kWh)`, '1,2'))).toMatchObject(warned);
 
     expect(read(csv(heading, 1), { importColumn: heading })).toMatchObject({ wh: 24_000, notices: [] });
     expect(read(csv(`${heading},Import (kWh)`, '1,2')).wh).toBe(48_000);
@@ -75,7 +74,7 @@ it.each([
   'Consumo totale (kWh),Autoconsumo condiviso (kWh),Prelievo residuo (kWh)',
   'Consommation totale (kWh),Autoconsommation partagée (kWh),Soutirage résiduel (kWh)',
 ])('does not take shared energy for own use in %s', (headings) => {
-  expect(() => read(csv(headings, '5,2,3'))).toThrow('left after sharing, beside "Autocons');
+  expect(read(csv(headings, '5,2,3')).notices.join()).toContain('left after sharing');
 });
 
 it('does not take a restaurant for the rest', () => {

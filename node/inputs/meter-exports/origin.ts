@@ -1,4 +1,5 @@
 /** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
+import { isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { joinPeriods, type Origin, type Period } from './series.ts';
@@ -23,6 +24,9 @@ export function describeOrigin(
   const lacksUnit = options.unit === undefined && summands.some(({ column }) => column.unit === undefined);
   const [first, second] = summands.map(({ column }) => column) as [Column, Column?];
 
+  // Only the user can tell what a home's own use left of its generation from what sharing left.
+  const isChosenFeed = isFeed(first) && (first.statedBy === 'user' || options.column !== undefined);
+
   return {
     path: file.path,
     layout: file.layoutName,
@@ -30,7 +34,7 @@ export function describeOrigin(
     isChosen:
       first.statedBy === 'user' &&
       (options.importColumn ?? options.loadColumn ?? options.direction) !== undefined,
-    isRemainder: !second && isRemainder(file, first),
+    isRemainder: !isChosenFeed && summands.every(({ column }) => isRemainder(file, column)),
     rows: joinPeriods(summands.flatMap(({ column, cumulative }) => listRows(column, cumulative))),
     isDirectionGuessed: summands.some(({ column }) => hasGuessedDirection(file, column)),
     layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,

@@ -6,13 +6,12 @@ import { trendOf } from './cumulative.ts';
 import { isDraw, isFeed, isPart, isUnnamed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { isSameOwner, namesPlace, namesRegister, namesSubflow } from './headings.ts';
+import { findRegisterFactor } from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
 import type { Channel, Register, RegisterReading, Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
 import { isPerKwp, isPower, type ProfileUnit, scaleOf } from './units.ts';
-
-type RegisterOptions = Pick<ProfileSource, 'registerFactor' | 'registerDirection'>;
 
 /** Glitches and resets. A counter of the day's yield or of a net flow falls more often, and proves nothing. */
 const FREE_FALLS = 5;
@@ -62,10 +61,10 @@ export function readOwnRegister(
   columns: readonly Column[],
   unit: ProfileUnit,
   series: Series,
-  { registerFactor }: RegisterOptions,
+  factor: number | undefined,
 ): Register | undefined {
   if (isPerKwp(unit) || !columns.every(seldomFalls)) return undefined;
-  return { kind: 'own', factor: registerFactor, readings: moveToBounds(sumReadings(columns, unit), series) };
+  return { kind: 'own', factor, readings: moveToBounds(sumReadings(columns, unit), series) };
 }
 
 /** A register's word also heads values per interval, and some registers have no such word. So it must rise too. */
@@ -88,7 +87,7 @@ export function findRegisterColumns(
   file: ProfileFile,
   columns: readonly Column[],
   channel: Channel,
-  { registerDirection }: RegisterOptions = {},
+  registerDirection?: ProfileSource['registerDirection'],
 ): { registers: readonly Column[]; isUndirected: boolean } {
   const values = file.columns[columns[0]!.index]!;
   const others = file.columns
@@ -150,16 +149,21 @@ export function readRegisterBeside(
   file: ProfileFile,
   columns: readonly Column[],
   series: Series,
-  options: RegisterOptions & { readonly channel: Channel },
+  options: ProfileSource & { readonly channel: Channel },
 ): Register | undefined {
-  const { registers, isUndirected } = findRegisterColumns(file, columns, options.channel, options);
+  const { registers, isUndirected } = findRegisterColumns(
+    file,
+    columns,
+    options.channel,
+    options.registerDirection,
+  );
   if (registers.length === 0) return undefined;
 
   const readings = sumReadings(registers);
   const isWh = registers[0]!.unit === undefined && seemsWh(readings, series);
   return {
     kind: isUndirected ? 'undirected' : 'beside',
-    factor: options.registerFactor ?? (isWh ? 1 / 1000 : undefined),
+    factor: findRegisterFactor(file, registers[0]!, options) ?? (isWh ? 1 / 1000 : undefined),
     tariffs: registers.length,
     readings,
   };

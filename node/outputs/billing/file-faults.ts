@@ -52,9 +52,15 @@ function describePower({ name, channel, series, byFile, span }: BilledFlow) {
 }
 
 function describeRemainder({ name, channel, byFile, span }: BilledFlow) {
-  const origin = selectFiles(byFile, span).find((file) => file.origin?.isRemainder)?.origin;
-  if (origin === undefined || channel !== 'import') return undefined;
-  return `${origin.path} has only "${origin.columns}", which is the ${name} that is left after sharing; replace it by a download of the meter's whole consumption`;
+  const file = selectFiles(byFile, span).find(({ origin }) => origin?.isRemainder);
+  if (file === undefined) return undefined;
+
+  const { path, columns } = file.origin!;
+  const key = `${channel}Column`;
+  const problem = `"${columns}" in ${path} is only the ${name} that is left after sharing; replace the file by a download of the meter's whole`;
+  return channel === 'import' || channel === 'load'
+    ? `${problem} consumption. If other columns add up to the whole, name them all as "${key}" in "fileChoices"`
+    : `${problem} feed-in. If that column is all that the meter fed in, add ${formatChoice(file, { [key]: columns })} to "fileChoices"`;
 }
 
 /** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */

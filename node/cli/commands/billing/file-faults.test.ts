@@ -1,6 +1,6 @@
 /** Files that do not hold a meter's energy stop the close. Three days are enough to show that. */
 import { expect, it } from 'vitest';
-import { choose, kwh, listReadings, startJune, use, writeRows } from './testing/flat.ts';
+import { choose, JUNE, kwh, listReadings, startJune, use, writeRows } from './testing/flat.ts';
 
 const DAYS = [0, 72];
 const sun = (hour) => Math.round(3000 * Math.max(0, Math.sin((((hour % 24) - 6) / 12) * Math.PI)));
@@ -23,6 +23,46 @@ it('stops at a remainder as the only import, even if it is chosen', () => {
   expect(read(alone).stop).toContain("a download of the meter's whole consumption");
   expect(read(alone, { importColumn: both[0] }).stop).toContain('left after sharing');
   expect(read(writeRows(both.join(), toCells, DAYS), { importColumn: both }).stop).toBe('');
+});
+
+it.each([
+  ['Restverbrauch (kWh),Eigendeckung (kWh)', '0.1,0.2'],
+  ['Restverbrauch HT (kWh),Restverbrauch NT (kWh)', '0.1,0.2'],
+  ['Consumo totale (kWh),Autoconsumo condiviso (kWh),Prelievo residuo (kWh)', '0.5,0.2,0.3'],
+])('stops at %s, but only in its own month', (headings, cells) => {
+  expect(read(writeRows(headings, () => cells, DAYS)).stop).toContain('left after sharing');
+
+  const june = startJune(
+    writeRows('Import (kWh)', (hour) => kwh(use(hour)), DAYS),
+    { left: '2026-06-02' },
+  );
+  june.write(
+    'd/flat-2026-07.csv',
+    writeRows(headings, () => cells, [JUNE, JUNE + 72]),
+  );
+  expect(june.read().stop).toBe('');
+});
+
+it('stops at a remainder as the only export, until its column is chosen', () => {
+  const file = writeRows('Resteinspeisung (kWh)', (hour) => kwh(sun(hour)), DAYS);
+
+  const entry = JSON.parse(/\{.*\}/.exec(read(file).stop)[0]);
+  expect(entry.exportColumn).toBe('Resteinspeisung (kWh)');
+  expect(read(file, entry)).toMatchObject({ stop: '', warnings: [] });
+});
+
+it("multiplies only the register of the transformer's meter in a file of several", () => {
+  const readings = listReadings();
+  const toCells = (hour) => [readings[hour], readings[hour + 5]].map(kwh);
+  const file = writeRows('Flat 1 import reading (kWh),Flat 2 import reading (kWh)', toCells, DAYS);
+  const members = [1, 2].map((i) => ({ name: `Flat ${i}`, meter: `Flat ${i}`, left: '2026-06-02' }));
+  const close = (registerFactor) => startJune(file, {}, { members, ...choose({ registerFactor }) }).read();
+
+  expect(() => close(20)).toThrow(/would multiply the registers of "Flat 1", "Flat 2"/);
+  expect(close({ 'Flat 1': 20 }).totals.members.map(({ importWh }) => importWh)).toEqual([
+    20 * (readings[48] - readings[0]),
+    readings[53] - readings[5],
+  ]);
 });
 
 it.each([

@@ -196,7 +196,7 @@ export function checkRunningBalance(
     throw new TableError(
       first.line,
       problem,
-      'give the directions with --direction-column, or with --credit-sign negative. If they are right, add --balance-column none',
+      'give the directions with --direction-column, --debit-sign or --credit-sign negative. If they are right, add --balance-column none',
     );
   if (steps.length > 1 && steps.every(({ before, after, cents }) => isOtherUnit(cents, after - before)))
     throw new TableError(
