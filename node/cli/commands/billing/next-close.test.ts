@@ -1,6 +1,17 @@
 /** A close checks the month before it. `guesses.slow.test.ts` has more cases. */
 import { expect, it } from 'vitest';
-import { BOTH, isIn, JUNE, kwh, listReadings, startJune, TRUE_WH, use, writeBoth } from './testing/flat.ts';
+import {
+  BOTH,
+  choose,
+  isIn,
+  JUNE,
+  kwh,
+  listReadings,
+  startJune,
+  TRUE_WH,
+  use,
+  writeBoth,
+} from './testing/flat.ts';
 
 it('names the revision that takes back what a register counted before it was put right', async () => {
   const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
@@ -12,9 +23,9 @@ it('names the revision that takes back what a register counted before it was put
   expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([TRUE_WH, 297_680]);
 });
 
-it('does not stop for a transformer whose coarse register has not yet shown its factor', async () => {
+it('does not stop for a transformer whose coarse register has hardly moved', async () => {
   const show = (wh) => Math.floor(wh / 100_000);
-  const lane = startJune(writeBoth({ show }));
+  const lane = startJune(writeBoth({ show }), {}, choose({ registerFactor: 100 }));
   expect(await lane.book()).toBe(TRUE_WH);
 
   lane.write('d/flat-2026-06.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
@@ -35,11 +46,11 @@ it('notices an estimate after the tenant has left, although the register has har
 it.each([
   ['closes', [0, 0], ''],
   ['finds an outage', [480, JUNE], expect.stringContaining('more than was billed')],
-])('keeps the factor of a transformer for a nearly vacant month, and %s', async (_, outage, stop) => {
+])('applies the factor of a transformer to a nearly vacant month, and %s', async (_, outage, stop) => {
   const flow = (hour) => (hour < JUNE ? use(hour) : 20 + (hour % 7));
   const show = (wh) => Math.floor(wh / 20_000);
   const write = (part) => writeBoth({ flow, show, ...part }).replace('Meter reading', 'Import meter reading');
-  const lane = startJune(write({ outage }));
+  const lane = startJune(write({ outage }), {}, choose({ registerFactor: 20 }));
   await lane.book();
 
   lane.write('d/flat-2026-06.csv', write({ hours: [JUNE, BOTH] }));

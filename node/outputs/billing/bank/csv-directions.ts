@@ -43,7 +43,9 @@ export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 /** Further headings of what the payer writes. */
 const PURPOSE_HEADING =
-  /omschrijving|mededeling|libelle|mitteilung|communication|message|betreff|concepto|remittance/;
+  /omschrijving|mededeling|libelle|mitteilung|communication|message|betreff|concepto|remittance|memo|motif/;
+/** Italian for the purpose, but beside a description for the kind of entry. */
+const PURPOSE_OR_KIND = 'causale';
 
 export const hasSign = (text: string): boolean => /[-−–(]/.test(text);
 
@@ -229,8 +231,10 @@ export function checkReturns(table: BankTable, all: readonly Row[], options: Ban
     rows.every((row) => readMark(textAt(row, column), options) > 0);
   if (columns.some(isMarkedIn)) return;
 
-  const notes = columns.filter((column) => {
-    const heading = wordsOf(textAt(table.header, column));
+  const headings = columns.map((column) => wordsOf(textAt(table.header, column)));
+  const notes = columns.filter((_, i) => {
+    const heading = headings[i]!;
+    if (heading === PURPOSE_OR_KIND) return headings.some((other) => other.includes('descri'));
     return heading === KIND_AS_TEXT || !(TEXT_HEADING.test(heading) || PURPOSE_HEADING.test(heading));
   });
   const returns = rows.flatMap((row) => {

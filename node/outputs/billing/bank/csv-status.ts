@@ -18,7 +18,7 @@ const OWN_STATUS =
 const OTHER_SUBJECT =
   /beleg|quittung|receipt|ricevuta|justificatif|attachment|anhang|add?ress|indirizzo|rechnung|invoice|fattura|facture|mahn|versand|liefer|shipping|deliver|spedizione|livraison|mitglied|member|mandat|reconcil|abgleich|zuordnung|rapproch|export|sync|review|pruf|verif|dispute|\b(?:vat|tax|kyc)\b/;
 const BOOKED =
-  /^(?:book(?:ed)?|completed?|posted|cleared|settled|executed|processed|paid|succe(?:ss|ssful|eded)|done|ok|(?:umsatz )?gebucht|abgeschlossen|(?:aus|durch)gefuhrt|(?:contabilizzat|eseguit|completat)[ao]|(?:comptabilise|execute|termine)e?|geboekt|voltooid|completad[ao])$/;
+  /^(?:book(?:ed)?|completed?|posted|cleared|settled|executed|processed|paid|succe(?:ss|ssful|eded)|done|ok|(?:umsatz )?(?:ge|ver)bucht|abgeschlossen|(?:aus|durch)gefuhrt|(?:contabilizzat|eseguit|completat)[ao]|(?:comptabilise|execute|termine)e?|geboekt|voltooid|completad[ao])$/;
 const WAITING =
   /^(?:pending|pdng|scheduled|processing|in progress|on hold|reserved|ausstehend|geplant|in bearbeitung|in attesa|in sospeso|en attente|en cours|pendiente|in behandeling)\b/;
 const FAILED =
@@ -36,7 +36,7 @@ function listCandidates({ header, columns, below }: BankTable, options: BankOpti
   return listPositions(below).filter((column) => !says(header, column, OTHER_SUBJECT));
 }
 
-/** A payer may write "cancelled" too, so a column of statuses needs that heading, or nothing but such words. */
+/** A payer may write "cancelled" too, so a column of statuses needs that heading, or a text in every row, and mostly such words. */
 function findStatusColumns(
   { header, columns }: BankTable,
   rows: readonly Row[],
@@ -51,8 +51,9 @@ function findStatusColumns(
     // Under a heading such as "Current status", the values must show that it is the booking's.
     if (says(header, column, STATUS_HEADING)) return STATUS_WORDS.some(has);
 
-    const isStatus = (row: Row) => STATUS_WORDS.some((pattern) => says(row, column, pattern));
-    return !says(header, column, TEXT_HEADING) && rows.every(isStatus) && has(BOOKED);
+    const others = rows.filter((row) => !STATUS_WORDS.some((pattern) => says(row, column, pattern)));
+    const areFew = 2 * others.length < rows.length && others.every((row) => !isMissing(textAt(row, column)));
+    return !says(header, column, TEXT_HEADING) && areFew && has(BOOKED);
   });
 }
 

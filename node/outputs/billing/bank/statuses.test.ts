@@ -47,6 +47,14 @@ it.each([
   expect(read(table, { bookedStatus: status })).toEqual({ cents: [3000, -300], warning: '', pending: 0 });
 });
 
+it('does not book a cancelled row because another has an unknown status, under any heading', () => {
+  const rows = ['30,Completed', '-20,Cancelled', '10,Under review'];
+  const table = ['Date,Amount,Info', ...rows.map((row) => `2026-05-20,${row}`)];
+
+  expect(() => read(table)).toThrow('the status "Under review"');
+  expect(read(table, { bookedStatus: 'Under review' }).cents).toEqual([3000, 1000]);
+});
+
 it('keeps a saved status, and still leaves out cancelled rows', () => {
   const table = (status) => write(`Date,Amount,Status\n2026-05-20,30,Final\n2026-05-21,-3,${status}`);
   const saved = [readPaymentFile(table('Final'), 'EUR', { bookedStatus: 'Final' }).guess.choice];

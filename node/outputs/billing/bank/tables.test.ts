@@ -245,9 +245,15 @@ describe('returns', () => {
   });
 
   it('do not stop at a name or a purpose, or where a mark gives the direction', () => {
-    for (const heading of ['Name', 'Purpose', 'Omschrijving'])
+    for (const heading of ['Name', 'Purpose', 'Omschrijving', 'Memo', 'Causale'])
       expect(read(write(heading, 'Refund of fees')).cents).toEqual([3000, 2000]);
     expect(read('Date,Buchungstext,Amount,Soll/Haben\n2026-05-07,Retoure,30,H').cents).toEqual([3000]);
+  });
+
+  it('stop at a "Causale" that stands beside the description', () => {
+    expect(() => read('Data,Causale,Descrizione,Importo\n2026-05-07,Insoluto SDD,Rossi,30')).toThrow(
+      'Insoluto',
+    );
   });
 });
 
