@@ -58,7 +58,7 @@ interface Comparison extends MeterRegister {
 /** A reading that is taken a moment late has this share of the values too. */
 const LATE_SHARE = 0.03;
 /** Rounding excuses values that are there. Beyond this, it does not show that missing ones were zero. */
-export const MAX_IDLE_WH = 1000;
+const MAX_IDLE_WH = 1000;
 
 const sumHours = (periods: readonly Period[]): number =>
   sumBy(periods, (own) => own.endMs - own.startMs) / HOUR_MS;

@@ -15,12 +15,18 @@ import {
 
 it('names the revision that takes back what a register counted before it was put right', async () => {
   const show = (wh, hour) => kwh(wh + (isIn(hour, [700, 800]) ? 7000 : 0));
-  const lane = startJune(writeBoth({ show }));
-  expect(await lane.book('similar-days')).toBe(TRUE_WH + 7000);
+  const flow = (hour) => (isIn(hour, [690, 701]) ? 0 : use(hour));
+  const juneWh = listReadings(flow)[JUNE] - listReadings(flow)[0];
+  const lane = startJune(writeBoth({ show, flow }));
+  expect(await lane.book('similar-days')).toBe(juneWh + 7000);
 
-  lane.write('d/flat-2026-07.csv', writeBoth({ show, hours: [JUNE, BOTH] }));
+  lane.write('d/flat-2026-07.csv', writeBoth({ show, flow, hours: [JUNE, BOTH] }));
+  expect(lane.read(undefined, '2026-07').stop).toMatch(/its register counted .* download .* again/);
+
+  lane.write('d/flat-2026-06.csv', writeBoth({ flow }));
+  lane.write('d/flat-2026-07.csv', writeBoth({ flow, hours: [JUNE, BOTH] }));
   expect(lane.read(undefined, '2026-07').stop).toMatch(/7\.000 kWh less.*--month 2026-06 --revise/);
-  expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([TRUE_WH, 297_680]);
+  expect([await lane.book(), await lane.book(undefined, '2026-07')]).toEqual([juneWh, 297_680]);
 });
 
 it('does not stop for a transformer whose coarse register has hardly moved', async () => {

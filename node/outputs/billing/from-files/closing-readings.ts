@@ -1,6 +1,5 @@
 /** The books keep where each register stood at a month's end, so that the next close can check what was billed on trust. */
 import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
-import { MAX_IDLE_WH } from '../../../inputs/meter-exports/register-gaps.ts';
 import { computeCapacityWh, type MeterRegister } from '../../../inputs/meter-exports/register-steps.ts';
 import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
@@ -80,13 +79,7 @@ export function listClosingReadings(month: BilledMonth): ClosingReading[] {
       ? earlier.laterWh + sumBilledWh(month, flow, startMs, endMs)
       : sumBilledWh(month, flow, atMs, endMs);
 
-    const closing = { register: key, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
-
-    const gap = flow.counted?.find((own) => own.startMs < endMs && flow.span.startMs < own.endMs);
-    if (gap === undefined) return closing;
-
-    const fromMs = Math.max(gap.startMs, flow.span.startMs);
-    return { ...closing, counted: { fromMs, wh: measure(flow.series!, fromMs, endMs).wh } };
+    return { register: key, readingWh: Math.round(wh), atMs: earlier?.atMs ?? atMs, laterWh };
   });
 }
 
@@ -123,23 +116,13 @@ function findUnbilledWh(
   return isNewMeter || Math.abs(unbilledWh) <= toleranceWh ? 0 : Math.round(unbilledWh);
 }
 
-/** A register that ran ahead of its values may be put right in the next month. Negative: the energy that it took back. */
-function findRetractedWh({ period }: BilledMonth, { series }: Flow, { counted }: ClosingReading): number {
-  if (counted === undefined) return 0;
-
-  const { wh, coveredMs } = measure(series!, counted.fromMs, period.startMs);
-  const isRetracted = coveredMs === period.startMs - counted.fromMs && counted.wh - wh >= MAX_IDLE_WH;
-  return isRetracted ? wh - counted.wh : 0;
-}
-
 /** Compares each register's opening reading with the closing one of the month before. */
 export function listMismatches(month: BilledMonth): Mismatch[] {
   return listRegisters(month).flatMap(({ flow, register, key, subject }) => {
     const closing = month.previous.find((own) => own.register === key);
     if (closing === undefined || flow.span.startMs > month.period.startMs) return [];
 
-    const unbilledWh =
-      findUnbilledWh(month, flow, register, closing) || findRetractedWh(month, flow, closing);
+    const unbilledWh = findUnbilledWh(month, flow, register, closing);
     const neededMs = Math.max(closing.atMs, month.period.startMs - SHORTEST_MONTH_MS);
     return unbilledWh === 0 ? [] : { subject, unbilledWh, isAtHand: register.moves[0]!.atMs <= neededMs };
   });

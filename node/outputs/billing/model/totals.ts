@@ -114,8 +114,6 @@ export interface ClosingReading {
   readonly atMs: number;
   /** The energy that was billed from then to the month's end. */
   readonly laterWh: number;
-  /** Set if the month billed a gap by this register: the gap's start, and the energy from then to the month's end. */
-  readonly counted?: { readonly fromMs: number; readonly wh: number };
 }
 
 export interface PeriodTotals {
