@@ -151,6 +151,19 @@ describe('doctor', () => {
     expect(await states()).toEqual(['settings bad']);
   });
 
+  it.each([
+    ['{', 'or delete it'],
+    ['{"added":["hub"],"bans":[]}', 'remove it from peers.json'],
+  ])('reports the peers file %s, which stops a start', async (text, remedy) => {
+    await init();
+    writeFileSync(dataFolder(place().dataDir).peers, text);
+
+    const findings = await checkStart(place(), checkFolder(place()));
+    expect(findings.filter(({ state }) => state === 'bad')).toMatchObject([
+      { remedy: expect.stringContaining(remedy) },
+    ]);
+  });
+
   it('finds programs in PATH and beside it', () => {
     const bin = join(dir, 'bin');
     mkdirSync(bin);

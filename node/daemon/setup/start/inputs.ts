@@ -8,6 +8,8 @@ import { readOwnHome } from '../../../inputs/community/own-home.ts';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import type { MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { openPeersFile } from '../../../inputs/config/peers-file.ts';
+import { loadChoices } from '../../../platform/p2p/peers/choices.ts';
 import { readSealedFile } from '../../roles/member/sealed-orders.ts';
 import { readHouseholdFile } from '../../roles/metering/household-file.ts';
 import { meterSources, readBrokerPassword } from '../../roles/metering/metering.ts';
@@ -44,6 +46,7 @@ export function listInputChecks(
 
   return [
     () => readAccepted(folder.checkpoints),
+    () => loadChoices(openPeersFile(folder.peers)),
     () => metering && meterSources(config, metering, null),
     () => metering && checkBrokerFiles(metering, root),
     () => checkPriceServices(config, root),

@@ -98,6 +98,7 @@ export function listFirstNeeds(folder: DataFolder): Need[] {
     needFile(folder.dropped),
     needFile(folder.reorgs),
     needFile(folder.checkpoints),
+    needFile(folder.peers),
     needFile(folder.token, 0),
     needReplaceable(folder.running),
     ...[folder.token, folder.running, ...(existsSync(folder.log) ? [] : [folder.log])].flatMap(
