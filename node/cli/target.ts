@@ -149,7 +149,7 @@ async function probe(url: string, token: string | null = null): Promise<{ peerId
 }
 
 /** The address may be a stranger's, so it gets the folder's read key only if it asks for one, and never the token. */
-async function askPeerId(url: string, dataDir: string): Promise<string | null> {
+export async function askPeerId(url: string, dataDir: string): Promise<string | null> {
   let answer = await probe(url);
   if (answer?.peerId === null) answer = await probe(url, loadReadKey(dataFolder(dataDir).readKey));
   return answer?.peerId ?? null;

@@ -1,6 +1,7 @@
 /** A running node's local interfaces: the RPC server with its subscriptions, the dashboard and the running file. */
 
 import { rmSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { readingWindow } from '../../chain/market/windows.ts';
 import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
@@ -89,7 +90,7 @@ function recordSolar({ access, folder, log }: ServeOptions): (() => void) | unde
 function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile): void {
   // Outside a local testnet the folder may be a container's volume, which looks like a copy from the host.
   const identity = access.config.lab === null ? undefined : identifyFolder(folder.root);
-  writeFileAtomic(folder.running, `${JSON.stringify({ ...running, folder: identity })}\n`);
+  writeFileAtomic(folder.running, `${JSON.stringify({ ...running, host: hostname(), folder: identity })}\n`);
 }
 
 /** Tells commands, the log and the terminal where the node listens. */

@@ -19,7 +19,8 @@ async function startMarkedNode(options: StartOptions): Promise<NodeControl> {
   const isAlone = await setMark(folder.root, 'held');
   if (!isAlone && awaitsAdmission(folder)) throw lockedError(folder.root);
 
-  if (isAlone && existsSync(folder.stopRequest)) rmSync(folder.stopRequest, { force: true });
+  // An interrupted `stop` leaves its request behind. One that still waits writes it again.
+  if (existsSync(folder.stopRequest)) rmSync(folder.stopRequest, { force: true });
   const poll = setInterval(() => existsSync(folder.stopRequest) && options.onShutdown(), STOP_POLL_MS);
   const node = await startNode(options).finally(() => clearInterval(poll));
 
@@ -45,9 +46,15 @@ export async function startWatchedNode(
     unwatch();
     await clearMark(options.dataDir, 'held');
   };
+
+  // A second stop would find nothing left to close, and free the folder before the first has ended.
+  let stopping: Promise<void> | undefined;
   const addRelease = (node: NodeControl): NodeControl => ({
     ...node,
-    stop: () => node.stop().finally(release),
+    stop() {
+      stopping ??= node.stop().finally(release);
+      return stopping;
+    },
   });
 
   try {

@@ -11,6 +11,8 @@ const RunningFile = z.object({
   /** Multiaddresses with the peer id. */
   p2p: z.array(z.string()),
   pid: z.int(),
+  /** The name of the computer or container. */
+  host: z.string().optional(),
   startedMs: z.int(),
   peerId: z.string(),
 });

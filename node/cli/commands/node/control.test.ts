@@ -1,10 +1,11 @@
 /** `stop`, `logs` and `log-level`, and the wait for a start. This process stands in for the node's. */
-import { existsSync } from 'node:fs';
+import { cpSync, existsSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { clearMark, hasMark, pauseStart, setMark } from '../../../inputs/config/folder-marks.ts';
-import { ask, failWith, markRunning, runWithNodes } from '../../testing/fake-node.ts';
+import { ask, failWith, markRunning, NODE_URL, runWithNodes } from '../../testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from '../../testing/sandbox.ts';
 
 beforeEach(enterSandbox);
@@ -68,14 +69,44 @@ describe('stop', () => {
 
   it('does not stop the original of a copied folder', async () => {
     writeFiles({ 'copy/node.json': {} });
-    for (const dir of ['home', 'copy']) markRunning(dir);
-    await setMark('home', 'held');
+    markRunning('home');
+    cpSync('home/running.json', 'copy/running.json');
 
     const node_info = { dataDir: resolve('home'), peerId: 'home' };
     expect(await runWithNodes('stop --data-dir copy', { node_info })).toMatchObject({
       out: `No node is running in ${resolve('copy')}.\n`,
       calls: [],
     });
+  });
+
+  it.each([
+    ['nothing answers', failWith('NODE_UNREACHABLE')],
+    ['a private node has its port', failWith('RPC_UNAUTHORISED')],
+    ['an open node has its port', { peerId: 'other' }],
+  ])('finds the folder of a killed node free if %s, but not that of a container', async (_, node_info) => {
+    const stopOn = (host) => {
+      writeFiles({
+        'home/running.json': { url: NODE_URL, p2p: [], pid: 1, host, startedMs: 0, peerId: 'home' },
+      });
+      return runWithNodes('stop --data-dir home', { node_info });
+    };
+
+    const out = `No node is running in ${resolve('home')}.\n`;
+    expect(await stopOn(hostname())).toMatchObject({ code: 0, calls: [], out });
+    expect(await stopOn('a-container')).toMatchObject({ code: 3, calls: [], out: '' });
+  });
+
+  it("stops a container's node at its address", async () => {
+    markRunning('home');
+    let isUp = true;
+    const { code, calls } = await runWithNodes('stop --data-dir home', {
+      node_info: () => (isUp ? { dataDir: resolve('inside'), peerId: 'home' } : failWith('NODE_UNREACHABLE')),
+      node_shutdown() {
+        isUp = false;
+      },
+    });
+
+    expect([code, calls]).toEqual([0, [['node_shutdown', {}]]]);
   });
 
   it('waits for a remote node until it no longer answers', async () => {

@@ -1,19 +1,22 @@
 /** Implements `wattmesh stop`; loaded on demand. */
 import { existsSync, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../../daemon/rpc/client-pool.ts';
+import { writeAsOwner } from '../../../daemon/setup/as-owner.ts';
 import { findOwningTestnet } from '../../../inputs/community/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { identifyFolder } from '../../../inputs/config/folder-identity.ts';
 import { hasMark } from '../../../inputs/config/folder-marks.ts';
-import { readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
+import { type RunningFile, readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { hasCode, WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { findNode, requireNodeFolder } from '../../target.ts';
+import { askPeerId, findNode, requireNodeFolder, type Target } from '../../target.ts';
 
 const POLL_MS = 50;
 
@@ -79,7 +82,7 @@ async function stopInFolder(dataDir: string, options: NodeOptions): Promise<stri
       if (!(await isInUse(dataDir))) return false;
 
       isAsked ||= await askToStop(dataDir, options);
-      if (!isAsked && !existsSync(stopRequest)) writeFileAtomic(stopRequest, '');
+      if (!isAsked && !existsSync(stopRequest)) writeAsOwner(dataDir, () => writeFileAtomic(stopRequest, ''));
       return true;
     });
   } finally {
@@ -89,13 +92,9 @@ async function stopInFolder(dataDir: string, options: NodeOptions): Promise<stri
 }
 
 /** The node may be in a container or on another computer, where its folder cannot be watched. */
-async function stopAtAddress(options: NodeOptions, namedDir: string | null): Promise<string> {
-  const { client, url } = await findNode(options, { ownByDefault: true });
+async function stopAtAddress({ client, url }: Target, options: NodeOptions): Promise<string> {
   const { dataDir, peerId } = await client.call('node_info');
   const isLocal = readRunningFile(dataDir)?.peerId === peerId && (await hasMark(dataDir, 'held'));
-
-  // The copy of a running node's folder has the address and the token of the original.
-  if (isLocal && namedDir !== null) return describeStopped(namedDir);
   if (isLocal) requireNoTestnet(dataDir);
 
   await client.call('node_shutdown');
@@ -105,26 +104,41 @@ async function stopAtAddress(options: NodeOptions, namedDir: string | null): Pro
   return isLocal ? `Stopped the node in ${dataDir}.` : `The node at ${url} has stopped answering.`;
 }
 
+/** A folder with a running file but no mark is a killed node's, a container's, or the copy of a running node's. */
+async function stopUnmarked(dataDir: string, running: RunningFile, options: NodeOptions): Promise<string> {
+  const target = await findNode(options, { ownByDefault: true });
+
+  // Another node may have taken the port of a killed one.
+  if ((await askPeerId(target.url, dataDir)) !== running.peerId) {
+    if (running.host === hostname()) return describeStopped(dataDir);
+
+    throw new WattmeshError({
+      code: 'NODE_NONE',
+      message: `no node answers for ${dataDir}, but it may run in a container or on another computer`,
+      remedy: "stop it there, with the tool that started it; a killed node's folder is free",
+    });
+  }
+
+  // A copy has the address and the token of its original.
+  const { dataDir: used } = await target.client.call('node_info');
+  const isCopy =
+    readRunningFile(used)?.peerId === running.peerId &&
+    identifyFolder(used).inode !== identifyFolder(dataDir).inode;
+  return isCopy ? describeStopped(dataDir) : stopAtAddress(target, options);
+}
+
 async function stopSelected(options: NodeOptions): Promise<string> {
   if (options.node !== undefined) refuseTestnetNode(options.node, options.dir);
 
   const isAddressed = options.rpc || (process.env.WATTMESH_RPC && options['data-dir'] === undefined);
-  if (isAddressed) return stopAtAddress(options, null);
+  if (isAddressed) return stopAtAddress(await findNode(options, { ownByDefault: true }), options);
 
   const dataDir = requireNodeFolder(options, 'run: wattmesh testnet down');
   requireNoTestnet(dataDir);
-
   if (await isInUse(dataDir)) return stopInFolder(dataDir, options);
-  if (readRunningFile(dataDir) === null) return describeStopped(dataDir);
 
-  const message = await unlessGone(stopAtAddress(options, dataDir));
-  if (message !== null) return message;
-
-  throw new WattmeshError({
-    code: 'NODE_NONE',
-    message: `no node answers for ${dataDir}: it was killed, or runs in a container`,
-    remedy: "a killed node's folder is free; stop a container with the tool that started it",
-  });
+  const running = readRunningFile(dataDir);
+  return running === null ? describeStopped(dataDir) : stopUnmarked(dataDir, running, options);
 }
 
 export async function stop(options: NodeOptions): Promise<void> {
