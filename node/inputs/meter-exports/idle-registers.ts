@@ -18,16 +18,6 @@ const MAX_DIGIT_WH = 1000;
 export const findFirstReadingWh = (column: Column): number | undefined =>
   namesRegister(column.name) ? trendOf(column).known[0]! * scaleOf(column.unit ?? 'kWh') : undefined;
 
-/** Whether the column has one and the same high reading in every row. */
-function isPlainlyIdle(file: ProfileFile, options: ProfileSource, column: Column): boolean {
-  const isChosen = (options.column ?? options.cumulative) !== undefined || column.statedBy === 'user';
-  if (isChosen || file.finerSheet) return false;
-
-  const { known, rises, falls } = trendOf(column);
-  const isStill = known.length >= MIN_STILL_READINGS && rises.length + falls === 0;
-  return isStill && (findFirstReadingWh(column) ?? 0) > MIN_REGISTER_WH && formOf(file, column) === 'energy';
-}
-
 /** Puts the reading before each zero in its place. */
 function withoutZeros(column: Column, firstReading: number): Column {
   let last = firstReading;
@@ -50,10 +40,8 @@ export function findQuietRegister(
   file: ProfileFile,
   options: ProfileSource,
   column: Column,
-  isSummand: boolean,
 ): QuietRegister | undefined {
   if (isPower(options.unit) || options.cumulative === false) return undefined;
-  if (!isSummand && isPlainlyIdle(file, options, column)) return { column, isIdle: true };
 
   // A portal's known layout says what its columns hold.
   const isEnergy = isPower(column.unit) || (file.layout.roles !== undefined && !file.layout.registers);
