@@ -209,7 +209,9 @@ describe('a file with empty cells that release 0.7.0 settled', () => {
 
     await expectToBook(['-0.10', '0.80'], '--recalculate');
     await propose(...file(), '--recalculate');
-    expect((await billing(1, 'cosign', at('next.tx'), ...file())).err).toMatch(STOP);
+    expect((await billing(1, 'cosign', at('next.tx'), ...file())).err).toMatch(
+      /error: .*2028-01.*if you agree, add --recalculate/s,
+    );
     await succeed(1, 'cosign', at('next.tx'), ...file(), '--recalculate');
     expect(await expectToBook(['0.00', '0.00'])).not.toContain('calculation');
   });

@@ -1,13 +1,14 @@
 /** Revisions of a June that an earlier calculation closed with 287.72 kWh, at 0.30. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
-import { kwh, startJune, use, writeImport, writeRows } from './testing/flat.ts';
+import { kwh, startJune, use, writeBoth, writeImport, writeRows } from './testing/flat.ts';
 
-async function closeEarlier(file = writeImport(use), settings = {}) {
+async function closeEarlier(file = writeImport(use), settings = {}, others = {}) {
   const lane = startJune(file, {}, settings);
+  for (const [name, text] of Object.entries(others)) lane.write(name, text);
   await appendEntry(
     lane.open().books,
     prepareIssue(lane.open(), { ...lane.read().totals, calculation: 6 }).issue,
@@ -79,9 +80,10 @@ it('names the estimate that gives the billed energy', async () => {
   );
   expect(revise({}, 'similar-days').stop.remedy).toContain('The billed energy returns with --estimate zero');
   expect(revise({}, 'zero')).toMatchObject(GOES_ON);
+  expect(revise().missing).toHaveLength(1);
 });
 
-it('estimates no zero for a billed meter that has no download, even in a recalculation', async () => {
+it('estimates no zero for a billed meter whose download has another id, even in a recalculation', async () => {
   const { at, write, revise } = await closeEarlier();
   write(
     'd/flat-2026-06.csv',
@@ -89,4 +91,46 @@ it('estimates no zero for a billed meter that has no download, even in a recalcu
   );
 
   expect(revise({ recalculate: true }, 'zero').errors).toEqual([expect.stringContaining('--update Flat')]);
+});
+
+it('estimates a meter whose download is lost, but only in a recalculation', async () => {
+  const members = ['flat', 'loft'].map((meter) => ({ name: meter, meter }));
+  const { at, revise } = await closeEarlier(
+    writeImport(use),
+    { members },
+    { 'd/loft.csv': writeImport(use) },
+  );
+  rmSync(at('d/loft.csv'));
+
+  expect(revise({}, 'zero').stop.remedy).toContain('"loft": import 287.720 kWh, now 0.000');
+  expect(revise({ recalculate: true }, 'zero')).toMatchObject({ errors: [], missing: [] });
+});
+
+it('only warns of a fault in readings that were billed, unless the month is recalculated', async () => {
+  const { change, revise } = await closeEarlier(writeBoth({ show: (wh) => kwh(wh / 5) }));
+  const fault = expect.stringContaining('"registerFactor"');
+
+  expect(revise()).toMatchObject({ ...GOES_ON, warnings: expect.arrayContaining([fault]) });
+  expect(revise({ recalculate: true }).errors).toEqual([fault]);
+
+  change({ members: [{ name: 'Flat', meter: 'flat', left: '2026-06-20' }] });
+  expect(revise()).toMatchObject(GOES_ON);
+});
+
+it('checks the days that a revision bills for the first time', async () => {
+  const { change, revise } = await closeEarlier(writeBoth({ show: (wh) => kwh(wh / 5) }), {
+    members: [{ name: 'Flat', meter: 'flat', left: '2026-06-20' }],
+  });
+  change({ members: [{ name: 'Flat', meter: 'flat' }] });
+
+  expect(revise().errors).toEqual([expect.stringContaining('"registerFactor"')]);
+});
+
+it('needs no estimate for a gap that was billed as measured zeros', async () => {
+  const writeFirstDays = (cell) => writeRows('Import (kWh)', (hour) => (hour < 48 ? cell : kwh(use(hour))));
+  const { write, revise } = await closeEarlier(writeFirstDays('0.000'));
+  write('d/flat-2026-06.csv', writeFirstDays(''));
+
+  expect(revise()).toMatchObject({ ...GOES_ON, missing: [] });
+  expect(revise({ recalculate: true }).missing).toHaveLength(1);
 });

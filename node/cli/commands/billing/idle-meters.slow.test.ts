@@ -257,7 +257,11 @@ describe('an estimate that changes only the amounts of other members', () => {
       estimatedAccounts: undefined,
     });
 
-    expect(await run('close', '--revise')).toMatchObject({ code: 5, err: STOPPED[0] });
+    expect(await run('close', '--revise')).toMatchObject({
+      code: 5,
+      err: expect.stringContaining('no longer give the amounts'),
+    });
+    expect(await run('close', '--revise', '--estimate=similar-days')).toMatchObject({ alreadyClosed: true });
   });
 });
 

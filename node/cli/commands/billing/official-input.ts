@@ -71,10 +71,8 @@ export function listOfficialInputs(args: OfficialOptions, own: readonly unknown[
 }
 
 /** The register, with the meter ids that the community file gives for its names. */
-function registerOf(args: OfficialOptions, { dataDir }: Target): Register {
-  const register = findRegister(args.register, dataDir);
-  if (args.community === undefined) return register;
-  const { members } = readCommunityFile(args.community).file;
+function addMeterIds(register: Register, file: CommunityFile | null): Register {
+  const members = file?.members ?? [];
   const metersOf = (name: string): string[] =>
     members.flatMap((member) => (member.name.normalize() === name.normalize() ? (member.meter ?? []) : []));
   return new Map(
@@ -92,6 +90,7 @@ interface MeterReading {
 interface Membership {
   readonly period: Period;
   readonly register: Register;
+  readonly file: CommunityFile | null;
   /** By member id, in W. */
   readonly connections: ReadonlyMap<string, number>;
 }
@@ -110,9 +109,11 @@ const findEntry = (file: CommunityFile | null, register: Register, id: string) =
   file?.members.find(({ name }) => name.normalize() === register.get(id)?.name.normalize());
 
 /** `args.member` is the member's id. */
-function readMeters(args: OfficialOptions, { period, register, connections }: Membership): MeterReading {
+function readMeters(
+  args: OfficialOptions,
+  { period, register, file, connections }: Membership,
+): MeterReading {
   if (!args.files?.length) return { meters: new Map(), sources: new Map(), notices: [], guesses: [] };
-  const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const log = new ReadingLog();
   const reader = new ProfileReader({
     log,
@@ -152,17 +153,16 @@ function readPrices(args: OfficialOptions) {
 }
 
 function checkMonth(
-  args: OfficialOptions,
-  { register, connections }: Membership,
+  { register, file, connections }: Membership,
   reading: MeterReading & ReturnType<typeof readPrices>,
   { settled }: MonthSettlement,
 ): { text: string; isError: boolean }[] {
-  const file = args.community === undefined ? null : readCommunityFile(args.community).file;
   const isStated = (id: string) => findEntry(file, register, id)?.connectionKw !== undefined;
 
-  const implausible = checkMeters(reading.meters, settled)
-    .filter(({ kind }) => kind !== 'beyond-connection')
-    .map((finding) => ({ text: findingText(finding), isError: finding.severity === 'error' }));
+  const implausible = checkMeters(reading.meters, settled).map((finding) => ({
+    text: findingText(finding),
+    isError: finding.severity === 'error',
+  }));
   const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
   const findings = [...guessed.map((text) => ({ text, isError: true })), ...implausible];
   if (settled.basis.calculation === LATEST_CALCULATION) return findings;
@@ -183,7 +183,9 @@ export async function readOfficialFiles(
   const { client } = node;
   if (!args.files?.length && args.prices === undefined && args.month === undefined)
     throw usageError('there are no official data', "name the grid operator's export, or add --prices FILE");
-  const [register, billingDir] = [registerOf(args, node), billingDirOf(args.books, node)];
+  const file = args.community === undefined ? null : readCommunityFile(args.community).file;
+  const register = addMeterIds(findRegister(args.register, node.dataDir), file);
+  const billingDir = billingDirOf(args.books, node);
   const getPeriod = async (month: string | undefined): Promise<Period> => {
     const period = await client.call('billing_getPeriod', { month });
     return { ...period, finalUntilStep: Math.min(period.finalUntilStep, untilStep) };
@@ -194,7 +196,7 @@ export async function readOfficialFiles(
     args.files?.length && args.member
       ? (await client.call('prosumer_get', { id: args.member })).id
       : undefined;
-  const membership = { period: asked, register, connections: await readConnections(node) };
+  const membership = { period: asked, register, file, connections: await readConnections(node) };
   const reading = { ...readMeters({ ...args, member }, membership), ...readPrices(args) };
   const { meters, notices, guesses, prices, doubts } = reading;
   if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);
@@ -211,9 +213,7 @@ export async function readOfficialFiles(
       ...options,
       ownDir: billingDirOf(undefined, node),
     });
-    const findings = months
-      .slice(0, periods.length)
-      .flatMap((own) => checkMonth(args, membership, reading, own));
+    const findings = months.slice(0, periods.length).flatMap((own) => checkMonth(membership, reading, own));
     const errors = findings.filter(({ isError }) => isError).map(({ text }) => text);
 
     return {

@@ -103,6 +103,16 @@ it("asks for a layout's unit until an entry gives it, but not after an invoice",
   expect(read({}, JULY).asked).toEqual([]);
 });
 
+it('asks for no unit because the download of another direction is missing', async () => {
+  const { read, write, bookGuess } = start(
+    writeRows('Bezug,Einspeisung', (hour) => `${kwh(use(hour))},${kwh(sun(hour))}`),
+  );
+  await bookGuess();
+
+  write('d/flat-2026-06.csv', writeValues('Bezug', use, [JUNE, BOTH]));
+  expect(read({}, JULY).asked).toEqual([]);
+});
+
 it('stops without billing.model only while the books are empty', async () => {
   const { open, bookGuess } = start(writeImport(use), {}, { billing: {} });
   expect(checkModel(open())).toMatchObject([{ level: 'stop' }]);

@@ -50,7 +50,9 @@ export function requireBookable(
       remedy: 'nothing was booked; correct the files or the register',
     });
 
-  const change = months.find((entry) => entry.change)?.change;
+  // Another --month would give a co-signer other postings than the proposed ones.
+  const found = months.find((entry) => entry.change)?.change;
+  const change = found && !isProposing ? { ...found, remedy: 'if you agree, add --recalculate' } : found;
   const obstacle = change ?? overlap ?? (supersede ? null : months.find((entry) => entry.obstacle)?.obstacle);
   if (obstacle)
     throw new WattmeshError({

@@ -65,9 +65,9 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
     return [{ name, hasBattery: true, flows: { import: official.import, export: official.export } }];
   });
 
-  // `listGuessedAmounts` stops at an import that follows the sun, unless an option confirms it.
+  // `listGuessedAmounts` judges these two.
   const findings = checkPlausibility(members, month.period.timeZone, findBilledTime(month));
-  return findings.filter(({ kind }) => kind !== 'solar-import');
+  return findings.filter(({ kind }) => kind !== 'beyond-connection' && kind !== 'solar-import');
 }
 
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({

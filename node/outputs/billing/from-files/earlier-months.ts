@@ -1,4 +1,5 @@
 /** Guards the months of earlier calculations, whose files this release may read otherwise than they were billed. */
+import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -8,8 +9,9 @@ import { describeEnergyChange } from '../energy-change.ts';
 import { isUnchanged } from '../invoices/content.ts';
 import { findLatestInvoices, type IssueRequest, prepareIssue } from '../invoices/issue.ts';
 import { type Invoice, isCancellation } from '../model/invoice.ts';
-import type { MonthData, PeriodTotals } from '../model/totals.ts';
-import type { BilledMember } from './checks.ts';
+import type { Energy, MonthData, PeriodTotals } from '../model/totals.ts';
+import { type BilledMember, missingLines } from './checks.ts';
+import { clipToDays } from './members.ts';
 import type { Estimate } from './readings.ts';
 
 /** Calculates the month again, with the command's own estimate unless another is given. */
@@ -21,8 +23,8 @@ type Billed = ReadonlyMap<string, Invoice>;
 /** Above any meter, so that no power is too high. */
 const LARGEST_CONNECTION_KW = 100_000;
 
-/** Undefined if the files or the community file allow no result. The revision itself has reported its own errors. */
-function tryReading(read: () => PeriodTotals): PeriodTotals | undefined {
+/** For a calculation that is only compared with the one that was asked for. Undefined if the files allow no result. */
+export function tryReading<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
@@ -30,6 +32,9 @@ function tryReading(read: () => PeriodTotals): PeriodTotals | undefined {
     throw error;
   }
 }
+
+const hasSameFlows = (billed: Energy, now: Energy): boolean =>
+  billed.importWh === now.importWh && billed.exportWh === now.exportWh;
 
 const withFile = (request: IssueRequest, keys: Partial<CommunityFile>): IssueRequest => ({
   ...request,
@@ -108,9 +113,7 @@ function findRestoringSettings(
   const isRestored = (own: PeriodTotals | undefined, name: string) => {
     const invoice = billed.get(accountKey(members.find((member) => member.name === name)!));
     const member = own?.members.find((other) => other.name === name);
-    return (
-      member !== undefined && member.importWh === invoice?.importWh && member.exportWh === invoice.exportWh
-    );
+    return invoice !== undefined && member !== undefined && hasSameFlows(invoice, member);
   };
   const changed = totals.members.map(({ name }) => name).filter((name) => !isRestored(totals, name));
 
@@ -162,13 +165,29 @@ export function findChange(request: IssueRequest, data: MonthData, read: ReadTot
   };
 }
 
-/** An estimate would bill nothing for a member whose meter this release calls by another id. */
-export function listLostMeters(members: readonly BilledMember[]): string[] {
-  return members.flatMap(({ entry, kept, flows, formatUpdate }) => {
-    const isLost =
-      kept && kept.importWh + kept.exportWh > 0 && flows.every(({ series }) => series === undefined);
-    return isLost
-      ? `"${entry.name}": no download has the meter that ${kept.number} billed; add it. If a warning names that meter by another id, set that as "meter", and add ${formatUpdate()}`
-      : [];
+/**
+ * What only warns once `findChange` has found nothing: the faults of days that were billed already, and gaps where an
+ * earlier release read zeros.
+ */
+export function listExcused(
+  members: readonly BilledMember[],
+  totals: PeriodTotals,
+  timeZone: string,
+): string[] {
+  return members.flatMap((member, i) => {
+    const { kept, span, faults } = member;
+    if (kept === undefined || !isDeepStrictEqual(clipToDays(span, kept, timeZone), span)) return [];
+
+    const hadZeros = kept.estimate === null && hasSameFlows(kept, totals.members[i]!);
+    return hadZeros ? [...faults, ...missingLines([member], timeZone)] : faults;
   });
+}
+
+/** An estimate would bill nothing for a meter that this release calls by another id. */
+export function listLostMeters(members: readonly BilledMember[], totals: PeriodTotals): string[] {
+  return members.flatMap(({ entry, kept, flows, formatUpdate }, i) =>
+    kept && !hasSameFlows(kept, totals.members[i]!) && flows.some(({ series }) => series === undefined)
+      ? `"${entry.name}": no download has a meter that ${kept.number} billed, and another download is not billed. If that is its own, set that id as "meter", and add ${formatUpdate()}. Otherwise add its download, or move the other out of the folder`
+      : [],
+  );
 }

@@ -1,5 +1,4 @@
 /** Checks a month against the closed months beside it, so that a register's energy is billed once. */
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { listIssues } from '../books/journal.ts';
@@ -13,6 +12,7 @@ import {
   listMismatches,
   type Mismatch,
 } from './closing-readings.ts';
+import { tryReading } from './earlier-months.ts';
 import type { Estimate } from './readings.ts';
 
 export interface MonthEdges {
@@ -53,17 +53,14 @@ function demandRevision(
   // Without its files a month counts as zero, which is no change for a meter that was billed as idle.
   if (!mismatches.every(({ isAtHand }) => isAtHand)) return demands;
 
-  try {
-    for (const estimate of ['similar-days', 'zero'] as const) {
-      const { edges, errors, totals } = recalculate(request, previous, estimate);
-
-      // A long outage began in a month before that one, which must be revised first.
-      if (edges.errors.length > 0) return edges.errors;
-      if (errors.length === 0 && prepareIssue(request, totals).issue.invoices.length === 0) return [];
-    }
-  } catch (error) {
+  for (const estimate of ['similar-days', 'zero'] as const) {
     // The revision itself will say what is wrong with that month's files.
-    if (!(error instanceof WattmeshError)) throw error;
+    const data = tryReading(() => recalculate(request, previous, estimate));
+    if (data === undefined) break;
+
+    // A long outage began in a month before that one, which must be revised first.
+    if (data.edges.errors.length > 0) return data.edges.errors;
+    if (data.errors.length === 0 && prepareIssue(request, data.totals).issue.invoices.length === 0) return [];
   }
   return demands;
 }

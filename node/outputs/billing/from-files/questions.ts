@@ -36,6 +36,7 @@ function agreesWith(invoice: Invoice, { meters }: MonthMember, flows: readonly F
   const isBilled = (id: string) => invoice.meters.some((other) => isSameMeter(id, other));
   const named = meters ?? (invoice.meters.length === 0 ? [] : flows.filter(({ meter }) => meter !== ''));
   if (!named.every(({ meter }) => isBilled(meter))) return false;
+  if (!flows.some(({ guess }) => guess)) return true;
 
   return (['importWh', 'exportWh'] as const).every((side) => {
     const own = flows.filter((flow) => flow.series !== undefined && sideOf(flow) === side);
