@@ -106,6 +106,17 @@ it('estimates a meter whose download is lost, but only in a recalculation', asyn
   expect(revise({ recalculate: true }, 'zero')).toMatchObject({ errors: [], missing: [] });
 });
 
+it('needs only a recalculation for a corrected direction', async () => {
+  const { change, revise } = await closeEarlier(writeRows('Messwert in kWh', (hour) => kwh(use(hour))));
+  change({ meterDirections: [{ export: ['flat'] }] });
+
+  expect(revise().stop.remedy).toContain('export 0.000 kWh, now 287.720');
+  expect(revise({ recalculate: true })).toMatchObject({
+    missing: [],
+    totals: { members: [{ importWh: 0, exportWh: 287_720, estimate: null }] },
+  });
+});
+
 it('only warns of a fault in readings that were billed, unless the month is recalculated', async () => {
   const { change, revise } = await closeEarlier(writeBoth({ show: (wh) => kwh(wh / 5) }));
   const fault = expect.stringContaining('"registerFactor"');

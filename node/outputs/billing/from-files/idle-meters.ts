@@ -18,7 +18,7 @@ import {
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { describeUnclearSeries, listUnclearSeries, UNCLEAR_REMEDY } from '../unclear-columns.ts';
-import { type Flow, isDraw, nameFlow } from './meters.ts';
+import { type Flow, isDraw, measureWh, nameFlow } from './meters.ts';
 
 const holdsOneValue = ({ wh }: Series): boolean =>
   wh.length > 1 && wh.every((value) => Math.abs(value - wh[0]!) <= ROUNDING_WH);
@@ -150,9 +150,8 @@ export function checkUnclearFlows(flows: readonly Flow[], warn: Warn): string[] 
     const [flat] = billed;
     if (flat === undefined) return [];
 
-    const { wh } = measure(flow.series!, flow.span.startMs, flow.span.endMs);
     warn(
-      `the ${nameFlow(flow)} is ${withKwh(flat.wh[0]!)} in every row, beside a register that stands still, and is billed as ${withKwh(wh)} of energy; if it is a meter reading, set "cumulative" to true for its file in "fileChoices"`,
+      `the ${nameFlow(flow)} is ${withKwh(flat.wh[0]!)} in every row, beside a register that stands still, and is billed as ${withKwh(measureWh(flow))} of energy; if it is a meter reading, set "cumulative" to true for its file in "fileChoices"`,
     );
     return [];
   });

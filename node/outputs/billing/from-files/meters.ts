@@ -20,11 +20,13 @@ import type { MeterRegister } from '../../../inputs/meter-exports/register-steps
 import {
   type Channel,
   type FileSeries,
+  measure,
   type Period,
   periodOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
 export interface Flow {
@@ -59,6 +61,9 @@ export const nameFlow = ({ channel, meter }: Flow): string =>
   meter === '' ? channel : `${channel} of meter ${meter}`;
 
 export const isDraw = ({ channel }: Flow): boolean => channel === 'import' || channel === 'load';
+
+export const measureWh = ({ series, span }: Flow): number =>
+  series ? measure(series, span.startMs, span.endMs).wh : 0;
 
 const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   channel,
@@ -243,7 +248,7 @@ export function folderFlows(
     });
   };
 
-  const byMember = billed.map(({ index, entry, span, meters: held, expects }) => {
+  const byMember = billed.map(({ index, entry, span, meters: held, kept, expects }) => {
     const spans = (isFoundByName(source, meters, entry) ? null : held)?.map((dates) => ({
       id: dates.meter,
       ...clipToDays(span, dates, source.file.timeZone),
@@ -253,6 +258,10 @@ export function folderFlows(
 
     const flows = billable(wanted.flatMap(({ id, ...own }) => flowsOf(entry, id, own)));
     checkMeasured(source, index, flows);
+
+    // If all the billed energy is there, a direction was corrected, and no download is missing.
+    if (kept && sumBy(flows, measureWh) === kept.importWh + kept.exportWh) return flows;
+
     const lacks = (...channels: Channel[]) =>
       flows.every(({ channel, series }) => series && !channels.includes(channel));
     if (expects.export && lacks('export', 'pv')) flows.push(absent('export', span));

@@ -6,7 +6,7 @@ import {
   type MeterDirections,
 } from '../../../inputs/community/file/meter-directions.ts';
 import { writeChoice } from '../../../inputs/community/file/save-choice.ts';
-import { measure, overlaps, periodOf } from '../../../inputs/meter-exports/series.ts';
+import { overlaps, periodOf } from '../../../inputs/meter-exports/series.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { groupBy } from '../../../platform/util/maps.ts';
 import { addMonths } from '../../../platform/util/time.ts';
@@ -16,7 +16,7 @@ import type { Books } from '../books/journal.ts';
 import { findLatestInvoices } from '../invoices/issue.ts';
 import type { Invoice } from '../model/invoice.ts';
 import type { MonthMember } from './members.ts';
-import type { Flow } from './meters.ts';
+import { type Flow, isDraw, measureWh } from './meters.ts';
 
 /** A meter and its flows. Those of an undirected meter have a `guess`. */
 export interface AskedMeter {
@@ -26,10 +26,7 @@ export interface AskedMeter {
   readonly isKnown: boolean;
 }
 
-const measureWh = ({ series, span }: Flow): number =>
-  series ? measure(series, span.startMs, span.endMs).wh : 0;
-
-const sideOf = ({ channel }: Flow) => (channel === 'import' || channel === 'load' ? 'importWh' : 'exportWh');
+const sideOf = (flow: Flow) => (isDraw(flow) ? 'importWh' : 'exportWh');
 
 /** Whether an invoice billed the member's meters, and in the directions in which they are read now. */
 function agreesWith(invoice: Invoice, { meters }: MonthMember, flows: readonly Flow[]): boolean {
@@ -95,16 +92,17 @@ const listLayoutsWithoutUnit = ({ byFile = [], span }: Flow): string[] =>
     ({ series, origin }) => (overlaps(periodOf(series), span) && origin?.layoutWithoutUnit) || [],
   );
 
+const nameMeter = (id: string, member: string): string => (id === member ? id : `${id} ("${member}")`);
+
 function describeDirection(meter: AskedMeter): string {
   const { id, isPaired } = findGuess(meter)!;
   const flows = meter.flows.filter(({ guess }) => guess);
-  const name = id === meter.member ? id : `${id} ("${meter.member}")`;
 
   const totals = flows
     .map((flow) => `${withKwh(measureWh(flow))} that look like ${flow.channel}`)
     .join(', and ');
   const hint = '; list it if that is right, or else name its columns in "fileChoices"';
-  return `  ${name}: ${totals}${isPaired ? hint : ''}`;
+  return `  ${nameMeter(id, meter.member)}: ${totals}${isPaired ? hint : ''}`;
 }
 
 /** `answerWith` says how the list of the meters that feed in is given. */
@@ -123,7 +121,7 @@ export function askUnits(meters: readonly AskedMeter[]): string[] {
     (isKnown ? [] : flows).flatMap((flow) =>
       [...new Set(listLayoutsWithoutUnit(flow))].map((layout) => ({
         layout,
-        total: `    ${flow.meter && `${flow.meter} `}("${member}"): ${withKwh(measureWh(flow))}, if the values are in kWh`,
+        total: `    ${nameMeter(flow.meter || member, member)}: ${withKwh(measureWh(flow))}, if the values are in kWh`,
       })),
     ),
   );
