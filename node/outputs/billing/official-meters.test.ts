@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ProfileReader } from '../../inputs/meter-exports/reader.ts';
 import { totalWh } from '../../inputs/meter-exports/series.ts';
+import { listGuessedAmounts } from './final/official-files.ts';
 import { officialData } from './final/official-steps.ts';
 import { assignMeters } from './official-meters.ts';
 
@@ -78,4 +79,40 @@ it("replaces a record's values wherever a file has rows, even empty ones at its 
 
   expect(settle(false)).toEqual({ ...booked, import: [7, 1000, 2000, 7, 7, 7] });
   expect(settle(true)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
+});
+
+it('judges a file only for the days on which the member is billed for its meter', () => {
+  const [startMs, stepMs] = [Date.UTC(2026, 5, 1), 86_400_000];
+  let registerWh = 5_000_000;
+  const rows = Array.from({ length: 6 * 24 }, (_, hour) => {
+    const wh = 400 + (hour % 5) * 100;
+    registerWh += wh;
+    return [
+      new Date(Date.UTC(2026, 5, 1, hour + 1)).toISOString(),
+      registerWh / 1000,
+      wh / (hour < 48 ? 10_000 : 1000),
+    ];
+  });
+  const file = join(folder, 'tenth.csv');
+  writeFileSync(file, ['End,Meter reading (kWh),Import (kWh)', ...rows].join('\n'));
+  const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
+
+  function listFaults(firstDay, held = undefined) {
+    const choice = { member: 'p-0001', heldDuring: () => held, connections: new Map() };
+    const { byMember, sources } = assignMeters(meters, new Map(), choice);
+    const period = { calendarStartMs: startMs, stepMs, timeZone: 'UTC' };
+    const own = Array.from({ length: 6 }, (_, day) => (day < firstDay ? undefined : {}));
+    return listGuessedAmounts(
+      { meters: byMember, sources },
+      {
+        month: { period, fromStep: 0, untilStep: 6, recorded: { steps: [] } },
+        members: [{ id: 'p-0001', own }],
+      },
+      { onChain: new Map(), isStated: () => false },
+    );
+  }
+
+  expect(listFaults(0)).toEqual([expect.stringContaining('its register counted')]);
+  expect(listFaults(3)).toEqual([]);
+  expect(listFaults(0, { startMs: startMs + 3 * stepMs, endMs: Number.POSITIVE_INFINITY })).toEqual([]);
 });

@@ -104,25 +104,38 @@ function describeOverload(
   return `the ${name} reaches ${formatKw(computePowerW(highest))} at ${minuteText(highest.startMs, timeZone)}, more than its limit of ${formatKw(limitW)}; check --unit and --cumulative, and empty a false cell, so that the member's own reading counts. Only if the power is real, raise the connection with "regulator update-member ${member} --connection-w WATTS"`;
 }
 
+/** From a member's first step of the month to its last; empty if it has none. */
+function findMemberTime({ month, members }: SettledMonth, id: string): Interval {
+  const own = members.find((member) => member.id === id)?.own ?? [];
+  const at = (i: number) => stepStartMs(month.period, month.fromStep + i);
+  return { startMs: at(Math.max(0, own.findIndex(Boolean))), endMs: at(own.findLastIndex(Boolean) + 1) };
+}
+
 /** A co-signer has no books, so every meter counts as known from earlier months. */
-function listFileFaults(sources: OfficialSources, span: Interval, timeZone: string): string[] {
-  return [...sources].flatMap(([member, meters]) =>
-    meters.flatMap(({ channels }) => {
+function listFileFaults(sources: OfficialSources, settled: SettledMonth): string[] {
+  return [...sources].flatMap(([member, meters]) => {
+    const time = findMemberTime(settled, member);
+
+    return meters.flatMap(({ channels, held = time }) => {
+      const span = { startMs: Math.max(time.startMs, held.startMs), endMs: Math.min(time.endMs, held.endMs) };
+      if (span.startMs >= span.endMs) return [];
+
       const flows = DIRECTIONS.flatMap((channel) =>
         channels[channel] ? { ...channels[channel], channel, name: `${channel} of ${member}`, span } : [],
       );
-      const faults = flows.flatMap((flow) => describeFileFault(flow, timeZone) ?? []);
+      const faults = flows.flatMap((flow) => describeFileFault(flow, settled.month.period.timeZone) ?? []);
       return [...faults, ...askForRegisterDirection(flows, true)];
-    }),
-  );
+    });
+  });
 }
 
 /** The amounts that cannot be, or that would rest on a guess. */
 export function listGuessedAmounts(
   { meters, sources, unitDoubt }: OfficialReading,
-  { month }: SettledMonth,
+  settled: SettledMonth,
   { onChain, isStated }: Connections,
 ): string[] {
+  const { month } = settled;
   const time = findBilledTime(month);
   const problems = [...meters].flatMap(([member, official]) =>
     DIRECTIONS.flatMap((direction) => {
@@ -137,7 +150,7 @@ export function listGuessedAmounts(
     }),
   );
 
-  for (const fault of listFileFaults(sources, time, month.period.timeZone))
+  for (const fault of listFileFaults(sources, settled))
     problems.push(`${fault}. Name the community file with --community`);
 
   const needsPrices = month.recorded.steps.some(({ policy }) => followsWholesale(policy.tariff));
