@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
 
@@ -27,6 +28,20 @@ async function hashInputs({ values, paths }: CommandInputs): Promise<string> {
   }
 
   return hash.digest('hex');
+}
+
+/** Whether the node has answered a request with this id, and so will sign nothing for it. */
+export async function isIdUsed(client: Target['client'], id: string | undefined): Promise<boolean> {
+  if (id === undefined) return false;
+
+  // No request has this hash, so a used id gives a conflict.
+  try {
+    await client.call('regulator_getAnswer', { id, inputHash: '0'.repeat(64) });
+    return false;
+  } catch (error) {
+    if (error instanceof WattmeshError && error.code === 'REQUEST_ID_CONFLICT') return true;
+    throw error;
+  }
 }
 
 /** Returns the first answer if the command is a repetition, and the hash to sign with. Throws REQUEST_ID_CONFLICT. */

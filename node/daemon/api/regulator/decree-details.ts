@@ -20,7 +20,6 @@ import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { warnOfShortening } from '../../rpc/suspension-warning.ts';
 import { formatAnnouncement } from '../incentives.ts';
-import { LIFTED } from './decree-summary.ts';
 
 /** Formats a non-negative amount without rounding, in the community's currency. */
 export function formatExactAmount(state: StateStore, nanoEur: bigint): string {
@@ -99,7 +98,7 @@ function formatSuspension(state: StateStore, body: TransactionBody): string[] {
   const fields = formatFields(jsonOf(body.payload.value));
   const { member, untilStep } = payloadOf(body, 'suspend');
   const warning = warnOfShortening(accountName(member), state.member(member).suspendedUntilStep, untilStep);
-  return warning === null || untilStep === LIFTED ? fields : [...fields, warning];
+  return warning === null ? fields : [...fields, warning];
 }
 
 /** Formats a decree's effects as lines of text. For a policy, see `formatPolicyDetails`. */
