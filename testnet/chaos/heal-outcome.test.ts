@@ -69,9 +69,18 @@ describe('the outcome of healing', () => {
     expect(describeOutcome({ sides, losses, transactions: [], faults: [] }, []).slice(1)).toEqual([
       'Won:  n1',
       'Caught up without dropping a block: n3',
-      'Damage: n2 lost blocks 30 to 79',
-      'Damage: n2 took another branch',
+      'n2 lost blocks 30 to 79',
+      'n2 took another branch',
     ]);
+  });
+
+  it.each([
+    ['stop', 'stopped with the testnet, which ends all faults'],
+    ['save', 'restarted for a save'],
+  ])('names no loss of a split that a %s of the testnet ended', (type, text) => {
+    const split = { type: 'fault', nodes: [], text: 'partition' };
+    const earlier = [split, { type: 'loss', nodes: ['n3'], text: 'lost' }, { type, nodes: ['n3'], text }];
+    expect(findLosses([...earlier, split, { type: 'faultEnded', nodes: [], text: 'heal' }])).toEqual([]);
   });
 
   it('takes the sides of a one-way partition from their branches', () => {

@@ -101,8 +101,11 @@ export function compareSides(before: LabNetwork, after: LabNetwork): { sides: Si
 export function findLosses(events: readonly TestnetEvent[]): TestnetEvent[] {
   const isLinkFault = ({ type, fault, nodes }: TestnetEvent): boolean =>
     type === 'fault' && fault !== 'skew' && nodes.length === 0;
+  const endsLinkFaults = ({ type, text }: TestnetEvent): boolean =>
+    text === 'heal' || type === 'save' || text.startsWith('stopped with the testnet');
+
   const earlier = events.slice(0, events.findLastIndex(isLinkFault) + 1);
-  const healed = earlier.findLastIndex(({ text }) => text === 'heal');
+  const healed = earlier.findLastIndex(endsLinkFaults);
   const begun = events.findIndex((event, i) => i > healed && isLinkFault(event));
   return begun < 0 ? [] : events.slice(begun).filter(({ type, reorg }) => type === 'loss' || reorg?.wasLost);
 }
@@ -156,7 +159,7 @@ export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[
         .sort((a, b) => Number(b.won) - Number(a.won))
         .flatMap((side) => describeSide(side, losses)),
     );
-  for (const { nodes, text } of losses) lines.push(`Damage: ${listNames(nodes)} ${text}`);
+  for (const { nodes, text } of losses) lines.push(`${listNames(nodes)} ${text}`);
 
   if (droppedBlocks > 0) lines.push(`The dropped blocks held ${countOf(transactions.length, 'transaction')}`);
   for (const fate of ['mined again', 'expired', 'pending', 'unknown']) {
