@@ -39,6 +39,9 @@ import {
 import { withStatedPrices } from '../testnet-support/stated-prices.ts';
 import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
 
+/** Readers count a line of over 2 MiB as damage. Other nodes' journals link the blocks below these. */
+const MAX_ANCESTORS = 10_000;
+
 interface Host {
   folder: DataFolder;
   config: NodeConfig;
@@ -127,8 +130,12 @@ function locateChain({ chain }: Core): ChainPosition {
 }
 
 /** The parents of a notice's new blocks, newest first. A light node's notice may also repeat older blocks. */
-function listAncestors({ chain }: Core, { connected }: Extract<Notice, { type: 'tip' }>): string[] {
-  const added = connected.toReversed().filter(({ node }, i) => node.height === chain.tip().height - i);
+export function listAncestors({ chain }: Core, { connected }: Extract<Notice, { type: 'tip' }>): string[] {
+  // One event can move the tip twice. Its first notice then describes another block, perhaps a rival.
+  if (connected.at(-1)?.node.idHex !== chain.tip().idHex) return [];
+
+  const newest = connected.slice(-MAX_ANCESTORS).reverse();
+  const added = newest.filter(({ node }, i) => node.height === chain.tip().height - i);
   return added.map(({ node }) => toHex(node.signed.header.body.parent));
 }
 

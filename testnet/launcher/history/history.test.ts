@@ -231,6 +231,34 @@ describe('a loser whose database was damaged', () => {
     expect(net.read().events.at(-1)).toMatchObject({ loss: { fromHeight: 30, toHeight: 60, hash: ORPHAN } });
   });
 
+  describe('that mines a block before it catches up', () => {
+    const block = { height: 35, hash: hashOf('a', 35) };
+    const listFates = (net) => listTypes(net, ORDER).filter((line) => !line.startsWith('reorg'));
+
+    function createDetour(finalHeight) {
+      const net = createFolder();
+      net.accept('n01', 1);
+      net.tip(ALL, 2, 'a', 35, 20);
+      net.fate('n01', 2, 'mined', { block });
+      net.tip(ALL, 30, 'a', 40, finalHeight);
+      if (finalHeight >= 35) net.fate('n01', 30, 'final', { block });
+
+      net.start(['n03'], 51, locate('a', 29, 16));
+      const rival = { ...locate('a', 30, 16), hash: hashOf('c', 30) };
+      net.note(['n03'], 52, { event: 'alive', ...rival });
+      net.note(['n03'], 90, { event: 'alive', ...locate('a', 40, finalHeight) });
+      return net;
+    }
+
+    it('has orphaned no final write', () => {
+      expect(listFates(createDetour(36))).toEqual(['accepted n01', `mined ${ALL}`, 'final n01']);
+    });
+
+    it('has a write again when it returns to its block', () => {
+      expect(listFates(createDetour(25)).slice(2)).toEqual(['orphaned n03', 'mined n03']);
+    });
+  });
+
   it('has a note on its orphan if it never returns to the chain', () => {
     const net = createLoss();
     expect(net.read({ id: ORPHAN }).notes).toEqual([]);

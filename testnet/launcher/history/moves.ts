@@ -22,6 +22,8 @@ export interface Move {
 export interface Traced extends Sources {
   readonly blocks: ReadonlyMap<string, Block>;
   readonly moves: ReadonlyMap<Entry, Move>;
+  /** The blocks that became final on any node, by hash. */
+  readonly finals: ReadonlyMap<string, Block>;
 }
 
 /** The block `tip` and its known ancestors while they pass a test, oldest first. */
@@ -140,6 +142,15 @@ export function traceChains(sources: Sources): Traced {
     traceNode(journal, blocks, moves) ? [] : journal.node,
   );
 
+  const finals = new Map<string, Block>();
+  for (const { finalised } of moves.values()) for (const block of finalised) finals.set(block.hash, block);
+
   const note = `the journals cannot tell whether ${formatNames(unclear)} lost blocks at a restart`;
-  return { ...sources, blocks, moves, notes: [...sources.notes, ...(unclear.length > 0 ? [note] : [])] };
+  return {
+    ...sources,
+    blocks,
+    moves,
+    finals,
+    notes: [...sources.notes, ...(unclear.length > 0 ? [note] : [])],
+  };
 }
