@@ -96,6 +96,13 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, animations: 'disabled' });
     }),
 
+  'by-hand.png': ({ dir }, path) =>
+    inBrowser(1280, 720, async (page) => {
+      await openPage(page, readRunningFile(join(dir, 'a'))!.url, 'network');
+      await page.getByText(/final \(up to height [1-9]/).waitFor();
+      await page.screenshot({ path, animations: 'disabled' });
+    }),
+
   'founded.png': ({ dir }, path) =>
     inBrowser(1280, 795, async (page) => {
       const { root, readKey } = dataFolder(join(dir, 'rehearsal/home1'));

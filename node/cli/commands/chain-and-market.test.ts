@@ -48,9 +48,10 @@ const STRICT = 'market replay run.json --strict';
 it('has a case for every option', async () => {
   const declared = [...(await listOptions('chain')), ...(await listOptions('market'))];
 
-  // chain/follow.test.ts has this one.
+  // chain/follow.test.ts and market/follow.test.ts have these.
   expect(findUntyped(declared, [...REQUESTS.map(([typed]) => typed), WAIT, STRICT])).toEqual([
     'chain blocks --follow',
+    'market orders --follow',
   ]);
 });
 

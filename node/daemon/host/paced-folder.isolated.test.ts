@@ -6,7 +6,7 @@ import { isPacedByLauncher } from '../../platform/time/launcher-link.ts';
 import { main } from './daemon.ts';
 import { startNode } from './node.ts';
 
-vi.mock('./node.ts', () => ({ startNode: vi.fn() }));
+vi.mock('./node.ts', () => ({ startNode: vi.fn(async () => ({})) }));
 vi.mock('./single-process.ts', () => ({}));
 vi.mock('./terminal.ts');
 vi.mock('../../platform/time/launcher-link.ts');
