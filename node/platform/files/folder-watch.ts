@@ -24,8 +24,8 @@ export interface DatabaseLoss {
 type FileState = 'watched' | 'paused' | 'lost';
 
 export interface WatchedFile {
-  /** Whether it is intact and longer than at the last call. True if nothing watches it. */
-  hasGrown(): boolean;
+  /** Whether it is intact and longer than at the last call. True if nothing watches it, null if it could not be opened. */
+  hasGrown(): boolean | null;
   setState(state: FileState): void;
   /** As `requireFolder`, but it looks at the other folders and files only if this one is suspect. */
   require(): void;
@@ -188,13 +188,13 @@ export function watchFolder(dir: string, onGone: (error: WattmeshError) => void)
 }
 
 /** Does nothing outside a watched folder, as in a command that opens a store for a moment. */
-function addToWatch(path: string): { held?: HeldFolder; release(): void } {
+function addToWatch(path: string): { held?: HeldFolder; watch?: Watch; release(): void } {
   const [innermost] = listCovering(path).sort((a, b) => b.root.length - a.root.length);
   if (innermost === undefined) return { release() {} };
 
   const held = holdFolder(resolve(path));
   innermost.folders.add(held);
-  return { held, release: () => releaseFolder(innermost, held) };
+  return { held, watch: innermost, release: () => releaseFolder(innermost, held) };
 }
 
 /** Until the returned function is called, the watched folder around `dir`, if there is one, is also gone when `dir` is. */
@@ -205,7 +205,7 @@ export const watchSubfolder = (dir: string): (() => void) => addToWatch(dir).rel
  * link may lead out of the watched folder.
  */
 export function watchDatabaseFile(dir: string, file: string, loss: DatabaseLoss): WatchedFile {
-  const { held, release } = addToWatch(file);
+  const { held, watch, release } = addToWatch(file);
   if (held === undefined) return { hasGrown: () => true, setState() {}, require() {}, release };
 
   held.database = { ...loss, dir: resolve(dir) };
@@ -215,7 +215,9 @@ export function watchDatabaseFile(dir: string, file: string, loss: DatabaseLoss)
   let size = content?.size ?? 0;
   return {
     hasGrown() {
-      if (content === undefined) return true;
+      // A released descriptor may already belong to another file.
+      if (!watch?.folders.has(held)) return true;
+      if (content === undefined) return null;
       if (!content.verify() || content.size === size) return false;
       size = content.size;
       return true;

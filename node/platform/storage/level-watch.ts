@@ -22,20 +22,25 @@ export function watchLevel(db: object, dir: string, data: string, loss: Database
   // LOCK is left out, because closing a descriptor of it would release the lock.
   const watch = (name: string) => watchDatabaseFile(dir, join(data, name), loss);
   const manifestName = readFileSync(join(data, 'CURRENT'), 'utf8').trim();
-  const [current, manifest] = [watch('CURRENT'), watch(manifestName)];
-
   let logName = findNewestLog(data);
+
+  const [current, manifest] = [watch('CURRENT'), watch(manifestName)];
   let log = watch(logName);
 
   // A log that grew is still the live one, whatever a restored copy has put beside it.
   function findRecord(): boolean {
-    if (log.hasGrown()) return true;
+    const hasGrown = log.hasGrown();
+    if (hasGrown) return true;
 
+    // This waits for a folder that is away for a moment, and explains one that is gone.
+    current.require();
     const newest = findNewestLog(data);
-    if (!(Number.parseInt(newest, 10) > Number.parseInt(logName, 10))) return false;
+    if (Number.parseInt(newest, 10) > Number.parseInt(logName, 10)) logName = newest;
+    else if (hasGrown === false) return false;
 
+    // It is a new log, or one that could not be opened before.
     log.release();
-    [logName, log] = [newest, watch(newest)];
+    log = watch(logName);
     return true;
   }
 
@@ -47,8 +52,9 @@ export function watchLevel(db: object, dir: string, data: string, loss: Database
       await operation();
       mustBeFound = appends;
     } finally {
-      log.setState('watched');
-      if (!findRecord() && mustBeFound) log.setState('lost');
+      // If the search fails, the log stays paused, because it may no longer be the live one.
+      const isLost = !findRecord() && mustBeFound;
+      log.setState(isLost ? 'lost' : 'watched');
     }
 
     // A log that was lost during the write must not get its acknowledgement.
