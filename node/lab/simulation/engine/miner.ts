@@ -8,6 +8,9 @@ import { isWaiting, later, type Machine, wallMs } from './world.ts';
 /** A longer wait for the author-spacing waiver is skipped at once. Shorter ones keep the released traces. */
 const SKIPPED_WAIT_MS = 100_000;
 
+/** So is a wait in which the miner would find more blocks than this, except in stored plans. */
+const SKIPPED_ATTEMPTS = 200;
+
 /** Redraws the time of this node's next block. Hashing is memoryless, so this is safe at any time. */
 export function scheduleMining(machine: Machine, notBeforeMs = 0): void {
   const { world, core, options } = machine;
@@ -37,8 +40,17 @@ function findBlock(machine: Machine): void {
   if (isDue) return;
 
   // This node may not build on this parent yet.
-  const isFar = job !== null && job.earliestMs - wallMs(machine) > SKIPPED_WAIT_MS;
-  scheduleMining(machine, isFar ? job.earliestMs : 0);
+  scheduleMining(machine, job !== null && isLongWait(machine, job) ? job.earliestMs : 0);
+}
+
+/** A dominant miner would otherwise find block after block in vain while it awaits its turn. */
+function isLongWait(machine: Machine, { earliestMs, body }: NonNullable<Machine['job']>): boolean {
+  const waitMs = earliestMs - wallMs(machine);
+  if (waitMs > SKIPPED_WAIT_MS) return true;
+
+  const { hashesAtOnce } = machine.world;
+  const attempts = waitMs / computeMeanMs(machine, body.target);
+  return hashesAtOnce && awaitsWaiver(machine.core!.chain, earliestMs) && attempts > SKIPPED_ATTEMPTS;
 }
 
 /** Mines the current job, as the daemon's miner does. */
@@ -75,11 +87,14 @@ function findStartMs({ world, core }: Machine, earliestMs: number): number {
   return earliestMs - latestTimestampMs(0, world.rules.genesis.params.spacingMs);
 }
 
-function drawMs(machine: Machine, target: bigint): number {
+function computeMeanMs(machine: Machine, target: bigint): number {
   const { maxTarget = target } = machine.world.work;
   const work = workOf(target < maxTarget ? target : maxTarget);
-  const meanMs = (Number(work) / machine.options.hashesPerSecond) * 1000;
-  return -Math.log(1 - machine.rng.next()) * meanMs;
+  return (Number(work) / machine.options.hashesPerSecond) * 1000;
+}
+
+function drawMs(machine: Machine, target: bigint): number {
+  return -Math.log(1 - machine.rng.next()) * computeMeanMs(machine, target);
 }
 
 function waitUntil(machine: Machine, wallTimeMs: number): number {
