@@ -130,7 +130,7 @@ it.each([
   [100, {}, 50],
   [100, { cores: 16 }, 20],
   [1000, {}, 100],
-  [100, { openFiles: 1024 }, 18],
+  [100, { openFiles: 1024 }, 16],
 ])('packs %i light nodes on %j by %i', (prosumers, machine, nodesPerProcess) => {
   expect(plan({ prosumers }, machine)).toEqual({ nodesPerProcess, warnings: [] });
 });

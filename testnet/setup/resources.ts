@@ -33,7 +33,7 @@ const LIVE_HEAP_MB = 100;
  */
 const LATER_GROWTH_MB = { perStep: 0.4, most: 2 * LIVE_HEAP_MB - MEMORY_MB.sharingFullNode };
 /** The launcher holds three ports for each node, and connections to it. */
-const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
+const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 56 };
 /** A node's CPU time on a recent server core: to start and verify, for each block, and for each member in each step. */
 const CPU_MS = {
   full: { start: 3000, block: 45, member: 4.5 },
