@@ -132,7 +132,8 @@ describe('the documents', () => {
       const text = read(path);
       for (const [, words] of text.matchAll(/npx wattmesh ((?:[a-z]+ ?)+)/g)) {
         const [group, verb] = words!.trim().split(' ');
-        const isGroup = cli.includes(`#### wattmesh ${group} `);
+        // `peers` is also a command by itself.
+        const isGroup = cli.includes(`#### wattmesh ${group} `) && words!.trim() !== 'peers';
         const command = isGroup ? `#### wattmesh ${group} ${verb}\n` : `### wattmesh ${group}\n`;
         if (!cli.includes(command)) wrong.push(`${path}: npx wattmesh ${words}`);
       }

@@ -96,6 +96,11 @@ export const WRONG_RESULTS: readonly { releases: string[]; fault: string; cases:
       'unsigned amounts are guessed to be money in, although their kinds, such as "Transfer", go either way',
     cases: ['pay bank/2976a2d367', 'pay bank/f66e561d39'],
   },
+  {
+    releases: ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0', '0.11.0'],
+    fault: 'a payment is booked although its status is "Under review"',
+    cases: ['pay bank/eb04c22fda'],
+  },
 ];
 
 /** The releases disagree, and the file does not show which was right. Today's commands must agree with one of them. */
