@@ -52,12 +52,8 @@ function readChecks(file: ProfileFile, summands: readonly Summand[], series: Ser
     return { register: readRegisterBeside(file, columns, series, request) };
   if (!summands.every(({ cumulative }) => cumulative)) return {};
 
-  const register = readOwnRegister(
-    columns,
-    summands[0]!.unit,
-    series,
-    findRegisterFactor(file, columns[0]!, request),
-  );
+  const factor = findRegisterFactor(file, columns[0]!, request);
+  const register = readOwnRegister(columns, summands[0]!.unit, series, factor);
   return { register, power: readPowerBeside(file, columns[0]!) };
 }
 

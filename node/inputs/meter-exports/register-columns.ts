@@ -151,12 +151,8 @@ export function readRegisterBeside(
   series: Series,
   options: ProfileSource & { readonly channel: Channel },
 ): Register | undefined {
-  const { registers, isUndirected } = findRegisterColumns(
-    file,
-    columns,
-    options.channel,
-    options.registerDirection,
-  );
+  const { channel, registerDirection } = options;
+  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, registerDirection);
   if (registers.length === 0) return undefined;
 
   const readings = sumReadings(registers);

@@ -1,5 +1,5 @@
 /** A current transformer belongs to one meter, but its factor is stated for a file, which may hold several. */
-import { listOf } from '../tables/table.ts';
+import { listOf, TableError } from '../tables/table.ts';
 import { ChoiceError } from './choices.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { isSameOwner } from './headings.ts';
@@ -15,20 +15,24 @@ export function findRegisterFactor(file: ProfileFile, { index }: Column, { regis
   return Object.entries(registerFactor).find(([id]) => isOfMeter(file.columns[index]!, id))?.[1];
 }
 
-/** `entries` are the source and the choices for a file. Throws ChoiceError if one number would multiply several meters. */
+/** `entries` are the source and the choices for a file. Throws TableError if a factor would multiply several meters, or none. */
 export function checkRegisterFactor(
   file: ProfileFile,
   entries: readonly Omit<ProfileSource, 'file'>[],
 ): void {
   const { registerFactor, meter, column } = entries.findLast((own) => own.registerFactor !== undefined) ?? {};
+  const named = typeof registerFactor === 'object' ? Object.keys(registerFactor) : [];
+  const unknown = named.find((id) => !file.columns.some((own) => isOfMeter(own, id)));
+  if (unknown !== undefined) {
+    const remedy = 'write the id as the file does, or limit the entry with "files"; one meter needs no id';
+    throw new TableError(0, `"registerFactor" names "${unknown}", which is no meter of this file`, remedy);
+  }
   if (typeof registerFactor !== 'number' || (meter ?? column) !== undefined) return;
 
   const ids: string[] = [];
-  for (const own of file.columns.filter(
-    (some) => some.role !== 'other' && formOf(file, some) === 'register',
-  )) {
+  const registers = file.columns.filter((own) => own.role !== 'other' && formOf(file, own) === 'register');
+  for (const own of registers)
     if ((own.meter || own.owner) && !ids.some((id) => isOfMeter(own, id))) ids.push(own.meter || own.owner);
-  }
   if (ids.length < 2) return;
 
   throw new ChoiceError(

@@ -180,6 +180,14 @@ function provesZero({ digitWh, meanW }: Comparison, { missing }: Stretch): boole
   return digitWh <= FINE_DIGIT_WH || meanW * sumHours(missing) > 2 * digitWh;
 }
 
+const isUndirected = ({ register }: FileSeries): boolean =>
+  register?.kind === 'undirected' && register.readings.length > 1;
+
+function clipUndirected(file: FileSeries, { startMs, endMs }: Period): FileSeries {
+  const readings = file.register?.readings.filter(({ atMs }) => startMs <= atMs && atMs <= endMs) ?? [];
+  return isUndirected(file) ? { ...file, register: { ...file.register!, readings } } : file;
+}
+
 /**
  * `series` is the merged one of the files. Intervals above the limit count as missing. Without `fillsIdle`, a gap in which
  * the register counted nothing, within its rounding, stays a gap.
@@ -188,7 +196,7 @@ export function fillFromRegister(
   series: Series,
   files: readonly FileSeries[],
   limitW: number,
-  fillsIdle = true,
+  { fillsIdle = true, billed }: { fillsIdle?: boolean; billed?: Period | undefined } = {},
 ): FilledSeries {
   const overloads = files.some(({ register }) => register) ? listOverloads(series, limitW) : [];
   if (overloads.length === series.wh.length) return { series };
@@ -197,9 +205,12 @@ export function fillFromRegister(
   const register = joinRegister(files, values, limitW);
   if (register === undefined) return { series };
 
-  // A register that may count the other direction corrects nothing.
+  // A register that may count the other direction corrects nothing. It need agree only in the billed time.
   const mismatches = listMismatches(values, register);
-  if (mismatches.length > 0 && files.some((file) => file.register?.kind === 'undirected')) return { series };
+  if (mismatches.length > 0 && files.some(isUndirected)) {
+    const clipped = billed && files.map((file) => clipUndirected(file, billed));
+    return clipped ? fillFromRegister(series, clipped, limitW, { fillsIdle }) : { series };
+  }
 
   const { startMs, endMs } = periodOf(values);
   const stepMs = resolutionsOf(values)[0]!.lengthMs;

@@ -49,6 +49,8 @@ const MIN_LASTING_W = 3000;
 const MIN_TELLING_MOVES = 4;
 const MOST_OF_A_MONTH_MS = 27 * DAY_MS;
 const LONGEST_MONTH_MS = 31 * DAY_MS;
+/** The times between regular readings have this share of the longest, as February has of January. */
+const REGULAR_SHARE = 0.9;
 
 /** The largest power of ten that divides all values, up to a whole kWh. Zeros show none. */
 export function findDigit(values: readonly number[] | Float64Array): number {
@@ -108,7 +110,8 @@ function listDailyMoves(readings: readonly RegisterReading[]): RegisterReading[]
 
 /**
  * A weekly reading that the rows repeat is older than the first row. It is taken to have lasted as long as the longest
- * later one, or a month if there is no other. Undefined for any other first reading.
+ * later one, or a month if there is no other. Before irregular ones, it may be a month older than the file.
+ * Undefined for any other first reading.
  */
 function findOldReading(
   readings: readonly RegisterReading[],
@@ -118,9 +121,6 @@ function findOldReading(
   const times = readings.filter(isMove).map(({ atMs }) => atMs);
   if (times.length < 2 || isMove(readings[1]!, 1, readings)) return undefined;
 
-  // A monthly reading that lasts for most of a month was taken at the file's start.
-  if (times[1]! - times[0]! > MOST_OF_A_MONTH_MS) return undefined;
-
   // A daily register lets a day's values pass at either end of an outage.
   const lengths = times.map((startMs, i) => {
     const endMs = times[i + 1] ?? readings.at(-1)!.atMs;
@@ -128,6 +128,12 @@ function findOldReading(
     return fromMs < toMs && measure(values, fromMs, toMs).wh > digitWh ? endMs - startMs : 0;
   });
   const longestMs = lengths.reduce((most, ms) => Math.max(most, ms));
+  if (times.some((ms, i) => i > 1 && ms - times[i - 1]! < REGULAR_SHARE * longestMs))
+    return { ...readings[0]!, atMs: times[0]! - LONGEST_MONTH_MS };
+
+  // A monthly reading that lasts for most of a month was taken at the file's start.
+  if (times[1]! - times[0]! > MOST_OF_A_MONTH_MS) return undefined;
+
   const atMs = times[1]! - (times.length === 2 && longestMs > 0 ? LONGEST_MONTH_MS : longestMs);
   return atMs < times[0]! - HOUR_MS ? { ...readings[0]!, atMs } : undefined;
 }

@@ -157,22 +157,25 @@ it('offers no estimate for the sunny hours of a home whose other values are a te
   expect(found).toMatchObject({ mismatch: expect.anything(), gaps: [] });
 });
 
-it.each([[[0, 72, 144, 216]], [[-48, 48, 144, 240]], [[-50, 30, 125, 190]], [[-500, 200]]])(
-  'passes the readings of the hours %j, which the rows repeat, but no tenth and no outage',
-  (hours) => {
-    const draw = (hour) => (Math.abs((hour % 24) - 12) < 4 ? 0 : use(hour + 528));
-    const countUntil = (end) => totalWh({ wh: range(end + 528).map((i) => draw(i)) });
-    const value = (hour) => draw(hour + 528);
-    const read = (hour) => 5_000_000 + countUntil(hours.findLast((own) => own <= hour + 1));
+it.each([
+  [[0, 72, 144, 216]],
+  [[-48, 48, 144, 240]],
+  [[-50, 30, 125, 190]],
+  [[-400, 70, 130, 200]],
+  [[-500, 200]],
+])('passes the readings of the hours %j, which the rows repeat, but no tenth and no outage', (hours) => {
+  const draw = (hour) => (Math.abs((hour % 24) - 12) < 4 ? 0 : use(hour + 528));
+  const countUntil = (end) => totalWh({ wh: range(end + 528).map((i) => draw(i)) });
+  const value = (hour) => draw(hour + 528);
+  const read = (hour) => 5_000_000 + countUntil(hours.findLast((own) => own <= hour + 1));
 
-    expect(check(value, read)).toMatchObject(SOUND);
-    expect(check((hour) => Math.round(value(hour) / 10), read).mismatch).toBeDefined();
-    if (hours.length === 2) return;
+  expect(check(value, read)).toMatchObject(SOUND);
+  expect(check((hour) => Math.round(value(hour) / 10), read).mismatch).toBeDefined();
+  if (hours.length === 2) return;
 
-    const lost = (hour) => (hour >= 80 && hour < 110 ? 0 : value(hour));
-    expect(check(lost, read).addedWh).toBeCloseTo(countUntil(110) - countUntil(80), -3);
-  },
-);
+  const lost = (hour) => (hour >= 80 && hour < 110 ? 0 : value(hour));
+  expect(check(lost, read).addedWh).toBeCloseTo(countUntil(110) - countUntil(80), -3);
+});
 
 it('finds an outage from the first row on, in which a daily register stands still', () => {
   const read = (hour) => count(hour < 72 ? 0 : findDay(hour));

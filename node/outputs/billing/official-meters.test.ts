@@ -81,6 +81,25 @@ it("replaces a record's values wherever a file has rows, even empty ones at its 
   expect(settle(true)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
 });
 
+it.each([
+  ['Import (kWh),Export (kWh)', ['import', 'export']],
+  ['Einspeisung (kWh),Verbrauch (kWh)', ['import', 'export']],
+  ['Import (kWh),Export price', ['import']],
+  ['Einspeisung (kWh),Verbrauchsart', ['export'], 'Haushalt'],
+  ['Flat 1 import (kWh),Flat 2 export (kWh)', ['import']],
+])('with %s, of which the second has no values, has rows for %j', (headings, directions, cell = '') => {
+  const file = join(folder, 'empty.csv');
+  const rows = [1, 3, 2, 1].map((kwh, hour) => `2026-06-01T0${hour}:00Z,${kwh},${cell}`);
+  writeFileSync(file, [`Start,${headings}`, ...rows].join('\n'));
+  const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
+  const choice = { member: 'p-0001', heldDuring: () => undefined, connections: new Map() };
+
+  const day = [{ startMs: Date.UTC(2026, 5, 1), endMs: Date.UTC(2026, 5, 1, 4) }];
+  expect(assignMeters(meters, new Map(), choice).byMember.get('p-0001').rows).toEqual(
+    Object.fromEntries(directions.map((direction) => [direction, day])),
+  );
+});
+
 it('judges a file only for the days on which the member is billed for its meter', () => {
   const [startMs, stepMs] = [Date.UTC(2026, 5, 1), 86_400_000];
   let registerWh = 5_000_000;

@@ -145,3 +145,17 @@ it('needs no estimate for a gap that was billed as measured zeros', async () => 
   expect(revise()).toMatchObject({ ...GOES_ON, missing: [] });
   expect(revise({ recalculate: true }).missing).toHaveLength(1);
 });
+
+it('checks the files of a member whose invoice was cancelled', async () => {
+  const members = ['flat', 'loft'].map((meter) => ({ name: meter, meter }));
+  const { change, open, revise } = await closeEarlier(
+    writeBoth({ show: (wh) => kwh(wh / 5) }),
+    { members },
+    { 'd/loft.csv': writeImport(use) },
+  );
+  change({ members: [{ ...members[0], left: '2026-05-31' }, members[1]] });
+  await appendEntry(open().books, prepareIssue(open(), revise().totals).issue);
+  change({ members });
+
+  expect(revise().errors).toEqual([expect.stringContaining('"registerFactor"')]);
+});

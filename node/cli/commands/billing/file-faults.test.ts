@@ -63,6 +63,35 @@ it("multiplies only the register of the transformer's meter in a file of several
     20 * (readings[48] - readings[0]),
     readings[53] - readings[5],
   ]);
+  expect(() => close({ 'Flat 7': 20 })).toThrow('names "Flat 7", which is no meter');
+});
+
+it('judges a register without a direction by the billed days alone', async () => {
+  const readings = listReadings();
+  const write = (hours, tenthFrom, feed = sun) =>
+    writeRows(
+      'Meter reading (kWh),Import (kWh),Export (kWh)',
+      (hour) => [readings[hour], use(hour) / (hour < tenthFrom ? 1 : 10), feed(hour)].map(kwh),
+      hours,
+    );
+  const start = [JUNE - 48, JUNE];
+  const member = { joined: '2026-06-29', left: '2026-07-02' };
+  const lane = startJune(
+    writeRows('Import (kWh)', (hour) => kwh(use(hour)), start),
+    member,
+  );
+  await lane.book();
+  const readJuly = (file) => {
+    lane.write('d/flat-2026-07.csv', file);
+    return lane.read(undefined, '2026-07').stop;
+  };
+
+  expect(readJuly(write([JUNE, JUNE + 120], JUNE + 72))).toBe('');
+  expect(readJuly(write([JUNE, JUNE + 120], JUNE + 24))).toContain('registerDirection');
+
+  // Without export, the register can only count the import, whatever it may count on other days.
+  lane.write('d/flat-2026-07-04.csv', write([JUNE + 72, JUNE + 144], Number.POSITIVE_INFINITY));
+  expect(readJuly(write([JUNE, JUNE + 72], JUNE, () => 0))).toContain('its register counted');
 });
 
 it.each([

@@ -33,7 +33,7 @@ import {
   type Official,
   type OfficialSources,
 } from '../../../outputs/billing/official-meters.ts';
-import type { Period } from '../../../outputs/billing/period.ts';
+import { type Period, stepStartMs } from '../../../outputs/billing/period.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
@@ -134,11 +134,13 @@ function readMeters(
     const dates = entry && findMeterDates(entry, meter);
     return dates && clipToDays({ startMs: 0, endMs: Number.POSITIVE_INFINITY }, dates, period.timeZone);
   };
+  const fromStep = args.month === undefined ? 0 : period.fromStep;
   const { byMember, sources, notices } = assignMeters(read.meters, register, {
     member: args.member,
     direction: args.direction,
     heldDuring,
     connections,
+    billed: { startMs: stepStartMs(period, fromStep), endMs: stepStartMs(period, period.untilStep) },
   });
   return { meters: byMember, sources, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
 }

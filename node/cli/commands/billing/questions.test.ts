@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { checkModel } from '../../../outputs/billing/checks/terms.ts';
 import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
-import { answerDirections } from '../../../outputs/billing/from-files/questions.ts';
+import { answerDirections, warnOfSavedExports } from '../../../outputs/billing/from-files/questions.ts';
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
 import { BOTH, JUNE, kwh, startJune, use, writeImport, writeRows } from './testing/flat.ts';
 
@@ -119,4 +119,13 @@ it('stops without billing.model only while the books are empty', async () => {
 
   await bookGuess();
   expect(checkModel(open())).toMatchObject([{ level: 'warning' }]);
+});
+
+it('keeps a saved plant that a later list omits, and says how to reverse it', () => {
+  const { read, answer } = start(writeValues(UNDIRECTED));
+  const { meters } = read(answer('flat'));
+
+  expect(answerDirections(meters, ['none'])).toBeUndefined();
+  expect(warnOfSavedExports(meters, ['none'])).toEqual([expect.stringMatching(/"flat".*meterDirections/)]);
+  expect(warnOfSavedExports(meters, ['flat'])).toEqual([]);
 });

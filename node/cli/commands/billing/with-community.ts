@@ -4,7 +4,7 @@ import type { MeterDirections } from '../../../inputs/community/file/meter-direc
 import { saveChoice, writeChoice } from '../../../inputs/community/file/save-choice.ts';
 import { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import { type FileOptions, monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
-import { answerDirections } from '../../../outputs/billing/from-files/questions.ts';
+import { answerDirections, warnOfSavedExports } from '../../../outputs/billing/from-files/questions.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
@@ -48,7 +48,9 @@ function fromFiles(args: Options): MonthReader {
     const { data, log } = answer ? read(saveDirections(request, answer), month) : first;
 
     if (data.stop === undefined) await confirmLayouts(args, 'fileChoices', log.listGuesses());
-    return data;
+
+    const saved = args.exportMeters && !answer ? warnOfSavedExports(data.meters, args.exportMeters) : [];
+    return { ...data, warnings: [...data.warnings, ...saved] };
   };
 }
 

@@ -176,7 +176,8 @@ export function listExcused(
 ): string[] {
   return members.flatMap((member, i) => {
     const { kept, span, faults } = member;
-    if (kept === undefined || !isDeepStrictEqual(clipToDays(span, kept, timeZone), span)) return [];
+    if (kept === undefined || isCancellation(kept)) return [];
+    if (!isDeepStrictEqual(clipToDays(span, kept, timeZone), span)) return [];
 
     const hadZeros = kept.estimate === null && hasSameFlows(kept, totals.members[i]!);
     return hadZeros ? [...faults, ...missingLines([member], timeZone)] : faults;

@@ -107,7 +107,7 @@ function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flo
   // The limit follows from the month alone, so that later downloads do not change it.
   const connectionW = connectionKw === undefined ? undefined : fromKilo(connectionKw);
   const limitW = findLimitW(sliceSeries(series, span) ?? series, connectionW, isBehindMeter);
-  const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW) };
+  const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW, { billed: span }) };
   warnOfChange(flow, context);
 
   const fault = describeFileFault(flow, context.timeZone);

@@ -87,6 +87,15 @@ export function warnOfAssumedImports(meters: readonly AskedMeter[]): string[] {
       ];
 }
 
+/** A list leaves saved answers alone: it may be meant for a new meter only, and a command may be repeated. */
+export function warnOfSavedExports(meters: readonly AskedMeter[], exporting: readonly string[]): string[] {
+  const remedy = 'if that is wrong, move it from "export" to "import" under "meterDirections"';
+  return meters
+    .flatMap((meter) => findGuess(meter) ?? [])
+    .filter(({ id, answer }) => answer === 'export' && !exporting.some((own) => isSameMeter(own, id)))
+    .map(({ id }) => `"${id}" is still billed as feeding in, as was saved; ${remedy}`);
+}
+
 const listLayoutsWithoutUnit = ({ byFile = [], span }: Flow): string[] =>
   byFile.flatMap(
     ({ series, origin }) => (overlaps(periodOf(series), span) && origin?.layoutWithoutUnit) || [],
