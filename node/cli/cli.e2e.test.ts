@@ -102,7 +102,7 @@ describe('the command line', () => {
 
     for (const [heading, commands] of Object.entries(COMMAND_GROUPS)) {
       const section = sections.find((text) => text.startsWith(`${heading}:\n`));
-      expect(section?.match(/(?<=^ {2}wattmesh )\w+/gm)).toEqual(Object.keys(commands));
+      expect(section?.match(/(?<=^ {2}wattmesh )[\w-]+/gm)).toEqual(Object.keys(commands));
     }
   });
 

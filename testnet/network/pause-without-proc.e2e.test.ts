@@ -24,7 +24,7 @@ vi.mock('node:fs', async (original) => {
 
 // The fake nodes have no blocks.
 vi.mock('../../node/daemon/testnet-support/block-log.ts', () => ({
-  createBlockLog: () => ({ blocks: new Map(), update: async () => new Map() }),
+  createBlockLog: () => ({ blocks: new Map(), update: async () => new Map(), countReorgs: () => ({}) }),
 }));
 
 const fakes = installFakeNodes();
