@@ -68,6 +68,17 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     return items.filter((order) => order.energyWh === energyWh).map((order) => order.limitMicroEurPerKwh);
   }
 
+  /** A miner may have prepared the next block before the transaction reached it. */
+  async function advanceToState(energyWh: number, wanted: string) {
+    let state: string | undefined;
+    for (let blocks = 0; blocks < 3 && state !== wanted; blocks++) {
+      await net.advance({ blocks: 1 });
+      const { items } = await call('market_listOrders', { limit: 100 });
+      state = items.find((order) => order.energyWh === energyWh).state;
+    }
+    expect(state).toBe(wanted);
+  }
+
   const INPUTS = [
     ['mouse', (target: Locator) => target.click({ force: true }), 100],
     ['keyboard', press, 200],
@@ -152,7 +163,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await openMarket('6', '10');
     await submit().click();
     await page.getByText('It waits for a block').waitFor();
-    await net.advance({ blocks: 1 });
+    await advanceToState(6, 'open');
     await page.getByText('It is in the order book').waitFor();
 
     await page.getByLabel('Side').selectOption('sell');
@@ -163,11 +174,14 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await page.locator('tr', { hasText: '0.006' }).getByRole('button', { name: 'Cancel order' }).click();
     await page.getByText('cancel requested').waitFor();
     expect(await refusal.count()).toBe(1);
-    await net.advance({ blocks: 1 });
+    await advanceToState(6, 'cancelled');
     await refusal.waitFor({ state: 'detached' });
   });
 
   it('repeats an order that lacked the token, whose error goes with its cause', async () => {
+    // A wrong token would leave the tab's earlier one in place.
+    await open('market');
+    await page.evaluate(() => sessionStorage.clear());
     await openMarket('4', '10', 'wrong');
     await submit().click();
     await page.locator('form [role="alert"]').waitFor();
