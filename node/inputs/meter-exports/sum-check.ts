@@ -88,7 +88,9 @@ export function findMismatch(
   );
   if (found.length === 0) return undefined;
 
-  const times = { startMs: found[0]!.startMs, endMs: found.at(-1)!.endMs };
+  // A later mismatch in the other direction would cancel this one in the totals.
+  const reversal = found.findIndex(({ isLacking }) => isLacking !== found[0]!.isLacking);
+  const times = { startMs: found[0]!.startMs, endMs: found.at(reversal < 0 ? -1 : reversal - 1)!.endMs };
   const steps = select(times);
   return {
     ...times,

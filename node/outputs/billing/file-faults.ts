@@ -39,7 +39,7 @@ function describeSums({ name, series, byFile, register, span }: BilledFlow, time
   const [from, to] = [found.startMs, found.endMs].map((ms) => minuteText(ms, timeZone));
   const file = selectFiles(byFile, found).at(-1) ?? byFile[0]!;
   const { path, layout } = file.origin!;
-  return `the ${name} adds up to ${withKwh(found.valuesWh)} from ${from} to ${to}, but its register counted ${withKwh(found.riseWh)}; download ${path} again. If the difference stays, add ${formatChoice(file, { layout })} to "fileChoices", with one more key: "unit" if the values have another, such as "kW"; "registerFactor" only if the meter has a current transformer; or "checkTotals": false only if the register counts something else or was replaced`;
+  return `the ${name} adds up to ${withKwh(found.valuesWh)} from ${from} to ${to}, but its register counted ${withKwh(found.riseWh)}; download ${path} again. If the difference stays, add ${formatChoice(file, { layout })} to "fileChoices", with one more key: "unit" if the values have another, such as "kW"; "registerFactor" only if the meter has a current transformer; or "checkTotals": false only if the register is wrong, counts something else or was replaced`;
 }
 
 function describePower({ name, channel, series, byFile, span }: BilledFlow) {

@@ -22,8 +22,9 @@ const COMMUNITY = {
   members: [{ name: 'Flat', meter: 'flat' }],
 };
 
-/** With `isMonthly`, a download arrives only when its month is closed, or when a stop asks for it. */
-async function closeYear(downloads: string[], isMonthly: boolean) {
+/** With `isMonthly`, a download arrives only when its month is closed, or when a stop asks for it. `repaired` are later downloads. */
+async function closeYear(first: string[], isMonthly: boolean, repaired = first) {
+  let downloads = first;
   const { at, write } = testLane();
   const community = write('community.json5', JSON.stringify(COMMUNITY));
   const open = () => openBooks({ community, json: false });
@@ -46,6 +47,17 @@ async function closeYear(downloads: string[], isMonthly: boolean) {
 
     stops.push(text);
     if (tries > 4) throw new Error(`no remedy ends this stop: ${text}`);
+
+    if (
+      downloads !== repaired &&
+      /but its register counted .*; download \S+ again\. If the difference/.test(text) &&
+      tries > 0
+    ) {
+      const count = arrived;
+      [downloads, arrived] = [repaired, 0];
+      receive(count);
+      return close(month, estimate, tries + 1);
+    }
 
     // Only a later download can show the total of a gap, or that a reading is false.
     const [, revised] = /--month (\S+) --revise --estimate similar-days/.exec(text) ?? [];
@@ -96,7 +108,7 @@ const listDamages = (...kinds: string[]) =>
 
 const sumYear = (use: number[]) => use.slice(0, MONTH_STARTS[12]).reduce((sum, wh) => sum + wh, 0);
 
-it('bills the true energy of a damaged year, except in the hour of a reset', async () => {
+it('bills the true energy of a damaged year, except in the hour of a reset and within the tolerance', async () => {
   const damages = listDamages(
     'outage',
     'zeros',
@@ -112,10 +124,23 @@ it('bills the true energy of a damaged year, except in the hour of a reset', asy
   await fc.assert(
     fc.asyncProperty(damages, layouts, fc.boolean(), async (all, layout, isMonthly) => {
       const { use, downloads } = buildYear(all, layout);
-      const { billedWh, stops } = await closeYear(downloads, isMonthly);
+      const repaired = buildYear(
+        all.filter(({ kind }) => kind !== 'correction'),
+        layout,
+      ).downloads;
+      const { billedWh, stops } = await closeYear(downloads, isMonthly, repaired);
 
+      expect(stops.filter((stop) => /adds up to (\S+ kWh) .* counted \1/.test(stop))).toEqual([]);
       const resets = all.filter(({ kind }) => kind === 'reset').length;
-      expect(Math.abs(billedWh - sumYear(use)), stops.join('\n')).toBeLessThanOrEqual(620 * resets);
+
+      // False zeros are billed as written within 2 kWh, and an hour of at most 620 Wh at either end.
+      const toleratedWh = all
+        .filter(({ kind }) => layout.hasValues && (kind === 'zeros' || kind === 'counting'))
+        .map(({ from, hours }) => use.slice(from, from + hours).reduce((sum, wh) => sum + wh))
+        .reduce((sum, wh) => (wh <= 2000 + 2 * 620 ? sum + wh : sum), 0);
+      expect(Math.abs(billedWh - sumYear(use)), stops.join('\n')).toBeLessThanOrEqual(
+        620 * resets + toleratedWh,
+      );
     }),
     { numRuns: 12, endOnFailure: true },
   );
