@@ -30,8 +30,10 @@ interface CommandHelp {
 /** An option's row, with the lines that continue it. */
 const OPTION_ROW = /^ {2,6}(?:-\w, )?(--[\w-]+) .*\n(?: {10,}\S.*\n)*/gm;
 
-/** An option that this many commands describe alike is described once. */
-const MIN_SHARING = 20;
+/** Described once, in the words of the first command that takes them all. */
+const SHARED = 'rpc node dir data-dir read-key-file timeout json request-id out after'
+  .split(' ')
+  .map((name) => `--${name}`);
 const IN_EVERY_COMMAND = ['--help', '--version'];
 
 export const SHARED_OPTIONS_NOTE =
@@ -50,26 +52,14 @@ async function listHelp(words: readonly string[], width: number | null): Promise
 
 const describeOption = (row: string): string => row.trim().split(/\s+/).slice(1).join(' ');
 
-/** Maps each shared option to its most frequent description. */
-function findSharedOptions(commands: readonly CommandHelp[]): Map<string, string> {
-  const counts = new Map<string, number>();
-  const shared = new Map<string, string>();
-
-  for (const [row, option = ''] of commands.flatMap(({ help }) => [...help.matchAll(OPTION_ROW)])) {
-    const count = (counts.get(option + describeOption(row)) ?? 0) + 1;
-    counts.set(option + describeOption(row), count);
-    if (count >= MIN_SHARING && count > (counts.get(`${option}${shared.get(option)}`) ?? 0))
-      shared.set(option, describeOption(row));
-  }
-  return new Map([...shared].filter(([option]) => !IN_EVERY_COMMAND.includes(option)));
-}
-
 /** Every command's help, wrapped at `width` unless that is null, with only the names of its shared options. */
 export async function readCommands(
   width: number | null,
 ): Promise<{ root: string; commands: CommandHelp[]; shared: Map<string, string> }> {
-  const [root, ...all] = await listHelp([], width);
-  const shared = findSharedOptions(all);
+  const [root, ...all] = await withPlainPaths(() => listHelp([], width));
+  const model = all.find(({ help }) => SHARED.every((option) => help.includes(` ${option} `)))!;
+  const rows = [...model.help.matchAll(OPTION_ROW)].filter(([, option]) => SHARED.includes(option!));
+  const shared = new Map(rows.map(([row, option]) => [option!, describeOption(row)]));
 
   const commands = all.map(({ name, help }) => {
     const taken: string[] = [];
@@ -84,7 +74,7 @@ export async function readCommands(
 }
 
 /** Runs `work` with machine-independent default paths. */
-export async function withPlainPaths<T>(work: () => Promise<T>): Promise<T> {
+async function withPlainPaths<T>(work: () => Promise<T>): Promise<T> {
   const before = process.env.XDG_DATA_HOME;
   process.env.XDG_DATA_HOME = DATA_HOME;
   try {
@@ -95,32 +85,30 @@ export async function withPlainPaths<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-export function cliPage(): Promise<string> {
-  return withPlainPaths(async () => {
-    const exits = Object.entries(EXIT).map(([name, number]) => [
-      String(number),
-      EXIT_MEANING[name as keyof typeof EXIT],
-    ]);
-    const variables = Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => [code(name), text]);
-    const { root, commands, shared } = await readCommands(WIDTH);
-    return page('Command line', [
-      'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Results go to stdout, diagnostics to stderr. `--json` prints the result as JSON.',
-      'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder.',
-      '## Environment variables',
-      'Every [setting of a node](config.md) has a variable, such as `WATTMESH_P2P_PORT` for `p2p.port`, or `WATTMESH_KEYS_PASSWORD_FILE` for `keysPasswordFile`. These are the others:',
-      table(['Variable', 'Meaning'], variables),
-      `## Exit codes\n\n${table(['Code', 'Meaning'], exits)}\n\nAn error prints \`error: MESSAGE (${code('CODE').replaceAll('`', '')})\` and, on the next line, what to do. All codes: [errors.md](errors.md).`,
-      `## Shared options\n\n${SHARED_OPTIONS_NOTE}`,
-      table(
-        ['Option', 'Meaning'],
-        [...shared].map(([option, text]) => [code(option), text]),
-      ),
-      `## Commands`,
-      fenced('text', groupCommands(root)),
-      ...commands.map(
-        ({ name, help }) =>
-          `${'#'.repeat(name.split(' ').length + 2)} wattmesh ${name}\n\n${fenced('text', help)}`,
-      ),
-    ]);
-  });
+export async function cliPage(): Promise<string> {
+  const exits = Object.entries(EXIT).map(([name, number]) => [
+    String(number),
+    EXIT_MEANING[name as keyof typeof EXIT],
+  ]);
+  const variables = Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => [code(name), text]);
+  const { root, commands, shared } = await readCommands(WIDTH);
+  return page('Command line', [
+    'In a checkout: `npx wattmesh COMMAND`, or `node scripts/wattmesh.mjs COMMAND`. Results go to stdout, diagnostics to stderr. `--json` prints the result as JSON.',
+    'Select a node with `--rpc` (or `WATTMESH_RPC`), `--data-dir` or `--node`. The default is the first responding node of the most recent testnet, then the node in the default data folder.',
+    '## Environment variables',
+    'Every [setting of a node](config.md) has a variable, such as `WATTMESH_P2P_PORT` for `p2p.port`, or `WATTMESH_KEYS_PASSWORD_FILE` for `keysPasswordFile`. These are the others:',
+    table(['Variable', 'Meaning'], variables),
+    `## Exit codes\n\n${table(['Code', 'Meaning'], exits)}\n\nAn error prints \`error: MESSAGE (${code('CODE').replaceAll('`', '')})\` and, on the next line, what to do. All codes: [errors.md](errors.md).`,
+    `## Shared options\n\n${SHARED_OPTIONS_NOTE}`,
+    table(
+      ['Option', 'Meaning'],
+      [...shared].map(([option, text]) => [code(option), text]),
+    ),
+    `## Commands`,
+    fenced('text', groupCommands(root)),
+    ...commands.map(
+      ({ name, help }) =>
+        `${'#'.repeat(name.split(' ').length + 2)} wattmesh ${name}\n\n${fenced('text', help)}`,
+    ),
+  ]);
 }

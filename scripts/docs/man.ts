@@ -3,7 +3,7 @@
 import { ENVIRONMENT_VARIABLES } from '../../node/cli/environment.ts';
 import { EXIT } from '../../node/cli/exit-codes.ts';
 import packageJson from '../../package.json' with { type: 'json' };
-import { EXIT_MEANING, readCommands, SHARED_OPTIONS_NOTE, withPlainPaths } from './cli.ts';
+import { EXIT_MEANING, readCommands, SHARED_OPTIONS_NOTE } from './cli.ts';
 
 /** Escapes text, so that roff reads no line as a request and no character as an escape. */
 export function roff(text: string): string {
@@ -43,32 +43,30 @@ function bodyOf(help: string): string {
   return blocks.join('\n');
 }
 
-export function manPage(): Promise<string> {
-  return withPlainPaths(async () => {
-    const exits = Object.entries(EXIT).map(([name, code]) =>
-      item(String(code), EXIT_MEANING[name as keyof typeof EXIT]),
-    );
-    const { commands, shared } = await readCommands(null);
-    const sections = commands.map(({ name, help }) => `.SS ${roff(`wattmesh ${name}`)}\n${bodyOf(help)}`);
-    const page = [
-      '.\\" Made by node scripts/generate-docs.mjs from the code. Do not edit.',
-      `.TH WATTMESH 1 "" "wattmesh ${packageJson.version}" "User Commands"`,
-      `.SH NAME\nwattmesh \\- ${roff('energy community node: a local market settled on a proof-of-work chain')}`,
-      '.SH SYNOPSIS\n.B wattmesh\n.I COMMAND\n[\\fIOPTIONS\\fR]',
-      `.SH DESCRIPTION\n${roff('Results go to stdout, diagnostics to stderr. --json prints the result as JSON. Select a node with --rpc, --data-dir or --node. The default is the first responding node of the most recent testnet, then the node in the default data folder.')}`,
-      `.SH SHARED OPTIONS\n${roff(SHARED_OPTIONS_NOTE)}`,
-      ...[...shared].map(([option, text]) => item(option, text)),
-      `.SH COMMANDS\n${sections.join('\n')}`,
-      `.SH EXIT STATUS\n${exits.join('\n')}`,
-      `.SH ENVIRONMENT\n${[
-        item(
-          'WATTMESH_*',
-          'Settings of a node, as in WATTMESH_P2P_PORT for p2p.port; see wattmesh config show --origin.',
-        ),
-        ...Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => item(name, text.replaceAll('`', ''))),
-      ].join('\n')}`,
-      `.SH FILES\n${item('$XDG_DATA_HOME/wattmesh', 'data folder of a node: node.json, keys.json, genesis.json, chain/')}`,
-    ];
-    return `${page.join('\n')}\n`;
-  });
+export async function manPage(): Promise<string> {
+  const exits = Object.entries(EXIT).map(([name, code]) =>
+    item(String(code), EXIT_MEANING[name as keyof typeof EXIT]),
+  );
+  const { commands, shared } = await readCommands(null);
+  const sections = commands.map(({ name, help }) => `.SS ${roff(`wattmesh ${name}`)}\n${bodyOf(help)}`);
+  const page = [
+    '.\\" Made by node scripts/generate-docs.mjs from the code. Do not edit.',
+    `.TH WATTMESH 1 "" "wattmesh ${packageJson.version}" "User Commands"`,
+    `.SH NAME\nwattmesh \\- ${roff('energy community node: a local market settled on a proof-of-work chain')}`,
+    '.SH SYNOPSIS\n.B wattmesh\n.I COMMAND\n[\\fIOPTIONS\\fR]',
+    `.SH DESCRIPTION\n${roff('Results go to stdout, diagnostics to stderr. --json prints the result as JSON. Select a node with --rpc, --data-dir or --node. The default is the first responding node of the most recent testnet, then the node in the default data folder.')}`,
+    `.SH SHARED OPTIONS\n${roff(SHARED_OPTIONS_NOTE)}`,
+    ...[...shared].map(([option, text]) => item(option, text)),
+    `.SH COMMANDS\n${sections.join('\n')}`,
+    `.SH EXIT STATUS\n${exits.join('\n')}`,
+    `.SH ENVIRONMENT\n${[
+      item(
+        'WATTMESH_*',
+        'Settings of a node, as in WATTMESH_P2P_PORT for p2p.port; see wattmesh config show --origin.',
+      ),
+      ...Object.entries(ENVIRONMENT_VARIABLES).map(([name, text]) => item(name, text.replaceAll('`', ''))),
+    ].join('\n')}`,
+    `.SH FILES\n${item('$XDG_DATA_HOME/wattmesh', 'data folder of a node: node.json, keys.json, genesis.json, chain/')}`,
+  ];
+  return `${page.join('\n')}\n`;
 }

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { checkThat, concludeCheck, summariseChecks } from '../../node/outputs/reports/chain/check.ts';
+import {
+  checkThat,
+  concludeCheck,
+  formatCheck,
+  mergeInconclusive,
+} from '../../node/outputs/reports/chain/check.ts';
 import { checkBugs, skipAfterCrash } from './bugs.ts';
 
 const BUG = { context: 'handler failed', error: 'TypeError: planted', location: 'node/a.ts:3' };
@@ -39,8 +44,7 @@ it('prints the checks that one missing node leaves inconclusive as one line', ()
   const reasons = { orders: 'n02 is gone', proofs: 'no chain', readings: 'n02 is gone' };
   const checks = Object.entries(reasons).map(([name, unread]) => concludeCheck(name, { unread }));
 
-  expect(summariseChecks(checks)).toEqual([
-    'Checks: 3 inconclusive',
+  expect(mergeInconclusive(checks).map(formatCheck)).toEqual([
     '  INCONCLUSIVE 2 checks: n02 is gone',
     '  INCONCLUSIVE proofs: no chain',
   ]);

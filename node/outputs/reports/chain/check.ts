@@ -110,9 +110,3 @@ export function mergeInconclusive(checks: readonly Check[]): Check[] {
     return check === alike[0] ? { ...check, name: `${alike.length} checks` } : [];
   });
 }
-
-/** One line, and more for the checks that did not pass. */
-export function summariseChecks(checks: readonly Check[]): string[] {
-  const others = checks.filter(({ status }) => status !== 'passed');
-  return [`Checks: ${countChecks(checks)}`, ...mergeInconclusive(others).map(formatCheck)];
-}
