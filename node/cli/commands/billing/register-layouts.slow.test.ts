@@ -102,7 +102,7 @@ it("stops at a second meter's register, until it is said to count something else
   const toCells = (hour) => [kwh(use(hour)), Math.floor(garage[findDay(hour)] / 1000)];
   const file = writeRows('Import (kWh),Meter reading garage (kWh)', toCells);
 
-  expect(startJune(file).read().stop).toContain('only if the register counts something else');
+  expect(startJune(file).read().stop).toContain('only if the register is wrong, counts something else');
   expect(startJune(file, {}, choose({ checkTotals: false })).read()).toMatchObject(closesWith(TRUE_WH));
 });
 
