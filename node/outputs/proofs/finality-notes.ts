@@ -1,11 +1,6 @@
 /** CLI messages about the finality of a proof. */
 import { accountName } from '../../chain/protocol/accounts.ts';
-import {
-  listWitnesses,
-  type ProofFinality,
-  type ProvenFile,
-  type UnprovenQuorum,
-} from '../../chain/protocol/proof-check.ts';
+import { listWitnesses, type ProvenFile, type UnprovenQuorum } from '../../chain/protocol/proof-check.ts';
 import type { Result } from '../../daemon/rpc/schema/methods.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 
@@ -15,16 +10,13 @@ export function describeUnprovenQuorum({ quorum, miners }: UnprovenQuorum): stri
   return `confirmed by ${quorum} of ${miners} miners, but the file does not show that the change to this lower quorum was final`;
 }
 
-/** A caller that has no headers knows only each block's own miner. */
-type Verdict = ProofFinality & Partial<Pick<ProvenFile, 'headers' | 'facts'>>;
-
 /** The fewest miners on whose signatures a fact rests that is not final. */
-export function countWitnesses({ headers = [], facts = [] }: Verdict): number {
+export function countWitnesses({ headers, facts }: ProvenFile): number {
   const counts = facts.flatMap(({ final, height }) => (final ? [] : listWitnesses(headers, height).length));
   return counts.length === 0 ? 1 : counts.reduce((a, b) => Math.min(a, b));
 }
 
-export function finalityLines(verdict: Verdict): string[] {
+export function finalityLines(verdict: ProvenFile): string[] {
   const { final, vouchedBy, untrustedCheckpoints, unprovenQuorum } = verdict;
   if (final) return ['final: confirmed twice by more than two thirds of the miners'];
   if (unprovenQuorum !== undefined) {

@@ -8,9 +8,9 @@ import { decode, encode } from '../../protocol/codec.ts';
 import { placeAt } from '../../protocol/proof.ts';
 import {
   checkProofText,
-  type ProofFinality,
   type ProofRules,
   type ProvenFact,
+  type ProvenFile,
 } from '../../protocol/proof-check.ts';
 import { type ProofFile, proofFileFromText } from '../../protocol/proof-file.ts';
 import {
@@ -49,7 +49,7 @@ export interface CheckedBundle {
   /** Number of predictions proven and recomputed. */
   readonly predictions: number;
   /** Null if the proofs fail. */
-  readonly finality: ProofFinality | null;
+  readonly finality: ProvenFile | null;
   readonly failures: readonly BundleFailure[];
 }
 
@@ -241,14 +241,13 @@ export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
     return failed([{ check: 'text', where: `character ${at}`, message, ...nothing }]);
   }
 
-  const { final, vouchedBy, untrustedCheckpoints, unprovenQuorum } = proven;
   return {
     ok: changed.length === 0,
     genesisRoot,
     steps: claims.inputs.map(({ issuedStep }) => issuedStep),
     heights: proven.headers.map(({ height }) => height),
     predictions: proven.facts.filter((fact: ProvenFact) => fact.subject === 'prediction').length,
-    finality: { final, vouchedBy, untrustedCheckpoints, unprovenQuorum },
+    finality: proven,
     failures: changed,
   };
 }
