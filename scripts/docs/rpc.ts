@@ -92,7 +92,7 @@ function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
 
   return [
     '## Subscriptions',
-    'Call [sub_subscribe](rpc-sub.md#sub_subscribe) over a WebSocket with one of these topics. Events arrive as notifications of the method `sub_event`, with the parameters below. `rpc.discover` has their schemas in `x-events` of `sub_subscribe`.',
+    'Call [sub_subscribe](rpc-sub.md#sub_subscribe) over a WebSocket with one of these topics. A light node sends only `member` and `meter`. Events arrive as notifications of the method `sub_event`, with the parameters below. `rpc.discover` has their schemas in `x-events` of `sub_subscribe`.',
     "These are not Ethereum's subscriptions. A helper for those, such as go-ethereum's `Subscribe`, succeeds and then delivers nothing, so read the notifications with a plain JSON-RPC or WebSocket client.",
     ...events.flatMap(({ name, description, schema }) => [
       `### ${name}`,

@@ -171,3 +171,17 @@ it('newStep fires when a step clears, although its phase stays', async () => {
       ['delivery', true],
     ]);
 });
+
+it('newStep reports a step that the first tip after a start settles', async () => {
+  const node = await startWritingNode();
+  const events = [];
+  const emit = (topic, { step, phase }) => topic === 'newStep' && events.push([step, phase]);
+  const { onTip } = createEvents(node.access, { emit, stats: () => ({ clients: 1 }) }, (error) =>
+    events.push(error),
+  );
+
+  while ((await node.call('market_getStep', { step: 0 })).phase !== 'settled') await node.mine(1);
+  onTip({ connected: [], disconnected: [] });
+
+  await expect.poll(() => events[0]).toEqual([0, 'settled']);
+});

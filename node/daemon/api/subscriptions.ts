@@ -23,7 +23,8 @@ export function createEvents(
   server: Pick<RpcServer, 'emit' | 'stats'>,
   onError: (error: unknown) => void,
 ): Events {
-  const stages = new Map<number, string>();
+  // The first block may already settle the oldest open step.
+  const stages = new Map<number, string>([[tipState(access).market().nextToSettle, 'unknown']]);
   let queue: Promise<void> = Promise.resolve();
   // Event data is read from disk, so skip it without clients; it would slow down syncing.
   const hasClients = () => server.stats().clients > 0;

@@ -211,7 +211,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     throw error;
   });
 
-  const events = createEvents(access, server, onMissed);
+  const events = isLight ? null : createEvents(access, server, onMissed);
   const stopReadings = access.metering?.onReading((reading) =>
     server.emit('meter', describeMeterReading(reading)),
   );
@@ -226,7 +226,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     url,
     onTip(notice) {
       // A light node does not know a block's full contents.
-      if (!isLight) events.onTip(notice);
+      events?.onTip(notice);
       memberFeed.onTip(notice);
       // The update may prune a light node's blocks.
       void totals.update().then(memberFeed.refresh);
