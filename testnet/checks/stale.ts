@@ -5,8 +5,8 @@ import { staleRateAt } from '../../node/outputs/reports/chain/stale-rate.ts';
 
 /** Allowed deviation from the rate that the delay predicts. */
 const TOLERANCE = 0.03;
-/** Sampling tolerance in standard errors: a run exactly at the limit fails once in several hundred. */
-const STANDARD_ERRORS = 3;
+/** A run whose true rate is at a limit passes that limit by chance less often than this. There are two limits. */
+const FALSE_ALARM_CHANCE = 1 / 2000;
 
 export interface StaleFigures {
   mined: number;
@@ -37,10 +37,23 @@ function predictByPace(propagationMs: number, timesMs: readonly number[]): numbe
   return rate;
 }
 
+/** The most hits that chance explains, by the binomial distribution. Logarithms keep a long run from underflowing. */
+function findMostHits(trials: number, rate: number): number {
+  if (rate >= 1) return trials;
+
+  let logChance = trials * Math.log1p(-rate);
+  let chanceOfMore = 1;
+  for (let hits = 0; hits < trials; hits++) {
+    chanceOfMore -= Math.exp(logChance);
+    if (chanceOfMore < FALSE_ALARM_CHANCE) return hits;
+    logChance += Math.log(((trials - hits) * rate) / ((hits + 1) * (1 - rate)));
+  }
+  return trials;
+}
+
 /**
- * Whether the true rate p may be within [low, high]: `high` is the smaller of the limit and the explained rate plus 3
- * points, `low` the explained rate less 3 points. Over n blocks the observed rate varies around p with standard
- * error sqrt(p (1 - p) / n), so three of them are added on either side.
+ * Whether the true rate may be within [low, high]: `high` is the smaller of the limit and the explained rate plus 3
+ * points, `low` the explained rate less 3 points. A run with such a rate fails less than once in a thousand.
  *
  * Without a limit there is no lower bound either: the prediction is too high once the delay is a large part of the spacing.
  * `exemption` says why the prediction may not apply to this run.
@@ -59,16 +72,14 @@ export function staleCheck(
   }
 
   const explained = staleRateAt(propagationMs, meanBlockMs);
-  const chance = (rate: number) => STANDARD_ERRORS * Math.sqrt((rate * (1 - rate)) / mined);
   const withStart = Math.max(explained, predictByPace(propagationMs, blockTimesMs));
   const high = Math.min(maxRate ?? 1, withStart + TOLERANCE);
   const low = maxRate === null ? 0 : Math.max(0, explained - TOLERANCE);
 
-  const seen = stale / mined;
-  const percent = (rate: number) => (100 * rate).toFixed(1);
-  const [least, most] = [Math.max(0, low - chance(low)), high + chance(high)];
+  const [least, most] = [mined - findMostHits(mined, 1 - low), findMostHits(mined, high)];
+  const percent = (blocks: number) => ((100 * blocks) / mined).toFixed(1);
 
-  const detail = `${percent(seen)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained)} %, accepted range ${percent(least)} to ${percent(most)} %`;
-  if (seen >= least && seen <= most) return concludeCheck(name, { observed: mined, evidence: detail });
+  const detail = `${percent(stale)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained * mined)} %, accepted range ${percent(least)} to ${percent(most)} %`;
+  if (stale >= least && stale <= most) return concludeCheck(name, { observed: mined, evidence: detail });
   return concludeCheck(name, exemption ? { skip: `${exemption}: ${detail}` } : { failure: detail });
 }
