@@ -1,6 +1,5 @@
 /** An oracle's temperatures from the weather service, prefetched because an oracle cannot wait for a response. */
 import type { WeatherClient, WeatherReport } from '../../../inputs/feeds/weather/client.ts';
-import type { WeatherHour } from '../../../inputs/feeds/weather/open-meteo.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { ObservationSource, PriceProblem } from './oracle.ts';
 
@@ -18,7 +17,7 @@ export interface WeatherObservationsOptions {
   readonly usual: ObservationSource;
   readonly nowMs: () => number;
   /** Called for every report that has a problem, i.e. was not supplied by the service itself. */
-  readonly onProblem?: (report: WeatherReport<unknown>) => void;
+  readonly onProblem?: (report: WeatherReport) => void;
 }
 
 export interface WeatherObservations extends ObservationSource {
@@ -38,7 +37,7 @@ function interpolate(hours: ReadonlyMap<number, number>, utcMs: number): number 
   return Math.round(before + ((after - before) * (utcMs - startMs)) / HOUR_MS);
 }
 
-function checkReport({ source, problem }: WeatherReport<unknown>): PriceProblem[] {
+function checkReport({ source, problem }: WeatherReport): PriceProblem[] {
   if (problem === null) return [];
 
   const used = source === 'stale' ? 'temperatures from an earlier response' : 'typical temperatures';
@@ -63,10 +62,9 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
   const inFlight = new Set<Promise<void>>();
   let problems: PriceProblem[] = [];
 
-  const storeReport = (report: WeatherReport<readonly WeatherHour[]>): void => {
+  const storeReport = (report: WeatherReport): void => {
     problems = checkReport(report);
     if (report.problem !== null) onProblem?.(report);
-    if (report.source === 'climatology') return;
 
     for (const { startMs, temperatureCentiC } of report.weather) {
       if (temperatureCentiC === null) continue;

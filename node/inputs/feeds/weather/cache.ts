@@ -1,10 +1,12 @@
 /** Response caches for the weather and price services, in memory or on disk. */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { createFolder } from '../../../platform/files/folder-watch.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
+import { createLru } from '../../../platform/util/lru.ts';
 
 export interface CachedAnswer {
   /** Time of the response, UTC ms. */
@@ -20,17 +22,10 @@ export interface ResponseCache {
 
 const KEPT_ANSWERS = 64;
 
-/** Keeps the newest 64 responses in memory. */
+/** Keeps the 64 most recently used responses in memory. */
 export function createMemoryCache(): ResponseCache {
-  const answers = new Map<string, CachedAnswer>();
-  return {
-    get: (key) => answers.get(key) ?? null,
-    put(key, answer) {
-      answers.delete(key);
-      answers.set(key, answer);
-      if (answers.size > KEPT_ANSWERS) answers.delete(answers.keys().next().value!);
-    },
-  };
+  const answers = createLru<string, CachedAnswer>(KEPT_ANSWERS);
+  return { get: (key) => answers.get(key) ?? null, put: answers.set };
 }
 
 const CachedFile = z.object({ key: z.string(), savedAtMs: z.int(), text: z.string() });

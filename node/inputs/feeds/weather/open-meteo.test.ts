@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { dataFile } from '../../../platform/util/testing/data-file.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
-import { parseCurrent, parseHourly, queryUrl } from './open-meteo.ts';
+import { parseHourly, queryUrl } from './open-meteo.ts';
 import { hourlyAnswer } from './testing/service.ts';
 
 const SAMPLE = dataFile('sample-open-meteo-forecast.json');
@@ -97,26 +97,6 @@ describe('parseHourly', () => {
   });
 });
 
-describe('parseCurrent', () => {
-  it('reads the time in UTC', () => {
-    const text = JSON.stringify({
-      utc_offset_seconds: 3600,
-      current: { time: '2024-06-01T10:15', interval: 900, temperature_2m: 21.06, cloud_cover: 12 },
-    });
-    expect(parseCurrent(text)).toEqual({
-      atMs: Date.UTC(2024, 5, 1, 9, 15),
-      temperatureCentiC: 2106,
-      cloudCoverBps: 1200,
-    });
-  });
-
-  it('refuses a malformed response', () => {
-    expect(codeOf(() => parseCurrent('{"utc_offset_seconds":0}'))).toBe('WEATHER_ANSWER');
-    const text = '{"utc_offset_seconds":0,"current":{"time":"2024-02-31T99:00"}}';
-    expect(codeOf(() => parseCurrent(text))).toBe('WEATHER_ANSWER');
-  });
-});
-
 describe('queryUrl', () => {
   const place = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: -7_676_900 };
 
@@ -140,10 +120,7 @@ describe('queryUrl', () => {
       forecast: 'http://localhost:8080/v1/forecast',
       archive: 'http://localhost:8080/v1/archive',
     };
-    expect(queryUrl({ kind: 'current' }, place, own)).toContain('http://localhost:8080/v1/forecast?');
-    expect(new URL(queryUrl({ kind: 'current' }, place)).searchParams.get('current')).toContain(
-      'temperature_2m',
-    );
+    expect(queryUrl({ kind: 'forecast' }, place, own)).toContain('http://localhost:8080/v1/forecast?');
   });
 });
 

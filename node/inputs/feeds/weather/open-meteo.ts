@@ -21,12 +21,6 @@ export interface WeatherHour {
   readonly directNormalWM2: number | null;
 }
 
-/** The state of the weather at one moment. */
-export type CurrentWeather = Pick<WeatherHour, 'temperatureCentiC' | 'cloudCoverBps'> & {
-  /** UTC ms of the observation. */
-  readonly atMs: number;
-};
-
 /** Open-Meteo variable names: STATES are instantaneous, MEANS are averages over the preceding hour. */
 const STATES = ['temperature_2m', 'cloud_cover'] as const;
 const MEANS = ['shortwave_radiation', 'diffuse_radiation', 'direct_normal_irradiance'] as const;
@@ -35,10 +29,9 @@ const MAX_HOURS = 90_000;
 
 const time = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2})?$/);
 const series = z.array(z.number().nullable()).max(MAX_HOURS).optional();
-const offset = z.int().min(-50_400).max(50_400);
 
 const HourlyAnswer = z.object({
-  utc_offset_seconds: offset,
+  utc_offset_seconds: z.int().min(-50_400).max(50_400),
   hourly: z.object({
     time: z.array(time).min(1).max(MAX_HOURS),
     temperature_2m: series,
@@ -46,15 +39,6 @@ const HourlyAnswer = z.object({
     shortwave_radiation: series,
     diffuse_radiation: series,
     direct_normal_irradiance: series,
-  }),
-});
-
-const CurrentAnswer = z.object({
-  utc_offset_seconds: offset,
-  current: z.object({
-    time,
-    temperature_2m: z.number().nullable().optional(),
-    cloud_cover: z.number().nullable().optional(),
   }),
 });
 
@@ -67,14 +51,14 @@ function answerError(problem: string, cause?: unknown): WattmeshError {
   });
 }
 
-function parse<T>(text: string, schema: z.ZodType<T>): T {
+function parseAnswer(text: string): z.infer<typeof HourlyAnswer> {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch (cause) {
     throw answerError('it is not JSON', cause);
   }
-  const result = schema.safeParse(json);
+  const result = HourlyAnswer.safeParse(json);
   if (result.success) return result.data;
   const [issue] = result.error.issues;
   throw answerError(`${issue!.path.join('.')}: ${issue!.message}`);
@@ -96,7 +80,7 @@ const wM2 = (value: number | null | undefined) =>
  * unequal length, or timestamps that are invalid or not one hour apart.
  */
 export function parseHourly(text: string): WeatherHour[] {
-  const { utc_offset_seconds: offsetSeconds, hourly } = parse(text, HourlyAnswer);
+  const { utc_offset_seconds: offsetSeconds, hourly } = parseAnswer(text);
   const stamps = hourly.time.map((stamp) => Date.parse(`${stamp}Z`) - offsetSeconds * 1000);
   for (const name of [...STATES, ...MEANS]) {
     const values = hourly[name];
@@ -129,17 +113,8 @@ export function requireTemperature(hours: WeatherHour[]): WeatherHour[] {
   return hours;
 }
 
-/** Parses a current-weather response. Throws WEATHER_ANSWER. */
-export function parseCurrent(text: string): CurrentWeather {
-  const { utc_offset_seconds: offsetSeconds, current } = parse(text, CurrentAnswer);
-  const atMs = Date.parse(`${current.time}Z`) - offsetSeconds * 1000;
-  if (Number.isNaN(atMs)) throw answerError(`invalid time "${current.time}"`);
-  return { atMs, temperatureCentiC: centiC(current.temperature_2m), cloudCoverBps: bps(current.cloud_cover) };
-}
-
 /** A weather request. Dates are UTC days, YYYY-MM-DD. */
 export type WeatherQuery =
-  | { readonly kind: 'current' }
   | { readonly kind: 'forecast' }
   | { readonly kind: 'archive'; readonly from: string; readonly to: string };
 
@@ -167,10 +142,6 @@ export function queryUrl(question: WeatherQuery, place: WeatherPlace, addresses 
   url.searchParams.set('latitude', degrees(place.latitudeMicroDeg));
   url.searchParams.set('longitude', degrees(place.longitudeMicroDeg));
   url.searchParams.set('timezone', 'GMT');
-  if (question.kind === 'current') {
-    url.searchParams.set('current', STATES.join(','));
-    return url.href;
-  }
   url.searchParams.set('hourly', [...STATES, ...MEANS].join(','));
   if (question.kind === 'forecast') {
     url.searchParams.set('past_days', '1');

@@ -29,7 +29,7 @@ it.each([
   });
   expect((await client.forecast()).problem?.message).toContain(reason);
   nowMs = Date.parse(resumeAt) - 1;
-  await Promise.all([client.forecast(), client.current(), client.archive('2026-01-01', '2026-01-02')]);
+  await Promise.all([client.forecast(), client.archive('2026-01-01', '2026-01-02')]);
   expect(requests).toBe(1);
   nowMs += 1;
   await client.forecast();

@@ -1,7 +1,7 @@
 /** HTTP requests to the weather and price services, with retries and rate-limit handling. */
 import pRetry from 'p-retry';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { MINUTE_MS } from '../../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 
 /** I/O dependencies of a request. */
 export interface RequestPorts {
@@ -42,11 +42,7 @@ export function retryAfterMs(header: string | null, nowMs: number): number | nul
   return Number.isNaN(atMs) ? null : Math.max(0, atMs - nowMs);
 }
 
-const QUOTA_PERIOD_MS: Readonly<Record<string, number>> = {
-  minutely: MINUTE_MS,
-  hourly: 60 * MINUTE_MS,
-  daily: 24 * 60 * MINUTE_MS,
-};
+const QUOTA_PERIOD_MS: Record<string, number> = { minutely: MINUTE_MS, hourly: HOUR_MS, daily: DAY_MS };
 
 /**
  * Time until the quota named in a 429 body resets; null if it names none. Open-Meteo sends no Retry-After, and clears

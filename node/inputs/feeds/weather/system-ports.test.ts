@@ -37,7 +37,7 @@ describe('createSystemPorts', () => {
     expect(statuses).toEqual([]);
     server.closeAllConnections();
     await new Promise((resolve) => server.close(resolve));
-    const gone = await client.current();
+    const gone = await client.archive('2024-05-01', '2024-05-02');
     expect(gone).toMatchObject({ source: 'climatology', problem: { code: 'WEATHER_UNREACHABLE' } });
   });
 });
