@@ -2,7 +2,7 @@
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import TURIN from './clearness-turin.json' with { type: 'json' };
-import { createAr1 } from './noise.ts';
+import { createAr1, interpolate } from './noise.ts';
 
 const CACHED_DAYS = 64;
 
@@ -82,12 +82,5 @@ export function createClearness(
     if (days.size > CACHED_DAYS) days.clear();
     return getOrInsert(days, day, () => drawDay(day))[index - 24 * day]!;
   };
-  return {
-    clearnessBpsAt(utcMs) {
-      const position = utcMs / HOUR_MS;
-      const before = Math.floor(position);
-      const share = position - before;
-      return Math.round(atHour(before) * (1 - share) + atHour(before + 1) * share);
-    },
-  };
+  return { clearnessBpsAt: (utcMs) => Math.round(interpolate(atHour, utcMs / HOUR_MS)) };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { mean } from '../../platform/util/statistics.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { createClimate, temperatureAt, usualTemperatureAt } from './climate.ts';
+import { createClimate, usualTemperatureAt } from './climate.ts';
 
 const year = Array.from({ length: 8760 }, (_, h) => Date.UTC(2023, 0, 1) + h * HOUR_MS);
 
@@ -32,7 +32,7 @@ describe('climate of Turin', () => {
     expect(deviation).toBeLessThan(320);
     const steps = noise.slice(1).map((value, i) => Math.abs(value - noise[i]!));
     expect(Math.max(...steps)).toBeLessThan(60);
-    for (const i of [8000, 17, 4000]) expect(temperatureAt(year[i]!, 3n)).toBe(temperatures[i]);
-    expect(temperatureAt(year[0]!, 4n)).not.toBe(temperatures[0]);
+    for (const i of [8000, 17, 4000]) expect(createClimate(3n).temperatureAt(year[i]!)).toBe(temperatures[i]);
+    expect(createClimate(4n).temperatureAt(year[0]!)).not.toBe(temperatures[0]);
   });
 });

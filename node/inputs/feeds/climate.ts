@@ -1,5 +1,5 @@
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
-import { createAr1 } from './noise.ts';
+import { createAr1, interpolate } from './noise.ts';
 
 /**
  * Mean daily minimum and maximum of Turin (Caselle airport) per month, whole degrees, normals 1981-2010 as published by
@@ -28,14 +28,9 @@ export interface Climate {
 /** Linear interpolation of a periodic table of mid-month values. */
 function monthly(table: readonly number[], utcMs: number): number {
   const date = new Date(utcMs);
-  const length =
-    Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1) -
-    Date.UTC(date.getUTCFullYear(), date.getUTCMonth());
-  const position =
-    date.getUTCMonth() + (utcMs - Date.UTC(date.getUTCFullYear(), date.getUTCMonth())) / length - 0.5;
-  const before = Math.floor(position);
-  const share = position - before;
-  return table[(before + 12) % 12]! * (1 - share) + table[(before + 13) % 12]! * share;
+  const [year, month] = [date.getUTCFullYear(), date.getUTCMonth()];
+  const elapsed = (utcMs - Date.UTC(year, month)) / (Date.UTC(year, month + 1) - Date.UTC(year, month));
+  return interpolate((index) => table[(index + 12) % 12]!, month + elapsed - 0.5);
 }
 
 /** The temperature Turin usually has at this time of year and day, integer CentiC, without noise. */
@@ -57,16 +52,8 @@ export function createClimate(seed: bigint): Climate {
   const deviation = createAr1(seed, 'temperature-day', DAY_PHI);
   return {
     temperatureAt(utcMs) {
-      const position = utcMs / DAY_MS - 0.5;
-      const day = Math.floor(position);
-      const share = position - day;
-      const noise = deviation(day) * (1 - share) + deviation(day + 1) * share;
+      const noise = interpolate(deviation, utcMs / DAY_MS - 0.5);
       return usualTemperatureAt(utcMs) + Math.round(DAY_SIGMA_CENTI_C * noise);
     },
   };
-}
-
-/** One-off `createClimate(seed).temperatureAt(utcMs)`; keep a `Climate` for repeated lookups. */
-export function temperatureAt(utcMs: number, seed: bigint): number {
-  return createClimate(seed).temperatureAt(utcMs);
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { createRng, deriveSeed, gaussian } from '../../platform/util/rng.ts';
 
 /** Size of the innovation cache; evicted values are regenerated from their seed. */
@@ -15,16 +16,19 @@ export function createAr1(seed: bigint, label: string, phi: number): (index: num
   const scale = 1 / Math.sqrt(power);
   const innovations = new Map<number, number>();
   const innovation = (index: number): number => {
-    const known = innovations.get(index);
-    if (known !== undefined) return known;
-    const drawn = gaussian(createRng(deriveSeed(seed, `${label}:${index}`)));
-    if (innovations.size >= KEPT_INNOVATIONS) innovations.clear();
-    innovations.set(index, drawn);
-    return drawn;
+    if (innovations.size > KEPT_INNOVATIONS) innovations.clear();
+    return getOrInsert(innovations, index, () => gaussian(createRng(deriveSeed(seed, `${label}:${index}`))));
   };
   return (index) => {
     let sum = 0;
     for (let k = terms - 1; k >= 0; k--) sum = sum * phi + innovation(index - k);
     return sum * scale;
   };
+}
+
+/** The value of a series between two integer indices, by linear interpolation. */
+export function interpolate(valueAt: (index: number) => number, position: number): number {
+  const before = Math.floor(position);
+  const share = position - before;
+  return valueAt(before) * (1 - share) + valueAt(before + 1) * share;
 }

@@ -10,7 +10,7 @@ import { chooseZone, isZone, zoneNamedIn } from './zones.ts';
 
 const ZONE_COLUMN =
   /^(?:(?:bidding|price|delivery|market) ?)?(?:zon[ae]|area|bzn|country|region|gebotszone|map)(?: ?(?:name|code))?$/;
-const SEQUENCE_COLUMN = /^sequence$/;
+export const SEQUENCE_COLUMN = /^sequence$/;
 const MARKET_COLUMN = /^(?:mercato|market)$/;
 const PRICE = /price|prezz|preis|prix|precio|preco|prijs|pris\b|hinta|\bcena\b|\bspot\b/;
 const NOT_A_PRICE =

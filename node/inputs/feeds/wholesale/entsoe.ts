@@ -5,7 +5,7 @@ import { parseNumber } from '../../tables/numbers.ts';
 import { MAX_ROWS, TableError, tooLarge } from '../../tables/table.ts';
 import { narrow } from '../../tables/time-columns.ts';
 import { parseTimeCell } from '../../tables/timestamps.ts';
-import { ordered, type PriceFileContent, priceOf, type WholesalePrice } from './interface.ts';
+import { listQuarters, ordered, type PriceFileContent, priceOf, type WholesalePrice } from './interface.ts';
 import { type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
 import { checkCurrency, EUR_PER_MWH, statedUnit } from './units.ts';
 import { children, textOf, type XmlNode } from './xml.ts';
@@ -79,10 +79,7 @@ function mergeSeries(prices: WholesalePrice[]): WholesalePrice[] {
       if (rival?.lengthMs === price.lengthMs && rival.priceMicroEurPerKwh !== price.priceMicroEurPerKwh) {
         throw invalid(`two series give different prices at ${new Date(price.startUtcMs).toISOString()}`);
       }
-      const quarters = Array.from(
-        { length: price.lengthMs / QUARTER_MS },
-        (_, i) => price.startUtcMs + i * QUARTER_MS,
-      );
+      const quarters = listQuarters(price);
       if (quarters.some((ms) => byQuarter.has(ms))) return [];
       for (const ms of quarters) byQuarter.set(ms, price);
       return [price];

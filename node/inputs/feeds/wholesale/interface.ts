@@ -53,6 +53,10 @@ export function priceOf(eurPerMwh: number, line: number): number {
   return Math.round(eurPerMwh * 1000) || 0;
 }
 
+/** The starts of a period's quarter-hours. */
+export const listQuarters = ({ startUtcMs, lengthMs }: WholesalePrice): number[] =>
+  Array.from({ length: lengthMs / QUARTER_MS }, (_, i) => startUtcMs + i * QUARTER_MS);
+
 /** Sorts by time; throws TableError unless there are periods, all of a traded length and without overlaps. */
 export function ordered(prices: readonly (WholesalePrice & { readonly line?: number })[]): WholesalePrice[] {
   if (prices.length === 0)

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import type { ResponseCache } from '../weather/cache.ts';
-import type { WholesalePrice } from './interface.ts';
+import { listQuarters, type WholesalePrice } from './interface.ts';
 import { priceSeries } from './series.ts';
 
 const KEPT_MS = 3 * DAY_MS;
@@ -31,13 +31,8 @@ function findFlatQuarters(quarters: ReadonlyMap<number, number>): Set<number> {
   return flat;
 }
 
-function splitIntoQuarters(prices: readonly WholesalePrice[]): Map<number, number> {
-  const quarters = new Map<number, number>();
-  for (const { startUtcMs, lengthMs, priceMicroEurPerKwh } of prices) {
-    for (let ms = 0; ms < lengthMs; ms += QUARTER_MS) quarters.set(startUtcMs + ms, priceMicroEurPerKwh);
-  }
-  return quarters;
-}
+const splitIntoQuarters = (prices: readonly WholesalePrice[]): Map<number, number> =>
+  new Map(prices.flatMap((price) => listQuarters(price).map((ms) => [ms, price.priceMicroEurPerKwh])));
 
 export function openPriceStore(cache: ResponseCache, key: string, warn: (message: string) => void) {
   let quarters = new Map<number, number>();

@@ -7,7 +7,7 @@ import { type Grid, type Row, TableError, textAt, wordsOf } from '../../tables/t
 import { readTimeAxis, type TimeOptions } from '../../tables/time-axis.ts';
 import { findTimeColumns, type TimeColumns } from '../../tables/time-columns.ts';
 import { describeUnreadColumns } from '../../tables/unread.ts';
-import { choosePriceColumn, listOtherColumns, selectRows } from './columns.ts';
+import { choosePriceColumn, listOtherColumns, SEQUENCE_COLUMN, selectRows } from './columns.ts';
 import { ordered, type PriceFileContent, priceOf, type Warn } from './interface.ts';
 import { optionName, type PriceReadOptions, type PriceUnit, wantedZone } from './options.ts';
 import {
@@ -95,7 +95,9 @@ function notesOn(table: Table, isUnitAssumed: boolean): string[] {
       `lines skipped as comments or totals: ${skippedLines.slice(0, MAX_LINES_NOTED).join(', ')}${more}`,
     );
   }
-  const local = valuesOf(table, findColumn(table, /^sequence$/)).find((sequence) => /[2-9]/.test(sequence));
+  const local = valuesOf(table, findColumn(table, SEQUENCE_COLUMN)).find((sequence) =>
+    /[2-9]/.test(sequence),
+  );
   if (local !== undefined) notes.push(`the file lacks the coupled auction, so "${local}" is used`);
   return notes;
 }
@@ -161,12 +163,8 @@ export function tablePrices(
     .map(({ index, value, unit = 'EUR/MWh' }) => {
       const { line } = table.rows[index]!;
       const { startMs, lengthMs } = axis.periodAt(index);
-      return {
-        line,
-        startUtcMs: startMs,
-        lengthMs,
-        priceMicroEurPerKwh: priceOf(value * EUR_PER_MWH[unit], line),
-      };
+      const priceMicroEurPerKwh = priceOf(value * EUR_PER_MWH[unit], line);
+      return { line, startUtcMs: startMs, lengthMs, priceMicroEurPerKwh };
     });
   return {
     format: `${format.name} (${grid.description})`,
