@@ -2,12 +2,12 @@
 import type { Tariff } from '../../chain/protocol/types.ts';
 
 export const DAY_NAMES = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
-const DAY_MINUTES = 1440;
+export const DAY_MINUTES = 1440;
 const EVERY_DAY = 0b111_1111;
 
 type Band = Tariff['bands'][number];
 
-interface WrittenBand {
+export interface WrittenBand {
   readonly days?: string | string[] | undefined;
   readonly from?: string | undefined;
   readonly until?: string | undefined;
@@ -16,6 +16,9 @@ interface WrittenBand {
 
 export const toMicro = (perKwh = 0): number => Math.round(perKwh * 1_000_000);
 export const percentToBps = (percent = 0): number => Math.round(percent * 100);
+
+/** `7:30` or `07:30`, up to `24:00`. */
+export const TIME_OF_DAY = /^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/;
 
 export const minuteOf = (time: string): number => Number(time.slice(0, -3)) * 60 + Number(time.slice(-2));
 

@@ -22,7 +22,7 @@ const PREMIUM = {
 const VALORISATION = { 2024: 10.57, 2025: 11.89, 2026: 11.9 };
 
 /** EUR/MWh as microEUR/kWh. */
-export const perMwhToMicro = (perMwh: number): number => Math.round(perMwh * 1000);
+const perMwhToMicro = (perMwh: number): number => Math.round(perMwh * 1000);
 
 /** The latest entry up to `year`, or the first of all. */
 function dated<T>(table: Readonly<Record<number, T>>, year: number): { year: number; value: T } {
@@ -46,24 +46,27 @@ export function premiumMicroEurPerKwh(
   return perMwhToMicro((Math.min(cap, base + variable) + zones[spec.zone]) * (1 - reduction));
 }
 
-/** `rateYear` differs from `year` if that year has no known rate. */
-export function valorisationOf(spec: IncentiveSpec, year: number) {
-  const found = dated<number>({ ...VALORISATION, ...spec.valorisationPerMwh }, year);
-  return { rateYear: found.year, microEurPerKwh: perMwhToMicro(found.value) };
+/**
+ * MicroEUR per kWh shared in the hour that contains `startMs`, given its mean wholesale price. `rateYear` differs from
+ * `year` if that year has no known valorisation.
+ */
+export function incentiveRates(spec: IncentiveSpec, startMs: number, wholesaleMicroEurPerKwh: number) {
+  const { year } = centralEuropeanTime(startMs);
+  const zonal =
+    spec.zonalPricePerMwh === undefined ? wholesaleMicroEurPerKwh : perMwhToMicro(spec.zonalPricePerMwh);
+  const premium = premiumMicroEurPerKwh(spec, year, zonal);
+  const { year: rateYear, value } = dated<number>({ ...VALORISATION, ...spec.valorisationPerMwh }, year);
+  return { year, rateYear, premium, valorisation: perMwhToMicro(value) };
 }
 
 export const DEFAULT_PRODUCERS_PERCENT = 50;
 
 /** The consumer's and the producer's incentive per shared kWh in a step, for agents' plans. */
 export function memberIncentiveRates(spec: IncentiveSpec, startMsOf: (step: number) => number) {
-  const { zonalPricePerMwh, producersPercent = DEFAULT_PRODUCERS_PERCENT } = spec;
-  return (
-    step: number,
-    wholesale: number,
-  ): { importMicroEurPerKwh: number; exportMicroEurPerKwh: number } => {
-    const { year } = centralEuropeanTime(startMsOf(step));
-    const zonal = zonalPricePerMwh === undefined ? wholesale : perMwhToMicro(zonalPricePerMwh);
-    const total = premiumMicroEurPerKwh(spec, year, zonal) + valorisationOf(spec, year).microEurPerKwh;
+  const { producersPercent = DEFAULT_PRODUCERS_PERCENT } = spec;
+  return (step: number, wholesale: number) => {
+    const { premium, valorisation } = incentiveRates(spec, startMsOf(step), wholesale);
+    const total = premium + valorisation;
     const exportMicroEurPerKwh = Math.round((total * producersPercent) / 100);
     return { importMicroEurPerKwh: total - exportMicroEurPerKwh, exportMicroEurPerKwh };
   };

@@ -1,16 +1,10 @@
 /** Estimates Italy's incentive on hourly shared energy. GSE pays it to the community; it never enters the ledger. */
 import { BPS_ONE, valueNanoEur } from '../../chain/protocol/units.ts';
-import { centralEuropeanTime } from '../../platform/util/calendar.ts';
 import { assert } from '../../platform/util/errors.ts';
 import { sum } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { percentToBps } from './bands.ts';
-import {
-  DEFAULT_PRODUCERS_PERCENT,
-  perMwhToMicro,
-  premiumMicroEurPerKwh,
-  valorisationOf,
-} from './italy-rates.ts';
+import { DEFAULT_PRODUCERS_PERCENT, incentiveRates } from './italy-rates.ts';
 import type { IncentiveSpec } from './schema.ts';
 
 interface MeteredStep {
@@ -44,15 +38,6 @@ function distribute(accounts: bigint[], amount: bigint, weights: readonly number
     accounts[member]! += due - paid;
     paid = due;
   }
-}
-
-/** MicroEUR per kWh shared in the hour that contains `startMs`, given its mean wholesale price. */
-export function incentiveRates(spec: IncentiveSpec, startMs: number, wholesaleMicroEurPerKwh: number) {
-  const { year } = centralEuropeanTime(startMs);
-  const zonal =
-    spec.zonalPricePerMwh === undefined ? wholesaleMicroEurPerKwh : perMwhToMicro(spec.zonalPricePerMwh);
-  const { rateYear, microEurPerKwh: valorisation } = valorisationOf(spec, year);
-  return { year, rateYear, premium: premiumMicroEurPerKwh(spec, year, zonal), valorisation };
 }
 
 function addHour(incentive: Incentive, spec: IncentiveSpec, steps: readonly MeteredStep[]): void {

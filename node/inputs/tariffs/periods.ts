@@ -1,7 +1,9 @@
 /** Local dates and months as ranges of steps. A step belongs to the day on which it starts. */
+
 import type { Params } from '../../chain/protocol/types.ts';
 import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { addMonths } from '../../platform/util/time.ts';
 
 interface Timed {
   readonly params: Pick<Params, 'calendarStartMs' | 'stepNominalMs'>;
@@ -30,10 +32,8 @@ export function checkMonth(month: string): string {
 
 /** The steps and UTC instants of `YYYY-MM`, ends exclusive; no steps before the chain began. Throws DATE_INVALID. */
 export function stepsOfMonth(genesis: Timed, month: string, timeZone: string) {
-  checkMonth(month);
-  const next = new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5))));
-  const fromMs = localDayStartUtcMs(`${month}-01`, timeZone);
-  const untilMs = localDayStartUtcMs(next.toISOString().slice(0, 10), timeZone);
+  const fromMs = localDayStartUtcMs(`${checkMonth(month)}-01`, timeZone);
+  const untilMs = localDayStartUtcMs(`${addMonths(month, 1)}-01`, timeZone);
   const stepFrom = (utcMs: number) => Math.max(0, firstStepFrom(genesis, utcMs));
   return { fromStep: stepFrom(fromMs), untilStep: stepFrom(untilMs), fromMs, untilMs };
 }

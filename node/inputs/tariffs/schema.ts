@@ -3,10 +3,10 @@ import * as z from 'zod';
 import { Tariff } from '../../chain/protocol/types.ts';
 import { BPS_ONE, scalePriceUp } from '../../chain/protocol/units.ts';
 import { isTimeZone } from '../../platform/time/time-zone.ts';
-import { coverageOf, parseDays, percentToBps, toMicro, weekOfBands } from './bands.ts';
+import { coverageOf, parseDays, percentToBps, TIME_OF_DAY, toMicro, weekOfBands } from './bands.ts';
 import { highPriceOf, scaleOfCurrency } from './currencies.ts';
 import { parseHolidayRule, placeOfRule } from './holidays.ts';
-import { bandsOfMonth, hasSeasons, MONTH_NAMES, parseMonths } from './seasons.ts';
+import { hasSeasons, listSeasons, MONTH_NAMES, parseMonths } from './seasons.ts';
 
 export const currencySchema = z
   .string()
@@ -21,9 +21,9 @@ const price = z
   .number()
   .min(0, 'a price cannot be negative')
   .max(1000, 'the highest supported price is 1000 per kWh');
-const percent = z.number().min(0).max(100);
+export const percent = z.number().min(0).max(100);
 const factor = z.number().min(0).max(2);
-const time = z.string().regex(/^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/, 'expected a time such as "07:30"');
+const time = z.string().regex(TIME_OF_DAY, 'expected a time such as "07:30"');
 
 const charges = {
   networkPerKwh: price.optional().describe('Network charge per kWh, before VAT; default 0.'),
@@ -181,7 +181,7 @@ const hiddenBand = (index: number): Problem => ({
 
 function inconsistencyOf(spec: TariffSpec): Problem | null {
   if (!hasSeasons(spec)) return weekInconsistencyOf(spec);
-  const seasons = MONTH_NAMES.map((_, index) => bandsOfMonth(spec.bands!, index + 1));
+  const seasons = listSeasons(spec.bands);
   const hidden = spec.bands!.findIndex((each) => !seasons.some((bands) => bands.includes(each)));
   if (hidden >= 0) return hiddenBand(hidden);
   for (const [index, bands] of seasons.entries()) {
@@ -256,13 +256,11 @@ export function currencyProblemOf(spec: TariffSpec, currency: string): Problem |
     return { path: ['incentive'], message: `Italy's incentive is paid in EUR, not ${currency}; remove it` };
   }
   const highestRate = 50 * Math.min(scaleOfCurrency(currency), 100);
-  if (rate !== undefined) {
-    return rate <= highestRate
-      ? null
-      : { path, message: `the highest supported rate for ${currency} is ${highestRate}` };
+  if (rate !== undefined && rate > highestRate) {
+    return { path, message: `the highest supported rate for ${currency} is ${highestRate}` };
   }
   const { buyIndexBps, feedInIndexBps } = indexOf(spec);
-  return buyIndexBps + feedInIndexBps > 0
-    ? { path, message: `wholesale prices are in EUR; set exchangeRate to the ${currency} per EUR` }
-    : null;
+  const lacksRate = rate === undefined && buyIndexBps + feedInIndexBps > 0;
+  if (!lacksRate) return null;
+  return { path, message: `wholesale prices are in EUR; set exchangeRate to the ${currency} per EUR` };
 }

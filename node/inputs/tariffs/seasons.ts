@@ -1,5 +1,5 @@
 /** Bands that apply in some months only. The chain holds one week of bands, so it holds one season at a time. */
-import { coverageOf, parseRanges } from './bands.ts';
+import { coverageOf, parseRanges, type WrittenBand } from './bands.ts';
 
 export const MONTH_NAMES = [
   'jan',
@@ -16,7 +16,7 @@ export const MONTH_NAMES = [
   'dec',
 ];
 
-type Band = Parameters<typeof coverageOf>[0][number] & { readonly months?: string | string[] | undefined };
+type Band = WrittenBand & { readonly months?: string | string[] | undefined };
 
 /** The month bits of `nov-mar`, `jun,dec` or a list of such, January first; null if a month is unknown. */
 export const parseMonths = (months: string | string[]): number | null => parseRanges(months, MONTH_NAMES);
@@ -33,3 +33,7 @@ export function bandsOfMonth<T extends Band>(bands: readonly T[], month: number)
   }
   return kept;
 }
+
+/** The bands of each month, January first. */
+export const listSeasons = <T extends Band>(bands: readonly T[] = []): T[][] =>
+  MONTH_NAMES.map((_, index) => bandsOfMonth(bands, index + 1));

@@ -154,10 +154,8 @@ export function createSupplierBill(terms: SupplierTerms) {
       const unsharedWh = netWh - Math.sign(netWh) * sharedWh;
       if (unsharedWh === 0) return;
       const prices = terms.pricesAt(step, wholesaleMicroEurPerKwh);
-      energyNanoEur += valueNanoEur(
-        unsharedWh,
-        netWh > 0 ? prices.buyMicroEurPerKwh : prices.sellMicroEurPerKwh,
-      );
+      const price = netWh > 0 ? prices.buyMicroEurPerKwh : prices.sellMicroEurPerKwh;
+      energyNanoEur += valueNanoEur(unsharedWh, price);
     },
     result(): SupplierBill {
       const { standing, peak } = charges();

@@ -3,7 +3,8 @@
 import { calendarMs } from '../../../chain/market/windows.ts';
 import type { HomeEnergy } from '../../../home/agent/home-forecast.ts';
 import type { PriceBand } from '../../../home/agent/pricing.ts';
-import { incentiveRates, isEligible } from '../../../inputs/tariffs/italy.ts';
+import { isEligible } from '../../../inputs/tariffs/italy.ts';
+import { incentiveRates } from '../../../inputs/tariffs/italy-rates.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
 import type { SupplierTerms } from '../../../inputs/tariffs/supplier.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
