@@ -4,7 +4,7 @@ import { type Row, readName, type Tables } from './pandapower-tables.ts';
 import { createBusGroups } from './tree.ts';
 
 /** A bus's index and name in the file. */
-export interface BusId {
+interface BusId {
   readonly index: number;
   readonly name: string;
 }

@@ -4,7 +4,7 @@ import { sumBy } from '../../platform/util/sums.ts';
 import { countText } from '../../platform/util/text.ts';
 import { listOf } from '../tables/table.ts';
 import type { Branch, Feeder, FeederFail } from './network.ts';
-import { type BusId, createReader, type Reader } from './pandapower-reader.ts';
+import { createReader, type Reader } from './pandapower-reader.ts';
 import { feederFileError, openTables, type Row } from './pandapower-tables.ts';
 import { lacksNeutral, readIronLosses, readTransformer } from './pandapower-transformers.ts';
 import { arrangeFeeder } from './tree.ts';
@@ -16,12 +16,8 @@ export interface Injection {
   readonly vars: number;
 }
 
-export interface PandapowerFile {
+export interface PandapowerFile extends Pick<Reader, 'ids' | 'unsupplied'> {
   readonly feeder: Feeder;
-  /** By bus: its index and its name in the file. */
-  readonly ids: readonly BusId[];
-  /** The buses in service that the feeder lacks, because they have no path to the source. */
-  readonly unsupplied: readonly BusId[];
   readonly loads: readonly Injection[];
   /** Static generators and storage. */
   readonly others: readonly Injection[];
@@ -111,52 +107,39 @@ function describeUnsupplied({ unsupplied, listActive }: Reader): string[] {
 
 function listOmissions(reader: Reader, lines: Row[], transformers: Row[]) {
   const { listActive } = reader;
-  const note = (rows: Row[], columns: RegExp | null, text: (count: number) => string): string[] => {
-    const isSet = ({ cells }: Row) =>
-      columns === null || Object.entries(cells).some(([name, value]) => columns.test(name) && value);
-    const count = rows.filter(isSet).length;
-    return count === 0 ? [] : [text(count)];
-  };
+  const withValue = (rows: Row[], columns: RegExp) =>
+    rows.filter(({ cells }) => Object.entries(cells).some(([name, value]) => columns.test(name) && value));
+  const note = (rows: Row[], noun: string, text: (counted: string) => string): string[] =>
+    rows.length === 0 ? [] : [text(countText(rows.length, noun))];
 
-  return {
-    notes: [
-      ...describeUnsupplied(reader),
-      ...note(
-        transformers.filter(lacksNeutral),
-        null,
-        (n) =>
-          `the tap_pos of ${countText(n, 'transformer')} has no effect without tap_neutral, as in pandapower`,
-      ),
-      ...note(
-        lines,
-        /^c_nf_per_km$/,
-        (n) => `the capacitance of ${countText(n, 'line')} is left out, which matters little at low voltage`,
-      ),
-      ...note(lines, /^g_us_per_km$/, (n) => `the leakage of ${countText(n, 'line')} is left out`),
-      ...note(
-        transformers,
-        /^(?:pfe_kw|i0_percent)$/,
-        (n) => `the no-load current of ${countText(n, 'transformer')} is left out of voltages and loadings`,
-      ),
-      ...note(
-        listActive('controller'),
-        null,
-        (n) => `taps stay as saved, without the file's ${countText(n, 'controller')}`,
-      ),
-    ],
-    loadNotes: [
-      ...note(
-        listActive('load', 'bus'),
-        /^const_[zi]_/,
-        (n) => `the voltage dependence of ${countText(n, 'load')} is left out`,
-      ),
-      ...note(
-        listActive('asymmetric_load', 'bus'),
-        null,
-        (n) => `the power of ${countText(n, 'asymmetric load')} is spread over three phases`,
-      ),
-    ],
-  };
+  const untapped = transformers.filter(lacksNeutral);
+  const charged = withValue(lines, /^c_nf_per_km$/);
+  const leaking = withValue(lines, /^g_us_per_km$/);
+  const magnetised = withValue(transformers, /^(?:pfe_kw|i0_percent)$/);
+  const notes = [
+    describeUnsupplied(reader),
+    note(
+      untapped,
+      'transformer',
+      (n) => `the tap_pos of ${n} has no effect without tap_neutral, as in pandapower`,
+    ),
+    note(charged, 'line', (n) => `the capacitance of ${n} is left out, which matters little at low voltage`),
+    note(leaking, 'line', (n) => `the leakage of ${n} is left out`),
+    note(
+      magnetised,
+      'transformer',
+      (n) => `the no-load current of ${n} is left out of voltages and loadings`,
+    ),
+    note(listActive('controller'), 'controller', (n) => `taps stay as saved, without the file's ${n}`),
+  ];
+
+  const dependent = withValue(listActive('load', 'bus'), /^const_[zi]_/);
+  const asymmetric = listActive('asymmetric_load', 'bus');
+  const loadNotes = [
+    note(dependent, 'load', (n) => `the voltage dependence of ${n} is left out`),
+    note(asymmetric, 'asymmetric load', (n) => `the power of ${n} is spread over three phases`),
+  ];
+  return { notes: notes.flat(), loadNotes: loadNotes.flat() };
 }
 
 /** `path` names the file in errors. Throws FEEDER_FILE. */
