@@ -1,6 +1,5 @@
 /** PV and heating that a study adds to a member's measured data. */
 import type { HomeModel } from '../../../home/household/model.ts';
-import type { Home } from '../community.ts';
 import { fromKilo } from './homes.ts';
 import type { Warn } from './measurements.ts';
 import type { MemberSection } from './member-schema.ts';
@@ -50,18 +49,14 @@ export const hasSyntheticLoad = (entry: MemberSection): boolean =>
  */
 export function withAddedAssets(
   entry: MemberSection,
-  { pvWh, installedWp }: { pvWh: number[] | undefined; installedWp: Home['pvWp'] },
+  { pvWh, installedWp }: { pvWh: number[] | undefined; installedWp: number },
   warn: Warn,
 ): { pvWh: number[] | undefined; added: HomeModel['added'] } {
   const { addKwp = 0, kwp, file, tilt, azimuth, kwhPerKwp } = entry.pv ?? {};
   const addedWp = pvWh === undefined ? 0 : fromKilo(addKwp);
   const heating = entry.home?.addHeating === true && !hasSyntheticLoad(entry);
-  if (
-    addedWp === 0 ||
-    file === undefined ||
-    installedWp === 0 ||
-    (tilt ?? azimuth ?? kwhPerKwp) !== undefined
-  ) {
+  const hasOwnRoof = (tilt ?? azimuth ?? kwhPerKwp) !== undefined;
+  if (addedWp === 0 || file === undefined || installedWp === 0 || hasOwnRoof) {
     return { pvWh, added: addedWp > 0 || heating ? { pvWp: addedWp, heating } : undefined };
   }
   if (kwp === undefined) {

@@ -1,8 +1,8 @@
 /** The `billing` section of a community file, and the keys of a member that only billing reads. */
 import * as z from 'zod';
 import { dropLeadingZeros } from '../../tables/shown-numbers.ts';
-import { tariffSchema } from '../../tariffs/schema.ts';
-import { amount, issueReporter, label, localDate } from './fields.ts';
+import { percent, tariffSchema } from '../../tariffs/schema.ts';
+import { amount, issueReporter, label, localDate, nameKey, signedAmount } from './fields.ts';
 
 export const LANGUAGES = ['en', 'de', 'it'] as const;
 export type Language = (typeof LANGUAGES)[number];
@@ -15,17 +15,11 @@ const price = z
   .max(1000, 'the highest supported price is 1000 per kWh')
   .refine(hasDecimals(6), 'has more than six decimals; round it');
 const money = amount.refine(hasDecimals(2), 'has more than two decimals; round it to cents');
-const signedMoney = z
-  .number()
-  .min(-1e9)
-  .max(1e9)
-  .refine(hasDecimals(2), 'has more than two decimals; round it to cents');
-const vatPercent = z
-  .number()
-  .min(0)
-  .max(100)
+const signedMoney = signedAmount.refine(hasDecimals(2), 'has more than two decimals; round it to cents');
+const vatPercent = percent
   .refine((vat) => vat === 0 || vat >= 1, 'is a fraction; write 20 % as 20, not as 0.2')
   .refine(hasDecimals(2), 'has more than two decimals; round it');
+const days = z.int().min(1).max(365);
 const address = z.union([label, z.array(label).min(1).max(5)]);
 const language = z.enum(LANGUAGES);
 /** Check digits are verified when billing, so that one wrong number does not block other members' invoices. */
@@ -50,11 +44,9 @@ const Issuer = z
   .partial();
 
 const Incentive = z.strictObject({
-  communityPercent: z
-    .number()
-    .min(0)
-    .max(100)
-    .describe('Percent that the community keeps. tariff.incentive.producersPercent divides the rest.'),
+  communityPercent: percent.describe(
+    'Percent that the community keeps. tariff.incentive.producersPercent divides the rest.',
+  ),
   paid: z
     .record(z.string().regex(/^\d{4}-(?:0[1-9]|1[0-2])$/), money)
     .optional()
@@ -113,12 +105,8 @@ export const BillingSection = z
       .describe('Later prices, fees and VAT: [{from: "2027-01-01", buyPerKwh: 0.14}].'),
     incentive: Incentive.describe("Credits Italy's incentive on the invoices: {communityPercent: 10}."),
     language: language.describe('Language of invoices and mails; default en.'),
-    dueDays: z.int().min(1).max(365).describe('Days from the issue date to the due date; default 14.'),
-    noticeDays: z
-      .int()
-      .min(1)
-      .max(365)
-      .describe('Days of notice before a direct debit, as the mandates agree; default 14.'),
+    dueDays: days.describe('Days from the issue date to the due date; default 14.'),
+    noticeDays: days.describe('Days of notice before a direct debit, as the mandates agree; default 14.'),
     minimumOrder: money.describe('A smaller direct debit or payout is carried forward; default 0.'),
     firstNumber: z
       .string()
@@ -256,7 +244,7 @@ export const readMemberNumber = ({ number }: { number?: string | number | undefi
 
 /** Unique names for messages and results: members that share one get their numbers added. */
 export function labelMembers(members: readonly { name: string; number?: string | number | undefined }[]) {
-  const names = members.map(({ name }) => name.normalize().trim());
+  const names = members.map(({ name }) => nameKey(name));
 
   return members.map(({ name, number }, i) => {
     const isShared = names.indexOf(names[i]!) !== names.lastIndexOf(names[i]!);
@@ -275,4 +263,4 @@ export interface BookedMember {
 
 /** The key under which the books hold a member's balance. */
 export const accountKey = ({ booksKey, account, name }: BookedMember): string =>
-  booksKey ?? (account ?? name).normalize().trim();
+  booksKey ?? nameKey(account ?? name);

@@ -2,20 +2,15 @@
 import * as z from 'zod';
 import { leastHeaterW, waterHeaterOf } from '../../../home/household/devices.ts';
 import type { FlexibleLoad } from '../../../home/household/flexible.ts';
-import { minuteOf, toMicro } from '../../tariffs/bands.ts';
-import { issueReporter } from './fields.ts';
+import { DAY_MINUTES, minuteOf, TIME_OF_DAY, toMicro } from '../../tariffs/bands.ts';
+import { issueReporter, perKwh } from './fields.ts';
 
-const DAY_MINUTES = 1440;
 const DEFAULT_LITRES = 80;
-const TIME = /^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/;
 
-const time = z.string().regex(TIME, 'expected a time such as "18:00"');
+const time = z.string().regex(TIME_OF_DAY, 'expected a time such as "18:00"');
 const kw = z.number().min(0.01).max(1000);
 const kwhPerDay = z.number().min(0.001).max(10_000);
-const inconveniencePerKwh = z
-  .number()
-  .min(0)
-  .max(1000)
+const inconveniencePerKwh = perKwh
   .optional()
   .describe('The least saving per kWh for which the owner lets it run later; default 0.');
 
@@ -32,7 +27,7 @@ const Ev = z
     inconveniencePerKwh,
   })
   .superRefine((car, context) => {
-    if (!TIME.test(car.from) || !TIME.test(car.until)) return;
+    if (!TIME_OF_DAY.test(car.from) || !TIME_OF_DAY.test(car.until)) return;
     const minutes = (minuteOf(car.until) - minuteOf(car.from) + DAY_MINUTES) % DAY_MINUTES || DAY_MINUTES;
     const mostWh = Math.floor((whole(car.kw) * minutes) / 60);
     if (whole(car.kwhPerDay) <= mostWh) return;
@@ -73,10 +68,7 @@ export const MemberDevices = z.strictObject({
   waterHeater: WaterHeater.optional().describe(
     'An electric hot-water tank, added to the load: {kwhPerDay: 4, kw: 1.2, litres: 80}.',
   ),
-  highImportCostPerKwh: z
-    .number()
-    .min(0)
-    .max(1000)
+  highImportCostPerKwh: perKwh
     .optional()
     .describe(
       'The largest gain per kWh that ev and waterHeater give up to avoid a high import; default about 0.05 EUR.',

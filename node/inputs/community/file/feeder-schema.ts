@@ -13,15 +13,13 @@ const Line = z.strictObject({
   maxAmperes: z.number().min(1).max(1e6).describe('Rated current, A.'),
 });
 
+const voltagePercent = z.number().min(0).max(50);
+
 const Transformer = z
   .strictObject({
     kva: z.number().min(1).max(1e6).describe('Rated power, kVA.'),
-    vkPercent: z.number().min(0).max(50).describe('Short-circuit voltage, in percent, such as 4.'),
-    vkrPercent: z
-      .number()
-      .min(0)
-      .max(50)
-      .describe('Resistive part of that voltage, in percent, such as 1.5.'),
+    vkPercent: voltagePercent.describe('Short-circuit voltage, in percent, such as 4.'),
+    vkrPercent: voltagePercent.describe('Resistive part of that voltage, in percent, such as 1.5.'),
   })
   .refine(({ vkPercent, vkrPercent }) => vkrPercent <= vkPercent, {
     path: ['vkrPercent'],

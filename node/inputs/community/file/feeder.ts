@@ -1,4 +1,5 @@
 /** Builds a community's feeder, and connects each member to a bus. */
+
 import { dirname, resolve } from 'node:path';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { countText } from '../../../platform/util/text.ts';
@@ -7,11 +8,12 @@ import { type PandapowerFile, parsePandapower, readFeederText } from '../../feed
 import { arrangeFeeder } from '../../feeder/tree.ts';
 import { listOf } from '../../tables/table.ts';
 import type { FeederSection } from './feeder-schema.ts';
+import { nameKey } from './fields.ts';
 import type { CommunitySource } from './read.ts';
 
 const FIRST_BUS = 'transformer';
 
-const busKey = (name: string | number): string => String(name).normalize().trim();
+const busKey = (name: string | number): string => nameKey(String(name));
 
 function buildFeeder(section: FeederSection, fail: CommunitySource['fail']): Feeder {
   const { volts = 400, sourceVoltagePu = 1, transformer, lines = [] } = section;
@@ -60,9 +62,9 @@ function connectToLines({ file, fail }: CommunitySource, section: FeederSection)
   });
 
   const isPhaseVoltage = section.volts !== undefined && section.volts >= 220 && section.volts <= 240;
-  const notes = isPhaseVoltage
-    ? ['volts is the voltage between two phases; sockets of 230 V usually mean 400']
-    : [];
+  const notes: string[] = [];
+  if (isPhaseVoltage)
+    notes.push('volts is the voltage between two phases; sockets of 230 V usually mean 400');
 
   // Such a line may be a copy whose buses were not changed.
   for (const lines of feeder.parallel) {
@@ -83,16 +85,10 @@ function findBuses(ids: PandapowerFile['ids'], bus: string | number): number[] {
 
 function connectToFile({ file, fail, path }: CommunitySource, name: string): CommunityFeeder {
   const filePath = resolve(dirname(path), name);
-  const {
-    feeder,
-    ids: supplied,
-    unsupplied,
-    loads,
-    others,
-    notes: omissions,
-  } = parsePandapower(readFeederText(filePath), filePath);
-  const ids = [...supplied, ...unsupplied];
-  const notes = [...omissions];
+  const network = parsePandapower(readFeederText(filePath), filePath);
+  const { feeder, loads, others } = network;
+  const ids = [...network.ids, ...network.unsupplied];
+  const notes = [...network.notes];
   let taken = 0;
 
   const memberBuses = file.members.map(({ name: member, bus }, i) => {
@@ -108,7 +104,7 @@ function connectToFile({ file, fail, path }: CommunitySource, name: string): Com
       throw fail(['members', i, 'bus'], problem, `use the index of a bus that has supply in ${name}`);
     }
 
-    if (found >= supplied.length) {
+    if (found >= network.ids.length) {
       throw fail(
         ['members', i, 'bus'],
         `"${member}" is at bus "${bus}", which has no supply in ${name}`,

@@ -10,12 +10,18 @@ export const label = z
     params: { remedy: 'write the name as one line of text' },
   });
 
+/** Names are compared in this form. */
+export const nameKey = (name: string): string => name.normalize().trim();
+
 export const localDate = z.iso
   .date()
   .refine((day) => day >= '1971' && day < '2200', 'is outside 1971 to 2199');
 
 /** Currency units. */
 export const amount = z.number().min(0).max(1e9);
+export const signedAmount = z.number().min(-1e9).max(1e9);
+/** Currency units per kWh. */
+export const perKwh = z.number().min(0).max(1000);
 
 export const Location = z.strictObject({
   latitude: z.number().min(-90).max(90).describe('Degrees; north is positive.'),

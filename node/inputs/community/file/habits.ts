@@ -1,9 +1,9 @@
 /** Labels the random habits of synthetic homes by what the homes are, so that names and list order change no result. */
 import { hasSyntheticLoad } from './added-assets.ts';
+import { nameKey } from './fields.ts';
 import { describeBuilding } from './homes.ts';
 import type { MemberSection } from './member-schema.ts';
 import type { CommunityFile } from './schema.ts';
-import { nameKey } from './variant-schema.ts';
 
 /** Orders homes with the same building: by their equipment, then by their part in each variant. */
 function describeMember({ variants = [] }: CommunityFile, member: MemberSection): string {

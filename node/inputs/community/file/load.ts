@@ -5,12 +5,12 @@ import { type HomeModel, isFullyMeasured } from '../../../home/household/model.t
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { findingText } from '../../meter-exports/plausibility.ts';
 import { FILL_RULE, resample } from '../../meter-exports/resample.ts';
-import { periodOf } from '../../meter-exports/series.ts';
+import { type Period, periodOf } from '../../meter-exports/series.ts';
 import { isPerKwp } from '../../meter-exports/units.ts';
 import { unalignedBands } from '../../tariffs/alignment.ts';
 import { weekOfBands } from '../../tariffs/bands.ts';
 import { needsWholesalePrices } from '../../tariffs/schema.ts';
-import { bandsOfMonth, hasSeasons, MONTH_NAMES } from '../../tariffs/seasons.ts';
+import { hasSeasons, listSeasons } from '../../tariffs/seasons.ts';
 import { type ClimateCaveat, findClimate } from '../climate/normals.ts';
 import { findZoneCity } from '../climate/zone-cities.ts';
 import { climateShiftMs } from '../fitted-climate.ts';
@@ -107,7 +107,7 @@ function checkTariffs({ file }: CommunitySource, stepMs: number, run: RunOptions
   }
   for (const [at, tariff] of tariffs) {
     const { bands, buyPerKwh } = tariff;
-    const seasons = hasSeasons(tariff) ? MONTH_NAMES.map((_, i) => bandsOfMonth(bands!, i + 1)) : [bands];
+    const seasons = hasSeasons(tariff) ? listSeasons(bands) : [bands];
     for (const season of seasons) {
       const unaligned = unalignedBands(weekOfBands(season, buyPerKwh), stepMs);
       if (unaligned) warn(`${at === 'tariff' ? '' : `${at}: `}${unaligned.message}; ${unaligned.remedy}`);
@@ -160,10 +160,9 @@ function siteOf(source: CommunitySource, measurements: readonly Measurement[], r
 function checkData(
   source: CommunitySource,
   measurements: readonly Measurement[],
-  grid: StepGrid,
+  period: Period,
   warn: Warn,
 ): void {
-  const period = { startMs: grid.startMs, endMs: grid.startMs + grid.steps * grid.stepMs };
   for (const finding of checkMeasurements(source, measurements, period)) {
     // A study raises a stated connection that is too small, with a warning of its own.
     if (finding.kind !== 'beyond-connection' || finding.severity !== 'error') warn(findingText(finding));
@@ -184,11 +183,13 @@ export interface OpenCommunity {
 export function openCommunity(given: string | object, run: RunOptions = {}): OpenCommunity {
   const written = readCommunityFile(given);
   const notices = new Set([...(written.warnings ?? []), ...listModelWarnings(written.rowNotes)]);
-  const today = assumeLocation(attachDownloads(written, (notice) => void notices.add(notice)));
+  const notify: Warn = (notice) => void notices.add(notice);
+  const today = assumeLocation(attachDownloads(written, notify));
   const read = createMeasurementReader(today, true);
-  const measured = read(today, (notice) => void notices.add(notice));
-  const { grid, site } = siteOf(today, measured, run, (notice) => void notices.add(notice));
+  const measured = read(today, notify);
+  const { grid, site } = siteOf(today, measured, run, notify);
   const fitHome = createHomeFitter(today.file, site, grid.startMs);
+  const period = { startMs: grid.startMs, endMs: grid.startMs + grid.steps * grid.stepMs };
   const known = new Map<string, ReturnType<typeof resolveMember>>();
   const names = new Set(today.file.members.map(({ name }) => name));
 
@@ -199,10 +200,10 @@ export function openCommunity(given: string | object, run: RunOptions = {}): Ope
     const unchecked = measurements.filter(
       ({ member }) => source === today || !names.has(file.members[member]!.name),
     );
-    requireCoverage(source, measurements.map(coverageOf), grid);
+    requireCoverage(source, measurements.map(coverageOf), period);
     checkTariffs(source, grid.stepMs, run, warn);
     checkUnusedKeys(source, measurements, warn);
-    checkData(source, unchecked, grid, warn);
+    checkData(source, unchecked, period, warn);
     const zones = zonesOf(file);
     const members = file.members.map((entry, i) => {
       const key = JSON.stringify([entry, file.tariff, zones.indexOf(entry.neighbourhood)]);

@@ -142,6 +142,9 @@ export function findMemberColumn(heading: Cell): MemberColumn | undefined {
   return lastMatch.column;
 }
 
+/** The caller of a cell's reader adds the line. */
+export const cellError = (problem: string, remedy: string): TableError => new TableError(0, problem, remedy);
+
 /** The GS1 check of an 18-digit metering point. */
 const hasCheckDigit = (id: string): boolean =>
   id.length === 18 && [...id].reduce((sum, digit, i) => sum + Number(digit) * (i % 2 ? 1 : 3), 0) % 10 === 0;
@@ -156,8 +159,7 @@ function readId(cell: Cell): string {
 
   const mayBeWhole = typeof cell === 'string' && /^\d+$/.test(cell);
   const otherwise = mayBeWhole ? "; if a meter's id does end in these zeros, put a space before them" : '';
-  throw new TableError(
-    0,
+  throw cellError(
     `the spreadsheet has rounded this number to ${cell}`,
     `format the column as text, then enter the whole number again${otherwise}`,
   );
@@ -187,19 +189,11 @@ function readNumber(cell: Cell): number {
   if (value !== undefined && other === undefined) return value;
 
   if (value === undefined)
-    throw new TableError(
-      0,
-      `"${cell}" is not a number`,
-      'write it like 1250 or 12.50, or leave the cell empty',
-    );
+    throw cellError(`"${cell}" is not a number`, 'write it like 1250 or 12.50, or leave the cell empty');
 
   // Three decimals look like a group of thousands.
   const spell = (own: number) => String(own).replace(/\.\d{3}$/, (decimals) => `${decimals}0`);
-  throw new TableError(
-    0,
-    `"${cell}" can mean ${value} or ${other}`,
-    `write ${spell(value)} or ${spell(other!)}`,
-  );
+  throw cellError(`"${cell}" can mean ${value} or ${other}`, `write ${spell(value)} or ${spell(other!)}`);
 }
 
 /** A workbook stores 20 % as 0.2, and no VAT is below 1 %. */
@@ -208,8 +202,7 @@ const readPercent = (cell: Cell): number =>
 
 function readAccount(cell: Cell): string {
   if (!/^[A-Z]{2}\d\d(?: ?\w){11,}$/.test(String(cell))) return String(cell);
-  throw new TableError(
-    0,
+  throw cellError(
     "this column is the member's key in the books, not its bank account",
     'rename it to "IBAN"',
   );
@@ -220,8 +213,7 @@ function readKeys(cell: Cell): unknown {
     return readJsonText(`{${String(cell).replace(/[“”„]/g, '"')}}`).value;
   } catch (error) {
     if (!(error instanceof JsonTextError)) throw error;
-    throw new TableError(
-      0,
+    throw cellError(
       error.message,
       'write up to 500 characters as in a community file: connectionKw: 6, load: null',
     );

@@ -1,8 +1,9 @@
 /** Reads the dates of a members' spreadsheet. Unlike readings, they form no sequence that shows their order. */
 
 import { createOrderFinder } from '../../tables/date-order.ts';
-import { type Cell, TableError, textAt } from '../../tables/table.ts';
+import { type Cell, textAt } from '../../tables/table.ts';
 import { type DateOrder, parseTimeCell } from '../../tables/timestamps.ts';
+import { cellError } from './member-columns.ts';
 import { nameColumn, type Table } from './member-table.ts';
 
 const ENGLISH_HEADING = /join|moved|since|left|\bsigned|mandate.?(?:signed|date)/i;
@@ -48,7 +49,7 @@ export function createDateReader(
   return (cell, column) => {
     const possible = findOrders(cell, column);
     const [day, other] = listDays(cell, possible);
-    if (day === undefined) throw new TableError(0, `"${cell}" is not a date`, 'write it like 2027-03-15');
+    if (day === undefined) throw cellError(`"${cell}" is not a date`, 'write it like 2027-03-15');
     if (other === undefined) return day;
 
     // In any country, 26-01-15 may be a shortened ISO date.
@@ -56,11 +57,7 @@ export function createDateReader(
     const usual = usualOrders.filter((order) => possible.includes(order));
     const [decided, rival] = mayBeIso ? [] : listDays(cell, usual);
     if (decided === undefined || rival !== undefined)
-      throw new TableError(
-        0,
-        `"${cell}" can mean ${day} or ${other}`,
-        `write it in that form, or ${stateOrder}`,
-      );
+      throw cellError(`"${cell}" can mean ${day} or ${other}`, `write it in that form, or ${stateOrder}`);
 
     if (isInDoubt && possible.includes('mdy') && listDays(cell, ['mdy'])[0] !== decided) {
       warn(

@@ -46,15 +46,13 @@ export function batteryOf({ battery }: MemberSection, currency: string): HomeMod
   if (battery === undefined) return undefined;
   const { kwh, kw, roundTripEfficiency = DEFAULT_EFFICIENCY_BPS / BPS_ONE, wearPerKwh } = battery;
   const oneWay = Math.sqrt(roundTripEfficiency);
+  const usualWear = DEFAULT_WEAR_MICRO_EUR_PER_KWH * scaleOfCurrency(currency);
   return {
     capacityWh: fromKilo(kwh * oneWay),
     initialWh: fromKilo((battery.initialKwh ?? 0) * oneWay),
     powerW: kw === undefined ? batteryPowerW(fromKilo(kwh)) : fromKilo(kw),
     efficiencyBps: Math.round(roundTripEfficiency * BPS_ONE),
-    wearMicroEurPerKwh:
-      wearPerKwh === undefined
-        ? DEFAULT_WEAR_MICRO_EUR_PER_KWH * scaleOfCurrency(currency)
-        : Math.round(wearPerKwh * 1e6),
+    wearMicroEurPerKwh: wearPerKwh === undefined ? usualWear : toMicro(wearPerKwh),
   };
 }
 

@@ -7,26 +7,19 @@ import { memberTariffSchema } from '../../tariffs/schema.ts';
 import { MemberBilling } from './billing-schema.ts';
 import { MemberDevices } from './devices.ts';
 import { busName } from './feeder-schema.ts';
-import { amount, issueReporter, Location, label } from './fields.ts';
+import { amount, issueReporter, Location, label, perKwh } from './fields.ts';
 
 /** Largest power of a member, kW. */
 export const MAX_KW = 20_000;
+const kwFromZero = z.number().min(0).max(MAX_KW);
 const kw = z.number().min(0.001).max(MAX_KW);
 
 const Pv = z
   .strictObject({
-    kwp: z
-      .number()
-      .min(0)
-      .max(MAX_KW)
-      .describe(
-        'Peak power, kW. Scales data whose unit is per kWp. Default with a file: estimated from its peak.',
-      ),
-    addKwp: z
-      .number()
-      .min(0)
-      .max(MAX_KW)
-      .describe('Studies: PV to add to what is installed or measured, kW; default 0.'),
+    kwp: kwFromZero.describe(
+      'Peak power, kW. Scales data whose unit is per kWp. Default with a file: estimated from its peak.',
+    ),
+    addKwp: kwFromZero.describe('Studies: PV to add to what is installed or measured, kW; default 0.'),
     tilt: z.number().min(0).max(90).describe('Synthetic PV: degrees from the horizontal; default 40.'),
     azimuth: z
       .number()
@@ -61,12 +54,7 @@ const Battery = z
       .max(1)
       .optional()
       .describe('Energy discharged per energy charged, as a fraction; default 0.9.'),
-    wearPerKwh: z
-      .number()
-      .min(0)
-      .max(1000)
-      .optional()
-      .describe('Cost of wear per discharged kWh; default about 0.005 EUR.'),
+    wearPerKwh: perKwh.optional().describe('Cost of wear per discharged kWh; default about 0.005 EUR.'),
     initialKwh: z.number().min(0).optional().describe('Charge at the start, kWh; default 0.'),
   })
   .refine(({ kwh, initialKwh = 0 }) => initialKwh <= kwh, {
@@ -107,10 +95,7 @@ export const MemberSection = z
       .describe(
         'Grid connection, kW, within which the battery, ev and waterHeater stay; default: large enough for the home, and at least 6.',
       ),
-    exportLimitKw: z
-      .number()
-      .min(0)
-      .max(MAX_KW)
+    exportLimitKw: kwFromZero
       .optional()
       .describe('Largest export, kW; more is curtailed. Default: no limit.'),
     tariff: memberTariffSchema

@@ -6,7 +6,7 @@ import { isMissing } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
 import { type Cell, cleanText, type Grid, type Row, TableError, textAt } from '../../tables/table.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
-import { CELL_READERS, findMemberColumn, MEMBER_COLUMNS } from './member-columns.ts';
+import { CELL_READERS, cellError, findMemberColumn, MEMBER_COLUMNS } from './member-columns.ts';
 import { createDateReader } from './member-dates.ts';
 import { findNameLine, listUnusedMerges } from './member-merges.ts';
 import { type JoinedRows, joinRows, type RowNotes } from './member-rows.ts';
@@ -30,16 +30,21 @@ interface SheetOptions {
   missing(cause: unknown): Error;
 }
 
-export type PrintedDetails = Pick<MemberSection, 'address' | 'vatId'>;
+type PrintedDetails = Pick<MemberSection, 'address' | 'vatId'>;
 
-interface MemberSheet {
-  readonly members: readonly object[];
-  /** Of each member, as earlier releases read them. */
+/** What a spreadsheet says beyond the members' entries. */
+export interface SheetNotes {
+  /** In the order of the members: what earlier releases read. */
   readonly releasedDetails: readonly PrintedDetails[][];
+  /** In the order of the members. */
   readonly rowNotes: readonly RowNotes[];
   readonly warnings: readonly string[];
-  /** Release 0.4.0 did not know the meters' heading, and found downloads by the members' names. */
+  /** Release 0.4.0 did not know the meters' heading, so members whose meters have no downloads are found by name. */
   readonly hasOptionalMeters: boolean;
+}
+
+interface MemberSheet extends SheetNotes {
+  readonly members: readonly object[];
   /** A CONFIG_INVALID error that names the row and column of a member's key. */
   fail(member: number, keyPath: KeyPath, problem: string, remedy: string): WattmeshError;
 }
@@ -106,7 +111,7 @@ function readRow(
 
     try {
       if (/^#(?:N\/?[AVD]|[A-Z/0]+[!?])$/.test(String(cell)))
-        throw new TableError(0, `its formula gives ${cell}`, 'enter the value');
+        throw cellError(`its formula gives ${cell}`, 'enter the value');
 
       const lines = String(row.multiline?.[index] ?? cell)
         .split('\n')
@@ -238,10 +243,8 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
   const byLine = new Map(table.rows.map((row) => [row.line, row]));
   const listRows = ({ lines }: JoinedRows) => lines.map((line) => byLine.get(line)!);
   for (const member of rows)
-    for (const warning of listRows(member).flatMap((row) =>
-      listUnusedMerges(row, table.columns, member.lines),
-    ))
-      warn(`${path}: ${warning}`);
+    for (const row of listRows(member))
+      for (const warning of listUnusedMerges(row, table.columns, member.lines)) warn(`${path}: ${warning}`);
 
   return {
     members: rows.map((row) => buildValidMember(table, row, warn)),
@@ -255,7 +258,7 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
 }
 
 /** Warns of a newer copy in another format, unless it has the same members. */
-export function warnOfNewerCopy(path: string, { members }: MemberSheet, timeZone: string): string[] {
+export function warnOfNewerCopy(path: string, members: readonly object[], timeZone: string): string[] {
   const isSame = (copy: string) => {
     try {
       const missing = () => invalid(copy, 0, '', 'cannot be opened', 'check its permissions');

@@ -1,7 +1,9 @@
 /** The period that a community file covers. */
+
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { offsetMsAt } from '../../../platform/time/time-zone.ts';
 import { DAY_MS, MINUTE_MS } from '../../../platform/util/time.ts';
+import type { Period } from '../../meter-exports/series.ts';
 import type { KeyPath } from './issues.ts';
 import type { Warn } from './measurements.ts';
 import type { CommunitySource } from './read.ts';
@@ -13,11 +15,9 @@ export interface StepGrid {
 }
 
 /** The time that one input covers. */
-export interface Coverage {
+export interface Coverage extends Period {
   readonly name: string;
   readonly keyPath: KeyPath;
-  readonly startMs: number;
-  readonly endMs: number;
 }
 
 const YEAR_MS = 365 * DAY_MS;
@@ -25,7 +25,7 @@ const SYNTHETIC_START = '2025-01-01';
 /** Keeps the members' series under 1 GB. */
 const MAX_MEMBER_STEPS = 40_000_000;
 
-function rangeText({ startMs, endMs }: { startMs: number; endMs: number }, timeZone: string): string {
+function rangeText({ startMs, endMs }: Period, timeZone: string): string {
   const local = (ms: number) => new Date(ms + offsetMsAt(ms, timeZone)).toISOString().slice(0, 16);
   return `${local(startMs)} to ${local(endMs)}`.replaceAll('T', ' ');
 }
@@ -92,8 +92,7 @@ export function stepGridOf(source: CommunitySource, inputs: readonly Coverage[],
 }
 
 /** Variants are compared over today's period. Throws CONFIG_INVALID for data that do not cover it. */
-export function requireCoverage(source: CommunitySource, inputs: readonly Coverage[], grid: StepGrid): void {
-  const period = { startMs: grid.startMs, endMs: grid.startMs + grid.steps * grid.stepMs };
+export function requireCoverage(source: CommunitySource, inputs: readonly Coverage[], period: Period): void {
   const short = inputs.find(({ startMs, endMs }) => startMs > period.startMs || endMs < period.endMs);
   if (short === undefined) return;
   const { timeZone } = source.file;

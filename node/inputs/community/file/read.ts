@@ -7,8 +7,7 @@ import { isObject, JsonTextError, readJsonText } from '../../config/json-text.ts
 import { offChainKeyOf } from '../../tariffs/schema.ts';
 import { labelMembers } from './billing-schema.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
-import type { RowNotes } from './member-rows.ts';
-import { type PrintedDetails, readMemberSheet, warnOfNewerCopy } from './member-sheet.ts';
+import { readMemberSheet, type SheetNotes, warnOfNewerCopy } from './member-sheet.ts';
 import { type CommunityFile, WrittenFile } from './schema.ts';
 
 interface CheckedFile<T> {
@@ -18,7 +17,7 @@ interface CheckedFile<T> {
   fail(keyPath: KeyPath, problem: string, remedy: string): WattmeshError;
 }
 
-export type CommunitySource = CheckedFile<CommunityFile> & {
+export interface CommunitySource extends CheckedFile<CommunityFile>, Partial<SheetNotes> {
   /** The city whose location stands in for a missing one. */
   readonly assumedCity?: string | undefined;
   /** The members' spreadsheet. */
@@ -27,16 +26,10 @@ export type CommunitySource = CheckedFile<CommunityFile> & {
   readonly readings?: string | undefined;
   /** The members' own names, by the unique names that `file` gives those who share one. */
   readonly namesakes?: ReadonlyMap<string, string>;
-  /** In the order of the members: what earlier releases read from their spreadsheet. */
-  readonly releasedDetails?: readonly PrintedDetails[][];
-  /** In the order of the members. */
-  readonly rowNotes?: readonly RowNotes[];
-  /** Members whose meters have no downloads are looked for by name. */
-  readonly hasOptionalMeters?: boolean;
   /** Those of `warnings` that name a newer copy of the spreadsheet. */
   readonly copyWarnings?: readonly string[];
-  readonly warnings?: readonly string[] | undefined;
-};
+}
+
 type SchemaOf<T> = (value: unknown) => z.ZodType<T>;
 
 function invalid(path: string, line: number, problem: string, remedy: string): WattmeshError {
@@ -128,8 +121,8 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
       `cannot open ${membersPath} (${(cause as NodeJS.ErrnoException).code})`,
       'name an .xlsx, .ods or CSV file, relative to the community file',
     );
-  const sheet = readMemberSheet(membersPath, { missing, timeZone });
-  const copyWarnings = warnOfNewerCopy(membersPath, sheet, timeZone);
+  const { members, ...sheet } = readMemberSheet(membersPath, { missing, timeZone });
+  const copyWarnings = warnOfNewerCopy(membersPath, members, timeZone);
 
   const fail: CommunitySource['fail'] = (keyPath, ...text) => {
     const [section, index, ...rest] = keyPath;
@@ -137,19 +130,8 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
       ? sheet.fail(index, rest, ...text)
       : parsed.fail(keyPath, ...text);
   };
-  const { members, hasOptionalMeters, releasedDetails, rowNotes } = sheet;
   const warnings = [...copyWarnings, ...sheet.warnings];
-  return {
-    path,
-    file: { ...file, members },
-    fail,
-    membersPath,
-    hasOptionalMeters,
-    releasedDetails,
-    rowNotes,
-    copyWarnings,
-    warnings,
-  };
+  return { ...sheet, path, file: { ...file, members }, fail, membersPath, copyWarnings, warnings };
 }
 
 /** Takes the file's path or its content. Throws CONFIG_INVALID. */

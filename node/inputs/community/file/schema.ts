@@ -10,7 +10,7 @@ import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from 
 import { bankChoiceSchema } from './bank-choices.ts';
 import { accountKey, BillingSection, labelMembers, meterKey, readMemberNumber } from './billing-schema.ts';
 import { FeederSection } from './feeder-schema.ts';
-import { amount, issueReporter, Location, label, localDate } from './fields.ts';
+import { amount, issueReporter, Location, label, localDate, nameKey } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 import { meterDirectionsSchema } from './meter-directions.ts';
 import { PricesSection } from './prices.ts';
@@ -53,7 +53,7 @@ function checkMembers(members: MemberSection[], context: z.RefinementCtx): void 
 
   for (const [index, member] of members.entries()) {
     const [{ account, neighbourhood }, name, number] = [member, labels[index]!, readMemberNumber(member)];
-    const key = name.normalize().trim();
+    const key = nameKey(name);
     if (number !== undefined && numbers.has(number)) {
       report([index, 'number'], 'another member has this number', 'give a new member the next unused one');
     } else if (names.has(key)) {
@@ -71,6 +71,9 @@ function checkMembers(members: MemberSection[], context: z.RefinementCtx): void 
     }
   }
 }
+
+/** A list of saved answers. */
+const choices = <Entry extends z.ZodType>(entry: Entry) => z.array(entry).max(MAX_LISTED_MEMBERS).optional();
 
 export const CommunityFile = z
   .strictObject({
@@ -112,21 +115,15 @@ export const CommunityFile = z
       .strictObject({ file: z.string().min(1).describe('A saved hourly Open-Meteo response (JSON).') })
       .optional()
       .describe('Weather for synthetic load and PV: {file: "weather.json"}.'),
-    fileChoices: z
-      .array(fileChoiceSchema)
-      .max(MAX_LISTED_MEMBERS)
-      .optional()
-      .describe('How to read meter exports, by layout or file name: [{layout: "time | kWh", stamp: "end"}].'),
-    meterDirections: z
-      .array(meterDirectionsSchema)
-      .max(MAX_LISTED_MEMBERS)
-      .optional()
-      .describe('Meters whose downloads state no direction: [{export: ["mill"], import: ["flat"]}].'),
-    bankChoices: z
-      .array(bankChoiceSchema)
-      .max(MAX_LISTED_MEMBERS)
-      .optional()
-      .describe('How to read bank tables, by layout. "billing pay" adds each layout that you confirm.'),
+    fileChoices: choices(fileChoiceSchema).describe(
+      'How to read meter exports, by layout or file name: [{layout: "time | kWh", stamp: "end"}].',
+    ),
+    meterDirections: choices(meterDirectionsSchema).describe(
+      'Meters whose downloads state no direction: [{export: ["mill"], import: ["flat"]}].',
+    ),
+    bankChoices: choices(bankChoiceSchema).describe(
+      'How to read bank tables, by layout. "billing pay" adds each layout that you confirm.',
+    ),
     members: z
       .array(MemberSection)
       .min(1)
@@ -140,9 +137,10 @@ export const CommunityFile = z
     planning: PlanningSection.optional().describe('Assumptions of "community plan": {discountPercent: 3}.'),
   })
   .superRefine(({ tariff, currency, billing, members }, context) => {
+    const report = issueReporter(context);
     if (billing?.incentive && !tariff.incentive) {
       const remedy = 'add incentive: {scheme: "italy", zone: "north"} to the tariff';
-      issueReporter(context)(['billing', 'incentive'], 'needs tariff.incentive', remedy);
+      report(['billing', 'incentive'], 'needs tariff.incentive', remedy);
     }
     const checkCurrency = (spec: typeof tariff | undefined, at: (string | number)[]) => {
       const problem = spec && currencyProblemOf(spec, currency);
@@ -155,7 +153,7 @@ export const CommunityFile = z
     if (highPrice) context.addIssue({ code: 'custom', ...highPrice });
     const checkFee = (fee: number | undefined, at: (string | number)[]) => {
       if (fee !== undefined && !hasMinorUnit(currency) && fee % 1 !== 0)
-        issueReporter(context)([...at, 'feePerMonth'], `${currency} has no decimals`, 'round the fee');
+        report([...at, 'feePerMonth'], `${currency} has no decimals`, 'round the fee');
     };
     checkFee(billing?.feePerMonth, ['billing']);
     for (const [index, change] of (billing?.changes ?? []).entries()) {
@@ -163,11 +161,7 @@ export const CommunityFile = z
       checkFee(change.feePerMonth, at);
       checkCurrency(change.tariff, [...at, 'tariff']);
       if (change.tariff?.incentive && !tariff.incentive)
-        issueReporter(context)(
-          [...at, 'tariff', 'incentive'],
-          'needs tariff.incentive',
-          "add it to the community's tariff",
-        );
+        report([...at, 'tariff', 'incentive'], 'needs tariff.incentive', "add it to the community's tariff");
     }
     for (const [index, member] of members.entries())
       checkCurrency(member.tariff, ['members', index, 'tariff']);

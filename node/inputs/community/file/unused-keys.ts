@@ -5,7 +5,7 @@ import { CHANNELS } from '../../meter-exports/series.ts';
 import { listOf } from '../../tables/table.ts';
 import { coverageOf, parseDays } from '../../tariffs/bands.ts';
 import { needsWholesalePrices, offChainKeyOf, type TariffSpec } from '../../tariffs/schema.ts';
-import { bandsOfMonth, MONTH_NAMES } from '../../tariffs/seasons.ts';
+import { listSeasons } from '../../tariffs/seasons.ts';
 import type { MemberSection } from './member-schema.ts';
 import type { CommunitySource } from './read.ts';
 import type { CommunityFile } from './schema.ts';
@@ -32,8 +32,7 @@ function memberKeys({ members }: CommunityFile, keysOf: (member: MemberSection) 
 
 function tariffWarnings(tariff: TariffSpec, at: string): string[] {
   const { bands = [], holidays = [], buyPerKwh } = tariff;
-  const isCovered =
-    bands.length > 0 && MONTH_NAMES.every((_, i) => !coverageOf(bandsOfMonth(bands, i + 1)).gap);
+  const isCovered = bands.length > 0 && listSeasons(bands).every((season) => !coverageOf(season).gap);
   const variesByDay = bands.some(
     ({ days }) => days !== undefined && parseDays(days) !== parseDays('mon-sun'),
   );

@@ -1,7 +1,9 @@
 /** The `variants` and `planning` sections of a community file, which `community plan` reads. */
+
 import * as z from 'zod';
+import { sum } from '../../../platform/util/sums.ts';
 import { tariffSchema } from '../../tariffs/schema.ts';
-import { amount, issueReporter, label } from './fields.ts';
+import { amount, issueReporter, label, nameKey, signedAmount } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 
 /** The name of the unchanged community, in results and for `--variant`. */
@@ -59,10 +61,7 @@ const Variant = z
       .max(100)
       .optional()
       .describe('Years in which the investment earns; required with an investment.'),
-    runningCostPerYear: z
-      .number()
-      .min(-1e9)
-      .max(1e9)
+    runningCostPerYear: signedAmount
       .optional()
       .describe('Yearly upkeep, insurance and rent; negative for other savings, such as fuel. Default 0.'),
     owners: z
@@ -74,30 +73,22 @@ const Variant = z
   })
   .superRefine((variant, context) => {
     const report = issueReporter(context);
-    const {
-      changeMembers,
-      addMembers,
-      removeMembers,
-      tariff,
-      investment = 0,
-      lifetimeYears,
-      owners,
-    } = variant;
-    if ((changeMembers ?? addMembers ?? removeMembers ?? tariff) === undefined) {
+    const { investment = 0, lifetimeYears, owners } = variant;
+    if (
+      (variant.changeMembers ?? variant.addMembers ?? variant.removeMembers ?? variant.tariff) === undefined
+    ) {
       report([], 'changes nothing', 'add changeMembers, addMembers, removeMembers or tariff');
     }
     if (investment > 0 && lifetimeYears === undefined) {
       report(['investment'], 'needs a lifetime', 'add lifetimeYears, such as 25 for PV or 15 for a battery');
     }
-    const percent = Object.values(owners ?? { all: 100 }).reduce((sum, share) => sum + share, 0);
+    const percent = sum(Object.values(owners ?? { all: 100 }));
     if (Math.abs(percent - 100) > SHARE_TOLERANCE) {
       const problem = `the shares add up to ${Number(percent.toFixed(2))}`;
       report(['owners'], problem, 'write percentages that add up to 100');
     }
   });
 export type Variant = z.infer<typeof Variant>;
-
-export const nameKey = (name: string): string => name.normalize().trim();
 
 export const VariantsSection = z
   .array(Variant)
@@ -110,6 +101,8 @@ export const VariantsSection = z
       names.add(nameKey(name));
     }
   });
+
+const reduction = z.number().min(0).max(90);
 
 export const PlanningSection = z
   .strictObject({
@@ -125,16 +118,10 @@ export const PlanningSection = z
       .describe("Emissions of the grid's electricity, kg of CO2 per kWh; default 0.21."),
     pessimistic: z
       .strictObject({
-        lessYieldPercent: z
-          .number()
-          .min(0)
-          .max(90)
-          .describe('Less output of all PV, in percent; default 10.'),
-        lowerPricesPercent: z
-          .number()
-          .min(0)
-          .max(90)
-          .describe("Lower suppliers' prices for purchase and feed-in, in percent; default 20."),
+        lessYieldPercent: reduction.describe('Less output of all PV, in percent; default 10.'),
+        lowerPricesPercent: reduction.describe(
+          "Lower suppliers' prices for purchase and feed-in, in percent; default 20.",
+        ),
       })
       .partial()
       .describe('The pessimistic case: {lessYieldPercent: 10, lowerPricesPercent: 20}.'),

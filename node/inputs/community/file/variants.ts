@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { listOf } from '../../tables/table.ts';
 import { loadFeeder } from './feeder.ts';
+import { nameKey } from './fields.ts';
 import { statedLocation } from './homes.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
 import { type OpenCommunity, openCommunity, type RunOptions } from './load.ts';
@@ -11,7 +12,7 @@ import type { MemberSection } from './member-schema.ts';
 import type { LoadedCommunity } from './plan.ts';
 import type { CommunitySource } from './read.ts';
 import { CommunityFile } from './schema.ts';
-import { type MemberChange, nameKey, TODAY, type Variant } from './variant-schema.ts';
+import { type MemberChange, TODAY, type Variant } from './variant-schema.ts';
 
 type Fail = CommunitySource['fail'];
 type Pv = NonNullable<MemberSection['pv']>;

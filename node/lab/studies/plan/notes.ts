@@ -1,5 +1,6 @@
 /** Text notes on a plan's assumptions and a variant's changes. */
-import { nameKey, type Variant } from '../../../inputs/community/file/variant-schema.ts';
+import { nameKey } from '../../../inputs/community/file/fields.ts';
+import type { Variant } from '../../../inputs/community/file/variant-schema.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { hasModelledPv, measureYield } from './basis.ts';
 import type { Assumptions } from './compare.ts';

@@ -1,7 +1,9 @@
 /** Determines who pays for a variant, and whose bill changes count as its return. */
+
+import { nameKey } from '../../../inputs/community/file/fields.ts';
 import type { KeyPath } from '../../../inputs/community/file/issues.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
-import { nameKey, type Variant } from '../../../inputs/community/file/variant-schema.ts';
+import type { Variant } from '../../../inputs/community/file/variant-schema.ts';
 import { isNewInstallation } from '../../../inputs/community/file/variants.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { sum } from '../../../platform/util/sums.ts';

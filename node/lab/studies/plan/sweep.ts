@@ -1,7 +1,9 @@
 /** Evaluates added PV and battery capacity in every combination of sizes. */
+
+import { nameKey } from '../../../inputs/community/file/fields.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
-import { nameKey, type Variant } from '../../../inputs/community/file/variant-schema.ts';
+import type { Variant } from '../../../inputs/community/file/variant-schema.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { type Alternatives, type Assumptions, compare } from './compare.ts';
