@@ -16,6 +16,7 @@ import { basePresetOf, type CommunityPlan, plannedPreset } from './file/plan.ts'
 import { isInFittedClimate } from './fitted-climate.ts';
 import { fittedParams } from './params.ts';
 import { objectiveOf } from './policy-choice.ts';
+import type { RunOptions } from './run-option-lists.ts';
 import type { Quotas } from './size.ts';
 
 /** The default base preset for a configuration file. */
@@ -41,12 +42,12 @@ export function requirePreset(name: string, protocol?: number): Preset {
       remedy: 'leave out the protocol version, or give the one that the chain started with',
     });
   }
-  const names = PRESETS.map((known) => known.name).join(', ');
+  const presets = PRESETS.map((known) => known.name);
   throw new WattmeshError({
     code: 'PRESET_UNKNOWN',
     message: `unknown preset "${name}"`,
-    remedy: `choose one of: ${names}`,
-    details: { preset: name, presets: PRESETS.map((known) => known.name) },
+    remedy: `choose one of: ${presets.join(', ')}`,
+    details: { preset: name, presets },
   });
 }
 
@@ -67,16 +68,8 @@ export function readConfig(path: string | undefined): string | null {
   }
 }
 
-/** The command-line options that decide whether a setting is used. */
-interface ConfigOverrides {
-  readonly prices?: string | undefined;
-  readonly prosumers?: number | undefined;
-  readonly miners?: number | undefined;
-  readonly steps?: number | undefined;
-  readonly date?: string | undefined;
-  readonly startHour?: number | undefined;
-  readonly policy?: string | undefined;
-}
+/** The options of a run, some of which decide whether a setting is used. */
+type ConfigOverrides = Omit<RunOptions<'testnet folder'>, 'community'>;
 
 /** Names the settings of a `config.json` that the run does not follow. */
 export function configWarnings(config: string | null, options: ConfigOverrides = {}): string[] {
@@ -138,13 +131,7 @@ function configured(preset: Preset, config: SeedConfig): Preset {
   };
 }
 
-/**
- * A preset with the settings of a configuration text applied; unchanged if `config` is null. Rules that the file cannot
- * set are kept: clearing rule, windows, tariff, the agents' choices and, unless the preset runs in real time, the wall
- * time per step. Quotas shrink if the members would not fit otherwise. Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN,
- * CONFIG_INVALID.
- */
-export function presetOf(given: {
+interface PresetChoice {
   preset: string;
   config: string | null;
   protocol?: number | undefined;
@@ -163,20 +150,26 @@ export function presetOf(given: {
   miners?: number | undefined;
   /** That of a manifest with less hash power than the preset. */
   hashUnit?: number | undefined;
-}): Preset {
-  const { preset, config, protocol, community, objective, quotas, miners, hashUnit } = given;
-  if (hashUnit !== undefined) {
-    const base = presetOf({ ...given, hashUnit: undefined });
-    return { ...base, params: { ...base.params, hashUnit } };
-  }
-  if (quotas !== undefined) {
-    const base = presetOf({ ...given, quotas: undefined });
-    return { ...base, params: { ...base.params, ...quotas } };
-  }
-  if (objective !== undefined) {
-    const base = presetOf({ ...given, objective: undefined });
-    return { ...base, policy: { ...base.policy, objective: objectiveOf(objective) } };
-  }
+}
+
+/**
+ * A preset with the settings of a configuration text applied; unchanged if `config` is null. Rules that the file cannot
+ * set are kept: clearing rule, windows, tariff, the agents' choices and, unless the preset runs in real time, the wall
+ * time per step. Quotas shrink if the members would not fit otherwise. Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN,
+ * CONFIG_INVALID.
+ */
+export function presetOf(given: PresetChoice): Preset {
+  const { objective, quotas, hashUnit } = given;
+  let preset = choosePreset(given);
+  if (objective !== undefined)
+    preset = { ...preset, policy: { ...preset.policy, objective: objectiveOf(objective) } };
+  if (quotas !== undefined) preset = { ...preset, params: { ...preset.params, ...quotas } };
+  if (hashUnit !== undefined) preset = { ...preset, params: { ...preset.params, hashUnit } };
+  return preset;
+}
+
+function choosePreset(given: PresetChoice): Preset {
+  const { preset, config, protocol, community, miners } = given;
   if (community) return plannedPreset(community, withMiners(requirePreset(preset, protocol), miners));
   // A configuration file implies the rules of the Prosumers project, which are protocol version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));

@@ -9,6 +9,7 @@ import { HOT_WATER_KWH } from '../../home/forecast/load-profile.ts';
 import { flexiblePowerW, waterHeaterOf } from '../../home/household/devices.ts';
 import type { Car, FlexibleLoad, WaterHeater } from '../../home/household/flexible.ts';
 import { between, createRng, deriveSeed, type Rng } from '../../platform/util/rng.ts';
+import { DAY_MINUTES } from '../tariffs/bands.ts';
 import { connectionSizeW, type Home, neededW } from './community.ts';
 
 const EQUIPPED_PRESETS = ['demo', 'turin-100'];
@@ -23,7 +24,6 @@ const CAR_PATTERN = [true, false, true, false, false];
 /** One in four homes has a tank whatever its heating. */
 const TANK_EVERY = 4;
 const CAR_W = 3700;
-const DAY_MINUTES = 1440;
 const RESISTANCE_LITRES = [50, 80, 100, 120, 150];
 
 /** Inconvenience cost per shifted kWh, by cumulative share of owners; uniform within each range. */
@@ -65,14 +65,9 @@ export function drawCar(
 ): Car {
   const untilMinute = isHomeByDay ? quarterHour(rng, 8, 18) : quarterHour(rng, 6, 9);
   const returnMinute = isHomeByDay ? untilMinute + quarterHour(rng, 2, 4) : quarterHour(rng, 16, 20);
-  const stay = { fromMinute: returnMinute % DAY_MINUTES, untilMinute };
-  return {
-    kind: 'car',
-    dailyWh: 100 * between(rng, 35, 95),
-    powerW: CAR_W,
-    shiftCostMicroEurPerKwh,
-    ...stay,
-  };
+  const fromMinute = returnMinute % DAY_MINUTES;
+  const dailyWh = 100 * between(rng, 35, 95);
+  return { kind: 'car', dailyWh, powerW: CAR_W, shiftCostMicroEurPerKwh, fromMinute, untilMinute };
 }
 
 function heaterOf({ heating, residents }: Home, shiftCostMicroEurPerKwh: number): WaterHeater {
