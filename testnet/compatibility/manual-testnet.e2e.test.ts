@@ -33,6 +33,17 @@ const RELEASES = [
     },
     order: '77e97a9313937a773246e097aff45cbb89f98aba7e639bbdb2408b724798f456',
   },
+  {
+    release: '0.11.0',
+    stopped: { realMs: 1_799_215_414_910, chainMs: 1_798_610_677_951 },
+    tip: {
+      height: 45,
+      hash: '0001db0b5e93fe6828ad2daed07b489e54a7ed58e6fca27850617b91aeb0fffa',
+      stateRoot: '0e5579d2cb8ba1c671b4ecd774698e930d65645ff29a82202accae41a64c4cd2',
+      finalHeight: 22,
+    },
+    order: '8adf40d75f042d35c5e8b5977edca2798131dd530cc1b4f29b92196e195c0429',
+  },
 ];
 
 beforeAll(build);

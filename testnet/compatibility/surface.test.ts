@@ -8,14 +8,7 @@ import { listBreaks, readSurface } from './testing/surface.ts';
 const released = JSON.parse(readFileSync(SURFACE, 'utf8'));
 
 /** Each has a line in the changelog's upgrade steps. */
-const REMOVED = [
-  'commands lack wattmesh simulate objectives: --patience:number',
-  'commands lack wattmesh chain pending',
-  'methods lack lab_getActivity: result.hasLaterRefusals:boolean',
-  'methods lack lab_getActivity: result.intents.upgradedMs:integer',
-  'exports lack paths: ./package',
-  'exports lack paths: ./*',
-];
+const REMOVED = [];
 
 it('keeps every released name, and requires no new flag, parameter or setting', async () => {
   const current = await readSurface(fileURLToPath(new URL('../..', import.meta.url)));
