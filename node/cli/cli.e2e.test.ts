@@ -141,6 +141,7 @@ describe('the command line', () => {
     [['status', '--jsno'], 'unknown argument: jsno'],
     [['market', 'step', 'x'], 'step is not a number'],
     [['testnet', 'run', '--steps', '24h'], '--steps "24h" is not a number'],
+    [['testnet', 'run', '--steps', ''], '--steps "" is not a number'],
     [['simulate', 'run', '--out', 'x', '--step-minutes', '15'], 'unknown argument: step-minutes'],
     [['simulate', 'run', '--out', 'x', '--difficulty', '4'], 'blockchain.difficulty in a file for --config'],
     [['simulate', 'run', '--out', 'x', '--days', '2'], 'give --steps'],

@@ -101,7 +101,10 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
       looseWords = args._.map(String);
     }, true)
     .check((args) => {
-      const broken = Object.entries(args).find(([, value]) => Number.isNaN(value));
+      // yargs reads an empty value, such as that of an unset shell variable, as 0.
+      const broken = Object.entries(args).find(
+        ([name, value]) => Number.isNaN(value) || (value === 0 && Parser([...argv])[name] === ''),
+      );
       if (broken !== undefined) throw new Error(`${quoteFlag(argv, broken[0])} is not a number`);
       if (hidesCommand(argv)) throw new Error('the command must come before "--"');
       return true;
