@@ -6,10 +6,10 @@ import * as z from 'zod';
 import { accountKey } from '../../inputs/community/file/billing-schema.ts';
 import type { CommunitySource } from '../../inputs/community/file/read.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
 import { type IssuedDocument, orderState } from './books/account.ts';
 import { type Books, listIssues } from './books/journal.ts';
 import { buildLedger } from './books/ledger.ts';
+import { billingError } from './errors.ts';
 import { issueFolder } from './invoices/documents.ts';
 import { MailServer } from './mail-server.ts';
 import { type InvoiceView, viewOf } from './print/view.ts';
@@ -148,7 +148,7 @@ async function connect(
   password: string | undefined,
 ): Promise<MailServer> {
   const failure = (message: string, remedy: string, cause?: unknown) =>
-    new WattmeshError({ code: 'BILLING_MAIL', message: `${message}; nothing was sent`, remedy, cause });
+    billingError('BILLING_MAIL', `${message}; nothing was sent`, remedy, cause);
   if (user !== undefined && !password)
     throw failure(`there is no password for ${user}`, 'set WATTMESH_SMTP_PASSWORD');
 

@@ -1,9 +1,10 @@
 /** The calendar of a billing period. */
 
 import type { Result } from '../../daemon/rpc/schema/methods.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
 import { addMonths, DAY_MS } from '../../platform/util/time.ts';
 import { minuteText } from '../reports/statement/rows.ts';
+import { billingError } from './errors.ts';
 
 export type Period = Result<'billing_getPeriod'>;
 
@@ -29,12 +30,12 @@ export function notFinal(period: Period): WattmeshError {
     finalUntilStep === 0
       ? 'no step yet'
       : `the steps before ${stepTime(period, finalUntilStep)} (${timeZone})`;
-  return new WattmeshError({
-    code: 'BILLING_NOT_FINAL',
-    message: `${month} is not final: final blocks have settled ${settled}`,
-    remedy:
-      'repeat this once the chain has settled the whole month; see its step and finality with: wattmesh status',
-  });
+  return billingError(
+    'BILLING_NOT_FINAL',
+    `${month} is not final: final blocks have settled ${settled}`,
+
+    'repeat this once the chain has settled the whole month; see its step and finality with: wattmesh status',
+  );
 }
 
 /** The final part of a period. Throws BILLING_NOT_FINAL if there is none. */

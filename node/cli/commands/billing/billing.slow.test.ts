@@ -117,7 +117,7 @@ it('closes a month once, with names as text and cents that add up', async () => 
     code: 0,
     out: expect.stringContaining('already closed'),
   });
-  expect(writeClosed(at('books'), await billed('2027-10'))).toBe(false);
+  expect(await writeClosed(at('books'), await billed('2027-10'))).toBe(false);
   expect(files()).toEqual(before);
 });
 
@@ -152,9 +152,9 @@ it('refuses a gap between months and an opening balance that differs from the la
   );
   const record = read('edited/2027-10/month.json');
   written('edited/2027-10/month.json', record.replace('-1092400000', '-1092400001'));
-  expect(() => writeClosed(at('edited'), november)).toThrow('p-0000 opens 2027-11');
+  await expect(writeClosed(at('edited'), november)).rejects.toThrow('p-0000 opens 2027-11');
   written('edited/2027-10/month.json', record);
-  expect(writeClosed(at('edited'), november)).toBe(true);
+  expect(await writeClosed(at('edited'), november)).toBe(true);
 });
 
 it.each([1, 7])('gives the statement that is summed from block 1, in pages of %i blocks', async (blocks) => {

@@ -123,7 +123,7 @@ export async function close(args: Options): Promise<void> {
     const register = findRegister(args.register, dataDir);
     const { billed, paidSinceCents } = await readBills(client, period);
     const named = withNames(billed, register, await listHomeNames(client));
-    if (writeClosed(root, named)) {
+    if (await writeClosed(root, named)) {
       printNote(
         'warning: statements charge for all energy. If members keep their own suppliers they would pay twice: set billing.model in the community file, and close with --community',
       );

@@ -1,7 +1,7 @@
 /** Result types of the bank statement readers. */
 
-import { createHash } from 'node:crypto';
 import type { RewrittenRow } from '../../../inputs/tables/time-format.ts';
+import { sha256 } from '../stored-files.ts';
 
 export interface BankTransaction {
   /** Booking day, YYYY-MM-DD. */
@@ -39,7 +39,4 @@ export interface BankStatement {
 }
 
 export const hashRow = (...rows: RewrittenRow[]): string =>
-  createHash('sha256')
-    .update(JSON.stringify(rows.map(({ original, cells }) => original ?? cells)))
-    .digest('hex')
-    .slice(0, 16);
+  sha256(JSON.stringify(rows.map(({ original, cells }) => original ?? cells))).slice(0, 16);

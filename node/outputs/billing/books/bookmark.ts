@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import * as z from 'zod';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { escapeControls } from '../../../platform/util/terminal-text.ts';
+import { billingError } from '../errors.ts';
+import { readStoredJson } from '../stored-files.ts';
 
 const Mark = z.object({
   entries: z.int(),
@@ -31,16 +31,8 @@ export const locateBookmark = (communityPath: string): string => `${communityPat
 const folderKey = (path: string, dir: string): string => relative(dirname(path), dir);
 
 function readBookmarks(path: string): z.infer<typeof Bookmarks> {
-  try {
-    return existsSync(path) ? Bookmarks.parse(JSON.parse(readTextFile(path, MAX_BYTES.records))) : {};
-  } catch (cause) {
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message: `${path} is damaged`,
-      remedy: 'delete it; the next booking writes it again',
-      cause,
-    });
-  }
+  if (!existsSync(path)) return {};
+  return readStoredJson(path, 'damaged', 'delete it; the next booking writes it again', Bookmarks.parse);
 }
 
 export const listMarkedFolders = (path: string): string[] =>
@@ -80,12 +72,12 @@ export function checkBookmark(
     ];
 
   const state = entries.length === 0 ? 'missing' : 'out of date';
-  throw new WattmeshError({
-    code: 'BILLING_MISMATCH',
-    message: `the books in ${dir} are ${state}: they have ${entries.length} of ${mark.entries} journal entries, which reached invoice ${mark.lastNumber}`,
-    remedy: [
+  throw billingError(
+    'BILLING_MISMATCH',
+    `the books in ${dir} are ${state}: they have ${entries.length} of ${mark.entries} journal entries, which reached invoice ${mark.lastNumber}`,
+    [
       'Restore their latest copy, or name its folder with --books.',
       `If there is none, delete ${path} and repeat the lost commands in their order. Add --rebuild to each "billing close" whose files the bank already has.`,
     ].join('\n'),
-  });
+  );
 }

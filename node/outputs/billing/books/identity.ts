@@ -4,8 +4,8 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { accountKey, bareMeterKey, readMemberNumber } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { centsText } from '../cents.ts';
+import { billingError } from '../errors.ts';
 import type { Invoice } from '../model/invoice.ts';
 import { balanceCents } from './account.ts';
 import { type Books, listIssues } from './journal.ts';
@@ -101,11 +101,11 @@ export function checkAccounts({ source, books }: Community, month: string): void
 
     // A member of the latest month must not get a second account under its new name.
     if (renamed && last.to === invoices.at(-1)!.to)
-      throw new WattmeshError({
-        code: 'BILLING_MISMATCH',
-        message: `"${renamed.name}" is new in ${source.membersPath ?? source.path}, and seems to be "${name}" (${last.member}), who is missing`,
-        remedy: `if so, give it ${rename}; otherwise give it ${newcomer}, and keep the former member as ${former}`,
-      });
+      throw billingError(
+        'BILLING_MISMATCH',
+        `"${renamed.name}" is new in ${source.membersPath ?? source.path}, and seems to be "${name}" (${last.member}), who is missing`,
+        `if so, give it ${rename}; otherwise give it ${newcomer}, and keep the former member as ${former}`,
+      );
 
     // Only a member without a balance, and without an invoice for this month, can leave the file.
     if (balanceCents(account) === 0 && !billed.has(key)) continue;
@@ -117,10 +117,10 @@ export function checkAccounts({ source, books }: Community, month: string): void
       renamed && lastInvoices.has(accountKey(renamed))
         ? `"${renamed.name}" has its own account by now, and keeps it`
         : `give a renamed one ${rename}`;
-    throw new WattmeshError({
-      code: 'BILLING_MISMATCH',
-      message: `"${name}" has ${reason} in ${books.dir}, but is not in ${source.membersPath ?? source.path}`,
-      remedy: `keep a former member in the file as ${former}; ${otherwise}`,
-    });
+    throw billingError(
+      'BILLING_MISMATCH',
+      `"${name}" has ${reason} in ${books.dir}, but is not in ${source.membersPath ?? source.path}`,
+      `keep a former member in the file as ${former}; ${otherwise}`,
+    );
   }
 }

@@ -1,15 +1,9 @@
-/**
- * The books: an append-only journal in `DIR/journal/`. One rename creates an entry whole and fails if its number is
- * taken, so neither a crash nor a concurrent command can repeat or skip an invoice number.
- */
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import * as z from 'zod';
-import { renameWhenFree, syncDirectory, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { syncDirectory } from '../../../platform/files/atomic-write.ts';
+import { billingError } from '../errors.ts';
 import type { Issue } from '../model/invoice.ts';
+import { createFolder, listFiles, readStoredJson, sha256, writePrivateFile } from '../stored-files.ts';
 import { writeBookmark } from './bookmark.ts';
 import type { BookedPayment, MoneyRecord } from './records.ts';
 
@@ -47,63 +41,29 @@ const Stored = z.object({
 const ENTRY_FILE = 'entry.json';
 const entryFolder = (dir: string, index: number): string =>
   join(dir, 'journal', String(index + 1).padStart(6, '0'));
-const computeChecksum = (entry: unknown): string =>
-  createHash('sha256').update(JSON.stringify(entry)).digest('hex');
-
-function readStored(path: string): z.infer<typeof Stored> {
-  try {
-    const stored = Stored.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
-    if (computeChecksum(stored.entry) !== stored.sha256) throw new Error('wrong checksum');
-    return stored;
-  } catch (cause) {
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message: `${path} is missing, edited or damaged`,
-      remedy: 'restore it from a backup; to change an invoice, use "billing close --revise"',
-      cause,
-    });
-  }
-}
+const computeChecksum = (entry: unknown): string => sha256(JSON.stringify(entry));
 
 function readEntry(dir: string, index: number): Entry {
   const path = join(entryFolder(dir, index), ENTRY_FILE);
-  const { version, entry } = readStored(path);
+  const remedy = 'restore it from a backup; to change an invoice, use "billing close --revise"';
+  const { version, entry } = readStoredJson(path, 'missing, edited or damaged', remedy, (json) => {
+    const stored = Stored.parse(json);
+    if (computeChecksum(stored.entry) !== stored.sha256) throw new Error('wrong checksum');
+    return stored;
+  });
   if (version <= FORMAT_VERSION) return entry as Entry;
 
-  throw new WattmeshError({
-    code: 'BILLING_FILE',
-    message: `${path} has books format ${version}, which a later release wrote`,
-    remedy: 'upgrade wattmesh',
-  });
+  throw billingError(
+    'BILLING_FILE',
+    `${path} has books format ${version}, which a later release wrote`,
+    'upgrade wattmesh',
+  );
 }
 
 /** Reads and verifies every entry; a folder without a journal gives empty books. Throws BILLING_FILE. */
 export function readBooks(dir: string): Books {
-  const journal = join(dir, 'journal');
-  const names = existsSync(journal) ? readdirSync(journal).filter((name) => /^\d{6}$/.test(name)) : [];
+  const names = listFiles(join(dir, 'journal'), /^\d{6}$/);
   return { dir, entries: names.map((_, index) => readEntry(dir, index)) };
-}
-
-/** Creates a folder whole or not at all. False if it exists. */
-export async function createFolder(
-  path: string,
-  fill: (staging: string) => void | Promise<void>,
-): Promise<boolean> {
-  const parent = dirname(path);
-  mkdirSync(parent, { recursive: true });
-  const staging = mkdtempSync(join(parent, '.closing-'));
-
-  try {
-    await fill(staging);
-    renameWhenFree(staging, path);
-  } catch (error) {
-    rmSync(staging, { recursive: true, force: true });
-    if (existsSync(path)) return false;
-    throw error;
-  }
-
-  syncDirectory(parent);
-  return true;
 }
 
 /** Writes the next entry durably. Throws BILLING_PENDING if the journal grew after `books` was read. */
@@ -112,14 +72,14 @@ export async function appendEntry(books: Books, entry: Entry): Promise<Books> {
   const text = `${JSON.stringify({ format: 'wattmesh-books', version: FORMAT_VERSION, sha256: computeChecksum(entry), entry })}\n`;
 
   const isNew = await createFolder(entryFolder(dir, entries.length), (staging) =>
-    writeFileAtomic(join(staging, ENTRY_FILE), text, { mode: 0o600 }),
+    writePrivateFile(join(staging, ENTRY_FILE), text),
   );
   if (!isNew) {
-    throw new WattmeshError({
-      code: 'BILLING_PENDING',
-      message: `another command changed the books in ${dir}; this one booked nothing`,
-      remedy: 'repeat the command',
-    });
+    throw billingError(
+      'BILLING_PENDING',
+      `another command changed the books in ${dir}; this one booked nothing`,
+      'repeat the command',
+    );
   }
 
   syncDirectory(dir);
@@ -140,7 +100,7 @@ export const findLastNumber = (books: Books): string | undefined =>
 export function isTrialEntry({ dir }: Books, entry: Entry, month: string): boolean {
   if (entry.kind !== 'issue') return entry.kind === 'money' && entry.revises === month;
 
-  const sent = existsSync(join(dir, 'sent')) ? readdirSync(join(dir, 'sent')) : [];
+  const sent = listFiles(join(dir, 'sent'), /./);
   const isReminded = sent.some((name) => name.startsWith('reminder-') && name > `reminder-${entry.dueDate}`);
   return (
     entry.month === month &&

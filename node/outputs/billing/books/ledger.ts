@@ -1,10 +1,10 @@
 /** Accounts, orders and bank entries, derived from the journal. An undone decision is treated as never made. */
 
-import { createHash } from 'node:crypto';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
 import type { Invoice, Issue } from '../model/invoice.ts';
 import type { Payment } from '../model/totals.ts';
+import { sha256 } from '../stored-files.ts';
 import {
   type Account,
   emptyAccount,
@@ -48,7 +48,7 @@ export interface Ledger {
   readonly derivesReversals: boolean;
 }
 
-export const shortId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+export const shortId = (text: string): string => sha256(text).slice(0, 8);
 
 /** The id by which the operator names a booking. A reversal has that of its write-off. */
 export const deriveHandle = ({ source, entry, id, reverses }: WriteOff): string =>

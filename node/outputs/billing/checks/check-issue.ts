@@ -1,6 +1,6 @@
 /** The one check of the community file against the books, before `preview`, `close` or a revision numbers anything. */
 import { unusedKeyWarnings } from '../../../inputs/community/file/unused-keys.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { billingError } from '../errors.ts';
 import { changedYearWarnings } from '../export/exported-years.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
@@ -75,9 +75,9 @@ export function checkIssue(
 export function requireNoStops({ stops: [first, ...others] }: IssueFindings): void {
   if (first === undefined) return;
 
-  throw new WattmeshError({
-    code: 'BILLING_MISMATCH',
-    message: `${first.message}; nothing was written`,
-    remedy: [first.remedy, ...others.map((stop) => `Also, ${findingText(stop)}`)].join('\n'),
-  });
+  throw billingError(
+    'BILLING_MISMATCH',
+    `${first.message}; nothing was written`,
+    [first.remedy, ...others.map((stop) => `Also, ${findingText(stop)}`)].join('\n'),
+  );
 }

@@ -1,11 +1,11 @@
 /** Remembers the closing balances of each exported year in `DIR/exported/`, and notices when they change. */
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listOf } from '../../../inputs/tables/table.ts';
-import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { buildLedger, nameAccount } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
+import { listFiles, writePrivateFile } from '../stored-files.ts';
 import { collectYear, type Year } from './year.ts';
 
 const balanceLines = ({ members }: Year): string[] =>
@@ -14,15 +14,12 @@ const balanceLines = ({ members }: Year): string[] =>
     .map(({ account, closingCents }) => `${centsText(closingCents)} ${account}`);
 
 export function rememberExport(dir: string, year: Year): void {
-  mkdirSync(join(dir, 'exported'), { recursive: true });
-  writeFileAtomic(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'), { mode: 0o600 });
+  writePrivateFile(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'));
 }
 
 export function changedYearWarnings(request: Pick<IssueRequest, 'source' | 'books'>): string[] {
   const folder = join(request.books.dir, 'exported');
-  const files = existsSync(folder) ? readdirSync(folder).filter((name) => /^\d{4}\.txt$/.test(name)) : [];
-
-  return files.flatMap((name) => {
+  return listFiles(folder, /^\d{4}\.txt$/).flatMap((name) => {
     const year = name.slice(0, 4);
     const exported = readFileSync(join(folder, name), 'utf8').split(/\r?\n/).filter(Boolean);
     const present = balanceLines(collectYear(request, year));

@@ -7,8 +7,8 @@ import type { Posting } from '../../../chain/accounting/corrections.ts';
 import type { FinalSaving } from '../../../daemon/rpc/schema/billing.ts';
 import { MAX_LIMIT } from '../../../daemon/rpc/schema/common.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { NANO_PER_CENT } from '../cents.ts';
+import { billingError } from '../errors.ts';
 import type { Register } from '../lists.ts';
 import type { Invoice } from '../model/invoice.ts';
 import type { Client } from './chain-month.ts';
@@ -44,34 +44,26 @@ export function requireBookable(
   { supersede, recalculate, isProposing }: Record<'supersede' | 'recalculate' | 'isProposing', boolean>,
 ): void {
   if (errors.length > 0)
-    throw new WattmeshError({
-      code: 'BILLING_METER',
-      message: errors[0]!,
-      remedy: 'nothing was booked; correct the files or the register',
-    });
+    throw billingError('BILLING_METER', errors[0]!, 'nothing was booked; correct the files or the register');
 
   // Another --month would give a co-signer other postings than the proposed ones.
   const found = months.find((entry) => entry.change)?.change;
   const change = found && !isProposing ? { ...found, remedy: 'if you agree, add --recalculate' } : found;
   const obstacle = change ?? overlap ?? (supersede ? null : months.find((entry) => entry.obstacle)?.obstacle);
   if (obstacle)
-    throw new WattmeshError({
-      code: 'BILLING_MISMATCH',
-      message: obstacle.message,
-      remedy: `nothing was booked; ${obstacle.remedy}`,
-    });
+    throw billingError('BILLING_MISMATCH', obstacle.message, `nothing was booked; ${obstacle.remedy}`);
 
   // Without a record, nothing shows whether an earlier release read the same files otherwise. A co-signer follows the proposer.
   const isDoubtful = (settled: SettledMonth) =>
     !isComplete(settled) || (isProposing && !recalculate && postingsOf(settled).length > 0);
   const unknown = months.find(({ settled }) => settled.hasUnknownBooking && isDoubtful(settled));
   if (unknown === undefined || supersede) return;
-  throw new WattmeshError({
-    code: 'BILLING_MISMATCH',
-    message: `${unknownBookingText(unknown.settled)}; booking only these files may undo it`,
-    remedy:
-      'copy billing/final from the regulator who booked it, or give those files too and add --supersede',
-  });
+  throw billingError(
+    'BILLING_MISMATCH',
+    `${unknownBookingText(unknown.settled)}; booking only these files may undo it`,
+
+    'copy billing/final from the regulator who booked it, or give those files too and add --supersede',
+  );
 }
 
 /** Rejects pending postings, because a settlement does not deduct those still in the mempool. */
@@ -82,19 +74,19 @@ export async function requireNoPendingPostings(client: Client): Promise<void> {
 
   // These count too: a new booking would fill the gap, and both would take effect.
   if (postings.some(({ behindGap }) => behindGap)) {
-    throw new WattmeshError({
-      code: 'BILLING_PENDING',
-      message: "earlier postings wait behind a gap in the regulator's numbers; nothing was booked",
-      remedy:
-        'finish a partly signed action with "wattmesh regulator cosign FILE", or fill the gap with any action: "wattmesh regulator lift MEMBER" changes nothing for a member who faces no suspension or expulsion. Repeat the command after the next block',
-    });
+    throw billingError(
+      'BILLING_PENDING',
+      "earlier postings wait behind a gap in the regulator's numbers; nothing was booked",
+
+      'finish a partly signed action with "wattmesh regulator cosign FILE", or fill the gap with any action: "wattmesh regulator lift MEMBER" changes nothing for a member who faces no suspension or expulsion. Repeat the command after the next block',
+    );
   }
 
-  throw new WattmeshError({
-    code: 'BILLING_PENDING',
-    message: 'earlier postings are waiting for a block; nothing was booked',
-    remedy: 'repeat the command after the next block; "wattmesh status" warns if they are held up',
-  });
+  throw billingError(
+    'BILLING_PENDING',
+    'earlier postings are waiting for a block; nothing was booked',
+    'repeat the command after the next block; "wattmesh status" warns if they are held up',
+  );
 }
 
 export const entriesOf = ({ months }: Pick<Settlement, 'months'>): Posting[] =>

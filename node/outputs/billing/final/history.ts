@@ -8,7 +8,7 @@ import {
   NO_CLOSING,
 } from '../../../chain/accounting/carry.ts';
 import { isClearingHash, listCorrections, overlaps } from '../../../chain/accounting/corrections.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import type { Period } from '../period.ts';
@@ -36,7 +36,7 @@ async function ifKept<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;
   } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'HISTORY_NOT_KEPT') return null;
+    if (hasCode(error, 'HISTORY_NOT_KEPT')) return null;
     throw error;
   }
 }

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { listIssues, readBooks } from '../books/journal.ts';
+import { billingError } from '../errors.ts';
 import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
 import type { Register } from '../lists.ts';
 import type { MonthData } from '../model/totals.ts';
@@ -21,9 +21,6 @@ import { listRecordedMonths } from './records.ts';
 import { bookedRecord, postingsOf } from './settle-month.ts';
 import { type MonthSettlement, type SettleOptions, settlePeriodAgain } from './settlement.ts';
 
-const mismatch = (message: string, remedy: string): WattmeshError =>
-  new WattmeshError({ code: 'BILLING_MISMATCH', message, remedy });
-
 /** The directory in which `billing reconcile` stored the official data of the month, or else of other months. */
 function findRecordsDir({ books }: IssueRequest, own: string | null, month: string): string {
   const [inBooks, inOwn] = [listRecordedMonths(books.dir), listRecordedMonths(own)];
@@ -35,24 +32,31 @@ function findRecordsDir({ books }: IssueRequest, own: string | null, month: stri
 function checkBooks({ books, source }: IssueRequest, own: string | null, period: Period): void {
   const { month } = period;
   if (own !== null && books.entries.length === 0 && readBooks(own).entries.length > 0)
-    throw mismatch(`${books.dir} holds no invoices, but ${own} does`, `add --books ${shellWord(own)}`);
+    throw billingError(
+      'BILLING_MISMATCH',
+      `${books.dir} holds no invoices, but ${own} does`,
+      `add --books ${shellWord(own)}`,
+    );
   const statements = [books.dir, own ?? books.dir]
     .map((dir) => join(dir, month))
     .find((folder) => existsSync(join(folder, RECORD_FILE)));
   if (statements !== undefined)
-    throw mismatch(
+    throw billingError(
+      'BILLING_MISMATCH',
       `${month} was closed as statements in ${statements}`,
       'begin invoices with the next open month; they take over the balances and later corrections',
     );
   const { currency, timeZone } = source.file;
   if (currency !== period.currency || timeZone !== period.timeZone)
-    throw mismatch(
+    throw billingError(
+      'BILLING_MISMATCH',
       `${source.path} is in ${currency} and ${timeZone}, but the chain in ${period.currency} and ${period.timeZone}`,
       "use this community's file",
     );
   const start = stepTime(period, 0).slice(0, 10);
   if ([...findLatestInvoices(books, month).values()].some(({ from }) => from < start))
-    throw mismatch(
+    throw billingError(
+      'BILLING_MISMATCH',
       `${month} was billed from files, and the chain begins on ${start}`,
       'revise it from files too, without naming a node',
     );
@@ -78,7 +82,8 @@ function unbookedText(
 export async function settleFromRecords(history: History, period: Period, options: SettleOptions) {
   const entry = await settlePeriodAgain(history, period, NO_FILES, options);
   if (entry.settled.month.fromStep > period.fromStep)
-    throw mismatch(
+    throw billingError(
+      'BILLING_MISMATCH',
       `${period.month} has steps of protocol 5, which final settlement cannot repeat`,
       'close it as statements, without --community',
     );
@@ -138,18 +143,14 @@ export async function readInvoiceMonth(
 /** For a month that has ended. Throws BILLING_PENDING, BILLING_DATA. */
 export function requireClosable({ data, unbooked }: InvoiceMonth): void {
   if (unbooked !== null)
-    throw new WattmeshError({
-      code: 'BILLING_PENDING',
-      message: unbooked,
-      remedy: 'nothing was written; close the month afterwards',
-    });
+    throw billingError('BILLING_PENDING', unbooked, 'nothing was written; close the month afterwards');
   if (data.missing.length === 0) return;
 
   const remedy =
     'Book the missing data with "billing reconcile FILES --book", or bill the gaps unshared with --estimate chain. The invoice will say so, and official data can still correct it.';
-  throw new WattmeshError({
-    code: 'BILLING_DATA',
-    message: `the data of ${data.totals.month} are incomplete; nothing was written`,
-    remedy: [...data.missing.map((line) => `  ${line}`), remedy].join('\n'),
-  });
+  throw billingError(
+    'BILLING_DATA',
+    `the data of ${data.totals.month} are incomplete; nothing was written`,
+    [...data.missing.map((line) => `  ${line}`), remedy].join('\n'),
+  );
 }

@@ -1,6 +1,5 @@
 /** The Merkle root of a month's settlement, and the file with which a member checks its share against it. */
 
-import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { FinalMember, FinalSettlement } from '../../../chain/accounting/final-settlement.ts';
 import { owedNanoEur } from '../../../chain/accounting/period.ts';
@@ -8,7 +7,8 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { type IncentiveRates, RATE_FIELDS } from '../../../chain/protocol/incentives.ts';
 import type { FinalSaving } from '../../../daemon/rpc/schema/billing.ts';
 import { nanoEur } from '../../../daemon/rpc/schema/common.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { billingError } from '../errors.ts';
+import { sha256 } from '../stored-files.ts';
 import type { ChainMonth } from './chain-month.ts';
 
 const energies = () => z.array(z.int().min(0));
@@ -62,16 +62,15 @@ export function parseCheck(text: string, path: string): MemberCheck {
       throw new Error('lists of different lengths');
     return check;
   } catch (cause) {
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message: `${path} is not a member's check file, or is damaged`,
-      remedy: 'ask the operator for your file from billing/final/MONTH, such as p-0003.json',
+    throw billingError(
+      'BILLING_FILE',
+      `${path} is not a member's check file, or is damaged`,
+      'ask the operator for your file from billing/final/MONTH, such as p-0003.json',
       cause,
-    });
+    );
   }
 }
 
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 /** The schema fixes the order of keys. */
 const leafOf = (content: object): string => sha256(`leaf/${JSON.stringify(content)}`);
 const parentOf = (left: string, right: string): string => sha256(`node/${left}${right}`);

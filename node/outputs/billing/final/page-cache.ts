@@ -1,12 +1,10 @@
-/** Keeps a node's answers about final blocks on disk, so that a month's commands execute its blocks only once. */
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
 import { VERSION } from '../../../platform/util/version.ts';
+import { sha256, writePrivateFile } from '../stored-files.ts';
 import type { Client } from './chain-month.ts';
 
 type Page = Result<'billing_getSteps' | 'billing_getActivity'>;
@@ -34,8 +32,7 @@ function removeOldest(dir: string): void {
 }
 
 function writePage(path: string, page: Page): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileAtomic(path, gzipSync(JSON.stringify(page)), { mode: 0o600 });
+  writePrivateFile(path, gzipSync(JSON.stringify(page)));
   removeOldest(dirname(path));
 }
 
@@ -61,9 +58,7 @@ export function withPageCache(client: Client, dir: string, warn: (text: string) 
   async function call(method: string, params?: unknown): Promise<unknown> {
     if (method !== 'billing_getSteps' && method !== 'billing_getActivity') return ask(method, params);
 
-    const key = createHash('sha256')
-      .update(JSON.stringify([VERSION, method, params]))
-      .digest('hex');
+    const key = sha256(JSON.stringify([VERSION, method, params]));
     const path = join(dir, `${key.slice(0, 32)}.json.gz`);
     const kept = attempt(() => readPage(path));
     if (kept !== null && (await isOnMainChain(client, kept))) return kept;

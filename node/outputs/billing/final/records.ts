@@ -1,6 +1,4 @@
-/** The official data of each settlement that a node's operator signed, in `final/YYYY-MM/` of the billing folder. */
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import {
@@ -12,12 +10,14 @@ import {
 import type { Closing } from '../../../chain/accounting/carry.ts';
 import type { OfficialData } from '../../../chain/accounting/final-settlement.ts';
 import { nanoEur } from '../../../daemon/rpc/schema/common.ts';
-import { createFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { createFiles } from '../../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { billingError } from '../errors.ts';
 import type { MonthPricing } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import type { Period } from '../period.ts';
+import { listFiles, readStoredJson, sha256, writePrivateFile } from '../stored-files.ts';
 import { parseCheck } from './member-check.ts';
 
 const values = () => z.array(z.int().nullable());
@@ -84,22 +84,18 @@ type Month = Pick<Period, 'month' | 'genesisHash'>;
 export const finalFolder = (billingDir: string, month: string): string => join(billingDir, 'final', month);
 const toJson = (content: unknown): string =>
   JSON.stringify(content, (_, value) => (typeof value === 'bigint' ? String(value) : value));
-const checksumOf = (content: unknown): string => createHash('sha256').update(toJson(content)).digest('hex');
+const checksumOf = (content: unknown): string => sha256(toJson(content));
 
-function listNames(folder: string, pattern: RegExp): string[] {
-  return (existsSync(folder) ? readdirSync(folder) : []).filter((name) => pattern.test(name)).sort();
-}
-
-const recordFiles = (folder: string): string[] => listNames(folder, /^\d{4}\.json$/);
+const recordFiles = (folder: string): string[] => listFiles(folder, /^\d{4}\.json$/);
 
 export const listRecordedMonths = (billingDir: string | null): string[] =>
-  billingDir === null ? [] : listNames(join(billingDir, 'final'), /^\d{4}-\d\d$/);
+  billingDir === null ? [] : listFiles(join(billingDir, 'final'), /^\d{4}-\d\d$/);
 
 /** Whether the folder has members' check files for the whole month. Every release writes them at a close. */
 export function hasWholeChecks(billingDir: string | null, { month, untilStep }: Period): boolean {
   if (billingDir === null) return false;
   const folder = finalFolder(billingDir, month);
-  const [name] = listNames(folder, /^p-\d+\.json$/);
+  const [name] = listFiles(folder, /^p-\d+\.json$/);
   if (name === undefined) return false;
 
   const path = join(folder, name);
@@ -108,11 +104,11 @@ export function hasWholeChecks(billingDir: string | null, { month, untilStep }: 
 }
 
 const fromNewerRelease = (path: string): WattmeshError =>
-  new WattmeshError({
-    code: 'BILLING_MISMATCH',
-    message: `${path} was written by a newer release, whose calculation this one cannot repeat`,
-    remedy: 'upgrade wattmesh',
-  });
+  billingError(
+    'BILLING_MISMATCH',
+    `${path} was written by a newer release, whose calculation this one cannot repeat`,
+    'upgrade wattmesh',
+  );
 
 function storedText(content: unknown, version = 1): string {
   const stored = { format: 'wattmesh-final-settlement', version, sha256: checksumOf(content), content };
@@ -120,20 +116,12 @@ function storedText(content: unknown, version = 1): string {
 }
 
 function readStored<T>(path: string, schema: z.ZodType<T>, otherRemedy: string): T {
-  try {
-    const { version, sha256, content } = Stored.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
-    if (version > RECORD_VERSION) throw fromNewerRelease(path);
-    if (checksumOf(content) !== sha256) throw new Error('wrong checksum');
-    return schema.parse(content);
-  } catch (cause) {
-    if (cause instanceof WattmeshError && cause.code === 'BILLING_MISMATCH') throw cause;
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message: `${path} is edited or damaged`,
-      remedy: `restore it, or ${otherRemedy}`,
-      cause,
-    });
-  }
+  return readStoredJson(path, 'edited or damaged', `restore it, or ${otherRemedy}`, (json) => {
+    const stored = Stored.parse(json);
+    if (stored.version > RECORD_VERSION) throw fromNewerRelease(path);
+    if (checksumOf(stored.content) !== stored.sha256) throw new Error('wrong checksum');
+    return schema.parse(stored.content);
+  });
 }
 
 /** Oldest first; none without a folder. Throws BILLING_FILE, BILLING_MISMATCH. */
@@ -141,22 +129,20 @@ export function readRecords(billingDir: string | null, { month, genesisHash }: M
   if (billingDir === null) return [];
   const folder = finalFolder(billingDir, month);
   return recordFiles(folder).map((name) => {
-    const { root, references, members, prices, closing, ...content } = readStored(
-      join(folder, name),
-      Content,
-      "move its folder away and give all of the month's files again",
-    );
+    const path = join(folder, name);
+    const remedy = "move its folder away and give all of the month's files again";
+    const { root, references, members, prices, closing, ...content } = readStored(path, Content, remedy);
     const { calculation, opening } = content.basis ?? FIRST_BASIS;
-    if (calculation > LATEST_CALCULATION) throw fromNewerRelease(join(folder, name));
+    if (calculation > LATEST_CALCULATION) throw fromNewerRelease(path);
 
     const basis = { calculation: calculation as Calculation, opening };
     if (content.genesisHash === genesisHash)
       return { root, references, official: { members: new Map(members), prices }, basis, closing };
-    throw new WattmeshError({
-      code: 'BILLING_MISMATCH',
-      message: `${folder} holds the settlement of another community`,
-      remedy: 'choose another folder with --books',
-    });
+    throw billingError(
+      'BILLING_MISMATCH',
+      `${folder} holds the settlement of another community`,
+      'choose another folder with --books',
+    );
   });
 }
 
@@ -186,8 +172,7 @@ export function readClosing(billingDir: string | null, month: string, root: stri
 }
 
 export function writeClosing(billingDir: string, month: string, root: string | null, closing: Closing): void {
-  mkdirSync(finalFolder(billingDir, month), { recursive: true });
-  writeFileAtomic(closingPath(billingDir, month), storedText({ root, closing }), { mode: 0o600 });
+  writePrivateFile(closingPath(billingDir, month), storedText({ root, closing }));
 }
 
 /** The checksum guards the terms, as in the journal. */
@@ -208,6 +193,5 @@ export function readPricing(billingDir: string | null, month: string): MonthPric
 
 export function writePricing(billingDir: string, { month, terms, invoices }: Issue): void {
   const supplyVat = invoices.map(({ account, supplyVatBps }) => ({ account, supplyVatBps }));
-  mkdirSync(finalFolder(billingDir, month), { recursive: true });
-  writeFileAtomic(pricingPath(billingDir, month), storedText({ terms, supplyVat }), { mode: 0o600 });
+  writePrivateFile(pricingPath(billingDir, month), storedText({ terms, supplyVat }));
 }

@@ -25,8 +25,8 @@ import {
   periodOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
+import { billingError } from '../errors.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
 export interface Flow {
@@ -205,11 +205,11 @@ function findMeter(
 ): KeyedMeter | undefined {
   const found = matchMeters(meters, member.name, id);
   if (found.length <= 1) return found[0];
-  throw new WattmeshError({
-    code: 'BILLING_METER',
-    message: `${listRivalFiles(reader, found).join(' and ')} hold different readings for meter "${id ?? member.name}" of "${member.name}"`,
-    remedy: 'keep only the valid download in the folder',
-  });
+  throw billingError(
+    'BILLING_METER',
+    `${listRivalFiles(reader, found).join(' and ')} hold different readings for meter "${id ?? member.name}" of "${member.name}"`,
+    'keep only the valid download in the folder',
+  );
 }
 
 /** Data per kWp are scaled by the plant in their own row of a spreadsheet, not by the member's total. */

@@ -1,12 +1,12 @@
 /** The SEPA files, which are derived from the orders that stand. */
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { batchId, ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
 import { type Order, orderState } from '../books/account.ts';
 import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger, type Ledger } from '../books/ledger.ts';
 import type { Issue } from '../model/invoice.ts';
+import { writePrivateFile } from '../stored-files.ts';
 import { issueFolder, SEPA_FILES } from './documents.ts';
 
 /** The other documents stay in the issue, because the file's id names the first of them. */
@@ -65,15 +65,13 @@ export function updateBankFiles(books: Books): string[] {
   );
   for (const { path } of outdated) rmSync(path, { force: true });
 
-  for (const { id, issue, kind } of touched.filter((file) => !existsSync(locateOriginal(file.id)))) {
-    mkdirSync(dirname(locateOriginal(id)), { recursive: true });
-    writeFileAtomic(locateOriginal(id), sepaFile(issue, kind)!, { mode: 0o600 });
-  }
+  for (const { id, issue, kind } of touched)
+    if (!existsSync(locateOriginal(id))) writePrivateFile(locateOriginal(id), sepaFile(issue, kind)!);
 
   return outdated.map(({ path, text, standing }) => {
     if (text === null) return `Removed ${path}: its orders are withdrawn.`;
 
-    writeFileAtomic(path, text, { mode: 0o600 });
+    writePrivateFile(path, text);
     return `${path} now holds the ${standing.length} order(s) that stand. Upload it only if your bank never got it.`;
   });
 }

@@ -3,19 +3,17 @@
 import { existsSync } from 'node:fs';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { appendEntry, type Books, listIssues, readBooks } from '../books/journal.ts';
 import { buildLedger } from '../books/ledger.ts';
 import { readRecipient } from '../books/parties.ts';
+import { billingError } from '../errors.ts';
 import type { Issue } from '../model/invoice.ts';
 import type { MonthData } from '../model/totals.ts';
 import { deriveBankFiles, updateBankFiles } from './bank-files.ts';
 import { issueFolder, writeDocuments } from './documents.ts';
 import type { IssueRequest } from './issue.ts';
-
-const createRefusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
-  new WattmeshError({ code, message, remedy });
 
 /** Whether the books are empty or this community's: its name or a member must match. */
 export function isOwner(file: CommunityFile, books: Books): boolean {
@@ -36,7 +34,7 @@ export function isOwner(file: CommunityFile, books: Books): boolean {
 /** Throws BILLING_MISMATCH for the books of another community. */
 export function checkOwner({ books, source: { file } }: IssueRequest): void {
   if (isOwner(file, books)) return;
-  throw createRefusal(
+  throw billingError(
     'BILLING_MISMATCH',
     `${books.dir} holds the books of "${listIssues(books).at(-1)!.community}"`,
     'choose another folder with --books',
@@ -51,7 +49,7 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
 
   const { currency, timeZone } = source.file;
   if (last.terms.currency !== currency)
-    throw createRefusal(
+    throw billingError(
       'BILLING_MISMATCH',
       `the books in ${books.dir} are in ${last.terms.currency}, not ${currency}`,
       'use another folder',
@@ -60,7 +58,7 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
   // Numbers run without gaps within the year of issue, so issue dates must not go back.
   const today = localDateAt(nowMs, timeZone);
   if (today < last.issueDate)
-    throw createRefusal(
+    throw billingError(
       'BILLING_ORDER',
       `today is ${today}, but the last invoice is dated ${last.issueDate}`,
       "check this computer's clock",
@@ -72,8 +70,8 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
   if (month === next || months.includes(month)) return;
 
   if (month > next)
-    throw createRefusal('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
-  throw createRefusal(
+    throw billingError('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
+  throw billingError(
     'BILLING_ORDER',
     `the books in ${books.dir} begin with ${months[0]}`,
     `an earlier month cannot be added. If nothing was mailed or uploaded, delete ${books.dir} and ${books.bookmarkPath}, and close ${month} first. Otherwise bill its amounts as one-off "charges" of the next month`,
@@ -107,7 +105,7 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
   const { dir } = request.books;
   // A concurrent close creates the folder too, but after its journal entry, which `appendEntry` reports.
   if (existsSync(issueFolder(dir, issue)) && readBooks(dir).entries.length === request.books.entries.length) {
-    throw createRefusal(
+    throw billingError(
       'BILLING_MISMATCH',
       `${issueFolder(dir, issue)} exists, but the journal in ${dir} does not list it`,
       'restore the journal from a backup, or use another folder if these are not the books of this community',
@@ -120,50 +118,29 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
 }
 
 const MAX_LISTED = 20;
+const ERROR_REMEDY = 'Correct the data or the community file, and repeat the command.';
+const MISSING_REMEDY =
+  'Add the missing downloads (--readings FOLDER reads a whole folder), or set "joined" or "left" for the member. To bill anyway, add --estimate similar-days or --estimate zero; the invoice will say so. A first month can start late with --from DATE.';
+
+function refuseData(month: string, problem: string, lines: readonly string[], remedy: string): WattmeshError {
+  const listed = lines.slice(0, MAX_LISTED).map((line) => `  ${line}`);
+  if (lines.length > MAX_LISTED)
+    listed.push(`  and ${lines.length - MAX_LISTED} more; "billing preview" lists all`);
+
+  const message = `the meter data of ${month} are ${problem}; nothing was written`;
+  return billingError('BILLING_DATA', message, [...listed, remedy].join('\n'));
+}
 
 /** Checks that the month is over and its data are complete. Throws BILLING_NOT_FINAL, BILLING_DATA. */
-export function checkComplete({
-  totals: { month },
-  isOver,
-  missing,
-  errors,
-  remedy: found,
-  stop,
-}: MonthData): void {
+export function checkComplete(data: MonthData): void {
+  const { totals, isOver, missing, errors, stop } = data;
+  const { month } = totals;
   if (!isOver)
-    throw new WattmeshError({
-      code: 'BILLING_NOT_FINAL',
-      message: `${month} is not over`,
-      remedy: 'use "billing preview" until it is',
-    });
+    throw billingError('BILLING_NOT_FINAL', `${month} is not over`, 'use "billing preview" until it is');
 
   if (stop !== undefined)
-    throw new WattmeshError({
-      code: 'BILLING_DATA',
-      message: `${stop.message}; nothing was written`,
-      remedy: stop.remedy,
-    });
+    throw billingError('BILLING_DATA', `${stop.message}; nothing was written`, stop.remedy);
 
-  const [lines, problem, remedy] =
-    errors.length > 0
-      ? [
-          errors,
-          'are unreadable or implausible',
-          'Correct the data or the community file, and repeat the command.',
-        ]
-      : [
-          missing,
-          'are incomplete',
-          found ??
-            'Add the missing downloads (--readings FOLDER reads a whole folder), or set "joined" or "left" for the member. To bill anyway, add --estimate similar-days or --estimate zero; the invoice will say so. A first month can start late with --from DATE.',
-        ];
-  if (lines.length === 0) return;
-
-  const more =
-    lines.length > MAX_LISTED ? [`and ${lines.length - MAX_LISTED} more; "billing preview" lists all`] : [];
-  throw new WattmeshError({
-    code: 'BILLING_DATA',
-    message: `the meter data of ${month} ${problem}; nothing was written`,
-    remedy: [...[...lines.slice(0, MAX_LISTED), ...more].map((line) => `  ${line}`), remedy].join('\n'),
-  });
+  if (errors.length > 0) throw refuseData(month, 'unreadable or implausible', errors, ERROR_REMEDY);
+  if (missing.length > 0) throw refuseData(month, 'incomplete', missing, data.remedy ?? MISSING_REMEDY);
 }

@@ -1,14 +1,13 @@
 /** The folder of an issue. It is derived from the journal, so a repeated command completes or restores it. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
-import { createFolder } from '../books/journal.ts';
+import { billingError } from '../errors.ts';
 import type { Issue } from '../model/invoice.ts';
 import { printable } from '../print/fonts.ts';
 import { invoiceHtml } from '../print/html.ts';
 import { invoicePdf } from '../print/pdf.ts';
 import { type InvoiceView, viewOf } from '../print/view.ts';
+import { createFolder, writePrivateFile } from '../stored-files.ts';
 import { formatSummaryCsv } from './summary.ts';
 
 export const SEPA_FILES = { debit: 'direct-debits.xml', payout: 'credit-transfers.xml' } as const;
@@ -17,15 +16,12 @@ export const issueFolder = (dir: string, { month, revision }: Issue): string =>
   join(dir, revision === 1 ? month : `${month}-revision-${revision}`);
 
 async function writeFiles(folder: string, issue: Issue, isDraft: boolean): Promise<void> {
-  const write = (name: string, content: string | Buffer) =>
-    writeFileAtomic(join(folder, name), content, { mode: 0o600 });
-
   for (const invoice of issue.invoices) {
     const view = viewOf(issue, invoice, { isDraft });
-    write(`${invoice.number}.html`, invoiceHtml(view));
-    write(`${invoice.number}.pdf`, await invoicePdf(view, issue.issuedAtMs));
+    writePrivateFile(join(folder, `${invoice.number}.html`), invoiceHtml(view));
+    writePrivateFile(join(folder, `${invoice.number}.pdf`), await invoicePdf(view, issue.issuedAtMs));
   }
-  write('invoices.csv', formatSummaryCsv(issue));
+  writePrivateFile(join(folder, 'invoices.csv'), formatSummaryCsv(issue));
 }
 
 /** Writes an issue's folder, unless it exists. Returns whether it was written. */
@@ -39,8 +35,7 @@ export async function writeDocuments(
 
   return createFolder(folder, async (staging) => {
     await writeFiles(staging, issue, false);
-    for (const { name, text } of bankFiles)
-      if (text !== null) writeFileAtomic(join(staging, name), text, { mode: 0o600 });
+    for (const { name, text } of bankFiles) if (text !== null) writePrivateFile(join(staging, name), text);
   });
 }
 
@@ -61,11 +56,7 @@ export function removeDrafts(dir: string, issue: Issue): string[] {
 export async function writeDraftDocuments(dir: string, issue: Issue): Promise<string> {
   const [message] = removeDrafts(dir, issue);
   if (message !== undefined)
-    throw new WattmeshError({
-      code: 'BILLING_FILE',
-      message,
-      remedy: 'close the programs that show them, and repeat the command',
-    });
+    throw billingError('BILLING_FILE', message, 'close the programs that show them, and repeat the command');
 
   const folder = draftFolder(dir, issue);
   await createFolder(folder, (staging) => writeFiles(staging, issue, true));

@@ -1,12 +1,12 @@
 /** Payments that the operator books without a bank statement. */
 import { dropLeadingZeros } from '../../../inputs/tables/shown-numbers.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { balanceCents, listUnconfirmedOrders } from '../books/account.ts';
 import { deriveHandle, ensureAccount, type Ledger, listSuspense, nameAccount } from '../books/ledger.ts';
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
+import { billingError } from '../errors.ts';
 import { daysBetween } from '../period.ts';
 import { isOfAnotherMember, readClues } from './clues.ts';
 import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
@@ -27,19 +27,14 @@ interface HandPayment {
   readonly isDateMerged?: boolean;
 }
 
+const OWN_ENTRY = 'if this is a second payment, assign its own entry or give another --date';
 const OWN_REFERENCE = 'give each payment, and each instalment, its own reference';
 
-const createDuplicateError = (
-  ledger: Ledger,
-  what: string,
-  { date, cents, account }: Booking,
-  remedy: string,
-) =>
-  new WattmeshError({
-    code: 'POSTING_DUPLICATE',
-    message: `${what} on ${date} for ${centsText(cents)} of "${nameAccount(ledger, account)}"; nothing was booked`,
-    remedy,
-  });
+function refuseDuplicate(ledger: Ledger, what: string, booked: Booking, remedy: string): never {
+  const { date, cents, account } = booked;
+  const message = `${what} on ${date} for ${centsText(cents)} of "${nameAccount(ledger, account)}"; nothing was booked`;
+  throw billingError('POSTING_DUPLICATE', message, remedy);
+}
 
 function wasBookedAfter({ payments }: Ledger, booking: Booking, other: Booking): boolean {
   const ids = [...payments.keys()];
@@ -86,25 +81,15 @@ function findRepeated(
   const shown = equal.find(
     (other) => other.date === date && (other.entry !== null || other.source === 'format-1'),
   );
-  if (shown)
-    throw createDuplicateError(
-      ledger,
-      'a bank statement shows a payment',
-      shown,
-      'if this is a second payment, assign its own entry or give another --date',
-    );
+  if (shown) refuseDuplicate(ledger, 'a bank statement shows a payment', shown, OWN_ENTRY);
 
   // Each payment needs its own reference; only an invoice number serves for several instalments.
   if (number === null) {
     const used = [...ledger.payments.values()].find(hasReference);
-    if (used)
-      throw createDuplicateError(
-        ledger,
-        'this reference was used',
-        used,
-        `${equal.some(({ id }) => id === used.id) ? `${suggestBookedDay(used)}; otherwise ` : ''}${OWN_REFERENCE}`,
-      );
-    return undefined;
+    if (used === undefined) return undefined;
+
+    const redate = equal.some(({ id }) => id === used.id) ? `${suggestBookedDay(used)}; otherwise ` : '';
+    refuseDuplicate(ledger, 'this reference was used', used, `${redate}${OWN_REFERENCE}`);
   }
 
   const earlier = equal.findLast(hasReference);
@@ -114,12 +99,8 @@ function findRepeated(
   const isOwed = openDemandCents(listOpenItems(account).items, number) / cents >= 1;
   if (isOwed && isDated) return undefined;
   if (!isOwed && !isDated) return earlier;
-  throw createDuplicateError(
-    ledger,
-    `${number} has a payment`,
-    earlier,
-    `${suggestBookedDay(earlier)}; if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`,
-  );
+  const remedy = `${suggestBookedDay(earlier)}; if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`;
+  refuseDuplicate(ledger, `${number} has a payment`, earlier, remedy);
 }
 
 /** Only an order's own number and amount confirm or return it. */

@@ -1,5 +1,3 @@
-/** Books a bank statement: stores its entries, ties those whose money is in the books, and assigns or lists the rest. */
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { BankStatement } from '../bank/transaction.ts';
 import { findConfirmation, findEvent, isUnconfirmed, type Order } from '../books/account.ts';
 import { findLastNumber } from '../books/journal.ts';
@@ -14,6 +12,7 @@ import {
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import { type Booking, BY_HAND_DAYS, type Doubt } from '../books/records.ts';
 import { chooseReference } from '../books/references.ts';
+import { billingError } from '../errors.ts';
 import { daysBetween } from '../period.ts';
 import { type Clues, findNumbers, isOfAnotherMember, listCandidates, quotes, readClues } from './clues.ts';
 import { isForeign, showsAmount, tieEntry } from './decisions.ts';
@@ -38,11 +37,11 @@ function checkAccount({ ownIbans }: Draft, { accounts }: BankStatement, path: st
   const foreign = accounts.filter((iban) => !ownIbans.has(iban));
   if (ownIbans.size === 0 || foreign.length === 0) return;
 
-  throw new WattmeshError({
-    code: 'BILLING_FILE',
-    message: `${path} is a statement of ${foreign.join(', ')}, not of the community's ${[...ownIbans][0]}; nothing was booked`,
-    remedy: "download a statement of the community's account alone, or correct billing.issuer.iban",
-  });
+  throw billingError(
+    'BILLING_FILE',
+    `${path} is a statement of ${foreign.join(', ')}, not of the community's ${[...ownIbans][0]}; nothing was booked`,
+    "download a statement of the community's account alone, or correct billing.issuer.iban",
+  );
 }
 
 /** The booked payments of the entry's members with its amount. */
