@@ -24,12 +24,8 @@ function parseCents(text: string, currency: string): number | null {
 /** Throws TableError. */
 export function centsIn(row: Row, text: string, currency: string): number {
   const cents = parseCents(text, currency);
-  if (cents === null)
-    throw new TableError(
-      row.line,
-      `"${text}" is not a clear amount`,
-      'write it with two decimals, such as 1250.00',
-    );
+  const remedy = 'write it with two decimals, such as 1250.00';
+  if (cents === null) throw new TableError(row.line, `"${text}" is not a clear amount`, remedy);
 
   const limit = MAX_AMOUNT * scaleOfCurrency(currency);
   if (Math.abs(cents) <= limit * 100) return cents;
@@ -51,11 +47,8 @@ export function readListAmount(
 ): { cents: number; unroundedCents: number } {
   const [cell, text] = [row.cells[column], textAt(row, column)];
 
-  if (
-    typeof cell === 'number' &&
-    row.roundedColumns?.includes(column) &&
-    parseCents(text, currency) === null
-  ) {
+  const isRounded = typeof cell === 'number' && row.roundedColumns?.includes(column);
+  if (isRounded && parseCents(text, currency) === null) {
     const shown = (roundAsShown(100 * cell) / 100).toFixed(2);
     return { cents: centsIn(row, shown, currency), unroundedCents: 100 * cell };
   }

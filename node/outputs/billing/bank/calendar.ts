@@ -26,9 +26,7 @@ export const lastUploadDay = (executionDay: string): string => roll(addDays(exec
 
 /** The first business day at least `days` after the issue that leaves one for the upload. */
 export function executionDay(issueDate: string, days: number): string {
-  const [wanted, earliest] = [
-    targetDayFrom(addDays(issueDate, days)),
-    nextTargetDay(targetDayFrom(issueDate)),
-  ];
+  const wanted = targetDayFrom(addDays(issueDate, days));
+  const earliest = nextTargetDay(targetDayFrom(issueDate));
   return wanted > earliest ? wanted : earliest;
 }

@@ -3,7 +3,8 @@
 import { cleanText, TableError } from '../../../inputs/tables/table.ts';
 import type { Zip } from '../../../inputs/tables/zip.ts';
 import { decodeText } from '../../../platform/files/read-file.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { type CamtEntry, type CamtFile, joinEntries, parseCamtFile } from './camt.ts';
 import type { BankStatement } from './transaction.ts';
 
@@ -61,13 +62,11 @@ export function parseCamtArchive(zip: Zip): BankStatement {
   const names = zip.names.filter((name) => !NO_DATA.test(name)).sort();
   const files = names.map((name) => readMember(zip, name));
 
-  const days = new Map<string, CamtEntry[]>();
-  for (const entry of dropRepeats(files))
-    getOrInsert(days, `${entry.date}/${entry.account}`, () => []).push(entry);
+  const days = groupBy(dropRepeats(files), ({ date, account }) => `${date}/${account}`);
 
   return joinEntries({
     accounts: files.flatMap(({ accounts }) => accounts),
     entries: [...days.keys()].sort().flatMap((day) => mergeKinds(days.get(day)!)),
-    pending: files.reduce((count, { pending }) => count + pending, 0),
+    pending: sumBy(files, ({ pending }) => pending),
   });
 }

@@ -51,9 +51,8 @@ function texts(node: Node, ...paths: string[]): string[] {
     .map((text) => cleanText(text.replace(/&(amp|lt|gt|quot|apos);/g, (_, name: string) => ENTITIES[name]!)));
 }
 
-function parse(xml: string): Node {
-  return readXmlTree(xml, (reason, line) => broken(`broken XML: ${reason}`, line), false);
-}
+const parse = (xml: string): Node =>
+  readXmlTree(xml, (reason, line) => broken(`broken XML: ${reason}`, line), false);
 
 function parseCents(text: string): number | null {
   const [, whole, fraction = ''] = /^\+?(?=\.?\d)(\d{0,12})(?:\.(\d{0,2})0*)?$/.exec(text) ?? [];
@@ -166,12 +165,8 @@ function addReturn(transaction: BankTransaction, nodes: readonly Node[], entry: 
 }
 
 /** The transactions of a collective entry; null unless they add up to it, as stated or with their charges. */
-function splitEntry(
-  entry: Node,
-  details: readonly Node[],
-  date: string,
-  cents: number,
-): BankTransaction[] | null {
+function splitEntry(entry: Node, date: string, cents: number): BankTransaction[] | null {
+  const details = all(entry, 'NtryDtls/TxDtls');
   const stated = details.flatMap((part) => {
     const own = amountOf(part, entry);
     return own === null ? [] : [{ date, ...own, ...describe(part) }];
@@ -192,7 +187,7 @@ function readEntry(entry: Node): Omit<CamtEntry, 'account' | 'rank'> {
   const head = { date, cents: amount.cents, reference: texts(entry, 'AcctSvcrRef')[0] };
 
   const details = all(entry, 'NtryDtls/TxDtls');
-  const parts = details.length > 1 ? splitEntry(entry, details, date, amount.cents) : null;
+  const parts = details.length > 1 ? splitEntry(entry, date, amount.cents) : null;
   if (parts !== null) return { ...head, transactions: parts };
 
   const only = details.length === 1 ? details[0]! : '';

@@ -1,5 +1,6 @@
 /** Checks a bank's table against its own balances. This needs no word for "debit". */
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { centsText, sumCents } from '../cents.ts';
 import { findLabel, LABELS, readBalance } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
@@ -58,6 +59,8 @@ function findOtherReading(entries: readonly ReadRow[], opening: number, closing:
   return mark && `if "${mark}" reverses the sign`;
 }
 
+export type EndBalances = Record<'opening' | 'closing', { line: number; cents: number }> | null;
+
 /** The opening and the closing balance, if the table states both. `others` are the rows that are no entries. */
 export function findEndBalances(table: BankTable, others: readonly Row[], signOf: (row: Row) => number) {
   // A last line "Balance" is the closing one. Like the lines above the header, it does not follow the columns.
@@ -72,17 +75,11 @@ export function findEndBalances(table: BankTable, others: readonly Row[], signOf
 }
 
 /**
- * Whether an opening and a closing balance confirm the entries. `others` are the rows that are no entries. Throws
- * TableError if only another reading fits; any other difference may come from a filter, and gives a warning.
+ * Whether an opening and a closing balance confirm the entries. Throws TableError if only another reading fits; any
+ * other difference may come from a filter, and gives a warning.
  */
-export function checkTotal(
-  table: BankTable,
-  entries: readonly ReadRow[],
-  others: readonly Row[],
-  signOf: (row: Row) => number,
-  warnings: string[],
-): boolean {
-  const { opening, closing } = findEndBalances(table, others, signOf) ?? {};
+export function checkTotal(entries: readonly ReadRow[], ends: EndBalances, warnings: string[]): boolean {
+  const { opening, closing } = ends ?? {};
   if (!opening || !closing || new Set(entries.map(({ currency }) => currency)).size > 1) return false;
 
   const sum = sumCents(entries);
@@ -153,22 +150,14 @@ function listBestSteps(table: BankTable, entries: readonly ReadRow[]): Step[] {
   if (table.columns.balance < 0) return [];
 
   const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
-  return [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
-    const own = entries.filter((entry) => entry.currency === currency);
-    return listOrders(own)
-      .map((rows) => listSteps(table, rows))
-      .sort((a, b) => countFits(b) - countFits(a))[0]!;
+  return [...groupBy(entries, ({ currency }) => currency).values()].flatMap((own) => {
+    const readings = listOrders(own).map((rows) => listSteps(table, rows));
+    return readings.sort((a, b) => countFits(b) - countFits(a))[0]!;
   });
 }
 
-/** How many of the table's balances contradict the entries. `others` are the rows that are no entries. */
-export function countBreaks(
-  table: BankTable,
-  entries: readonly ReadRow[],
-  others: readonly Row[],
-  signOf: (row: Row) => number,
-): number {
-  const ends = findEndBalances(table, others, signOf);
+/** How many of the table's balances contradict the entries. */
+export function countBreaks(table: BankTable, entries: readonly ReadRow[], ends: EndBalances): number {
   const missesTotal = ends !== null && ends.opening.cents + sumCents(entries) !== ends.closing.cents;
 
   // `fits` allows for reordered rows, and so would accept rival readings alike.

@@ -51,12 +51,8 @@ export const hasSign = (text: string): boolean => /[-−–(]/.test(text);
 
 /** Whether a text is one of an option's values, which commas separate. The text may have commas of its own. */
 export function isListed(list: string | undefined, text: string): boolean {
-  const enclose = (own: string) =>
-    `,${own
-      .trim()
-      .normalize()
-      .toLowerCase()
-      .replace(/\s*,\s*/g, ',')},`;
+  const simplify = (own: string) => own.trim().normalize().toLowerCase();
+  const enclose = (own: string) => `,${simplify(own).replace(/\s*,\s*/g, ',')},`;
   return list !== undefined && enclose(list).includes(enclose(text));
 }
 
@@ -72,12 +68,23 @@ export function readMark(cell: string, { debitMarks, creditMarks }: BankOptions)
   return IS_DEBIT.test(text) ? -1 : Number(IS_CREDIT.test(text));
 }
 
-const listValues = (rows: readonly Row[], column: number): string[] => [
-  ...new Set(rows.map((row) => textAt(row, column))),
-];
+interface Column {
+  readonly position: number;
+  /** As `wordsOf` gives it; empty without a header. */
+  readonly heading: string;
+  readonly isDirection: boolean;
+  /** Its distinct texts. */
+  readonly values: readonly string[];
+}
 
-const readHeading = ({ header }: BankTable, column: number): string =>
-  header.line > 0 ? wordsOf(textAt(header, column).replace(/^\+ ?\/? ?-$/, 'sign')) : '';
+function readColumn({ header }: BankTable, rows: readonly Row[], position: number): Column {
+  const heading = header.line > 0 ? wordsOf(textAt(header, position).replace(/^\+ ?\/? ?-$/, 'sign')) : '';
+  const values = [...new Set(rows.map((row) => textAt(row, position)))];
+  return { position, heading, isDirection: DIRECTION_HEADING.test(heading), values };
+}
+
+const listColumns = (table: BankTable, rows: readonly Row[]): Column[] =>
+  listPositions(rows).map((position) => readColumn(table, rows, position));
 
 const namesKind = (heading: string): boolean => KIND_HEADING.test(heading) && !OTHER_KIND.test(heading);
 
@@ -86,12 +93,7 @@ const seemsDebit = (text: string): boolean =>
   (text.length > 2 && SEEMS_DEBIT.test(text.normalize())) || NAMES_DEBIT.test(wordsOf(text));
 
 /** A letter may also name a staircase or a category. */
-function areMarks(
-  table: BankTable,
-  values: readonly string[],
-  column: number,
-  options: BankOptions,
-): boolean {
+function areMarks({ values, isDirection }: Column, options: BankOptions): boolean {
   const isGiven = (text: string) => isListed(options.debitMarks, text) || isListed(options.creditMarks, text);
   const letters = values
     .filter((text) => text.length === 1 && !isGiven(text))
@@ -99,10 +101,7 @@ function areMarks(
 
   // "A" is Italian for money in, and Dutch or German for money out. Only a "D" beside it decides.
   if (letters.includes('a') && !letters.includes('d')) return false;
-  return (
-    DIRECTION_HEADING.test(readHeading(table, column)) ||
-    INITIALS.some((pair) => letters.every((letter) => pair.includes(letter)))
-  );
+  return isDirection || INITIALS.some((pair) => letters.every((letter) => pair.includes(letter)));
 }
 
 /** A row without an amount has no direction, whatever its mark says. */
@@ -110,20 +109,21 @@ const selectNonZero = ({ columns }: BankTable, rows: readonly Row[]): Row[] =>
   rows.filter((row) => /[1-9]/.test(textAt(row, columns.amount)));
 
 function askForMarks(
-  { header }: BankTable,
+  table: BankTable,
   rows: readonly Row[],
-  column: number,
+  column: Column,
   options: BankOptions,
 ): TableError {
-  const unknown = rows.filter((row) => readMark(textAt(row, column), options) === 0);
+  const unknown = rows.filter((row) => readMark(textAt(row, column.position), options) === 0);
   const shown = unknown.length > 0 ? unknown : rows;
-  const name = nameColumn(header, column);
+  const name = nameColumn(table.header, column.position);
+  const texts = readColumn(table, shown, column.position).values.map((text) => text || 'empty');
 
   // A saved sign does not settle a lone "A", but a saved mark does.
-  const option = /^a$/i.test(listValues(rows, column).join()) ? '--credit-marks A' : '--credit-sign positive';
+  const option = /^a$/i.test(column.values.join()) ? '--credit-marks A' : '--credit-sign positive';
   return new TableError(
     shown[0]!.line,
-    `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(shown, column).map((text) => text || 'empty'))}`,
+    `"${name}" does not say whether this amount came in or went out: it has ${listOf(texts)}`,
     `give --direction-column ${shellWord(name)} with --debit-marks and --credit-marks. If all of it is money in, give ${option}`,
   );
 }
@@ -132,28 +132,24 @@ function askForMarks(
 export function findDirectionColumn(table: BankTable, all: readonly Row[], options: BankOptions): number {
   const { amount, direction } = table.columns;
   const rows = selectNonZero(table, all);
-  const isComplete = (column: number) => rows.every((row) => readMark(textAt(row, column), options) !== 0);
-  if (direction >= 0 && !isComplete(direction)) throw askForMarks(table, rows, direction, options);
+  const isComplete = ({ values }: Column) => values.every((text) => readMark(text, options) !== 0);
+  const chosen = readColumn(table, rows, direction);
+  if (direction >= 0 && !isComplete(chosen)) throw askForMarks(table, rows, chosen, options);
   if (options.directionColumn !== undefined) return direction;
   if (rows.some((row) => hasSign(textAt(row, amount)))) return -1;
 
-  const columns = listPositions(rows);
-  const hasDebit = (column: number) => rows.some((row) => readMark(textAt(row, column), options) < 0);
-  const complete = columns.filter(
-    (column) => isComplete(column) && areMarks(table, listValues(rows, column), column, options),
-  );
+  const columns = listColumns(table, rows);
+  const hasDebit = ({ values }: Column) => values.some((text) => readMark(text, options) < 0);
+  const complete = columns.filter((column) => isComplete(column) && areMarks(column, options));
 
   // Beside a column that is headed as the direction, letters elsewhere name something else.
-  const headed = columns.filter(
-    (column) =>
-      DIRECTION_HEADING.test(readHeading(table, column)) && rows.some((row) => textAt(row, column) !== ''),
-  );
+  const headed = columns.filter(({ isDirection, values }) => isDirection && values.some(Boolean));
   const decided = complete.find(
     (column) => hasDebit(column) && (headed.length === 0 || headed.includes(column)),
   );
-  if (decided !== undefined || options.creditSign !== undefined) return decided ?? -1;
+  if (decided !== undefined || options.creditSign !== undefined) return decided?.position ?? -1;
 
-  const isUnclear = (column: number) => rows.some((row) => IS_UNCLEAR.test(textAt(row, column)));
+  const isUnclear = ({ values }: Column) => values.some((text) => IS_UNCLEAR.test(text));
   const partial = columns.find((column) => hasDebit(column) || (complete.length === 0 && isUnclear(column)));
   if (partial === undefined) return -1;
   throw askForMarks(table, rows, headed[0] ?? partial, options);
@@ -165,21 +161,16 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
  */
 export function checkUnmarked(table: BankTable, all: readonly Row[], options: BankOptions): void {
   const rows = selectNonZero(table, all);
-  if (rows.length === 0) return;
-
-  const columns = listPositions(rows).map((column) => {
-    const [heading, values] = [readHeading(table, column), listValues(rows, column)];
-    const isIncoming =
-      values.every((text) => readMark(text, options) > 0 || IS_INCOMING.test(wordsOf(text))) &&
-      areMarks(table, values, column, options);
-    return { column, heading, values, isIncoming, isDirection: DIRECTION_HEADING.test(heading) };
-  });
+  const columns = listColumns(table, rows);
+  const meansIn = (text: string) => readMark(text, options) > 0 || IS_INCOMING.test(wordsOf(text));
+  const incoming = columns.filter((column) => column.values.every(meansIn) && areMarks(column, options));
 
   // A direction that is stated for every row settles what its kind leaves open.
-  const isSettled = columns.some(({ isDirection, isIncoming }) => isDirection && isIncoming);
+  const isSettled = incoming.some(({ isDirection }) => isDirection);
 
-  for (const { column, heading, values, isIncoming, isDirection } of columns) {
-    if (isIncoming || values.join('') === '' || (isSettled && !isDirection)) continue;
+  for (const column of columns) {
+    const { heading, values, isDirection } = column;
+    if (incoming.includes(column) || values.join('') === '' || (isSettled && !isDirection)) continue;
 
     if (isDirection || namesKind(heading) || values.toSorted().join() === ',CR')
       throw askForMarks(table, rows, column, options);
@@ -197,7 +188,7 @@ export function checkUnmarked(table: BankTable, all: readonly Row[], options: Ba
       !areMethods &&
       !TEXT_HEADING.test(heading) &&
       !GROUP_HEADING.test(heading) &&
-      !columns.some((other) => other.isIncoming);
+      incoming.length === 0;
     if (mayBeDirections || values.some(namesDebit)) throw askForMarks(table, rows, column, options);
   }
 }
@@ -207,17 +198,16 @@ export function checkSavedSign(table: BankTable, all: readonly Row[], options: B
   const rows = selectNonZero(table, all);
   const namesDebit = (text: string) => seemsDebit(text) || readMark(text, options) < 0;
 
-  const column = listPositions(rows).find((own) => {
-    const [heading, values] = [readHeading(table, own), listValues(rows, own)];
-    if (!DIRECTION_HEADING.test(heading))
-      return (namesKind(heading) || heading === KIND_AS_TEXT) && values.some(namesDebit);
+  const column = listColumns(table, rows).find((own) => {
+    const { heading, values, isDirection } = own;
+    if (!isDirection) return (namesKind(heading) || heading === KIND_AS_TEXT) && values.some(namesDebit);
 
     // Of two directions, in whatever words, one is money out.
     const areTwo = values.length > 1 && values.some((text) => readMark(text, options) === 0);
     if (areTwo || values.some((text) => text === '-' || namesDebit(text))) return true;
 
     // A lone "A" may be either.
-    return !areMarks(table, values, own, options);
+    return !areMarks(own, options);
   });
   if (column !== undefined) throw askForMarks(table, rows, column, options);
 }
@@ -225,11 +215,11 @@ export function checkSavedSign(table: BankTable, all: readonly Row[], options: B
 /** A return may have gone either way, or never have arrived, and an unsigned amount does not say which. Throws TableError. */
 export function checkReturns(table: BankTable, all: readonly Row[], options: BankOptions): void {
   const rows = selectNonZero(table, all);
+  const isMarkedIn = ({ isDirection, values }: Column) =>
+    isDirection && values.every((text) => readMark(text, options) > 0);
+  if (listColumns(table, rows).some(isMarkedIn)) return;
+
   const columns = listPositions(rows);
-  const isMarkedIn = (column: number) =>
-    DIRECTION_HEADING.test(readHeading(table, column)) &&
-    rows.every((row) => readMark(textAt(row, column), options) > 0);
-  if (columns.some(isMarkedIn)) return;
 
   const headings = columns.map((column) => wordsOf(textAt(table.header, column)));
   const notes = columns.filter((_, i) => {

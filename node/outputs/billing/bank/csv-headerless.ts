@@ -2,7 +2,7 @@
 import { isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
 import { DATE_ORDERS, parseTimeCell } from '../../../inputs/tables/timestamps.ts';
-import { isCurrency } from './csv-headings.ts';
+import { countColumns, isCurrency } from './csv-headings.ts';
 
 interface Layout {
   readonly name: string;
@@ -108,7 +108,7 @@ export const nameByPositions = (date: number, amount: number): Layout => ({
 });
 
 function inferLayout(rows: readonly Row[]): Layout | null {
-  const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+  const width = countColumns(rows);
   if (width > MAX_COLUMNS) return null;
 
   const columns = Array.from({ length: width }, (_, column) => rows.map((row) => textAt(row, column)));

@@ -82,6 +82,9 @@ const SWISS_AND_FRENCH_HEADINGS: typeof HEADINGS = {
 
 export const HEADING_SETS = [HEADINGS, FURTHER_HEADINGS, SWISS_AND_FRENCH_HEADINGS];
 
+export const countColumns = (rows: readonly Row[]): number =>
+  rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+
 /** Positions; -1 for a column that the table lacks. */
 export type Columns = Record<BankRole, number>;
 

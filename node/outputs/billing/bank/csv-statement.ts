@@ -1,14 +1,21 @@
 /** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
-import { createOrderProver, detectDateOrder } from '../../../inputs/tables/date-order.ts';
+import { createOrderProver } from '../../../inputs/tables/date-order.ts';
 import { isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
-import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
 import { sumCents } from '../cents.ts';
 import { centsIn } from '../list-amounts.ts';
+import { readDays } from '../list-rows.ts';
 import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
-import { checkRunningBalance, checkTotal, countBreaks, type ReadRow } from './csv-balances.ts';
+import {
+  checkRunningBalance,
+  checkTotal,
+  countBreaks,
+  type EndBalances,
+  findEndBalances,
+  type ReadRow,
+} from './csv-balances.ts';
 import {
   checkReturns,
   checkSavedSign,
@@ -40,12 +47,10 @@ function findOwnAccounts({ above, below, columns }: BankTable): string[] {
 }
 
 /** The factor from the number in the amount column to the money received. */
-const signOf = (row: Row, { direction }: Columns, options: BankOptions): number =>
-  direction >= 0
-    ? readMark(textAt(row, direction), options) || 1
-    : options.creditSign === 'negative'
-      ? -1
-      : 1;
+function signOf(row: Row, { direction }: Columns, options: BankOptions): number {
+  if (direction >= 0) return readMark(textAt(row, direction), options) || 1;
+  return options.creditSign === 'negative' ? -1 : 1;
+}
 
 const readCents = (row: Row, column: number, currency: string): number =>
   isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency);
@@ -162,16 +167,9 @@ function findParts({ below, columns }: BankTable): Map<Row, Row[]> {
 
 function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string, options: BankOptions) {
   const { header, columns } = table;
-  const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
   const warnings: string[] = [];
-  const order = detectDateOrder(
-    {
-      rows,
-      column: columns.date,
-      name: textAt(header, columns.date),
-      dates,
-      warn: (text) => warnings.push(text),
-    },
+  const { days, order, isAmbiguous } = readDays(
+    { rows, column: columns.date, name: textAt(header, columns.date), warn: (text) => warnings.push(text) },
     options.dateOrder ?? createOrderProver(table.below, columns.date)(rows),
   );
   const tableCurrency = currencyInHeading(
@@ -183,11 +181,10 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
       textAt(row, columns.currency)
         .replace(/^(?:€|euro)$/i, 'EUR')
         .toUpperCase() || tableCurrency;
-    const date = new Date(dates[i]![order]).toISOString().slice(0, 10);
+    const date = days[i]!;
     return { row, date, cents: signedCents(row, columns, options, currency ?? usualCurrency), currency };
   });
-  const isOrderShown =
-    /^\d\d?[/-]/.test(textAt(rows[0] ?? header, columns.date)) && dates.some(({ dmy, mdy }) => dmy !== mdy);
+  const isOrderShown = /^\d\d?[/-]/.test(textAt(rows[0] ?? header, columns.date)) && isAmbiguous;
   // A saved order would silence the warning for later files.
   return { entries, warnings, dateOrder: isOrderShown && warnings.length === 0 ? order : undefined };
 }
@@ -198,14 +195,8 @@ function listTransactions(
   usualCurrency: string,
 ): BankTransaction[] {
   const { columns } = table;
-  const used = [
-    columns.date,
-    columns.amount,
-    columns.credit,
-    columns.debit,
-    columns.currency,
-    columns.direction,
-  ];
+  const { date, amount, credit, debit, currency, direction, partAmount } = columns;
+  const used = [date, amount, credit, debit, currency, direction];
   const partRows = findParts(table);
 
   return entries.flatMap(({ row, ...read }) => {
@@ -214,11 +205,11 @@ function listTransactions(
 
     const parts = partRows.get(row)!.map((part) => ({
       ...entry,
-      cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, columns.partAmount), unit)),
-      ...describe(part, [columns.partAmount]),
+      cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, partAmount), unit)),
+      ...describe(part, [partAmount]),
       row: hashRow(row, part),
     }));
-    if (parts.length > 0 && parts.reduce((sum, { cents }) => sum + cents, 0) === entry.cents) return parts;
+    if (parts.length > 0 && sumCents(parts) === entry.cents) return parts;
     return { ...entry, ...readReturn(row, columns, entry, unit) };
   });
 }
@@ -250,6 +241,7 @@ function checkReading(
   table: BankTable,
   entries: readonly ReadRow[],
   others: readonly Row[],
+  ends: EndBalances,
   options: BankOptions,
   isSignSaved: boolean,
 ) {
@@ -262,14 +254,10 @@ function checkReading(
   };
 
   const isChecked = options.checkBalance !== false;
-  const hasTotal =
-    isChecked && checkTotal(table, entries, others, (row) => signOf(row, table.columns, options), warnings);
+  const hasTotal = isChecked && checkTotal(entries, ends, warnings);
   const isProven = (isChecked && checkRunningBalance(table, entries, warnings)) || hasTotal;
-  if (!hasTotal)
-    warnOf(
-      others.filter((row) => isDate(textAt(row, date)) && isBalanceRow(row)),
-      'that state a balance',
-    );
+  const isDatedBalance = (row: Row) => isDate(textAt(row, date)) && isBalanceRow(row);
+  if (!hasTotal) warnOf(others.filter(isDatedBalance), 'that state a balance');
 
   const lacksAmount = (row: Row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)));
   warnOf(rows.filter(lacksAmount), 'without an amount');
@@ -309,13 +297,12 @@ export function parseCsvStatement(
   const table = { ...found, columns: { ...found.columns, direction } };
   const { entries: all, dateOrder, warnings: ofDates } = readRows(table, [...rows], usualCurrency, options);
   const others = booked.filter((row) => !rows.has(row));
+  const ends = findEndBalances(table, others, (row) => signOf(row, table.columns, options));
   const countOwnBreaks = (some: readonly ReadRow[]) =>
-    options.checkBalance === false
-      ? 0
-      : countBreaks(table, some, others, (row) => signOf(row, table.columns, options));
+    options.checkBalance === false ? 0 : countBreaks(table, some, ends);
   const { entries: wholes, warnings: ofParts } = dropCollectiveParts(table, all, countOwnBreaks);
   const entries = signDebits(table, wholes, usualCurrency, options, countOwnBreaks);
-  const { warnings, notes, isSigned } = checkReading(table, entries, others, options, isSignSaved);
+  const { warnings, notes, isSigned } = checkReading(table, entries, others, ends, options, isSignSaved);
 
   const reading = describeReading(table, entries, notes);
   const shown: BankOptions = {

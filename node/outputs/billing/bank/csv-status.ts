@@ -110,25 +110,16 @@ export function selectBooked(
   const columns = findStatusColumns(table, rows, candidates);
   const has = (row: Row, pattern: RegExp) =>
     listUndeclared(row, columns).some((text) => pattern.test(wordsOf(text)));
-  const denied = {
-    reserved: table.below.filter(isReserved),
-    waiting: rows.filter((row) => has(row, WAITING) && !has(row, FAILED)),
-    failed: rows.filter((row) => has(row, FAILED)),
-  };
+  const reserved = table.below.filter(isReserved);
+  const waiting = rows.filter((row) => has(row, WAITING) && !has(row, FAILED));
+  const failed = rows.filter((row) => has(row, FAILED));
 
-  const moved = findMoved(table, dated, denied, options);
-  const leftOut = new Set(
-    Object.values(denied)
-      .flat()
-      .filter((row) => !moved.has(row)),
-  );
-  const failed = denied.failed.filter((row) => leftOut.has(row));
+  const moved = findMoved(table, dated, { reserved, waiting, failed }, options);
+  const leftOut = new Set([...reserved, ...waiting, ...failed].filter((row) => !moved.has(row)));
+  const cancelled = failed.filter((row) => leftOut.has(row));
 
-  checkBooked(
-    rows.filter((row) => !leftOut.has(row) && !moved.has(row)),
-    columns,
-    options,
-  );
+  const undisputed = rows.filter((row) => !leftOut.has(row) && !moved.has(row));
+  checkBooked(undisputed, columns, options);
 
   const guessed = columns.filter(
     (column) =>
@@ -139,8 +130,8 @@ export function selectBooked(
   );
 
   const warnings = [
-    failed.length > 0 &&
-      `${failed.length} cancelled or failed row(s) are not booked, from line ${failed[0]!.line}`,
+    cancelled.length > 0 &&
+      `${cancelled.length} cancelled or failed row(s) are not booked, from line ${cancelled[0]!.line}`,
     moved.size > 0 &&
       `${moved.size} row(s) are booked despite their status, because the balances include them, from line ${dated.find((row) => moved.has(row))!.line}`,
     guessed.length > 0 &&
@@ -148,7 +139,7 @@ export function selectBooked(
   ].filter((warning) => warning !== false);
   return {
     booked: table.below.filter((row) => !leftOut.has(row)),
-    pending: leftOut.size - failed.length,
+    pending: leftOut.size - cancelled.length,
     warnings,
   };
 }

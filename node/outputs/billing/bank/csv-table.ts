@@ -4,6 +4,7 @@ import { BANK_ROLES } from '../../../inputs/community/file/bank-columns.ts';
 import { findHeadingRow, listExamples } from '../../../inputs/tables/layout-name.ts';
 import { isMissing, isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Grid, listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { refuseWideRows } from '../list-rows.ts';
 import { isBalanceRow } from './csv-balance-rows.ts';
 import {
   findBookingDayColumn,
@@ -14,6 +15,7 @@ import {
 } from './csv-headerless.ts';
 import {
   type Columns,
+  countColumns,
   findColumns,
   findHeader,
   HEADING_SETS,
@@ -41,14 +43,8 @@ const POSITION = /^(?:column )?(\d{1,3})$/i;
 const NO_ENTRY = /saldo|balance|solde|kontostand|kurs\b|zinssatz|\b(?:rate|taux|tasso)\b/;
 const NO_HEADER: Row = { line: 0, cells: [] };
 
-export const listPositions = (rows: readonly Row[]): number[] => [
-  ...Array(
-    Math.min(
-      MAX_COLUMNS,
-      rows.reduce((most, { cells }) => Math.max(most, cells.length), 0),
-    ),
-  ).keys(),
-];
+export const listPositions = (rows: readonly Row[]): number[] =>
+  Array.from({ length: Math.min(MAX_COLUMNS, countColumns(rows)) }, (_, column) => column);
 
 /** Its heading if that is unique, or else its number. */
 export function nameColumn(header: Row, column: number): string {
@@ -164,13 +160,8 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
     const position = rows.findIndex(({ line }) => line === header.line);
     const layout = header.cells.map((cell) => wordsOf(String(cell))).join('|');
     const [above, below] = [rows.slice(0, position), rows.slice(position + 1)];
-    return {
-      layout,
-      header,
-      columns: applyChoices(header, preferFilled(header, columns, below), options),
-      above,
-      below,
-    };
+    const chosen = applyChoices(header, preferFilled(header, columns, below), options);
+    return { layout, header, columns: chosen, above, below };
   }
   return null;
 }
@@ -197,11 +188,9 @@ function askForColumns({ rows }: Grid, options: BankOptions): TableError {
   const header = findHeader(rows) ?? findHeadingRow(rows) ?? NO_HEADER;
   const below = rows.slice(rows.indexOf(header) + 1);
   const dated = listDated(below);
+  const examples = dated.length > 0 ? dated : below;
   const listed = listPositions([header, ...below])
-    .map(
-      (column) =>
-        `${column + 1} "${textAt(header, column)}": ${listExamples(dated.length > 0 ? dated : below, column)}`,
-    )
+    .map((column) => `${column + 1} "${textAt(header, column)}": ${listExamples(examples, column)}`)
     .map((line) => line.replace(' "":', ':'))
     .join('\n  ');
 
@@ -223,24 +212,13 @@ function askForColumns({ rows }: Grid, options: BankOptions): TableError {
   );
 }
 
-/** An unquoted separator shifts the cells after it. Only Livebank's last column runs on by design. */
-function checkWidths({ header, below }: BankTable, { separator }: Grid): void {
-  if (separator !== ',' && wordsOf(String(header.cells.at(-1))) === 'umsatztext') return;
-
-  const wide = below.find(({ cells }) => cells.length > (header.fields ?? Number.POSITIVE_INFINITY));
-  if (wide)
-    throw new TableError(
-      wide.line,
-      'the row has more cells than the header',
-      'quote cells that contain the separator',
-    );
-}
-
 /** Throws TableError. */
 export function findBankTable(grid: Grid, options: BankOptions): BankTable {
   const table = findWithHeader(grid, options) ?? findWithoutHeader(grid, options);
   if (table === null) throw askForColumns(grid, options);
-  checkWidths(table, grid);
+  // Only Livebank's last column runs on by design.
+  const runsOn = grid.separator !== ',' && wordsOf(String(table.header.cells.at(-1))) === 'umsatztext';
+  if (!runsOn) refuseWideRows(table.below, table.header);
 
   const width = listPositions(grid.rows).length;
   const { date, amount, direction } = table.columns;

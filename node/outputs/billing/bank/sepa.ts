@@ -8,34 +8,20 @@ import type { BankDetails, Invoice, Issue } from '../model/invoice.ts';
 export const ORDER_KINDS = ['debit', 'payout'] as const;
 type OrderKind = (typeof ORDER_KINDS)[number];
 
-const SPELLED: Readonly<Record<string, string>> = {
-  ...{
-    '&': '+',
-    ß: 'ss',
-    ä: 'ae',
-    ö: 'oe',
-    ü: 'ue',
-    æ: 'ae',
-    œ: 'oe',
-    ø: 'o',
-    ł: 'l',
-    đ: 'd',
-    ð: 'd',
-    þ: 'th',
-    ı: 'i',
-    ħ: 'h',
-  },
-  ...Object.fromEntries(
-    [
-      ['αβγδεζηθικλμνξοπρσςτυφχψω', 'a v g d e z i th i k l m n x o p r s s t y f ch ps o'],
-      [
-        'абвгдежзийклмнопрстуфхцчшщъыьэюя',
-        "a b v g d e zh z i y k l m n o p r s t u f h ts ch sh sht a y ' e yu ya",
-      ],
-      ['ёєіїґђјљњћџѓќѕў', 'e ye i yi g dj j lj nj c dz gj kj dz u'],
-    ].flatMap(([letters, latin]) => latin!.split(' ').map((spelling, i) => [letters![i], spelling])),
-  ),
-};
+/** Letters, and their spellings in the same order. */
+const ALPHABETS: readonly (readonly [string, string])[] = [
+  ['&ßäöüæœøłđðþıħ', '+ ss ae oe ue ae oe o l d d th i h'],
+  ['αβγδεζηθικλμνξοπρσςτυφχψω', 'a v g d e z i th i k l m n x o p r s s t y f ch ps o'],
+  [
+    'абвгдежзийклмнопрстуфхцчшщъыьэюя',
+    "a b v g d e zh z i y k l m n o p r s t u f h ts ch sh sht a y ' e yu ya",
+  ],
+  ['ёєіїґђјљњћџѓќѕў', 'e ye i yi g dj j lj nj c dz gj kj dz u'],
+];
+
+const SPELLED: Readonly<Record<string, string>> = Object.fromEntries(
+  ALPHABETS.flatMap(([letters, latin]) => latin.split(' ').map((spelling, i) => [letters[i], spelling])),
+);
 
 /** A name in the Latin character set that every SEPA bank accepts, at most 70 characters. Empty if none of it fits. */
 export function sepaName(name: string): string {
@@ -146,22 +132,19 @@ function transaction(issue: Issue, invoice: Invoice): Element {
 }
 
 function batchDetails({ issuer, dueDate }: Issue, kind: OrderKind, name: string): Element[] {
-  const [level, charges]: Element[] = [
-    ['SvcLvl/Cd', 'SEPA'],
-    ['ChrgBr', 'SLEV'],
-  ];
+  const level: Element = ['SvcLvl/Cd', 'SEPA'];
+  const charges: Element = ['ChrgBr', 'SLEV'];
   const party = (role: string): Element[] => [
     [`${role}/Nm`, name],
     [`${role}Acct/Id/IBAN`, issuer.iban!],
     agent(`${role}Agt`, issuer.bic),
   ];
-  if (kind === 'payout')
-    return [['PmtTpInf', level!], ['ReqdExctnDt/Dt', dueDate], ...party('Dbtr'), charges!];
+  if (kind === 'payout') return [['PmtTpInf', level], ['ReqdExctnDt/Dt', dueDate], ...party('Dbtr'), charges];
   return [
-    ['PmtTpInf', level!, ['LclInstrm/Cd', 'CORE'], ['SeqTp', 'RCUR']],
+    ['PmtTpInf', level, ['LclInstrm/Cd', 'CORE'], ['SeqTp', 'RCUR']],
     ['ReqdColltnDt', dueDate],
     ...party('Cdtr'),
-    charges!,
+    charges,
     ['CdtrSchmeId', schemeId(issuer.creditorId!)],
   ];
 }
