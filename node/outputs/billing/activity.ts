@@ -1,6 +1,7 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 
 import type { ParamsInput, Result } from '../../daemon/rpc/schema/methods.ts';
+import { groupBy } from '../../platform/util/maps.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
 
@@ -12,7 +13,7 @@ export interface Caller {
 }
 
 /** Adds counts and amounts field by field; null (unknown) stays null. Other fields are those of `b`. */
-function addFields<T extends Record<string, unknown>>(a: T, b: T): T {
+export function addFields<T extends Record<string, unknown>>(a: T, b: T): T {
   const sums = Object.entries(b).map(([key, value]) => {
     if (typeof value === 'number') return [key, Number(a[key]) + value];
     if (!key.endsWith('NanoEur')) return [key, value];
@@ -24,14 +25,14 @@ function addFields<T extends Record<string, unknown>>(a: T, b: T): T {
   return Object.fromEntries(sums);
 }
 
+/** As `addFields`, for parts of which either may be absent. */
+export const addKnown = <T extends Record<string, unknown>>(a: T | null, b: T | null): T | null =>
+  a && b ? addFields(a, b) : (a ?? b);
+
 function addTotals(a: Activity['totals'], b: Activity['totals']): Activity['totals'] {
-  const kinds = new Map(a.kinds.map((row) => [row.kind, row]));
-  for (const row of b.kinds) {
-    const before = kinds.get(row.kind);
-    kinds.set(row.kind, before ? addFields(before, row) : row);
-  }
-  const tariff = a.tariff && b.tariff ? addFields(a.tariff, b.tariff) : (a.tariff ?? b.tariff);
-  return { ...addFields(a, b), kinds: [...kinds.values()], tariff };
+  const byKind = groupBy([...a.kinds, ...b.kinds], ({ kind }) => kind);
+  const kinds = [...byKind.values()].map((rows) => rows.reduce(addFields));
+  return { ...addFields(a, b), kinds, tariff: addKnown(a.tariff, b.tariff) };
 }
 
 function addOutcomes(a: Activity['outcome'], b: Activity['outcome']): Activity['outcome'] {
@@ -61,10 +62,8 @@ export async function readActivity(client: Caller, params: ParamsInput<'billing_
   const accounts = new Map<string, Activity>();
   let cursor: string | undefined;
   for (;;) {
-    const { items, genesisRoot, nextCursor, asOf } = await client.call('billing_getActivity', {
-      ...params,
-      cursor,
-    });
+    const page = await client.call('billing_getActivity', { ...params, cursor });
+    const { items, genesisRoot, nextCursor, asOf } = page;
     for (const item of items) {
       const before = accounts.get(item.member);
       accounts.set(item.member, before ? addPage(before, item) : item);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { syncDirectory } from '../../../platform/files/atomic-write.ts';
 import { billingError } from '../errors.ts';
-import type { Issue } from '../model/invoice.ts';
+import type { Invoice, Issue } from '../model/invoice.ts';
 import { createFolder, listFiles, readStoredJson, sha256, writePrivateFile } from '../stored-files.ts';
 import { writeBookmark } from './bookmark.ts';
 import type { BookedPayment, MoneyRecord } from './records.ts';
@@ -91,10 +91,14 @@ export async function appendEntry(books: Books, entry: Entry): Promise<Books> {
 export const listIssues = ({ entries }: Books, month?: string): Issue[] =>
   entries.filter((entry): entry is Issue => entry.kind === 'issue' && (month ?? entry.month) === entry.month);
 
-export const findLastNumber = (books: Books): string | undefined =>
-  listIssues(books)
-    .flatMap(({ invoices }) => invoices)
-    .at(-1)?.number;
+export const listInvoices = (books: Books, month?: string): Invoice[] =>
+  listIssues(books, month).flatMap(({ invoices }) => invoices);
+
+/** Oldest first. */
+export const listClosedMonths = (books: Books): string[] =>
+  [...new Set(listIssues(books).map(({ month }) => month))].sort();
+
+export const findLastNumber = (books: Books): string | undefined => listInvoices(books).at(-1)?.number;
 
 /** Whether an entry only closes or revises the month, and none of its invoices or reminders of them was mailed. */
 export function isTrialEntry({ dir }: Books, entry: Entry, month: string): boolean {

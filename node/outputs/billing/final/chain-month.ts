@@ -10,7 +10,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { type Activity, readActivity } from '../activity.ts';
-import { finalSteps, type Period } from '../period.ts';
+import { finalSteps, type Period, stepStartMs } from '../period.ts';
 
 export type Client = Pick<RpcClient, 'call'>;
 
@@ -32,6 +32,10 @@ export interface ChainSource {
   readonly client: Client;
   readMonth(period: Period): Promise<ChainMonth>;
 }
+
+/** The start of the step at position `i` of the month, in ms. */
+export const startOfStep = ({ period, fromStep }: ChainMonth, i: number): number =>
+  stepStartMs(period, fromStep + i);
 
 type OnProgress = (progress: { completedSteps: number; steps: number }) => void;
 

@@ -1,5 +1,6 @@
 /** The postings that bring a chain's ledger into line with the invoices and payments in the books. */
 import {
+  type Booked,
   clearingReference,
   correction,
   creditOf,
@@ -11,6 +12,7 @@ import {
   sumBooked,
 } from '../../../chain/accounting/corrections.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { Activity } from '../activity.ts';
 import { balanceCents } from '../books/account.ts';
 import type { Books } from '../books/journal.ts';
@@ -22,6 +24,8 @@ import type { Ledger } from './chain-month.ts';
 
 export const firstChainMonth = ({ calendarStartMs, timeZone }: Period): string =>
   localDateAt(calendarStartMs, timeZone).slice(0, 7);
+
+const NO_ENERGY = { importWh: 0, exportWh: 0 };
 
 /** `entries` is the length of the journal. */
 const booksReference = (member: string, entries: number): string => `books/${member}/${entries}`;
@@ -41,38 +45,26 @@ export function chainPayments({ hashOf }: Ledger, { member, postings }: Activity
     }));
 }
 
+/** The parts of the corrections that concern the steps of a span. */
+const sumPartsIn = (corrections: readonly Booked[], span: Span): bigint =>
+  sumBooked(corrections.filter((entry) => overlaps(entry, span)).map((entry) => partIn(entry, span)));
+
+const sumPosted = (lines: Activity['postings']): bigint =>
+  sumBigints(lines, (line) => BigInt(line.amountNanoEur));
+
 /** The credit for steps before the first invoiced one, from corrections booked within a span. */
-export function earlierCorrections(
-  ledger: Ledger,
-  account: Activity,
-  firstStep: number,
-  booked: Span,
-): bigint {
-  const earlier = { fromStep: 0, untilStep: firstStep };
-  return sumBooked(
-    listCorrections(ledger, account)
-      .filter(
-        (entry) =>
-          entry.bookedStep >= booked.fromStep &&
-          entry.bookedStep < booked.untilStep &&
-          overlaps(entry, earlier),
-      )
-      .map((entry) => partIn(entry, earlier)),
+export function earlierCorrections(ledger: Ledger, account: Activity, firstStep: number, span: Span): bigint {
+  const booked = listCorrections(ledger, account).filter(
+    ({ bookedStep }) => span.fromStep <= bookedStep && bookedStep < span.untilStep,
   );
+  return sumPartsIn(booked, { fromStep: 0, untilStep: firstStep });
 }
 
 /** The month's own entries, and its corrections whenever they were booked. */
-function ledgerNanoEur(ledger: Ledger, account: Activity, month: Span): bigint {
-  const posted = account.postings
-    .filter(({ step }) => step < month.untilStep)
-    .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
-  const corrections = listCorrections(ledger, account).filter((entry) => overlaps(entry, month));
-  return (
-    BigInt(account.totals.amountNanoEur) -
-    sumBooked(posted) +
-    sumBooked(corrections.map((entry) => partIn(entry, month)))
-  );
-}
+const ledgerNanoEur = (ledger: Ledger, account: Activity, month: Span): bigint =>
+  BigInt(account.totals.amountNanoEur) -
+  sumPosted(account.postings.filter(({ step }) => step < month.untilStep)) +
+  sumPartsIn(listCorrections(ledger, account), month);
 
 /**
  * Afterwards a member's ledger has charged for the month what its invoice does: without the supplier's part under
@@ -86,22 +78,13 @@ export function clearingOf(ledger: Ledger, month: Span, invoices: readonly Invoi
     const invoiced =
       BigInt(grossCents(invoice.lines.filter(({ kind }) => kind !== 'earlier'))) * NANO_PER_CENT;
     const creditNanoEur = -invoiced - ledgerNanoEur(ledger, account, month);
+    if (creditNanoEur === 0n) return [];
+
     const earlier = listCorrections(ledger, account).filter(
       (entry) => entry.purpose === 'clearing' && entry.fromStep === fromStep,
     );
     const reference = clearingReference(member, fromStep, earlier.length + 1);
-    return creditNanoEur === 0n
-      ? []
-      : [
-          correction(creditNanoEur, {
-            account: member,
-            reference,
-            fromStep,
-            untilStep,
-            importWh: 0,
-            exportWh: 0,
-          }),
-        ];
+    return correction(creditNanoEur, { account: member, reference, fromStep, untilStep, ...NO_ENERGY });
   });
 }
 
@@ -119,38 +102,30 @@ export function paymentsToCopy(
   // The books round the ledger's opening balance and payments to a payable amount.
   const unitNanoEur = unitCentsOf(month.currency) * NANO_PER_CENT;
   const later = { fromStep: month.untilStep, untilStep: Number.POSITIVE_INFINITY };
-  return given.invoices.flatMap(({ member, account: key }): Posting[] => {
+  return given.invoices.flatMap(({ member, account: key }): Posting | [] => {
     const account = ledger.accounts.get(member);
     if (account === undefined) return [];
-    const postedLater = account.postings
-      .filter(({ step }) => step >= month.untilStep)
-      .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
-    const ofLaterMonths = listCorrections(ledger, account).filter((entry) => overlaps(entry, later));
     const notInvoiced =
       BigInt(account.laterNanoEur) -
-      sumBooked(postedLater) +
-      sumBooked(ofLaterMonths.map((entry) => partIn(entry, later))) +
+      sumPosted(account.postings.filter(({ step }) => step >= month.untilStep)) +
+      sumPartsIn(listCorrections(ledger, account), later) +
       earlierCorrections(ledger, account, given.firstStep, later) +
       sumBooked(chainPayments(ledger, account, books).filter(({ id }) => !bookedIds.has(id)));
-    const cleared = given.clearing.reduce(
-      (total, posting) => (posting.account === member ? total + creditOf(posting) : total),
-      0n,
+    const cleared = sumBigints(given.clearing, (posting) =>
+      posting.account === member ? creditOf(posting) : 0n,
     );
     const paid =
       -BigInt(balanceCents(accounts.get(key)!)) * NANO_PER_CENT -
       (BigInt(account.balanceNanoEur) + cleared - notInvoiced);
     if (paid > -unitNanoEur && paid < unitNanoEur) return [];
-    return [
-      {
-        kind: paid > 0n ? 'payment' : 'payout',
-        account: member,
-        amountNanoEur: String(paid > 0n ? paid : -paid),
-        reference: booksReference(member, books.entries.length),
-        fromStep: 0,
-        untilStep: 0,
-        importWh: 0,
-        exportWh: 0,
-      },
-    ];
+    return {
+      kind: paid > 0n ? 'payment' : 'payout',
+      account: member,
+      amountNanoEur: String(paid > 0n ? paid : -paid),
+      reference: booksReference(member, books.entries.length),
+      fromStep: 0,
+      untilStep: 0,
+      ...NO_ENERGY,
+    };
   });
 }

@@ -12,11 +12,8 @@ export function sumGaps(member: SettledMember, stepMs: number): Estimate | null 
   if (steps.length === 0) return null;
 
   const readWh = (i: number) => readings[i]!.importWh + readings[i]!.exportWh;
-  const sumBilledWh = (some: readonly number[]) =>
-    Math.max(
-      0,
-      sumBy(some, (i) => readWh(i) - readings[i]!.gap!.correctedWh),
-    );
+  const billedWh = (i: number) => readWh(i) - readings[i]!.gap!.correctedWh;
+  const sumBilledWh = (some: readonly number[]) => Math.max(0, sumBy(some, billedWh));
 
   const kinds = { late: { steps: 0, energyWh: 0 }, open: { steps: 0, energyWh: 0 } };
   let first = 0;

@@ -7,16 +7,16 @@ import { createIncentiveTally } from '../../../inputs/tariffs/italy.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { offChainKeyOf } from '../../../inputs/tariffs/schema.ts';
 import { localDateAt, localTimeAt } from '../../../platform/time/local-time.ts';
-import { sum } from '../../../platform/util/sums.ts';
+import { sum, sumBigints } from '../../../platform/util/sums.ts';
 import { type Activity, balancesOf } from '../activity.ts';
-import { listIssues } from '../books/journal.ts';
+import { listClosedMonths, listInvoices } from '../books/journal.ts';
 import { centsOf, centsText } from '../cents.ts';
 import { type IssueRequest, resolveTerms } from '../invoices/issue.ts';
 import { convertSettlement } from '../invoices/items.ts';
 import type { Register } from '../lists.ts';
 import type { Item, MemberTotals, MonthData } from '../model/totals.ts';
 import { type Period, spanText, stepStartMs } from '../period.ts';
-import type { ChainMonth } from './chain-month.ts';
+import { type ChainMonth, startOfStep } from './chain-month.ts';
 import { chainPayments, earlierCorrections, firstChainMonth } from './clearing.ts';
 import { sumGaps } from './gaps.ts';
 import { lacksDirection, missingText, noticesOf, staleText } from './report.ts';
@@ -25,24 +25,15 @@ import { withStanding } from './standing.ts';
 
 /** The first step that invoices cover. Earlier months of the chain were closed as statements, or not at all. */
 export function firstInvoicedStep({ books }: Pick<IssueRequest, 'books'>, period: Period): number {
-  const months = listIssues(books)
-    .map(({ month }) => month)
-    .filter((month) => month >= firstChainMonth(period));
+  const months = listClosedMonths(books).filter((month) => month >= firstChainMonth(period));
   const params = { calendarStartMs: period.calendarStartMs, stepNominalMs: period.stepMs };
   return stepsOfMonth({ params }, [...months, period.month].sort()[0]!, period.timeZone).fromStep;
 }
 
 /** Ledger entries that no reading changes. */
-function ledgerItems(
-  request: IssueRequest,
-  month: ChainMonth,
-  account: Activity,
-): Record<'penalties' | 'rewards' | 'earlier', bigint> {
+function ledgerItems(request: IssueRequest, month: ChainMonth, account: Activity) {
   const charged = (...kinds: string[]): bigint =>
-    account.totals.kinds.reduce(
-      (total, row) => (kinds.includes(row.kind) ? total - BigInt(row.amountNanoEur) : total),
-      0n,
-    );
+    sumBigints(account.totals.kinds, (row) => (kinds.includes(row.kind) ? -BigInt(row.amountNanoEur) : 0n));
   return {
     penalties: charged('deposit', 'penalty'),
     rewards: charged('reward', 'network-fee-share'),
@@ -63,19 +54,17 @@ function totalsOf(
   const { period, recorded } = month;
   const { id, own, readings, totals } = member;
   const account = month.accounts.get(id)!;
-  const fromMs = stepStartMs(period, month.fromStep + own.findIndex(Boolean));
+  const fromMs = startOfStep(month, own.findIndex(Boolean));
   const firstDay = localTimeAt(fromMs, period.timeZone).day - 1;
-  const part = convertSettlement(totals, recorded.steps.at(-1)!.policy.tariff, {
-    firstDay,
-    cancelledWh: cancelledWh(member),
-  });
+  const { tariff } = recorded.steps.at(-1)!.policy;
+  const part = convertSettlement(totals, tariff, { firstDay, cancelledWh: cancelledWh(member) });
   const more: Partial<Record<Item['kind'], bigint>> = ledgerItems(request, month, account);
   const items: Item[] = [...part.items, { kind: 'earlier', energyWh: 0, netNanoEur: 0n }];
   return {
     name,
     member: id,
     fromMs,
-    untilMs: stepStartMs(period, month.fromStep + own.findLastIndex(Boolean) + 1),
+    untilMs: startOfStep(month, own.findLastIndex(Boolean) + 1),
     ...part,
     items: items.map((item) => ({ ...item, netNanoEur: item.netNanoEur + (more[item.kind] ?? 0n) })),
     estimate: sumGaps(member, period.stepMs),
@@ -118,16 +107,10 @@ function warningsOf(request: IssueRequest, { month, members, official }: Settled
     recorded.steps.map(({ policy: { tariff } }) => `${tariff.vatBps}/${tariff.sharing?.vatBps ?? 0}`),
   );
   const former = [...month.accounts.values()].flatMap((account) => {
-    const cents = centsOf(
-      Object.values(ledgerItems(request, month, account)).reduce((a, b) => a + b),
-      period.currency,
-    );
-    const isBilled = members.some(({ id }) => id === account.member);
-    return isBilled || cents === 0
-      ? []
-      : [
-          `${account.member} is no member in ${period.month} and gets no invoice, but its ledger was charged ${centsText(cents)}`,
-        ];
+    const { penalties, rewards, earlier } = ledgerItems(request, month, account);
+    const cents = centsOf(penalties + rewards + earlier, period.currency);
+    if (cents === 0 || members.some(({ id }) => id === account.member)) return [];
+    return `${account.member} is no member in ${period.month} and gets no invoice, but its ledger was charged ${centsText(cents)}`;
   });
   const priced = recorded.steps.map(({ step, policy, wholesaleMicroEurPerKwh }, i) => ({
     step,
@@ -159,9 +142,7 @@ function lackingFiles({ source, books }: IssueRequest, member: SettledMember, na
     export:
       (entry?.pv ?? entry?.export) !== undefined ||
       member.own.some((reading) => (reading?.exportWh ?? 0) > 0) ||
-      listIssues(books).some(({ invoices }) =>
-        invoices.some(({ recipient, exportWh }) => recipient.name === name && exportWh > 0),
-      ),
+      listInvoices(books).some(({ recipient, exportWh }) => recipient.name === name && exportWh > 0),
   };
   return DIRECTIONS.filter((direction) => isExpected[direction] && lacksDirection(member, direction)).map(
     (direction) => `${member.id}: no file gives its ${direction} for the steps without a reading`,
@@ -187,13 +168,11 @@ export function invoiceData(
         'add its row to register.csv, with its name as in this file',
       );
     const entry = source.file.members.find((other) => other.name.normalize() === name.normalize());
-    const meters = [
-      ...new Set([...register.get(member.id)!.meters, ...metersIn(entry ?? {}, month.period.month)]),
-    ];
+    const listed = metersIn(entry ?? {}, month.period.month);
     return {
       ...withStanding(totalsOf(request, month, member, entry?.name ?? name), month, member.standing),
       ...(entry?.tariff && { standAloneNanoEur: null }),
-      meters,
+      meters: [...new Set([...register.get(member.id)!.meters, ...listed])],
       incentiveNanoEur: incentive?.byMemberNanoEur[i] ?? 0n,
     };
   });

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
+import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { listIssues, readBooks } from '../books/journal.ts';
@@ -91,11 +91,7 @@ export async function settleFromRecords(history: History, period: Period, option
 }
 
 function lateStartWarnings({ books }: IssueRequest, period: Period): string[] {
-  const { fromMs } = stepsOfMonth(
-    { params: { calendarStartMs: 0, stepNominalMs: period.stepMs } },
-    period.month,
-    period.timeZone,
-  );
+  const fromMs = localDayStartUtcMs(`${period.month}-01`, period.timeZone);
   if (period.calendarStartMs <= fromMs || listIssues(books, addMonths(period.month, -1)).length === 0)
     return [];
   return [
@@ -121,18 +117,15 @@ export interface InvoiceMonth extends Awaited<ReturnType<typeof settleFromRecord
 export async function readInvoiceMonth(
   request: IssueRequest,
   month: string,
-  source: InvoiceSource,
+  { chain, ownDir, register, acceptsEstimates, recalculate }: InvoiceSource,
 ): Promise<InvoiceMonth> {
-  const { chain, ownDir, register, acceptsEstimates, recalculate } = source;
   const period = await chain.client.call('billing_getPeriod', { month });
   checkBooks(request, ownDir, period);
 
   const recordsDir = findRecordsDir(request, ownDir, month);
   const invoicedRoot = listIssues(request.books, month).at(-1)?.root;
-  const entry = await settleFromRecords(new History(chain, recordsDir), period, {
-    recalculate,
-    invoicedRoot,
-  });
+  const history = new History(chain, recordsDir);
+  const entry = await settleFromRecords(history, period, { recalculate, invoicedRoot });
 
   const data = invoiceData(request, entry.settled, register, acceptsEstimates);
   const errors = [...data.errors, ...(entry.unbooked === null ? [] : [entry.unbooked])];

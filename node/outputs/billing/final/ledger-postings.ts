@@ -1,6 +1,6 @@
 /** Collects the postings that a closed month still needs on the chain. */
 import type { Posting } from '../../../chain/accounting/corrections.ts';
-import { type Books, listIssues } from '../books/journal.ts';
+import { type Books, listClosedMonths, listIssues } from '../books/journal.ts';
 import { findLatestInvoices } from '../invoices/issue.ts';
 import { type Client, readLedger } from './chain-month.ts';
 import { clearingOf, firstChainMonth, paymentsToCopy } from './clearing.ts';
@@ -11,10 +11,8 @@ const CHECKED_MONTHS = 23;
 
 async function openClearing(client: Client, books: Books, month: string) {
   const period = await client.call('billing_getPeriod', { month });
-  const [ledger, invoices] = [
-    await readLedger(client, period),
-    [...findLatestInvoices(books, month).values()],
-  ];
+  const ledger = await readLedger(client, period);
+  const invoices = [...findLatestInvoices(books, month).values()];
   return { period, ledger, invoices, clearing: clearingOf(ledger, period, invoices) };
 }
 
@@ -32,10 +30,8 @@ export async function readLedgerPostings(
   const firstStep = firstInvoicedStep({ books }, period);
   const payments = paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep });
   // An open difference from an earlier month would be mistaken for a payment.
-  const earlier = [...new Set(listIssues(books).map((issue) => issue.month))].filter(
-    (name) => name < month && name >= firstChainMonth(period),
-  );
-  for (const name of payments.length === 0 ? [] : earlier.sort().slice(-CHECKED_MONTHS)) {
+  const earlier = listClosedMonths(books).filter((name) => name < month && name >= firstChainMonth(period));
+  for (const name of payments.length === 0 ? [] : earlier.slice(-CHECKED_MONTHS)) {
     if ((await openClearing(client, books, name)).clearing.length > 0)
       return { entries: clearing, openMonth: name };
   }

@@ -19,7 +19,8 @@ import { describeConstant } from '../constant-columns.ts';
 import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
 import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
-import type { ChainMonth } from './chain-month.ts';
+import { intersect, isEmpty } from '../spans.ts';
+import { type ChainMonth, startOfStep } from './chain-month.ts';
 import type { SettledMonth } from './settle-month.ts';
 
 /** The months with final steps that the data overlap; only `period` if it was requested explicitly. */
@@ -31,10 +32,8 @@ export function listMonths(period: Period, spans: readonly Interval[], isAsked: 
     untilStep: Math.ceil(stepAt(Math.max(...spans.map(({ endMs }) => endMs)))),
   };
   const billed = finalSteps(isAsked ? period : { ...period, fromStep: 0 });
-  const [fromStep, untilStep] = [
-    Math.max(given.fromStep, billed.fromStep),
-    Math.min(given.untilStep, billed.untilStep),
-  ];
+  const fromStep = Math.max(given.fromStep, billed.fromStep);
+  const untilStep = Math.min(given.untilStep, billed.untilStep);
   if (fromStep >= untilStep) {
     throw usageError(
       `the export covers ${spanText(period, given)}, but the billed period is ${spanText(period, billed)}`,
@@ -89,14 +88,7 @@ interface Connections {
   isStated(member: string): boolean;
 }
 
-function describeOverload(
-  member: string,
-  name: string,
-  series: Series,
-  connectionW: number,
-  timeZone: string,
-) {
-  const limitW = findChainLimitW(series, connectionW);
+function describeOverload(member: string, name: string, series: Series, limitW: number, timeZone: string) {
   const overloads = listOverloads(series, limitW);
   if (overloads.length === 0) return undefined;
 
@@ -107,8 +99,8 @@ function describeOverload(
 /** From a member's first step of the month to its last; empty if it has none. */
 function findMemberTime({ month, members }: SettledMonth, id: string): Interval {
   const own = members.find((member) => member.id === id)?.own ?? [];
-  const at = (i: number) => stepStartMs(month.period, month.fromStep + i);
-  return { startMs: at(Math.max(0, own.findIndex(Boolean))), endMs: at(own.findLastIndex(Boolean) + 1) };
+  const [from, until] = [Math.max(0, own.findIndex(Boolean)), own.findLastIndex(Boolean) + 1];
+  return { startMs: startOfStep(month, from), endMs: startOfStep(month, until) };
 }
 
 /** A co-signer has no books, so every meter counts as known from earlier months. */
@@ -117,8 +109,8 @@ function listFileFaults(sources: OfficialSources, settled: SettledMonth): string
     const time = findMemberTime(settled, member);
 
     return meters.flatMap(({ channels, held = time }) => {
-      const span = { startMs: Math.max(time.startMs, held.startMs), endMs: Math.min(time.endMs, held.endMs) };
-      if (span.startMs >= span.endMs) return [];
+      const span = intersect(time, held);
+      if (isEmpty(span)) return [];
 
       const flows = DIRECTIONS.flatMap((channel) =>
         channels[channel] ? { ...channels[channel], channel, name: `${channel} of ${member}`, span } : [],
@@ -146,7 +138,8 @@ export function listGuessedAmounts(
       const files = sources.get(member)!.flatMap(({ channels }) => channels[direction]?.byFile ?? []);
       const constant = isStated(member) ? undefined : describeConstant(name, files, time);
       if (constant !== undefined) return `${constant}. Name that community file with --community`;
-      return describeOverload(member, name, series, onChain.get(member) ?? 0, month.period.timeZone) ?? [];
+      const limitW = findChainLimitW(series, onChain.get(member) ?? 0);
+      return describeOverload(member, name, series, limitW, month.period.timeZone) ?? [];
     }),
   );
 

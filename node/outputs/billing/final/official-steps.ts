@@ -15,7 +15,8 @@ import { partitionPoint } from '../../../platform/util/binary-search.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import type { Official } from '../official-meters.ts';
 import { stepStartMs } from '../period.ts';
-import type { ChainMonth } from './chain-month.ts';
+import { contains } from '../spans.ts';
+import { type ChainMonth, startOfStep } from './chain-month.ts';
 
 export interface OfficialFiles {
   /** By member id. */
@@ -42,7 +43,7 @@ function splits({ startMs, endMs, interpolated }: Series, atMs: number): boolean
  */
 function* runsOf(month: ChainMonth, series: Series): Generator<{ from: number; until: number; wh: number }> {
   const count = month.untilStep - month.fromStep;
-  const at = (i: number): number => stepStartMs(month.period, month.fromStep + i);
+  const at = (i: number): number => startOfStep(month, i);
   for (let from = 0, until = 1; from < count; from = until++) {
     while (until < count && splits(series, at(until))) until++;
     const { wh, coveredMs } = measure(series, at(from), at(until));
@@ -64,10 +65,8 @@ function valuesOf(month: ChainMonth, official: Official, own: OwnReadings): Offi
         if (own[from + k] === undefined) continue;
         list(quantity)[from + k] = part;
         if (parts.length === 1) continue;
-        list('spreadMs')[from + k] = Math.max(
-          values.spreadMs![from + k] ?? 0,
-          parts.length * month.period.stepMs,
-        );
+        const spreadMs = list('spreadMs');
+        spreadMs[from + k] = Math.max(spreadMs[from + k] ?? 0, parts.length * month.period.stepMs);
       }
     }
   };
@@ -104,12 +103,11 @@ function overlay(count: number, earlier: OfficialValues, later: OfficialValues):
 /** Takes back the booked values of the steps for which the files have rows. An earlier release may have misread them. */
 function withoutRows(month: ChainMonth, booked: OfficialValues, { rows = {} }: Official): OfficialValues {
   const kept = { ...booked };
-  const at = (i: number): number => stepStartMs(month.period, month.fromStep + i);
+  const stepAt = (i: number) => ({ startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) });
 
   for (const direction of DIRECTIONS) {
     const periods = joinPeriods(rows[direction] ?? []);
-    const hasRows = (i: number) =>
-      periods.some(({ startMs, endMs }) => startMs <= at(i) && at(i + 1) <= endMs);
+    const hasRows = (i: number) => periods.some((period) => contains(period, stepAt(i)));
 
     for (const key of [direction, ALLOCATED[direction]]) {
       const values = booked[key];

@@ -5,9 +5,11 @@ import { findOutage } from '../../../chain/accounting/carry.ts';
 import { sumBooked } from '../../../chain/accounting/corrections.ts';
 import { DIRECTIONS, type Direction, type Outage } from '../../../chain/accounting/official-readings.ts';
 import { cancelledIn } from '../../../chain/accounting/period.ts';
-import { sum } from '../../../platform/util/sums.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
+import { sum, sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
+import { addFields, addKnown } from '../activity.ts';
 import { finalSteps, spanText, stepTime } from '../period.ts';
 import type { SettledMember, SettledMonth } from './settle-month.ts';
 
@@ -43,22 +45,13 @@ export function memberRow({ month }: SettledMonth, member: SettledMember) {
         };
   const differences = compared.flatMap((i) => {
     const billed = { importWh: billedWh(member, i, 'import'), exportWh: billedWh(member, i, 'export') };
-    const [importWh, exportWh] = [
-      readings[i]!.importWh - billed.importWh,
-      readings[i]!.exportWh - billed.exportWh,
-    ];
+    const importWh = readings[i]!.importWh - billed.importWh;
+    const exportWh = readings[i]!.exportWh - billed.exportWh;
     if (importWh === 0 && exportWh === 0) return [];
+
     const fromStep = month.fromStep + i;
-    return [
-      {
-        fromStep,
-        untilStep: fromStep + 1,
-        billed,
-        importWh,
-        exportWh,
-        amountNanoEur: String(member.creditsNanoEur[i]),
-      },
-    ];
+    const amountNanoEur = String(member.creditsNanoEur[i]);
+    return { fromStep, untilStep: fromStep + 1, billed, importWh, exportWh, amountNanoEur };
   });
   return {
     member: member.id,
@@ -82,25 +75,11 @@ export type MemberRow = ReturnType<typeof memberRow>;
 
 /** A member's rows of several months as one. */
 function addRows(a: MemberRow, b: MemberRow): MemberRow {
-  const energy = (direction: Direction): MemberRow['import'] => {
-    const [x, y] = [a[direction], b[direction]];
-    return x && y ? { billedWh: x.billedWh + y.billedWh, officialWh: x.officialWh + y.officialWh } : (x ?? y);
-  };
-  const skipped = (key: keyof MemberRow['skippedSteps']): number => a.skippedSteps[key] + b.skippedSteps[key];
   return {
-    member: a.member,
-    comparedSteps: a.comparedSteps + b.comparedSteps,
-    skippedSteps: {
-      noReading: skipped('noReading'),
-      notInExport: skipped('notInExport'),
-      corrected: skipped('corrected'),
-    },
-    import: energy('import'),
-    export: energy('export'),
-    receivedWh: a.receivedWh + b.receivedWh,
-    suppliedWh: a.suppliedWh + b.suppliedWh,
-    differenceNanoEur: String(BigInt(a.differenceNanoEur) + BigInt(b.differenceNanoEur)),
-    bookedNanoEur: String(BigInt(a.bookedNanoEur) + BigInt(b.bookedNanoEur)),
+    ...addFields(a, b),
+    skippedSteps: addFields(a.skippedSteps, b.skippedSteps),
+    import: addKnown(a.import, b.import),
+    export: addKnown(a.export, b.export),
     differences: a.differences.concat(b.differences),
     corrections: a.corrections.concat(b.corrections),
   };
@@ -108,36 +87,24 @@ function addRows(a: MemberRow, b: MemberRow): MemberRow {
 
 /** Members with official data or a difference. */
 export function listMemberRows(months: readonly SettledMonth[]): MemberRow[] {
-  const rows = new Map<string, MemberRow>();
-  for (const settled of months) {
-    for (const member of settled.members) {
-      const [before, row] = [rows.get(member.id), memberRow(settled, member)];
-      rows.set(member.id, before ? addRows(before, row) : row);
-    }
-  }
-  return [...rows.values()]
+  const rows = months.flatMap((settled) => settled.members.map((member) => memberRow(settled, member)));
+  return [...groupBy(rows, ({ member }) => member).values()]
+    .map((own) => own.reduce(addRows))
     .filter((row) => row.import || row.export || row.differenceNanoEur !== '0' || row.bookedNanoEur !== '0')
     .sort((a, b) => a.member.localeCompare(b.member, 'en', { numeric: true }));
 }
 
-export function monthRow({
-  month,
-  root,
-  basis,
-  members,
-  fundDifferenceNanoEur,
-  operatorDifferenceNanoEur,
-  stalePriceSteps,
-}: SettledMonth) {
+export function monthRow(settled: SettledMonth) {
+  const { month, root, basis, members } = settled;
   return {
     month: month.period.month,
     root,
     calculation: basis.calculation,
     fundCarriedNanoEur: String(basis.opening.fundNanoEur),
-    fundDifferenceNanoEur: String(fundDifferenceNanoEur),
-    operatorDifferenceNanoEur: String(operatorDifferenceNanoEur),
-    aggregatorDifferenceNanoEur: String(members.reduce((sum, member) => sum - member.differenceNanoEur, 0n)),
-    stalePriceSteps: stalePriceSteps.length,
+    fundDifferenceNanoEur: String(settled.fundDifferenceNanoEur),
+    operatorDifferenceNanoEur: String(settled.operatorDifferenceNanoEur),
+    aggregatorDifferenceNanoEur: String(-sumBigints(members, (member) => member.differenceNanoEur)),
+    stalePriceSteps: settled.stalePriceSteps.length,
   };
 }
 
@@ -166,8 +133,8 @@ function memberNotices(settled: SettledMonth, member: SettledMember): string[] {
     isClosed && own[until - 1]!.importWh + own[until - 1]!.exportWh > 0;
   const hasNode = own.some((reading) => reading !== undefined && reading.gap?.metering !== 'substituted');
   const allocated = member.readings.filter((reading) => reading?.allocation !== undefined).length;
-  const unconfirmedWh = sum(
-    member.readings.map((reading) => (reading?.simultaneousWh === undefined ? 0 : cancelledIn(reading))),
+  const unconfirmedWh = sumBy(member.readings, (own) =>
+    own?.simultaneousWh === undefined ? 0 : cancelledIn(own),
   );
   const deducted =
     settled.closing.lateMembers.includes(member.member) && findOutage(settled.basis.opening, member.member);
@@ -208,28 +175,20 @@ export function staleText({ month, stalePriceSteps: steps }: SettledMonth): stri
   return `${steps.length} step(s) keep an outdated wholesale price, first at ${stepTime(month.period, steps[0]!)}: give "billing reconcile" the published prices with --prices`;
 }
 
-function unsharedNotices({ month, unsharedSteps: steps }: SettledMonth): string[] {
-  if (steps.length === 0) return [];
-  return [
-    `nothing is shared in ${steps.length} step(s) in which feed-in pays more than a purchase costs, first at ${stepTime(month.period, steps[0]!)}: if the grid operator allocates energy in them, give "billing reconcile" its allocation`,
-  ];
-}
-
 export function noticesOf(settled: SettledMonth): string[] {
-  const { month, members, invertedTradeSteps: inverted } = settled;
+  const { month, members, unsharedSteps: unshared, invertedTradeSteps: inverted } = settled;
   const trades = CALCULATIONS[settled.basis.calculation].cancelsUndelivered
     ? 'the trades stay as agreed as far as they were delivered'
     : 'the trades stay as agreed';
   const older = month.fromStep - finalSteps(month.period).fromStep;
   return [
-    ...unsharedNotices(settled),
-    older > 0
-      ? `${older} step(s) of ${month.period.month} were settled under protocol 5 and stay as they are`
-      : null,
+    unshared.length > 0 &&
+      `nothing is shared in ${unshared.length} step(s) in which feed-in pays more than a purchase costs, first at ${stepTime(month.period, unshared[0]!)}: if the grid operator allocates energy in them, give "billing reconcile" its allocation`,
+    older > 0 &&
+      `${older} step(s) of ${month.period.month} were settled under protocol 5 and stay as they are`,
     staleText(settled),
-    inverted.length > 0
-      ? `in ${inverted.length} step(s) with trades, first at ${stepTime(month.period, inverted[0]!)}, the published price puts feed-in above the purchase price; ${trades}, and nothing else is shared unless the grid operator allocates it`
-      : null,
+    inverted.length > 0 &&
+      `in ${inverted.length} step(s) with trades, first at ${stepTime(month.period, inverted[0]!)}, the published price puts feed-in above the purchase price; ${trades}, and nothing else is shared unless the grid operator allocates it`,
     ...members.flatMap((member) => [missingText(settled, member), ...memberNotices(settled, member)]),
-  ].filter((notice) => notice !== null);
+  ].filter((notice) => typeof notice === 'string');
 }

@@ -15,7 +15,11 @@ import {
   type OfficialData,
   settleFinally,
 } from '../../../chain/accounting/final-settlement.ts';
-import { DIRECTIONS, type OfficialValues } from '../../../chain/accounting/official-readings.ts';
+import {
+  DIRECTIONS,
+  type OfficialValues,
+  type StepValues,
+} from '../../../chain/accounting/official-readings.ts';
 import { accountFromName, accountName } from '../../../chain/protocol/accounts.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { NANO_PER_CENT } from '../cents.ts';
@@ -70,14 +74,10 @@ function separateStanding(month: ChainMonth, booked: Booked[], given: OfficialVa
     if (next === undefined)
       return { values, standing, booked: booked.filter((entry) => !standing.includes(entry)) };
     standing.push(next);
-    const isInside = (i: number): boolean =>
-      next.fromStep <= month.fromStep + i && month.fromStep + i < next.untilStep;
-    values = Object.fromEntries(
-      Object.entries(values).map(([key, list]) => [
-        key,
-        list?.map((value, i) => (isInside(i) ? null : value)),
-      ]),
-    );
+    const isInside = (step: number): boolean => next.fromStep <= step && step < next.untilStep;
+    const clear = (list?: StepValues) =>
+      list?.map((value, i) => (isInside(month.fromStep + i) ? null : value));
+    values = Object.fromEntries(Object.entries(values).map(([key, list]) => [key, clear(list)]));
   }
 }
 

@@ -112,9 +112,7 @@ function describeRecalculation(kept: SettledMonth, latest: SettledMonth, hasFile
   const command = `wattmesh billing reconcile ${hasFiles ? 'FILES ' : ''}--month ${month} --recalculate`;
 
   const changesCents = kept.members
-    .map(({ differenceNanoEur }, i) =>
-      Math.abs(centsOf(latest.members[i]!.differenceNanoEur - differenceNanoEur)),
-    )
+    .map((own, i) => Math.abs(centsOf(latest.members[i]!.differenceNanoEur - own.differenceNanoEur)))
     .filter((cents) => cents > 0);
   if (changesCents.length === 0) return [];
 
@@ -193,16 +191,11 @@ export async function settlePeriodAgain(
   const previous = relevant.find(
     ({ month, reason }) => reason !== 'pruned' && addMonths(month, 1) === period.month,
   );
-  return {
-    settled,
-    records,
-    isFixed: false,
-    notices: relevant
-      .map((omission) => describeOmission(omission, period))
-      .map(({ message, remedy }) => `${message}: ${remedy}`),
-    obstacle: previous ? describeOmission(previous, period) : null,
-    change: null,
-  };
+  const notices = relevant
+    .map((omission) => describeOmission(omission, period))
+    .map(({ message, remedy }) => `${message}: ${remedy}`);
+  const obstacle = previous ? describeOmission(previous, period) : null;
+  return { settled, records, isFixed: false, notices, obstacle, change: null };
 }
 
 /** Names a late reading that a settled month bills, and whose earlier part the proposed months change. */

@@ -3,6 +3,7 @@
 import { type Booked, sumBooked } from '../../../chain/accounting/corrections.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
 import { BPS_ONE, valueNanoEur } from '../../../chain/protocol/units.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import type { Item, MemberTotals } from '../model/totals.ts';
 import type { ChainMonth } from './chain-month.ts';
 
@@ -11,18 +12,17 @@ function exportCreditOf({ recorded, fromStep }: ChainMonth, entry: Booked): bigi
   if (entry.exportWh === 0) return 0n;
   if (entry.importWh === 0) return entry.amountNanoEur;
   const steps = recorded.steps.slice(entry.fromStep - fromStep, entry.untilStep - fromStep);
-  const values = steps.map((step) =>
+  const totalNanoEur = sumBigints(steps, (step) =>
     valueNanoEur(entry.exportWh, stepPrices(recorded.calendar, step.policy, step).sellMicroEurPerKwh),
   );
-  return values.reduce((a, b) => a + b) / BigInt(steps.length);
+  return totalNanoEur / BigInt(steps.length);
 }
 
 /** Adds a member's standing corrections to its totals. They are at the supplier's prices, so they save nothing. */
 export function withStanding(totals: MemberTotals, month: ChainMonth, standing: Booked[]): MemberTotals {
   if (standing.length === 0) return totals;
-  const energy = (field: 'importWh' | 'exportWh'): number =>
-    standing.reduce((wh, entry) => wh + entry[field], 0);
-  const exportNanoEur = standing.reduce((total, entry) => total + exportCreditOf(month, entry), 0n);
+  const energy = (field: 'importWh' | 'exportWh'): number => sumBy(standing, (entry) => entry[field]);
+  const exportNanoEur = sumBigints(standing, (entry) => exportCreditOf(month, entry));
   const importNanoEur = exportNanoEur - sumBooked(standing);
   const { vatBps = 0 } = totals.items.find(({ kind }) => kind === 'grid-import')!;
   const items: Item[] = [
