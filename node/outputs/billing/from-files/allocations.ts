@@ -1,17 +1,12 @@
 /** Finds allocations that the meters rule out: nobody receives energy that nobody exports, or the reverse. */
 import { isNightHour, localClock, timeOfDay } from '../../../inputs/meter-exports/daylight.ts';
-import {
-  measure,
-  type Period,
-  periodOf,
-  resolutionsOf,
-  type Series,
-} from '../../../inputs/meter-exports/series.ts';
+import { type Period, periodOf, resolutionsOf, type Series } from '../../../inputs/meter-exports/series.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { kwhText } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
-import type { BilledMember } from './checks.ts';
+import { intersect, isEmpty, measureIn } from '../spans.ts';
+import type { BilledMember, BilledMonth } from './checks.ts';
 import type { Flow } from './meters.ts';
 
 export interface ImpossibleAllocation {
@@ -39,7 +34,8 @@ const STANDBY_SHARE = 0.05;
 const MIN_PLANT_WH = 5000;
 
 /** Hours, or the longest usual interval of any series, because day totals say nothing about the hour. */
-function listWindows(series: readonly Series[], { startMs, endMs }: Period): Period[] {
+function listWindows(flows: readonly Flow[], { startMs, endMs }: Period): Period[] {
+  const series = flows.flatMap((flow) => flow.series ?? []);
   const lengthMs = Math.max(HOUR_MS, ...series.map((own) => resolutionsOf(own)[0]?.lengthMs ?? 0));
   return Array.from({ length: Math.ceil((endMs - startMs) / lengthMs) }, (_, i) => ({
     startMs: startMs + i * lengthMs,
@@ -49,11 +45,11 @@ function listWindows(series: readonly Series[], { startMs, endMs }: Period): Per
 
 /** The energy in the part of a window in which the meter was held. A gap counts as `gapWh`. */
 function measureHeld(series: Series | undefined, span: Period, window: Period, gapWh: number): number {
-  const [fromMs, toMs] = [Math.max(span.startMs, window.startMs), Math.min(span.endMs, window.endMs)];
-  if (fromMs >= toMs) return 0;
+  const held = intersect(span, window);
+  if (isEmpty(held)) return 0;
 
-  const { wh, coveredMs } = series ? measure(series, fromMs, toMs) : { wh: 0, coveredMs: 0 };
-  return coveredMs < toMs - fromMs ? wh + gapWh : wh;
+  const { wh, coveredMs } = measureIn(series, held);
+  return coveredMs < held.endMs - held.startMs ? wh + gapWh : wh;
 }
 
 /** Missing readings could be of any size, so they rule nothing out. */
@@ -120,10 +116,8 @@ const sumReceived = ({ flows }: BilledMember, month: Period): number =>
 
 function checkSide(
   { side, own, source, verb }: Side,
-  members: readonly BilledMember[],
-  unbilled: readonly Omit<Flow, 'span'>[],
-  month: Period,
-  timeZone: string,
+  { members, period: month, timeZone }: BilledMonth,
+  outside: readonly Flow[],
 ): ImpossibleAllocation[] {
   const claims = members
     .map((member) => ({
@@ -133,13 +127,9 @@ function checkSide(
     .filter(({ flows }) => flows.length > 0);
   if (claims.length === 0) return [];
 
-  const outside = unbilled.flatMap((flow) => (flow.series ? { ...flow, span: periodOf(flow.series) } : []));
   const sources = select([...members.flatMap(({ flows }) => flows), ...outside], source);
   const compared = [...sources, ...claims.flatMap(({ flows }) => flows)];
-  const windows = listWindows(
-    compared.flatMap(({ series }) => series ?? []),
-    month,
-  );
+  const windows = listWindows(compared, month);
   const claimedWh = claims.map(({ flows }) =>
     windows.map((window) =>
       sumBy(flows, ({ allocation, span }) => measureHeld(allocation![side], span, window, 0)),
@@ -168,7 +158,7 @@ function checkSide(
     const excesses = claimedWh[k]!.map(
       (wh, i) => wh - Math.min(wh * coveredShares[i]!, sumMetered(flows, windows[i]!)),
     );
-    const [totalWh, excessWh] = [sumBy(claimedWh[k]!, (wh) => wh), Math.round(sumBy(excesses, (wh) => wh))];
+    const [totalWh, excessWh] = [sum(claimedWh[k]!), Math.round(sum(excesses))];
     const limitWh = Math.max(MIN_EXCESS_WH, MAX_EXCESS_SHARE * totalWh);
     if (excessWh < limitWh) return [];
 
@@ -187,12 +177,10 @@ function checkSide(
 }
 
 /** `unbilled` are the downloads of meters that belong to no member. */
-export const findImpossibleAllocations = (
-  members: readonly BilledMember[],
-  unbilled: readonly Omit<Flow, 'span'>[],
-  month: Period,
-  timeZone: string,
-): ImpossibleAllocation[] => SIDES.flatMap((side) => checkSide(side, members, unbilled, month, timeZone));
+export function findImpossibleAllocations(month: BilledMonth, unbilled: readonly Omit<Flow, 'span'>[]) {
+  const outside = unbilled.flatMap((flow) => (flow.series ? { ...flow, span: periodOf(flow.series) } : []));
+  return SIDES.flatMap((side) => checkSide(side, month, outside));
+}
 
 export function describeRemedy({ side }: ImpossibleAllocation): string {
   const [rest, part] = side === 'received' ? ['residual', 'received'] : ['surplus', 'supplied'];

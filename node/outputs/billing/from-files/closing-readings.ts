@@ -1,24 +1,17 @@
 /** The books keep where each register stood at a month's end, so that the next close can check what was billed on trust. */
 import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
-import { computeCapacityWh, type MeterRegister } from '../../../inputs/meter-exports/register-steps.ts';
+import { computeCapacityWh } from '../../../inputs/meter-exports/register-steps.ts';
 import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
-import { measure, type Period, ROUNDING_WH } from '../../../inputs/meter-exports/series.ts';
+import { measure, ROUNDING_WH } from '../../../inputs/meter-exports/series.ts';
 import { computeToleranceWh, TOLERATED_SHARE } from '../../../inputs/meter-exports/sum-check.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { ClosingReading } from '../model/totals.ts';
-import type { BilledMember } from './checks.ts';
+import type { BilledMonth } from './checks.ts';
 import { type Flow, nameFlow } from './meters.ts';
-import type { Estimate } from './readings.ts';
 
-export interface BilledMonth {
-  readonly period: Period;
-  readonly stepMs: number;
-  readonly estimate: Estimate | undefined;
-  readonly members: readonly BilledMember[];
-  /** The closing readings of the month before. */
-  readonly previous: readonly ClosingReading[];
-}
+/** The closing readings of the month before. */
+type Previous = readonly ClosingReading[];
 
 /** A register whose energy between two months is not what they bill. */
 export interface Mismatch {
@@ -47,12 +40,8 @@ function listRegisters({ members }: BilledMonth) {
 }
 
 /** The energy between two instants, with what the month estimates for its own gaps among them. */
-function sumBilledWh(
-  { stepMs, estimate }: BilledMonth,
-  { series, span }: Flow,
-  fromMs: number,
-  toMs: number,
-) {
+function sumBilledWh(month: BilledMonth, { series, span }: Flow, fromMs: number, toMs: number): number {
+  const { stepMs, estimate } = month;
   const { wh } = measure(series!, fromMs, toMs);
   const first = Math.max(0, Math.floor((fromMs - span.startMs) / stepMs));
   const steps = Math.ceil((Math.min(toMs, span.endMs) - span.startMs) / stepMs) - first;
@@ -63,7 +52,7 @@ function sumBilledWh(
 
 const isSame = (a: number, b: number): boolean => Math.abs(a - b) < 1;
 
-export function listClosingReadings(month: BilledMonth): ClosingReading[] {
+export function listClosingReadings(month: BilledMonth, previous: Previous): ClosingReading[] {
   const { startMs, endMs } = month.period;
 
   return listRegisters(month).flatMap(({ flow, register, key }) => {
@@ -73,8 +62,8 @@ export function listClosingReadings(month: BilledMonth): ClosingReading[] {
     const { atMs, wh } = last;
 
     // What earlier months billed since that reading is still unconfirmed.
-    const previous = month.previous.find((own) => own.register === key);
-    const earlier = previous !== undefined && isSame(previous.readingWh, wh) ? previous : undefined;
+    const closing = previous.find((own) => own.register === key);
+    const earlier = closing !== undefined && isSame(closing.readingWh, wh) ? closing : undefined;
     const laterWh = earlier
       ? earlier.laterWh + sumBilledWh(month, flow, startMs, endMs)
       : sumBilledWh(month, flow, atMs, endMs);
@@ -84,12 +73,8 @@ export function listClosingReadings(month: BilledMonth): ClosingReading[] {
 }
 
 /** The energy that the register counted between a closing reading and this month, and that neither month bills. */
-function findUnbilledWh(
-  month: BilledMonth,
-  flow: Flow,
-  register: MeterRegister,
-  closing: ClosingReading,
-): number {
+function findUnbilledWh(month: BilledMonth, flow: Flow, closing: ClosingReading): number {
+  const register = flow.register!;
   const { startMs } = month.period;
   const { steps, moves, factor, digitWh, values, limitW } = register;
   const step = steps.find(({ endMs }) => endMs > startMs);
@@ -117,12 +102,12 @@ function findUnbilledWh(
 }
 
 /** Compares each register's opening reading with the closing one of the month before. */
-export function listMismatches(month: BilledMonth): Mismatch[] {
+export function listMismatches(month: BilledMonth, previous: Previous): Mismatch[] {
   return listRegisters(month).flatMap(({ flow, register, key, subject }) => {
-    const closing = month.previous.find((own) => own.register === key);
+    const closing = previous.find((own) => own.register === key);
     if (closing === undefined || flow.span.startMs > month.period.startMs) return [];
 
-    const unbilledWh = findUnbilledWh(month, flow, register, closing);
+    const unbilledWh = findUnbilledWh(month, flow, closing);
     const neededMs = Math.max(closing.atMs, month.period.startMs - SHORTEST_MONTH_MS);
     return unbilledWh === 0 ? [] : { subject, unbilledWh, isAtHand: register.moves[0]!.atMs <= neededMs };
   });

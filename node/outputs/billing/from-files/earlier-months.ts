@@ -10,7 +10,7 @@ import { isUnchanged } from '../invoices/content.ts';
 import { findLatestInvoices, type IssueRequest, prepareIssue } from '../invoices/issue.ts';
 import { type Invoice, isCancellation } from '../model/invoice.ts';
 import type { Energy, MonthData, PeriodTotals } from '../model/totals.ts';
-import { type BilledMember, missingLines } from './checks.ts';
+import { type BilledMember, type BilledMonth, missingLines } from './checks.ts';
 import { clipToDays } from './members.ts';
 import type { Estimate } from './readings.ts';
 
@@ -45,32 +45,16 @@ const withFile = (request: IssueRequest, keys: Partial<CommunityFile>): IssueReq
 function restoreRequest(request: IssueRequest, month: string, billed: Billed): IssueRequest {
   const { members, billing } = request.source.file;
 
-  return withFile(
-    { ...request, reprice: false },
-    {
-      members: members.map((member) => {
-        const invoice = billed.get(accountKey(member));
-        const isBilled = invoice !== undefined && !isCancellation(invoice);
-        return isBilled
-          ? { ...member, joined: invoice.from, left: invoice.to }
-          : { ...member, joined: `${addMonths(month, 1)}-01`, left: undefined };
-      }),
-      ...(billing?.incentive && { billing: { ...billing, incentive: { ...billing.incentive, paid: {} } } }),
-    },
-  );
-}
-
-/** By name, how the energy of members differs from their invoices. */
-function listChanges({ source }: IssueRequest, totals: PeriodTotals, billed: Billed): Map<string, string> {
-  const accounts = new Map(source.file.members.map((member) => [member.name, accountKey(member)]));
-
-  return new Map(
-    totals.members.flatMap((own) => {
-      const invoice = billed.get(accounts.get(own.name)!);
-      const change = invoice && describeEnergyChange(invoice, own);
-      return change === undefined ? [] : [[own.name, change] as const];
-    }),
-  );
+  const restored = members.map((member) => {
+    const invoice = billed.get(accountKey(member));
+    return invoice !== undefined && !isCancellation(invoice)
+      ? { ...member, joined: invoice.from, left: invoice.to }
+      : { ...member, joined: `${addMonths(month, 1)}-01`, left: undefined };
+  });
+  const unpaid = billing?.incentive && {
+    billing: { ...billing, incentive: { ...billing.incentive, paid: {} } },
+  };
+  return withFile({ ...request, reprice: false }, { members: restored, ...unpaid });
 }
 
 /** Whether no amount depends on the difference between `totals` and the readings and prices that were billed. */
@@ -140,18 +124,20 @@ export function findChange(request: IssueRequest, data: MonthData, read: ReadTot
     const totals = tryReading(() => read(own));
     if (totals === undefined) continue;
     if (totals.root === closedRoot) return undefined;
-    if (
-      hasBilledAmounts(own, totals, billed) &&
-      !(request.reprice && pricesNewEnergy(request, data.totals, billed))
-    )
-      return undefined;
+    const pricesNew = () => request.reprice && pricesNewEnergy(request, data.totals, billed);
+    if (hasBilledAmounts(own, totals, billed) && !pricesNew()) return undefined;
     compared = { request: own, totals };
   }
 
   const settings = findRestoringSettings(compared.request, compared.totals, billed, read);
-  const changes = [...listChanges(request, compared.totals, billed)].map(([name, change]) => {
-    const setting = settings.get(name);
-    return `"${name}": ${change}${setting === undefined ? '' : `. The billed energy returns with ${setting}`}`;
+  const accounts = new Map(request.source.file.members.map((member) => [member.name, accountKey(member)]));
+  const changes = compared.totals.members.flatMap((own) => {
+    const invoice = billed.get(accounts.get(own.name)!);
+    const change = invoice && describeEnergyChange(invoice, own);
+    if (change === undefined) return [];
+
+    const setting = settings.get(own.name);
+    return `"${own.name}": ${change}${setting === undefined ? '' : `. The billed energy returns with ${setting}`}`;
   });
   const lines =
     changes.length > 0 ? changes : ['No total differs, but the times of the readings or the prices do.'];
@@ -169,11 +155,7 @@ export function findChange(request: IssueRequest, data: MonthData, read: ReadTot
  * What only warns once `findChange` has found nothing: the faults of days that were billed already, and gaps where an
  * earlier release read zeros.
  */
-export function listExcused(
-  members: readonly BilledMember[],
-  totals: PeriodTotals,
-  timeZone: string,
-): string[] {
+export function listExcused({ members, timeZone }: BilledMonth, totals: PeriodTotals): string[] {
   return members.flatMap((member, i) => {
     const { kept, span, faults } = member;
     if (kept === undefined || isCancellation(kept)) return [];

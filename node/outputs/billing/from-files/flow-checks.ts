@@ -112,10 +112,8 @@ function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flo
 
   const fault = describeFileFault(flow, context.timeZone);
   const checked = checkLimit(flow, flow.series, limitW, context);
-  return {
-    flow: { ...flow, series: checked.series },
-    errors: fault === undefined ? checked.errors : [fault],
-  };
+  const errors = fault === undefined ? checked.errors : [fault];
+  return { flow: { ...flow, series: checked.series }, errors };
 }
 
 /** Returns the flows with the energy that their registers counted, and an error for each that cannot be right. */

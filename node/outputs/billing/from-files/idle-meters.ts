@@ -6,7 +6,6 @@ import { LARGE_CONNECTION_W } from '../../../inputs/meter-exports/connection.ts'
 import { MIN_REGISTER_WH } from '../../../inputs/meter-exports/idle-registers.ts';
 import {
   type FileSeries,
-  measure,
   mergeSeries,
   type Period,
   periodOf,
@@ -17,6 +16,7 @@ import {
 } from '../../../inputs/meter-exports/series.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
+import { measureIn } from '../spans.ts';
 import { describeUnclearSeries, listUnclearSeries, UNCLEAR_REMEDY } from '../unclear-columns.ts';
 import { type Flow, isDraw, measureWh, nameFlow } from './meters.ts';
 
@@ -24,8 +24,7 @@ const holdsOneValue = ({ wh }: Series): boolean =>
   wh.length > 1 && wh.every((value) => Math.abs(value - wh[0]!) <= ROUNDING_WH);
 
 function exceedsConnections({ series }: FileSeries): boolean {
-  const { startMs, endMs } = periodOf(series);
-  const { wh, coveredMs } = measure(series, startMs, endMs);
+  const { wh, coveredMs } = measureIn(series, periodOf(series));
   return BigInt(wh) * BigInt(HOUR_MS) > BigInt(LARGE_CONNECTION_W) * BigInt(Math.round(coveredMs));
 }
 
@@ -68,7 +67,7 @@ function standsAllMonth({ series, span, byFile = [] }: Flow, month: Period): boo
   if (billed.length === 0 || billed.some(({ form }) => form !== 'register')) return false;
 
   const hasCounted = totalWh(series!) > 0 || billed.some(({ readingWh = 0 }) => readingWh > MIN_REGISTER_WH);
-  return hasCounted && measure(series!, month.startMs, month.endMs).wh === 0;
+  return hasCounted && measureIn(series, month).wh === 0;
 }
 
 function isStill({ form, series, register }: FileSeries): boolean {
@@ -83,7 +82,7 @@ export function warnOfIdleFiles(flows: readonly Flow[], warn: Warn): void {
   for (const flow of flows) {
     const { byFile = [], span } = flow;
     const idle = byFile.find(
-      (file) => isStill(file) && measure(file.series, span.startMs, span.endMs).coveredMs >= DAY_MS - HOUR_MS,
+      (file) => isStill(file) && measureIn(file.series, span).coveredMs >= DAY_MS - HOUR_MS,
     );
     if (idle === undefined) continue;
 

@@ -14,10 +14,11 @@ import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { assignMemberIds } from '../books/identity.ts';
-import { listIssues } from '../books/journal.ts';
+import { listInvoices, listIssues } from '../books/journal.ts';
 import { formatUpdateOption } from '../books/references.ts';
 import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Invoice } from '../model/invoice.ts';
+import { isEmpty } from '../spans.ts';
 
 export interface MonthMember {
   /** Position in the community file. */
@@ -47,8 +48,6 @@ export function clipToDays(
     endMs: to === undefined ? endMs : Math.min(endMs, localDayStartUtcMs(nextDate(to), timeZone)),
   };
 }
-
-export const isEmpty = ({ startMs, endMs }: Period): boolean => startMs >= endMs;
 
 function listMeters(entry: Pick<MemberSection, 'meter' | 'meterDates'>, month: string): MeterDates[] | null {
   if (entry.meter === undefined) return null;
@@ -96,7 +95,7 @@ function orderMembers({ source, books }: IssueRequest, month: string): [number, 
   const members = [...source.file.members.entries()];
   if (source.membersPath === undefined) return members;
 
-  const billed = listIssues(books, month).flatMap(({ invoices }) => invoices.map(({ account }) => account));
+  const billed = listInvoices(books, month).map(({ account }) => account);
   const ranks = new Map([...new Set(billed)].map((account, rank) => [account, rank]));
   const findRank = (member: MemberSection) => ranks.get(accountKey(member)) ?? ranks.size;
   return members.sort(([, a], [, b]) => findRank(a) - findRank(b));
@@ -109,16 +108,11 @@ export function selectMembers(
   warn: Warn,
 ): MonthMember[] {
   const { books } = request;
-  const [closed, before] = [
-    findLatestInvoices(books, month),
-    findLatestInvoices(books, addMonths(month, -1)),
-  ];
+  const closed = findLatestInvoices(books, month);
+  const before = findLatestInvoices(books, addMonths(month, -1));
   const [ids, updated] = [assignMemberIds(request), findUpdatedMembers(request)];
-  const earlier = new Set(
-    listIssues(books).flatMap((issue) =>
-      issue.month < month ? issue.invoices.map(({ account }) => account) : [],
-    ),
-  );
+  const earlierIssues = listIssues(books).filter((issue) => issue.month < month);
+  const earlier = new Set(earlierIssues.flatMap(({ invoices }) => invoices.map(({ account }) => account)));
 
   return orderMembers(request, month).flatMap(([index, entry]): MonthMember[] => {
     const { name, joined, left } = entry;
@@ -145,9 +139,8 @@ export function selectMembers(
         closed.size > 0 &&
         listed &&
         last?.meters.some((id) => !listed.some(({ meter }) => bareMeterKey(meter) === bareMeterKey(id)));
-      return [
-        { ...member, meters: listed, expects: expectedFlows(entry, month, isReplaced ? undefined : last) },
-      ];
+      const expects = expectedFlows(entry, month, isReplaced ? undefined : last);
+      return [{ ...member, meters: listed, expects }];
     }
 
     const meters = billedMeters(kept, month);

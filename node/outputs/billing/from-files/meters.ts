@@ -20,14 +20,15 @@ import type { MeterRegister } from '../../../inputs/meter-exports/register-steps
 import {
   type Channel,
   type FileSeries,
-  measure,
+  overlaps,
   type Period,
   periodOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { billingError } from '../errors.ts';
-import { clipToDays, isEmpty, type MonthMember } from './members.ts';
+import { isEmpty, measureIn } from '../spans.ts';
+import { clipToDays, type MonthMember } from './members.ts';
 
 export interface Flow {
   readonly channel: Channel;
@@ -62,8 +63,7 @@ export const nameFlow = ({ channel, meter }: Flow): string =>
 
 export const isDraw = ({ channel }: Flow): boolean => channel === 'import' || channel === 'load';
 
-export const measureWh = ({ series, span }: Flow): number =>
-  series ? measure(series, span.startMs, span.endMs).wh : 0;
+export const measureWh = ({ series, span }: Flow): number => measureIn(series, span).wh;
 
 const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   channel,
@@ -182,17 +182,14 @@ export function namedFlows(
 function listRivalFiles(reader: ProfileReader, versions: readonly FoundMeter[]): string[] {
   const files = versions.flatMap(({ flows }, version) =>
     flows.flatMap(({ source, channel }) =>
-      [source.file].flat().map((file) => ({
-        file,
-        version,
-        ...periodOf(reader.series({ ...source, file }, channel, 1).series),
-      })),
+      [source.file].flat().map((file) => {
+        const { series } = reader.series({ ...source, file }, channel, 1);
+        return { file, version, ...periodOf(series) };
+      }),
     ),
   );
   const rivals = files.filter((one) =>
-    files.some(
-      (other) => other.version !== one.version && other.startMs < one.endMs && one.startMs < other.endMs,
-    ),
+    files.some((other) => other.version !== one.version && overlaps(other, one)),
   );
   return [...new Set((rivals.length > 0 ? rivals : files).map(({ file }) => file))];
 }

@@ -5,13 +5,8 @@ import { listIssues } from '../books/journal.ts';
 import { type IssueRequest, prepareIssue } from '../invoices/issue.ts';
 import type { ClosingReading, MonthData } from '../model/totals.ts';
 import { isOfEarlierCalculation } from './calculation.ts';
-import {
-  type BilledMonth,
-  listClosingReadings,
-  listEarlierGaps,
-  listMismatches,
-  type Mismatch,
-} from './closing-readings.ts';
+import type { BilledMonth } from './checks.ts';
+import { listClosingReadings, listEarlierGaps, listMismatches, type Mismatch } from './closing-readings.ts';
 import { tryReading } from './earlier-months.ts';
 import type { Estimate } from './readings.ts';
 
@@ -27,9 +22,6 @@ type Recalculate = (
   estimate: Estimate,
 ) => MonthData & { edges: MonthEdges };
 
-const findClosingReadings = ({ books }: IssueRequest, month: string): readonly ClosingReading[] | undefined =>
-  listIssues(books, month).at(-1)?.closingReadings;
-
 const formatRevision = (month: string, flag: string): string =>
   `billing close --month ${month} --revise${flag} --estimate similar-days`;
 
@@ -40,13 +32,12 @@ function describeMismatch({ subject, unbilledWh }: Mismatch, previous: string, f
 
 /** A revision that changes no amount is not recorded, so it cannot be demanded. */
 function demandRevision(
-  given: IssueRequest,
+  { source, books, nowMs }: IssueRequest,
   previous: string,
   mismatches: readonly Mismatch[],
   flag: string,
   recalculate: Recalculate,
 ): readonly string[] {
-  const { source, books, nowMs } = given;
   const request = { source, books, nowMs };
   const demands = mismatches.map((mismatch) => describeMismatch(mismatch, previous, flag));
 
@@ -67,37 +58,30 @@ function demandRevision(
 
 function warnOfNextMonth(request: IssueRequest, month: string, closing: readonly ClosingReading[]): string[] {
   const next = addMonths(month, 1);
-  const recorded = findClosingReadings(request, month);
+  const recorded = listIssues(request.books, month).at(-1)?.closingReadings;
   if (recorded === undefined || listIssues(request.books, next).length === 0) return [];
 
-  const hasMoved = closing.some((own) =>
-    recorded.some(
-      (other) =>
-        other.register === own.register &&
-        (other.readingWh !== own.readingWh || other.laterWh !== own.laterWh),
-    ),
-  );
-  return hasMoved
-    ? [`a register now ends ${month} at another reading, from which ${next} was billed; revise ${next} too`]
-    : [];
+  const differs = (a: ClosingReading, b: ClosingReading) =>
+    a.register === b.register && (a.readingWh !== b.readingWh || a.laterWh !== b.laterWh);
+  if (!closing.some((own) => recorded.some((other) => differs(own, other)))) return [];
+
+  return [
+    `a register now ends ${month} at another reading, from which ${next} was billed; revise ${next} too`,
+  ];
 }
 
-export function checkEdges(
-  request: IssueRequest,
-  month: string,
-  own: Omit<BilledMonth, 'previous'>,
-  recalculate: Recalculate,
-): MonthEdges & { closingReadings: ClosingReading[] } {
+export function checkEdges(request: IssueRequest, billed: BilledMonth, recalculate: Recalculate) {
+  const { month } = billed;
   const previous = addMonths(month, -1);
-  const billed = { ...own, previous: findClosingReadings(request, previous) ?? [] };
-  const closingReadings = listClosingReadings(billed);
+  const closed = listIssues(request.books, previous).at(-1);
+  const recorded = closed?.closingReadings ?? [];
+  const closingReadings = listClosingReadings(billed, recorded);
 
   // Earlier releases kept no readings. Their months need a recalculation only for energy that this month hands to them.
-  const closed = listIssues(request.books, previous).at(-1);
   const isUnrecorded = closed !== undefined && closed.closingReadings === undefined;
   const gaps = isUnrecorded ? listEarlierGaps(billed) : [];
   const unbilled = gaps.filter(({ isMoved }) => !isMoved);
-  const mismatches = isUnrecorded ? gaps.filter(({ isMoved }) => isMoved) : listMismatches(billed);
+  const mismatches = isUnrecorded ? gaps.filter(({ isMoved }) => isMoved) : listMismatches(billed, recorded);
   const flag = isOfEarlierCalculation(request, previous) ? ' --recalculate' : '';
 
   return {

@@ -80,11 +80,11 @@ const listAssumedImports = (meters: readonly AskedMeter[]): DirectionGuess[] =>
 /** An earlier release may have billed a plant as a consumer. */
 export function warnOfAssumedImports(meters: readonly AskedMeter[]): string[] {
   const ids = listAssumedImports(meters).map(({ id }) => id);
-  return ids.length === 0
-    ? []
-    : [
-        `${listOf(ids)}: no direction is stated, and import is billed as before; name those that feed in with --export-meters, or add --export-meters none`,
-      ];
+  if (ids.length === 0) return [];
+
+  return [
+    `${listOf(ids)}: no direction is stated, and import is billed as before; name those that feed in with --export-meters, or add --export-meters none`,
+  ];
 }
 
 /** A list leaves saved answers alone: it may be meant for a new meter only, and a command may be repeated. */

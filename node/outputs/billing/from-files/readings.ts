@@ -6,15 +6,17 @@ import {
   listStandstills,
   measure,
   missingIn,
+  overlaps,
   type Period,
   periodOf,
   type Series,
   sliceSeries,
   totalWh,
 } from '../../../inputs/meter-exports/series.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { MemberTotals, MeterTotal } from '../model/totals.ts';
+import { contains, intersect, isEmpty, measureIn } from '../spans.ts';
 import { type Flow, isDraw, nameFlow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
@@ -70,14 +72,12 @@ function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Step
       estimatedWh: 0,
       periods: [{ startMs, endMs }],
     };
-  const spread = series.interpolated
-    .map((period) => ({ startMs: Math.max(startMs, period.startMs), endMs: Math.min(endMs, period.endMs) }))
-    .filter((period) => period.startMs < period.endMs);
+  const spread = series.interpolated.map((period) => intersect(period, grid)).filter((own) => !isEmpty(own));
   const { wh, filled, filledWh } = resample(series, grid);
   const periods = joinPeriods([...missingIn(series, grid), ...spread]);
 
   // Several registers or downloads may share one gap.
-  const spreadWh = sumBy(joinPeriods(spread), (period) => measure(series, period.startMs, period.endMs).wh);
+  const spreadWh = sumBy(joinPeriods(spread), (period) => measureIn(series, period).wh);
   if (method === 'similar-days') return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
 
   const countedWh = wh.map((value, step) => (filled[step] ? 0 : value));
@@ -100,9 +100,7 @@ export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
   const first = flows.find(({ meter }) => meter !== '');
   if (first === undefined || flows.some(isBehindMeter)) return [flows];
 
-  const points = new Map<string, Flow[]>();
-  for (const flow of flows) getOrInsert(points, meterKey(flow.meter || first.meter), () => []).push(flow);
-  return [...points.values()];
+  return [...groupBy(flows, ({ meter }) => meterKey(meter || first.meter)).values()];
 }
 
 /** A standstill, and a gap whose total the register gave, each have another remedy than the series' other gaps. */
@@ -113,14 +111,12 @@ function splitGap(
   counted: readonly Period[] = [],
 ): Gap[] {
   const standstills = series === undefined ? [] : listStandstills(series, span);
-  const isStill = ({ startMs, endMs }: Period) =>
-    standstills.some((own) => own.startMs < endMs && startMs < own.endMs);
-  const isCounted = ({ startMs, endMs }: Period) =>
-    counted.some((own) => own.startMs <= startMs && endMs <= own.endMs);
+  const isStill = (period: Period) => standstills.some((own) => overlaps(own, period));
+  const isCounted = (period: Period) => counted.some((own) => contains(own, period));
 
   const known = gap.periods.filter(isCounted);
-  const countedWh = sumBy(known, ({ startMs, endMs }) => measure(series!, startMs, endMs).wh);
-  const wholeWh = series ? measure(series, span.startMs, span.endMs).wh : 0;
+  const countedWh = sumBy(known, (period) => measureIn(series, period).wh);
+  const wholeWh = measureIn(series, span).wh;
   const unknown = [false, true].map((hasStandstill) => ({
     ...gap,
     periods: gap.periods.filter((period) => !isCounted(period) && isStill(period) === hasStandstill),
@@ -148,29 +144,17 @@ export function memberReadings(
   let lastPeriods: readonly Period[] = [];
   let estimatedWh = 0;
 
-  const read = (
-    what: string,
-    series: Series | undefined,
-    span: Period,
-    counted?: readonly Period[],
-  ): Stepped => {
+  const read = (what: string, series: Series | undefined, span: Period, counted?: readonly Period[]) => {
     const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
     const stepped = onSteps(series, { ...span, stepMs, steps }, method);
     if (stepped.periods.length === 0) return stepped;
 
     const isAllocation = what.startsWith('allocation');
-    const { startMs, endMs } = series && !isAllocation ? periodOf(series) : span;
-    const isAtEdge = startMs > span.startMs || endMs < span.endMs;
+    const isAtEdge = series !== undefined && !isAllocation && !contains(periodOf(series), span);
     const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(lastPeriods);
     if (!isRepeat) {
-      gaps.push(
-        ...splitGap(
-          { what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge },
-          series,
-          span,
-          counted,
-        ),
-      );
+      const gap = { what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge };
+      gaps.push(...splitGap(gap, series, span, counted));
       lastPeriods = stepped.periods;
     }
     for (let step = 0; step < steps; step++) isFilled[first + step] ||= stepped.filled[step]!;
@@ -235,6 +219,5 @@ export function substitutedMs(flows: readonly Flow[], span: Period): number {
 
 export function sumFlow(flow: Flow): MeterTotal {
   const { meter, series, span } = flow;
-  const measured = series ? measure(series, span.startMs, span.endMs) : { wh: 0, coveredMs: 0 };
-  return { meter, isImport: isDraw(flow), ...measured };
+  return { meter, isImport: isDraw(flow), ...measureIn(series, span) };
 }

@@ -9,12 +9,11 @@ import { toChainTariff } from '../../../inputs/tariffs/convert.ts';
 import { cutPricesNotice } from '../../../inputs/tariffs/cut-prices.ts';
 import { createIncentiveTally, isEligible } from '../../../inputs/tariffs/italy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
-import { MINUTE_MS } from '../../../platform/util/time.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { convertSettlement } from '../invoices/items.ts';
 import type { BillingTerms } from '../model/terms.ts';
 import type { Item } from '../model/totals.ts';
-import type { Calculation } from './calculation.ts';
-import type { BilledMember } from './checks.ts';
+import type { BilledMember, BilledMonth } from './checks.ts';
 import { wholesalePrices } from './prices.ts';
 import { memberSuppliers } from './suppliers.ts';
 
@@ -34,32 +33,21 @@ function readStep(
     if (startMs < span.startMs || startMs >= span.endMs) return;
 
     const at = (startMs - span.startMs) / stepMs;
-    const supplierPrices = suppliers[owner]?.add(
-      step,
-      own.points.reduce((wh, point) => wh + point.importWh[at]! - point.exportWh[at]!, 0),
-    );
+    const netWh = sumBy(own.points, (point) => point.importWh[at]! - point.exportWh[at]!);
+    const supplierPrices = suppliers[owner]?.add(step, netWh);
     for (const { importWh, exportWh, allocation: given } of own.points) {
+      const metered = { importWh: importWh[at]!, exportWh: exportWh[at]! };
       const allocation = given
         ? { receivedWh: given.receivedWh[at]!, suppliedWh: given.suppliedWh[at]! }
         : undefined;
-      readings.push({
-        member: member++,
-        importWh: importWh[at]!,
-        exportWh: exportWh[at]!,
-        allocation,
-        supplierPrices,
-      });
+      readings.push({ member: member++, ...metered, allocation, supplierPrices });
     }
   });
   return readings;
 }
 
 /** Two entries per point, its import and its export, because GSE counts both in full. */
-function incentiveFlows(
-  readings: readonly StepReading[],
-  points: number,
-  { isPerPoint }: Calculation,
-): number[] {
+function incentiveFlows(readings: readonly StepReading[], points: number, isPerPoint: boolean): number[] {
   const flows = new Array<number>(2 * points).fill(0);
   for (const { member, importWh, exportWh } of readings) {
     const nettedWh = isPerPoint ? 0 : Math.min(importWh, exportWh);
@@ -69,30 +57,20 @@ function incentiveFlows(
   return flows;
 }
 
-const savingNotices = (
-  members: readonly BilledMember[],
-  suppliers: Suppliers,
-  hasPrices: boolean,
-): string[] => [
-  ...(hasPrices ? [] : ['the invoices show no saving, because the tariff needs prices: {file}']),
-  ...members
+function savingNotices(members: readonly BilledMember[], suppliers: Suppliers, hasPrices: boolean): string[] {
+  const own = members
     .filter((_, i) => suppliers[i]?.lacksPrices)
     .map(
       ({ entry }) =>
         `the invoice of "${entry.name}" shows no saving, because its tariff needs prices: {file}`,
-    ),
-];
+    );
+  return hasPrices ? own : ['the invoices show no saving, because the tariff needs prices: {file}', ...own];
+}
 
 /** Returns one part per metering point; its `owner` is a position in `members`. Throws as `wholesalePrices`. */
-export function settleDays(
-  source: CommunitySource,
-  terms: BillingTerms,
-  days: Period,
-  members: readonly BilledMember[],
-  calculation: Calculation,
-) {
+export function settleDays(source: CommunitySource, terms: BillingTerms, days: Period, billed: BilledMonth) {
+  const { members, stepMs, calculation } = billed;
   const { timeZone, currency } = terms;
-  const stepMs = terms.stepMinutes * MINUTE_MS;
   const startsMs = Array.from(
     { length: (days.endMs - days.startMs) / stepMs },
     (_, step) => days.startMs + step * stepMs,
@@ -122,7 +100,7 @@ export function settleDays(
     tally?.add({
       startMs,
       wholesaleMicroEurPerKwh,
-      netImportWh: incentiveFlows(readings, points.length, calculation),
+      netImportWh: incentiveFlows(readings, points.length, calculation.isPerPoint),
     });
 
     for (const { member, importWh, exportWh, supplierPrices: own = prices } of readings) {

@@ -1,14 +1,13 @@
 /** Settles each rate period of a month, and adds up each member's metering points. */
 import { createHash } from 'node:crypto';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
-import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { type BillingTerms, listRatePeriods } from '../model/terms.ts';
 import type { Energy, MemberTotals } from '../model/totals.ts';
-import type { Calculation } from './calculation.ts';
-import type { BilledMember } from './checks.ts';
-import { clipToDays, isEmpty } from './members.ts';
+import { isEmpty } from '../spans.ts';
+import type { BilledMember, BilledMonth } from './checks.ts';
+import { clipToDays } from './members.ts';
 import { settleDays } from './settle.ts';
 
 /** One metering point in the rate period that starts on `from`. All parts have the same kinds of items. */
@@ -63,17 +62,11 @@ function sumParts(
 }
 
 /** Every member must have at least one step. Throws as `wholesalePrices`. */
-export function settleMonth(
-  source: CommunitySource,
-  terms: BillingTerms,
-  { month, period, calculation }: { month: string; period: Period; calculation: Calculation },
-  members: readonly BilledMember[],
-) {
+export function settleMonth(source: CommunitySource, terms: BillingTerms, billed: BilledMonth) {
+  const { month, period, members } = billed;
   const results = listRatePeriods(terms, month).flatMap(({ from, to, ...rates }) => {
     const days = clipToDays(period, { from, to }, terms.timeZone);
-    return isEmpty(days)
-      ? []
-      : { from, ...settleDays(source, { ...terms, ...rates }, days, members, calculation) };
+    return isEmpty(days) ? [] : { from, ...settleDays(source, { ...terms, ...rates }, days, billed) };
   });
 
   const byMember = members.map((): Part[] => []);
