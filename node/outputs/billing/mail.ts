@@ -7,7 +7,7 @@ import { accountKey } from '../../inputs/community/file/billing-schema.ts';
 import type { CommunitySource } from '../../inputs/community/file/read.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { type IssuedDocument, orderState } from './books/account.ts';
-import { type Books, listIssues } from './books/journal.ts';
+import { type Books, listInvoices, listIssues } from './books/journal.ts';
 import { buildLedger } from './books/ledger.ts';
 import { billingError } from './errors.ts';
 import { issueFolder } from './invoices/documents.ts';
@@ -63,7 +63,7 @@ export function mailsOf(
   again?: string,
 ): InvoiceMail[] {
   const addresses = new Map(file.members.map((member) => [accountKey(member), member.email?.trim()]));
-  const documents = listIssues(books).flatMap(({ invoices }) => invoices);
+  const documents = listInvoices(books);
   const { orders } = buildLedger(books);
 
   return listIssues(books, month).flatMap((issue) =>
@@ -88,17 +88,8 @@ export function mailsOf(
         const withdrawal = isWithdrawn ? say('mailWithdrawn') : undefined;
         const note = later ? say('mailReplaced', { number: later.number }) : withdrawal;
         const attachment = join(issueFolder(books.dir, issue), `${number}.pdf`);
-        return {
-          issue,
-          invoice,
-          view,
-          attachment,
-          marker,
-          note,
-          to,
-          status,
-          replacedBy: later?.number ?? null,
-        };
+        const replacedBy = later?.number ?? null;
+        return { issue, invoice, view, attachment, marker, note, to, status, replacedBy };
       }),
   );
 }
@@ -152,11 +143,8 @@ async function connect(
   if (user !== undefined && !password)
     throw failure(`there is no password for ${user}`, 'set WATTMESH_SMTP_PASSWORD');
 
-  const server = new MailServer({
-    host,
-    port,
-    login: user === undefined ? undefined : { user, pass: password! },
-  });
+  const login = user === undefined ? undefined : { user, pass: password! };
+  const server = new MailServer({ host, port, login });
   try {
     await server.open();
   } catch (cause) {

@@ -8,16 +8,8 @@ import { centsText } from '../cents.ts';
 import { billingError } from '../errors.ts';
 import type { Invoice } from '../model/invoice.ts';
 import { balanceCents } from './account.ts';
-import { type Books, listIssues } from './journal.ts';
+import { type Community, listInvoices } from './journal.ts';
 import { buildLedger, nameAccount } from './ledger.ts';
-
-interface Community {
-  readonly source: CommunitySource;
-  readonly books: Books;
-}
-
-const listInvoices = (books: Books, month?: string): Invoice[] =>
-  listIssues(books, month).flatMap(({ invoices }) => invoices);
 
 /** Ids by account: that of its latest document. A new member gets its position in the file, or the next unused id. */
 export function assignMemberIds({ source, books }: Community): Map<string, string> {
@@ -55,12 +47,11 @@ function findRenamed(members: readonly MemberSection[], last: Invoice, invoices:
   );
 
   const newcomers = members.filter((member) => !contemporaries.has(accountKey(member)));
-  const candidates = newcomers.filter(({ joined = '', meter }) => {
-    if (last.isFinal || joined > last.to) return false;
-    return (
-      meter === undefined || meters.size === 0 || [meter].flat().some((id) => meters.has(bareMeterKey(id)))
-    );
-  });
+  const mayHaveMeter = ({ meter }: MemberSection) =>
+    meter === undefined || meters.size === 0 || [meter].flat().some((id) => meters.has(bareMeterKey(id)));
+  const candidates = newcomers.filter(
+    (own) => !last.isFinal && (own.joined ?? '') <= last.to && mayHaveMeter(own),
+  );
 
   return candidates.find((member) => readMemberNumber(member) === last.memberNumber) ?? candidates[0];
 }

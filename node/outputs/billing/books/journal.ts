@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import * as z from 'zod';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { syncDirectory } from '../../../platform/files/atomic-write.ts';
 import { billingError } from '../errors.ts';
 import type { Invoice, Issue } from '../model/invoice.ts';
@@ -27,6 +28,12 @@ export interface Books {
   readonly entries: readonly Entry[];
   /** The file outside `dir` that records how far the journal has grown. */
   readonly bookmarkPath?: string;
+}
+
+/** A community's file, and its books. */
+export interface Community {
+  readonly source: CommunitySource;
+  readonly books: Books;
 }
 
 const FORMAT_VERSION = 4;
@@ -97,6 +104,9 @@ export const listInvoices = (books: Books, month?: string): Invoice[] =>
 /** Oldest first. */
 export const listClosedMonths = (books: Books): string[] =>
   [...new Set(listIssues(books).map(({ month }) => month))].sort();
+
+export const listRecords = (entries: readonly Entry[]): MoneyRecord[] =>
+  entries.flatMap((entry) => (entry.kind === 'money' ? entry.records : []));
 
 export const findLastNumber = (books: Books): string | undefined => listInvoices(books).at(-1)?.number;
 

@@ -14,7 +14,7 @@ import {
   type WriteOff,
 } from './account.ts';
 import { upgradePayment } from './format-1.ts';
-import type { Books } from './journal.ts';
+import { type Books, listRecords } from './journal.ts';
 import type { BankEntry, Booking, Doubt, MoneyRecord, OrderEvent } from './records.ts';
 import { addWriteOff, findExcess, findReversal, reverseWriteOffs } from './write-offs.ts';
 
@@ -163,10 +163,8 @@ export function applyRecord(ledger: Ledger, record: Exclude<MoneyRecord, { type:
 export function adoptPayments(ledger: Ledger, account: string, payments: readonly Payment[]): void {
   for (const payment of payments) {
     if (ledger.bookedIds.has(payment.id)) continue;
-    applyBooking(
-      ledger,
-      upgradePayment(ensureAccount(ledger, account), { account, number: null, ...payment }),
-    );
+    const booking = upgradePayment(ensureAccount(ledger, account), { account, number: null, ...payment });
+    applyBooking(ledger, booking);
   }
 }
 
@@ -175,16 +173,8 @@ function listChainRepeats(ledger: Ledger, { account, listedPayments = [] }: Invo
     const [entry, text] = [shortId(id), `recorded on the chain for "${nameAccount(ledger, account)}"`];
     const reason = `the same amount is booked on ${twinDate}. Ignore this entry unless it is a second payment`;
 
-    applyRecord(ledger, {
-      type: 'entry',
-      id: entry,
-      layout: 'chain',
-      date,
-      cents,
-      currency: null,
-      text,
-      ibans: [],
-    });
+    const transaction = { date, cents, currency: null, text, ibans: [] };
+    applyRecord(ledger, { type: 'entry', id: entry, layout: 'chain', ...transaction });
     // With the payment's id, so that no later document takes it from the chain again.
     applyRecord(ledger, { type: 'doubt', id, entry, doubt: { reason, hint: ['member', account] } });
   }
@@ -222,11 +212,7 @@ function applyIssue(ledger: Ledger, issue: Issue): void {
 }
 
 export function buildLedger({ entries }: Pick<Books, 'entries'>, { derivesReversals = false } = {}): Ledger {
-  const undone = new Set(
-    entries
-      .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
-      .flatMap(({ type, id }) => (type === 'undo' ? id : [])),
-  );
+  const undone = new Set(listRecords(entries).flatMap(({ type, id }) => (type === 'undo' ? id : [])));
   // Undoing a misread bank entry undoes the remarks on it.
   const isUndone = (record: MoneyRecord) =>
     undone.has(record.id) || ('entry' in record && undone.has(record.entry ?? ''));

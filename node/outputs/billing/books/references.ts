@@ -1,17 +1,14 @@
 /** Finds the member that an option or a list of payments names. One text can fit several members. */
 import { accountKey, readMemberNumber } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
-import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { balanceCents } from './account.ts';
 import { assignMemberIds } from './identity.ts';
-import type { Books } from './journal.ts';
+import type { Community as BookedCommunity } from './journal.ts';
 import { buildLedger, type Ledger, nameAccount } from './ledger.ts';
 
-interface Community {
-  readonly source: CommunitySource;
-  readonly books: Books;
+interface Community extends BookedCommunity {
   /** Default: that of `books`. */
   readonly ledger?: Ledger;
 }

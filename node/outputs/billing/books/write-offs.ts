@@ -80,14 +80,12 @@ export function findExcess(account: Account, { cents, number, order }: Booking):
   return sign * Math.max(0, sign * cents - Math.max(0, sign * openCents));
 }
 
+type NewDocument = { month: string; totalCents: number; openingChangeCents: number };
+
 /** How much a new document reverses. `account` holds its change of the opening balance, but not its total. */
 export function findReversal(
   account: Account,
-  {
-    month,
-    totalCents,
-    openingChangeCents,
-  }: { month: string; totalCents: number; openingChangeCents: number },
+  { month, totalCents, openingChangeCents }: NewDocument,
 ): number {
   const limit = (sign: number, cents: number) =>
     Math.max(0, Math.min(cents, sumCents(listStanding(account, sign))));

@@ -110,13 +110,9 @@ export function checkLostMonths({ books, rebuild }: IssueRequest, { invoices, mo
   if (entry === undefined || rebuild) return [];
 
   const otherwise = isInSuspense(entry) ? '. If the payer mistyped the number, assign the entry first' : '';
-  return [
-    {
-      level: isInSuspense(entry) ? 'stop' : 'doubt',
-      message: `the books in ${books.dir} seem out of date, because bank entry ${entry.id} of ${entry.date} quotes ${findQuoted(entry)}, which they have not issued`,
-      remedy: `restore their latest copy. If it is lost, --rebuild issues ${month} again without bank files${otherwise}`,
-    },
-  ];
+  const message = `the books in ${books.dir} seem out of date, because bank entry ${entry.id} of ${entry.date} quotes ${findQuoted(entry)}, which they have not issued`;
+  const remedy = `restore their latest copy. If it is lost, --rebuild issues ${month} again without bank files${otherwise}`;
+  return [{ level: isInSuspense(entry) ? 'stop' : 'doubt', message, remedy }];
 }
 
 export function checkFirstNumber({ source, books }: IssueRequest, issue: Issue): Finding[] {
@@ -124,12 +120,7 @@ export function checkFirstNumber({ source, books }: IssueRequest, issue: Issue):
   const first = (listIssues(books)[0] ?? issue).invoices[0]?.number;
   if (wanted === undefined || first === wanted) return [];
 
-  const isNew = books.entries.length === 0;
-  return [
-    {
-      level: isNew ? 'doubt' : 'warning',
-      message: `the books begin with ${first}, not with billing.firstNumber ${wanted}`,
-      remedy: isNew ? 'give it the year of issue' : 'remove the key; numbers run without gaps',
-    },
-  ];
+  const message = `the books begin with ${first}, not with billing.firstNumber ${wanted}`;
+  if (books.entries.length === 0) return [{ level: 'doubt', message, remedy: 'give it the year of issue' }];
+  return [{ level: 'warning', message, remedy: 'remove the key; numbers run without gaps' }];
 }

@@ -27,11 +27,8 @@ const RATE_NAMES: [keyof Rates, string][] = [
 ];
 
 /** The names of the rates, and the members, whose values in the file differ from the month's on one of `days`. */
-function findEdits(
-  { source: { file }, books }: IssueRequest,
-  { month, terms }: Issue,
-  days: readonly string[],
-) {
+function findEdits({ source, books }: IssueRequest, { month, terms }: Issue, days: readonly string[]) {
+  const { file } = source;
   const rates = RATE_NAMES.filter(([key]) =>
     days.some((day) => !isDeepStrictEqual(ratesOn(terms, day)[key], readRatesOn(file, day)[key])),
   );
@@ -74,15 +71,13 @@ export function editWarnings(request: IssueRequest, issue: Issue): string[] {
   const days = periods.map(({ from }) => from);
   const { rates, members } = findEdits(request, issue, days);
   const updated = findUpdatedMembers(request);
-  return [
-    ...(rates === ''
-      ? []
-      : [`${month} keeps the ${rates} that it was closed with; --reprice applies the file's`]),
-    ...members
-      .filter((member) => !updated.includes(member))
-      .map(
-        (member) =>
-          `"${member.name}" keeps its VAT of ${month}; ${formatUpdateOption(request, member)} applies the file's`,
-      ),
-  ];
+  const ofMembers = members
+    .filter((member) => !updated.includes(member))
+    .map(
+      (own) =>
+        `"${own.name}" keeps its VAT of ${month}; ${formatUpdateOption(request, own)} applies the file's`,
+    );
+  if (rates === '') return ofMembers;
+
+  return [`${month} keeps the ${rates} that it was closed with; --reprice applies the file's`, ...ofMembers];
 }

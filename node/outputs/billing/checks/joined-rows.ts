@@ -4,7 +4,7 @@ import type { Household, JoinDoubt } from '../../../inputs/community/file/member
 import { sumBy } from '../../../platform/util/sums.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { validIban } from '../bank/identifiers.ts';
-import { listIssues } from '../books/journal.ts';
+import { listClosedMonths } from '../books/journal.ts';
 import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
 import type { Invoice, Issue } from '../model/invoice.ts';
 import type { MeterTotal } from '../model/totals.ts';
@@ -56,8 +56,7 @@ export function checkJoinedRows(
 ): string[] {
   if (!source.rowNotes?.some(({ doubt, quantities }) => doubt ?? quantities?.openingBalance)) return [];
 
-  const months = new Set(listIssues(books).map(({ month }) => month));
-  const billed = [...months].map((month) => findLatestInvoices(books, month));
+  const billed = listClosedMonths(books).map((month) => findLatestInvoices(books, month));
 
   return source.rowNotes.flatMap(({ doubt, quantities }, index) => {
     const key = accountKey(source.file.members[index]!);

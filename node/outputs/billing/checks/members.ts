@@ -5,7 +5,7 @@ import type { MemberSection } from '../../../inputs/community/file/member-schema
 import { listOf } from '../../../inputs/tables/table.ts';
 import { validIban } from '../bank/identifiers.ts';
 import { balanceCents, fileOpeningCents, uncoveredCents } from '../books/account.ts';
-import { type Books, listIssues } from '../books/journal.ts';
+import { type Books, listClosedMonths, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount } from '../books/ledger.ts';
 import { formatUpdateOption } from '../books/references.ts';
 import { centsText } from '../cents.ts';
@@ -21,13 +21,9 @@ import type { Finding } from './finding.ts';
 type Billed = ReadonlyMap<string, ReadonlyMap<string, Invoice>>;
 
 function listBilled(books: Books): Billed {
-  const months = [...new Set(listIssues(books).map(({ month }) => month))].sort();
-  return new Map(
-    months.map((month) => [
-      month,
-      new Map([...findLatestInvoices(books, month)].filter(([, invoice]) => !isCancellation(invoice))),
-    ]),
-  );
+  const listStanding = (month: string) =>
+    new Map([...findLatestInvoices(books, month)].filter(([, invoice]) => !isCancellation(invoice)));
+  return new Map(listClosedMonths(books).map((month) => [month, listStanding(month)]));
 }
 
 const invoicesOf = (billed: Billed, member: MemberSection): Invoice[] =>
@@ -64,13 +60,9 @@ export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): 
         ? `. If ${older.number} billed too many days, first run "billing close" with --month ${older.from.slice(0, 7)} --revise`
         : '';
 
-    return [
-      {
-        level: 'stop',
-        message: `"${name}" joined on ${joined}, but its account has the earlier invoice ${older.number} and a balance of ${centsText(openCents)}`,
-        remedy: (member.number === undefined ? namedRemedy : numberedRemedy) + correction,
-      },
-    ];
+    const message = `"${name}" joined on ${joined}, but its account has the earlier invoice ${older.number} and a balance of ${centsText(openCents)}`;
+    const remedy = member.number === undefined ? namedRemedy : numberedRemedy;
+    return [{ level: 'stop', message, remedy: remedy + correction }];
   });
 }
 
@@ -104,14 +96,10 @@ export function checkBankDetails({ source, books }: IssueRequest, issue: Issue):
 
     const names = members.filter((entry) => entry === member || entry === other).map(({ name }) => name);
     const isStatedPayer = holder(other) === holder(member);
-    return [
-      {
-        level: isStatedPayer ? 'doubt' : 'stop',
-        message: `"${names.join('" and "')}" have the same ${sharesMandate(other) ? `mandate ${mandate!.id}` : 'iban'}`,
-        remedy:
-          'give each its own iban and mandate or, if one person pays for both, that name as accountHolder',
-      },
-    ];
+    const message = `"${names.join('" and "')}" have the same ${sharesMandate(other) ? `mandate ${mandate!.id}` : 'iban'}`;
+    const remedy =
+      'give each its own iban and mandate or, if one person pays for both, that name as accountHolder';
+    return [{ level: isStatedPayer ? 'doubt' : 'stop', message, remedy }];
   });
 }
 
@@ -146,13 +134,9 @@ export function checkInheritedMandates({ source, books }: IssueRequest, issue: I
       member.accountHolder === undefined &&
       hasBilledMeter(member, former.meters) &&
       !isRespelled(member.name, name);
-    return [
-      {
-        level: isInherited && issue.revision === 1 ? 'stop' : 'warning',
-        message: `"${member.name}" is new, but has the mandate ${mandate!.id} of "${name}", who is missing`,
-        remedy: `give it its own iban and mandate. If it is the same person, give it "${name}" as its "account" (in a spreadsheet, "Former name"); if "${name}" pays for it, as its accountHolder`,
-      },
-    ];
+    const message = `"${member.name}" is new, but has the mandate ${mandate!.id} of "${name}", who is missing`;
+    const remedy = `give it its own iban and mandate. If it is the same person, give it "${name}" as its "account" (in a spreadsheet, "Former name"); if "${name}" pays for it, as its accountHolder`;
+    return [{ level: isInherited && issue.revision === 1 ? 'stop' : 'warning', message, remedy }];
   });
 }
 
@@ -167,13 +151,8 @@ export function checkCopiedOpenings({ source }: IssueRequest, issue: Issue): Fin
     );
     if (!openingCents || former === undefined) return [];
 
-    return [
-      {
-        level: 'stop',
-        message: `"${member.name}" has the openingBalance of "${former.name}", who had its meter before`,
-        remedy: 'keep it only for the one who owes it or is owed it',
-      },
-    ];
+    const message = `"${member.name}" has the openingBalance of "${former.name}", who had its meter before`;
+    return [{ level: 'stop', message, remedy: 'keep it only for the one who owes it or is owed it' }];
   });
 }
 
@@ -192,13 +171,8 @@ export function checkDroppedMeters(request: IssueRequest, issue: Issue): Finding
     const dropped = shortened.find(({ meters }) => hasBilledMeter(member, meters));
     if (!dropped || after.has(accountKey(member)) || joined > dropped.to || left < dropped.from) return [];
 
-    return [
-      {
-        level: 'stop',
-        message: `this revision takes days of a meter from "${dropped.recipient.name}", but leaves out "${name}", who has that meter`,
-        remedy: `give "${name}" its first day as "joined"`,
-      },
-    ];
+    const message = `this revision takes days of a meter from "${dropped.recipient.name}", but leaves out "${name}", who has that meter`;
+    return [{ level: 'stop', message, remedy: `give "${name}" its first day as "joined"` }];
   });
 }
 
@@ -209,10 +183,9 @@ export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
 
   const books = withIssue(request, issue);
   const billed = listBilled(books);
-  const start =
-    listIssues(books)[0]!
-      .invoices.map(({ from }) => from)
-      .sort()[0] ?? '';
+  const [start = ''] = listIssues(books)[0]!
+    .invoices.map(({ from }) => from)
+    .sort();
 
   return [...billed].flatMap(([month, invoices]): Finding[] => {
     const contradicted = request.source.file.members.filter((member) => {
@@ -223,13 +196,9 @@ export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
     });
     if (contradicted.length === 0 || month === issue.month) return [];
 
-    return [
-      {
-        level: 'warning',
-        message: `${month} was billed for other days than "joined" and "left" of ${listOf(contradicted.map(({ name }) => name))} now say`,
-        remedy: `correct the file, or run "billing close --month ${month} --revise"`,
-      },
-    ];
+    const message = `${month} was billed for other days than "joined" and "left" of ${listOf(contradicted.map(({ name }) => name))} now say`;
+    const remedy = `correct the file, or run "billing close --month ${month} --revise"`;
+    return [{ level: 'warning', message, remedy }];
   });
 }
 
@@ -253,29 +222,21 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
     });
 
     const hasEnded = (month: string) => month <= months.at(-1)! || left < month;
-    const unbilled = [...new Set([...months, ...charges.map(({ month }) => month).filter(hasEnded)])].flatMap(
-      (month) => {
-        const invoice = billed.get(month)?.get(key);
-        if (isDeepStrictEqual(stated(listCharges(member, issue.terms, month)), stated(invoice?.lines ?? [])))
-          return [];
-        return warn(
-          `the charges of "${name}" for ${month} differ from what was invoiced`,
-          invoice && month,
-          'give them a month in which the member is billed',
-        );
-      },
-    );
+    const charged = new Set([...months, ...charges.map(({ month }) => month).filter(hasEnded)]);
+    const unbilled = [...charged].flatMap((month) => {
+      const invoice = billed.get(month)?.get(key);
+      const listed = listCharges(member, issue.terms, month);
+      if (isDeepStrictEqual(stated(listed), stated(invoice?.lines ?? []))) return [];
+
+      const message = `the charges of "${name}" for ${month} differ from what was invoiced`;
+      return warn(message, invoice && month, 'give them a month in which the member is billed');
+    });
 
     const [account, last] = [ensureAccount(ledger, key), invoicesOf(billed, member).at(-1)];
     const isAwaited = account.documents.length === 0 && left >= issue.month;
     if (isAwaited || Math.round(openingBalance * 100) === fileOpeningCents(account)) return unbilled;
-    return [
-      ...unbilled,
-      warn(
-        `the books have an opening balance of ${centsText(fileOpeningCents(account))} for "${name}", not ${openingBalance.toFixed(2)}`,
-        last?.to.slice(0, 7),
-        'it needs an invoice; settle the balance of a former member in your old books',
-      ),
-    ];
+    const message = `the books have an opening balance of ${centsText(fileOpeningCents(account))} for "${name}", not ${openingBalance.toFixed(2)}`;
+    const otherwise = 'it needs an invoice; settle the balance of a former member in your old books';
+    return [...unbilled, warn(message, last?.to.slice(0, 7), otherwise)];
   });
 }

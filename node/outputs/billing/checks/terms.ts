@@ -61,29 +61,20 @@ export function checkPrices({ source, books, reprice }: IssueRequest, issue: Iss
   if (!hasPlaceholderTariff(source)) return findings;
 
   const isBilled = terms.model === 'community' || (terms.prices === null && !terms.isVirtual);
-  return [
-    ...findings,
-    {
-      level: isBilled ? 'doubt' : 'warning',
-      message: `the ${isBilled ? 'amounts' : 'savings'} on the invoices follow from the placeholder tariff of "community init"`,
-      remedy: 'enter the real prices, and delete the PLACEHOLDER comment',
-    },
-  ];
+  const message = `the ${isBilled ? 'amounts' : 'savings'} on the invoices follow from the placeholder tariff of "community init"`;
+  const remedy = 'enter the real prices, and delete the PLACEHOLDER comment';
+  return [...findings, { level: isBilled ? 'doubt' : 'warning', message, remedy }];
 }
 
 /** Books that began without the key go on with the default. */
 export function checkModel({ source, books, rebuild }: IssueRequest): Finding[] {
   if (source.file.billing?.model !== undefined) return [];
 
-  return [
-    {
-      level: listIssues(books).length === 0 && !rebuild ? 'stop' : 'warning',
-      message:
-        'billing.model is not set, so the invoices cover all energy, and members who keep their own suppliers would pay twice',
-      remedy:
-        'set billing: { model: "own-suppliers" } if they do, or "community" if the community bills all their energy',
-    },
-  ];
+  const message =
+    'billing.model is not set, so the invoices cover all energy, and members who keep their own suppliers would pay twice';
+  const remedy =
+    'set billing: { model: "own-suppliers" } if they do, or "community" if the community bills all their energy';
+  return [{ level: listIssues(books).length === 0 && !rebuild ? 'stop' : 'warning', message, remedy }];
 }
 
 export function checkIssuer({ books, reprice }: IssueRequest, issue: Issue): Finding[] {

@@ -1,6 +1,7 @@
 /** Finds write-offs that count as payments. Format 3 booked them so, and an upgrade changes no balance. */
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { type Account, orderState } from '../books/account.ts';
+import { listRecords } from '../books/journal.ts';
 import { buildLedger, deriveHandle, ensureAccount } from '../books/ledger.ts';
 import { chooseReference } from '../books/references.ts';
 import { centsText, sumCents } from '../cents.ts';
@@ -33,10 +34,8 @@ function describeRepair(request: IssueRequest, key: string, account: Account, ri
 
 export function listWriteOffWarnings(request: IssueRequest): string[] {
   const { books } = request;
-  const hasWriteOff = books.entries
-    .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
-    .some((record) => record.type === 'booking' && record.source === 'write-off');
-  if (!hasWriteOff) return [];
+  if (!listRecords(books.entries).some((own) => own.type === 'booking' && own.source === 'write-off'))
+    return [];
 
   const right = buildLedger(books, { derivesReversals: true });
   return [...buildLedger(books).accounts].flatMap(([key, account]) => {

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listOf } from '../../../inputs/tables/table.ts';
+import type { Community } from '../books/journal.ts';
 import { buildLedger, nameAccount } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
-import type { IssueRequest } from '../invoices/issue.ts';
 import { listFiles, writePrivateFile } from '../stored-files.ts';
 import { collectYear, type Year } from './year.ts';
 
@@ -17,7 +17,7 @@ export function rememberExport(dir: string, year: Year): void {
   writePrivateFile(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'));
 }
 
-export function changedYearWarnings(request: Pick<IssueRequest, 'source' | 'books'>): string[] {
+export function changedYearWarnings(request: Community): string[] {
   const folder = join(request.books.dir, 'exported');
   return listFiles(folder, /^\d{4}\.txt$/).flatMap((name) => {
     const year = name.slice(0, 4);

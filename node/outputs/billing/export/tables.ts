@@ -1,17 +1,10 @@
-/** A year's CSV files. Each column of amounts can be added up. */
-import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { centsText, sumCents } from '../cents.ts';
-import { type Amount, sumAmounts, type Year } from './year.ts';
-
-const writeTable = <T>(rows: readonly T[], columns: Record<string, (row: T) => CsvCell>): string =>
-  csvText(
-    Object.keys(columns),
-    rows.map((row) => Object.values(columns).map((cell) => cell(row))),
-  );
+import { formatTable } from '../column-table.ts';
+import { sumAmounts, type Year } from './year.ts';
 
 export const documentsCsv = ({ documents, currency }: Year): string =>
-  writeTable(documents, {
+  formatTable(documents, {
     number: ({ invoice }) => invoice.number,
     issueDate: ({ date }) => date,
     month: ({ issue }) => issue.month,
@@ -29,7 +22,7 @@ export const documentsCsv = ({ documents, currency }: Year): string =>
   });
 
 export const paymentsCsv = ({ payments, currency }: Year): string =>
-  writeTable(payments, {
+  formatTable(payments, {
     date: ({ date }) => date,
     member: ({ member }) => member.id,
     name: ({ member }) => member.name,
@@ -42,7 +35,7 @@ export const paymentsCsv = ({ payments, currency }: Year): string =>
   });
 
 export const balancesCsv = ({ members, currency }: Year): string =>
-  writeTable(members, {
+  formatTable(members, {
     member: ({ id }) => id,
     name: ({ name }) => name,
     currency: () => currency,
@@ -55,7 +48,7 @@ export const balancesCsv = ({ members, currency }: Year): string =>
   });
 
 export const writeOffsCsv = ({ writtenOff, currency }: Year): string =>
-  writeTable(writtenOff, {
+  formatTable(writtenOff, {
     date: ({ date }) => date,
     member: ({ member }) => member.id,
     name: ({ member }) => member.name,
@@ -71,19 +64,17 @@ export const writeOffsCsv = ({ writtenOff, currency }: Year): string =>
 
 /** Has both the month of issue and that of supply, because countries differ in which of them counts. */
 export function vatCsv({ documents, currency }: Year): string {
-  const groups = new Map<string, (Amount & { issued: string; month: string })[]>();
-  for (const { date, issue, amounts } of documents) {
-    const [issued, month] = [date.slice(0, 7), issue.month];
-    for (const amount of amounts.filter(({ direction }) => direction !== 'other')) {
-      const key = [issued, month, amount.direction, amount.vatBps].join();
-      getOrInsert(groups, key, () => []).push({ ...amount, issued, month });
-    }
-  }
+  const taxed = documents
+    .flatMap(({ date, issue, amounts }) =>
+      amounts.map((own) => ({ ...own, issued: date.slice(0, 7), month: issue.month })),
+    )
+    .filter(({ direction }) => direction !== 'other');
+  const groups = groupBy(taxed, (own) => [own.issued, own.month, own.direction, own.vatBps].join());
 
   const rows = [...groups]
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .map(([, amounts]) => ({ ...amounts[0]!, amounts }));
-  return writeTable(rows, {
+  return formatTable(rows, {
     issueMonth: ({ issued }) => issued,
     month: ({ month }) => month,
     direction: ({ direction }) => direction,

@@ -26,16 +26,10 @@ function scaleParts(parts: readonly Part[], cents: number): Part[] {
 
 /** Lines of the other sign were set off against these, which is as good as a payment. */
 function divideByRate({ lines }: Invoice, number: string, cents: number): Part[] {
-  const rates = sumVat(lines).map(({ vatBps, netCents, vatCents }) => ({
-    number,
-    vatBps,
-    cents: netCents + vatCents,
-    vatCents,
-  }));
-  return scaleParts(
-    rates.filter((rate) => rate.cents * cents > 0),
-    cents,
-  );
+  const rates = sumVat(lines)
+    .map(({ vatBps, netCents, vatCents }) => ({ number, vatBps, cents: netCents + vatCents, vatCents }))
+    .filter((rate) => rate.cents * cents > 0);
+  return scaleParts(rates, cents);
 }
 
 function divideWriteOff({ documents, writtenOffItems }: Account, writeOff: WriteOff): Part[] {

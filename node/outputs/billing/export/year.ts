@@ -1,13 +1,14 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
 
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { Account, IssuedDocument } from '../books/account.ts';
 import { assignMemberIds } from '../books/identity.ts';
+import type { Community } from '../books/journal.ts';
 import { buildLedger, isFromChain, type Ledger } from '../books/ledger.ts';
 import type { Booking } from '../books/records.ts';
 import { sumCents } from '../cents.ts';
-import type { IssueRequest } from '../invoices/issue.ts';
 import type { InvoiceLine } from '../model/invoice.ts';
 import { isSaleLine } from '../model/vat.ts';
 import { listWriteOffParts } from './write-offs.ts';
@@ -29,26 +30,24 @@ export interface Amount extends Pick<InvoiceLine, 'kind' | 'vatBps' | 'netCents'
   readonly direction: 'sale' | 'purchase' | 'other';
 }
 
+function toAmount(line: InvoiceLine, sign: number): Amount {
+  const { kind, vatBps, netCents, vatCents } = line;
+  const direction = PASSED_ON.includes(kind) ? 'other' : isSaleLine(line) ? 'purchase' : 'sale';
+  return { kind, direction, vatBps, netCents: sign * netCents, vatCents: sign * vatCents };
+}
+
 /** A correction prints the whole month again, but books only its difference from the corrected document. */
 function listAmounts({ documents }: Ledger, { invoice: { lines, corrects } }: IssuedDocument): Amount[] {
-  const amounts = new Map<string, Amount>();
-  const add = (line: InvoiceLine, sign: number) => {
-    const { kind, vatBps } = line;
-    const direction = PASSED_ON.includes(kind) ? 'other' : isSaleLine(line) ? 'purchase' : 'sale';
-    const key = `${kind} ${direction} ${vatBps}`;
-    const { netCents = 0, vatCents = 0 } = amounts.get(key) ?? {};
-    amounts.set(key, {
-      kind,
-      direction,
-      vatBps,
-      netCents: netCents + sign * line.netCents,
-      vatCents: vatCents + sign * line.vatCents,
-    });
-  };
+  const corrected = corrects === null ? [] : documents.get(corrects)!.invoice.lines;
+  const parts = [...lines.map((line) => toAmount(line, 1)), ...corrected.map((line) => toAmount(line, -1))];
 
-  for (const line of lines) add(line, 1);
-  if (corrects !== null) for (const line of documents.get(corrects)!.invoice.lines) add(line, -1);
-  return [...amounts.values()].filter(({ netCents, vatCents }) => netCents !== 0 || vatCents !== 0);
+  return [...groupBy(parts, ({ kind, direction, vatBps }) => `${kind} ${direction} ${vatBps}`).values()]
+    .map((own) => ({
+      ...own[0]!,
+      netCents: sumBy(own, ({ netCents }) => netCents),
+      vatCents: sumBy(own, ({ vatCents }) => vatCents),
+    }))
+    .filter(({ netCents, vatCents }) => netCents !== 0 || vatCents !== 0);
 }
 
 /** A payment that was booked by hand or on a chain moved on the day of the bank entry that shows it. */
@@ -71,7 +70,7 @@ function listTakenOver({ documents }: Account): { date: string; cents: number }[
 }
 
 /** `year` has four digits. */
-export function collectYear(request: Pick<IssueRequest, 'source' | 'books'>, year: string) {
+export function collectYear(request: Community, year: string) {
   const { file } = request.source;
   const ledger = buildLedger(request.books);
   const ids = assignMemberIds(request);
@@ -112,6 +111,14 @@ export function collectYear(request: Pick<IssueRequest, 'source' | 'books'>, yea
     ...document,
     date: document.issue.issueDate,
   }));
+  const payments = [...ledger.payments.values()].map((payment) => dateByBank(ledger, payment));
+  const writtenOff = members.flatMap((member) =>
+    member.writeOffs.flatMap((booking) => {
+      const parts = listWriteOffParts(ledger.accounts.get(member.account)!, booking);
+      return parts.map((part) => ({ ...booking, ...part, member }));
+    }),
+  );
+
   return {
     year,
     community: file.name,
@@ -122,23 +129,8 @@ export function collectYear(request: Pick<IssueRequest, 'source' | 'books'>, yea
       member: byAccount.get(document.invoice.account)!,
       amounts: listAmounts(ledger, document),
     })),
-    payments: within([...ledger.payments.values()].map((payment) => dateByBank(ledger, payment))).map(
-      (payment) => ({
-        ...payment,
-        member: byAccount.get(payment.account)!,
-      }),
-    ),
-    writtenOff: within(
-      members.flatMap((member) =>
-        member.writeOffs.flatMap((booking) =>
-          listWriteOffParts(ledger.accounts.get(member.account)!, booking).map((part) => ({
-            ...booking,
-            ...part,
-            member,
-          })),
-        ),
-      ),
-    ),
+    payments: within(payments).map((payment) => ({ ...payment, member: byAccount.get(payment.account)! })),
+    writtenOff: within(writtenOff),
     entries: within(ledger.entries.values()).filter((entry) => !isFromChain(entry)),
     /** Documents for this year's months that a later year issued. */
     issuedLater: documents.filter(({ issue, date }) => issue.month.startsWith(year) && !date.startsWith(year))

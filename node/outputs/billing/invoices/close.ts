@@ -5,7 +5,7 @@ import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { appendEntry, type Books, listIssues, readBooks } from '../books/journal.ts';
+import { appendEntry, type Books, listClosedMonths, listIssues, readBooks } from '../books/journal.ts';
 import { buildLedger } from '../books/ledger.ts';
 import { readRecipient } from '../books/parties.ts';
 import { billingError } from '../errors.ts';
@@ -43,8 +43,7 @@ export function checkOwner({ books, source: { file } }: IssueRequest): void {
 
 /** Checks that months close in order and in one currency. Throws BILLING_ORDER, BILLING_MISMATCH. */
 export function checkOrder({ books, source, nowMs }: IssueRequest, month: string): void {
-  const issues = listIssues(books);
-  const last = issues.at(-1);
+  const last = listIssues(books).at(-1);
   if (last === undefined) return;
 
   const { currency, timeZone } = source.file;
@@ -65,7 +64,7 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
     );
 
   // Months close in order, because each invoice starts from the balance after the one before.
-  const months = issues.map((issue) => issue.month).sort();
+  const months = listClosedMonths(books);
   const next = addMonths(months.at(-1)!, 1);
   if (month === next || months.includes(month)) return;
 

@@ -5,8 +5,15 @@ import type { MemberSection } from '../../../inputs/community/file/member-schema
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import type { IssuedDocument } from '../books/account.ts';
 import { readRecipient } from '../books/parties.ts';
-import { type Invoice, type InvoiceLine, type Issue, type Issuer, isCancellation } from '../model/invoice.ts';
-import type { MemberTotals } from '../model/totals.ts';
+import {
+  type Invoice,
+  type InvoiceLine,
+  type Issue,
+  type Issuer,
+  isCancellation,
+  type Party,
+} from '../model/invoice.ts';
+import { type MemberTotals, pickEnergy } from '../model/totals.ts';
 import { buildLines, computeSaving } from './lines.ts';
 
 /** The part of an invoice that describes the month. */
@@ -17,27 +24,22 @@ export function buildContent(
   own: { supplyVatBps: number; incentiveCents: number; charges: readonly InvoiceLine[] },
 ) {
   const { terms, month } = head;
-  const [from, to] = [
-    localDateAt(totals.fromMs, terms.timeZone),
-    localDateAt(totals.untilMs - 1, terms.timeZone),
-  ];
+  const from = localDateAt(totals.fromMs, terms.timeZone);
+  const to = localDateAt(totals.untilMs - 1, terms.timeZone);
 
   const lines = [
     ...buildLines(totals, terms, { ...own, account: accountKey(member), from, to }),
     ...own.charges,
   ];
 
-  const { importWh, exportWh, receivedWh, suppliedWh, estimate, isAllocated = false } = totals;
+  const { estimate, isAllocated = false } = totals;
   return {
     member: totals.member,
     meters: totals.meters ?? metersIn(member, month),
     ...(totals.meterDates && { meterDates: totals.meterDates }),
     from,
     to,
-    importWh,
-    exportWh,
-    receivedWh,
-    suppliedWh,
+    ...pickEnergy(totals),
     lines,
     supplyVatBps: own.supplyVatBps,
     saving: computeSaving(totals, terms, lines),
@@ -51,28 +53,12 @@ export type Content = Pick<Invoice, keyof ReturnType<typeof buildContent>>;
 /** For a member who was invoiced but, by the revised dates, was not a member in that month. */
 export function buildCancellation({ member, meters, from, to, supplyVatBps }: Invoice): Content {
   const energy = { importWh: 0, exportWh: 0, receivedWh: 0, suppliedWh: 0 };
-  return {
-    member,
-    meters,
-    from,
-    to,
-    supplyVatBps,
-    ...energy,
-    lines: [],
-    saving: null,
-    estimate: null,
-    isAllocated: false,
-    days: [],
-  };
+  const unbilled = { lines: [], saving: null, estimate: null, isAllocated: false, days: [] };
+  return { member, meters, from, to, supplyVatBps, ...energy, ...unbilled };
 }
 
 export function isAddressedTo({ recipient }: Invoice, member: MemberSection): boolean {
-  const listPrinted = ({ name, company, address, vatId }: Invoice['recipient']) => [
-    name,
-    company,
-    address,
-    vatId,
-  ];
+  const listPrinted = ({ name, company, address, vatId }: Party) => [name, company, address, vatId];
   return isDeepStrictEqual(listPrinted(recipient), listPrinted(readRecipient(member)));
 }
 

@@ -1,14 +1,13 @@
 /** Turns a month's totals, the billing terms and the books into numbered invoices. Writes nothing. */
 import { accountKey, readMemberNumber } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
-import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { executionDay } from '../bank/calendar.ts';
 import { type Account, fileOpeningCents } from '../books/account.ts';
 import { checkAccounts } from '../books/identity.ts';
-import { type Books, findLastNumber, listIssues } from '../books/journal.ts';
+import { type Books, type Community, findLastNumber, listInvoices, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readIssuer, readRecipient } from '../books/parties.ts';
 import { resolveReference } from '../books/references.ts';
@@ -42,9 +41,7 @@ export interface MonthPricing {
   readonly supplyVat: readonly Pick<Invoice, 'account' | 'supplyVatBps'>[];
 }
 
-export interface IssueRequest {
-  readonly source: CommunitySource;
-  readonly books: Books;
+export interface IssueRequest extends Community {
   readonly nowMs: number;
   /** A revision uses the community file's present terms instead of those of the month's last issue. */
   readonly reprice?: boolean;
@@ -86,28 +83,20 @@ export function resolveTerms(request: IssueRequest, month: string): BillingTerms
 }
 
 /** Italy's incentive, from GSE's payment in the community file or the books, or else from the estimate. */
-function computeIncentive(
-  { source, books }: IssueRequest,
-  terms: BillingTerms,
-  { month, members }: PeriodTotals,
-) {
+function computeIncentive({ source, books }: Community, terms: BillingTerms, totals: PeriodTotals) {
+  const { month, members } = totals;
   if (terms.incentiveKeptBps === null) return null;
 
   const paid = source.file.billing?.incentive?.paid?.[month];
   const booked = listIssues(books, month).at(-1)?.incentive;
   const bookedCents = booked?.isEstimate === false ? booked.cents : undefined;
-  return divideIncentive(
-    members,
-    terms.incentiveKeptBps,
-    paid === undefined ? bookedCents : Math.round(paid * 100),
-  );
+  const paidCents = paid === undefined ? bookedCents : Math.round(paid * 100);
+  return divideIncentive(members, terms.incentiveKeptBps, paidCents);
 }
 
 /** Each account's latest document of a month. */
 export const findLatestInvoices = (books: Books, month: string): Map<string, Invoice> =>
-  new Map(
-    listIssues(books, month).flatMap(({ invoices }) => invoices.map((invoice) => [invoice.account, invoice])),
-  );
+  new Map(listInvoices(books, month).map((invoice) => [invoice.account, invoice]));
 
 /** Builds an issue without invoices: its dates, issuer and terms. */
 function buildHead(request: IssueRequest, totals: PeriodTotals): Issue {
@@ -193,14 +182,11 @@ function describeMonth({ request, issue, updated }: Run, part: Part): Content | 
   if (totals === undefined) return earlier && buildCancellation(earlier);
 
   // VAT and one-off charges stay as closed, unless --update or --reprice asks for the file's.
-  const isUpdated = updated.includes(member);
+  const isKept = !request.reprice && !updated.includes(member);
   const priced = earlier ?? request.pricing?.supplyVat.find(({ account }) => account === accountKey(member));
-  const supplyVatBps =
-    priced && !request.reprice && !isUpdated
-      ? priced.supplyVatBps
-      : readSupplyVatOn(member, `${issue.month}-01`);
+  const supplyVatBps = priced && isKept ? priced.supplyVatBps : readSupplyVatOn(member, `${issue.month}-01`);
   const charges =
-    earlier && !request.reprice && !isUpdated
+    earlier && isKept
       ? earlier.lines.filter(({ kind }) => kind === 'charge')
       : listCharges(member, issue.terms, issue.month);
 
@@ -232,11 +218,8 @@ function isReissued({ request, issue, ledger }: Run, { account, number }: Invoic
 }
 
 /** What an earlier release did not read from a spreadsheet is no edit, unless `--update` names the member. */
-function hasSameRecipient(
-  { request: { source }, updated }: Run,
-  earlier: Invoice,
-  member: MemberSection,
-): boolean {
+function hasSameRecipient({ request, updated }: Run, earlier: Invoice, member: MemberSection): boolean {
+  const { source } = request;
   if (isAddressedTo(earlier, member)) return true;
 
   const released = source.releasedDetails?.[source.file.members.indexOf(member)];

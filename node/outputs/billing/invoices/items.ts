@@ -1,12 +1,9 @@
 /** Converts the totals of a final settlement to the items of an invoice. */
 import type { MemberTotals as Settled } from '../../../chain/accounting/period-types.ts';
 import type { Tariff } from '../../../chain/protocol/types.ts';
-import type { Item, MemberTotals } from '../model/totals.ts';
+import { type Energy, type Item, type MemberTotals, pickEnergy } from '../model/totals.ts';
 
-type SettledPart = Pick<
-  MemberTotals,
-  'importWh' | 'exportWh' | 'receivedWh' | 'suppliedWh' | 'items' | 'standAloneNanoEur' | 'days'
->;
+type SettledPart = Energy & Pick<MemberTotals, 'items' | 'standAloneNanoEur' | 'days'>;
 
 /**
  * `tariff` gives the VAT rates. `firstDay`: the member's first in `settled.days`. `cancelledWh`: import and export that
@@ -48,13 +45,5 @@ export function convertSettlement(
     { kind: 'rewards', energyWh: 0, netNanoEur: -settled.rewardsNanoEur },
   ];
 
-  return {
-    importWh,
-    exportWh,
-    receivedWh,
-    suppliedWh,
-    items,
-    standAloneNanoEur,
-    days: settled.days.slice(firstDay),
-  };
+  return { ...pickEnergy(settled), items, standAloneNanoEur, days: settled.days.slice(firstDay) };
 }

@@ -149,13 +149,8 @@ export function requireBillable({ file, fail }: CommunitySource): void {
     'set billing: { model: "own-suppliers" } if members keep their suppliers; otherwise remove the key';
 
   const member = file.members.findIndex(({ tariff }) => tariff !== undefined);
-  if (member >= 0) {
-    throw fail(
-      ['members', member, 'tariff'],
-      "the community bills all energy at the community's tariff",
-      remedy,
-    );
-  }
+  const problem = "the community bills all energy at the community's tariff";
+  if (member >= 0) throw fail(['members', member, 'tariff'], problem, remedy);
 
   for (const key of ['standingPerMonth', 'peakPerKwMonth'] as const) {
     const index = [file, ...(file.billing?.changes ?? [])].findIndex(({ tariff }) => tariff?.[key]);

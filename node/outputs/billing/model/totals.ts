@@ -49,6 +49,11 @@ export interface Energy {
   readonly suppliedWh: number;
 }
 
+/** Drops all other fields. */
+export function pickEnergy({ importWh, exportWh, receivedWh, suppliedWh }: Energy): Energy {
+  return { importWh, exportWh, receivedWh, suppliedWh };
+}
+
 /** Money that moved between a member and the community. */
 export interface Payment {
   /** Unique per bank transaction. A payment whose id is in the books is not booked again. */

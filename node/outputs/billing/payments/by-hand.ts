@@ -4,10 +4,10 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { balanceCents, listUnconfirmedOrders } from '../books/account.ts';
 import { deriveHandle, ensureAccount, type Ledger, listSuspense, nameAccount } from '../books/ledger.ts';
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
-import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
+import type { Booking, OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { billingError } from '../errors.ts';
-import { daysBetween } from '../period.ts';
+import { isTwin } from './chain-repeats.ts';
 import { isOfAnotherMember, readClues } from './clues.ts';
 import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addRecord, addRemark, type Draft, findUnusedId } from './draft.ts';
@@ -57,19 +57,15 @@ function findRepeated(
   const equal = account.payments.filter((other) => other.cents === cents);
 
   // Releases up to 0.4.0 read a list's reference 0007 as 7.
-  const hadZeros = (other: Booking) => other.reference === dropLeadingZeros(reference!);
-  const same = equal.find((other) => other.date === date && (hasReference(other) || hadZeros(other)));
+  const named = equal.filter(
+    (other) => hasReference(other) || other.reference === dropLeadingZeros(reference!),
+  );
+  const same = named.find((other) => other.date === date);
   if (same) return same;
 
   // Releases up to 0.5.0 read a merged date only in its first row, and booked the rows below it on the default day.
   const misdated =
-    above &&
-    equal.find(
-      (other) =>
-        other.source === 'hand' &&
-        (hasReference(other) || hadZeros(other)) &&
-        wasBookedAfter(ledger, other, above),
-    );
+    above && named.find((other) => other.source === 'hand' && wasBookedAfter(ledger, other, above));
   if (misdated) {
     warnings.push(
       `"${reference}" of ${date} is taken for the payment that is booked on ${misdated.date}. If it is another one, give it its own reference`,
@@ -145,12 +141,7 @@ function connectToListed(draft: Draft, booking: Booking): void {
 /** Warns of a booking that exceeds the balance, if a statement or a chain has an equal payment on another day. */
 function warnOfRepeat({ ledger, warnings }: Draft, booking: Booking): void {
   const account = ensureAccount(ledger, booking.account);
-  const twin = account.payments.findLast(
-    ({ source, cents, date }) =>
-      source !== 'hand' &&
-      cents === booking.cents &&
-      Math.abs(daysBetween(date, booking.date)) <= BY_HAND_DAYS,
-  );
+  const twin = account.payments.findLast((other) => other.source !== 'hand' && isTwin(other, booking));
   if (twin === undefined || balanceCents(account) * booking.cents >= 0) return;
 
   warnings.push(
@@ -187,12 +178,8 @@ export function bookByHand(draft: Draft, payment: HandPayment, above?: Booking):
     order: inferEvent(draft, reference, cents, date),
     reference,
   };
-  const repeated = findRepeated(
-    draft,
-    booking,
-    payment.date !== undefined,
-    payment.isDateMerged ? above : undefined,
-  );
+  const isDated = payment.date !== undefined;
+  const repeated = findRepeated(draft, booking, isDated, payment.isDateMerged ? above : undefined);
   if (repeated) {
     draft.alreadyBooked.push(repeated);
     return repeated;

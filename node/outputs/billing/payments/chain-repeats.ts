@@ -6,6 +6,10 @@ import type { Invoice } from '../model/invoice.ts';
 import type { Payment } from '../model/totals.ts';
 import { daysBetween } from '../period.ts';
 
+/** Whether two payments have the same amount, on days that may mean the same transaction. */
+export const isTwin = (a: Payment, b: Payment): boolean =>
+  a.cents === b.cents && Math.abs(daysBetween(a.date, b.date)) <= BY_HAND_DAYS;
+
 /** Pairs a chain's new payments one to one with equal ones in the books. One that the chain has reversed is no repeat. */
 export function findChainRepeats(
   ledger: Ledger,
@@ -18,10 +22,7 @@ export function findChainRepeats(
   );
 
   return added.flatMap((payment) => {
-    const index = unpaired.findLastIndex(
-      ({ cents, date }) =>
-        cents === payment.cents && Math.abs(daysBetween(date, payment.date)) <= BY_HAND_DAYS,
-    );
+    const index = unpaired.findLastIndex((other) => isTwin(other, payment));
     if (index < 0 || added.some(({ cents }) => cents === -payment.cents)) return [];
 
     return { ...payment, twinDate: unpaired.splice(index, 1)[0]!.date };

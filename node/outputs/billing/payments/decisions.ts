@@ -102,11 +102,8 @@ function splitStatedFee(draft: Draft, entry: EntryState): void {
 }
 
 export function tieEntry(draft: Draft, entry: EntryState, { id, account, cents, order }: Booking): void {
-  addRemark(draft, entry, {
-    type: 'tie',
-    payment: id,
-    order: order ?? inferEvent(draft, entry, account, cents),
-  });
+  const event = order ?? inferEvent(draft, entry, account, cents);
+  addRemark(draft, entry, { type: 'tie', payment: id, order: event });
   splitStatedFee(draft, entry);
 }
 

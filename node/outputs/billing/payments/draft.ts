@@ -1,10 +1,9 @@
 /** The records of one `billing pay`, before they are written. Each takes effect in the draft's ledger at once. */
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { validIban } from '../bank/identifiers.ts';
-import type { Books, Entry } from '../books/journal.ts';
+import type { Community, Entry } from '../books/journal.ts';
 import { applyRecord, buildLedger, type EntryState, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readIssuer } from '../books/parties.ts';
 import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
@@ -12,9 +11,7 @@ import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
 /** A member's part of a bank entry. */
 export type Share = Pick<Booking, 'account' | 'cents' | 'number' | 'order'>;
 
-export interface Draft {
-  readonly source: CommunitySource;
-  readonly books: Books;
+export interface Draft extends Community {
   readonly today: string;
   /** The community's bank accounts, now and on earlier invoices. */
   readonly ownIbans: ReadonlySet<string>;
@@ -27,11 +24,7 @@ export interface Draft {
   readonly warnings: string[];
 }
 
-export function openDraft({
-  source,
-  books,
-  nowMs,
-}: Pick<Draft, 'source' | 'books'> & { nowMs: number }): Draft {
+export function openDraft({ source, books, nowMs }: Community & { nowMs: number }): Draft {
   const ledger = buildLedger(books);
   const issuers = [readIssuer(source), ...[...ledger.documents.values()].map(({ issue }) => issue.issuer)];
 
@@ -81,14 +74,8 @@ export function addRemark(draft: Draft, { id }: EntryState, remark: Remark): voi
 }
 
 export function addShare(draft: Draft, { id: entry, date }: EntryState, share: Share): void {
-  addRecord(draft, {
-    type: 'booking',
-    id: findUnusedId(draft, `bank:${entry}`),
-    date,
-    ...share,
-    source: 'bank',
-    entry,
-  });
+  const id = findUnusedId(draft, `bank:${entry}`);
+  addRecord(draft, { type: 'booking', id, date, ...share, source: 'bank', entry });
 }
 
 /** Books what is left of an entry as the bank's fee. */

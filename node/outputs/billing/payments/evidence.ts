@@ -64,6 +64,10 @@ export function findCollective(draft: Draft, clues: Clues): { id: string; orders
 const usesAccount = ({ ibans }: Clues, { invoice }: Order): boolean =>
   ibans.includes(invoice.recipient.iban!);
 
+/** The invoice of one of the community's own suppliers can have the same number and amount. */
+const mayUseAccount = (clues: Clues, order: Order): boolean =>
+  clues.ibans.length === 0 || usesAccount(clues, order);
+
 /** The orders that an entry names or, if it names no invoice, those of its bank account. */
 const listNamedOrders = ({ orders }: Account, clues: Clues): Order[] =>
   orders.filter((order) =>
@@ -71,11 +75,10 @@ const listNamedOrders = ({ orders }: Account, clues: Clues): Order[] =>
   );
 
 function matchOrder(account: Account, clues: Clues): Share | undefined {
-  const { cents, date, isReturn, quoted, ibans } = clues;
+  const { cents, date, isReturn, quoted } = clues;
   const due = listNamedOrders(account, clues).filter(({ issue }) => date >= issue.dueDate);
 
-  // The invoice of one of the community's own suppliers can have the same number and amount.
-  const isOwn = (order: Order) => ibans.length === 0 || usesAccount(clues, order);
+  const isOwn = (order: Order) => mayUseAccount(clues, order);
 
   const executed = due.filter((order) => order.cents === cents && isOwn(order) && canConfirm(order, date));
   const confirmed = executed.findLast(isUnconfirmed) ?? executed.at(-1);
@@ -135,7 +138,7 @@ function suggestOrder(account: Account, clues: Clues): Order | undefined {
 
   return listNamedOrders(account, clues)
     .filter(({ issue }) => !isIncoming || clues.date >= issue.dueDate)
-    .filter((order) => clues.ibans.length === 0 || usesAccount(clues, order))
+    .filter((order) => mayUseAccount(clues, order))
     .findLast(
       (order) => (isUnconfirmed(order) && isNear(order.cents)) || (canReturn(order) && isNear(-order.cents)),
     );

@@ -138,8 +138,10 @@ function mayBeSame(item: NewEntry, payment: Booking): boolean {
   );
 }
 
-const describeRepeat = ({ ledger }: Draft, { account, date }: Booking): string =>
-  `the same amount of "${nameAccount(ledger, account)}" is booked on ${date}; this may be that payment`;
+const suspectRepeat = ({ ledger }: Draft, twin: Booking): Doubt => ({
+  reason: `the same amount of "${nameAccount(ledger, twin.account)}" is booked on ${twin.date}; this may be that payment`,
+  hint: ['same-as', deriveHandle(twin)],
+});
 
 const listOrderPayments = ({ ledger }: Draft, { invoice, cents }: Order): Booking[] =>
   ensureAccount(ledger, invoice.account).payments.filter((payment) => payment.cents === cents);
@@ -211,7 +213,7 @@ function assignEntry(item: NewEntry, readUntil: string | undefined): Doubt | nul
   }
 
   const twin = listEqualPayments(item).find((payment) => mayBeSame(item, payment));
-  if (twin) return { reason: describeRepeat(draft, twin), hint: ['same-as', deriveHandle(twin)] };
+  if (twin) return suspectRepeat(draft, twin);
 
   const verdict = judgeEntry(draft, entry, clues);
   if ('reason' in verdict) return describeUnissued(item) ?? verdict;
@@ -234,13 +236,9 @@ function listEntry(item: NewEntry, doubt: Doubt): void {
   const same = untied.find(({ date, source }) => date === entry.date && source === 'hand');
   const twin = untied.find((payment) => payment.source !== 'format-1' && mayBeSame(item, payment));
 
+  const shown = twin && !doubt.hint ? suspectRepeat(draft, twin) : doubt;
   if (same) tieEntry(draft, entry, same);
-  else if (twin && !doubt.hint)
-    addRemark(draft, entry, {
-      type: 'doubt',
-      doubt: { reason: describeRepeat(draft, twin), hint: ['same-as', deriveHandle(twin)] },
-    });
-  else addRemark(draft, entry, { type: 'doubt', doubt });
+  else addRemark(draft, entry, { type: 'doubt', doubt: shown });
 }
 
 /** Returns the statement's entries. Throws BILLING_FILE for a statement of another account. */

@@ -1,7 +1,7 @@
 /** Stores each bank entry once, although statements overlap and their formats describe it differently. */
 
 import { isSameCell } from '../../../inputs/tables/shown-numbers.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
 import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
@@ -75,9 +75,8 @@ function createUnhashedSearch(draft: Draft, { layout, transactions }: BankStatem
  * an entry that nothing was decided about. Returns the ids of the other entries, by the transaction that repeats each.
  */
 function resolveRereadRows(draft: Draft, statement: BankStatement): Map<BankTransaction, string> {
-  const byRow = new Map<string | undefined, EntryState[]>();
-  for (const entry of draft.ledger.entries.values())
-    if (entry.row !== undefined) getOrInsert(byRow, entry.row, () => []).push(entry);
+  const hashed = [...draft.ledger.entries.values()].filter(({ row }) => row !== undefined);
+  const byRow = groupBy(hashed, ({ row }) => row);
 
   const takeUnhashed = createUnhashedSearch(draft, statement);
   const kept = new Map<BankTransaction, string>();
@@ -118,10 +117,10 @@ export function storeEntries(
   const reread = resolveRereadRows(draft, statement);
   const known = [...reread.values()].map((id) => draft.ledger.entries.get(id)!);
 
-  const unpaired = new Map<string, EntryState[]>();
-  for (const entry of draft.ledger.entries.values())
-    if (!isFromChain(entry) && !known.includes(entry))
-      getOrInsert(unpaired, keyOf(draft, entry), () => []).push(entry);
+  const others = [...draft.ledger.entries.values()].filter(
+    (own) => !isFromChain(own) && !known.includes(own),
+  );
+  const unpaired = groupBy(others, (entry) => keyOf(draft, entry));
 
   // Banks' own references cannot pair entries: they differ between CAMT and CSV, and CSV often has none.
   const likenesses: ((stored: EntryState, read: BankTransaction) => boolean)[] = [

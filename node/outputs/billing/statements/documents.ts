@@ -1,10 +1,10 @@
 /** The files of a month: a printable page per bill, the bookkeeper's CSV and the record in JSON. */
 
-import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText } from '../../reports/format.ts';
 import { fieldList, number, pageStart, row, table, writeTableCss } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
+import { formatTable } from '../column-table.ts';
 import { finalSteps, spanText } from '../period.ts';
 import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';
 import { billFacts, billNotices, billRows, billTitle, dueText } from './wording.ts';
@@ -57,7 +57,7 @@ Chain <code>${escapeMarkup(genesisHash)}</code></small></p>
 
 function billsCsv({ month, currency, bills }: BilledMonth): string {
   const known = (cents: number | null) => (cents === null ? null : centsText(cents));
-  const columns: Record<string, (bill: Bill) => CsvCell> = {
+  return formatTable(bills, {
     number: (bill) => bill.number,
     month: () => month,
     member: (bill) => bill.member,
@@ -77,11 +77,7 @@ function billsCsv({ month, currency, bills }: BilledMonth): string {
     simulated: (bill) => bill.simulated,
     openingNanoEur: (bill) => bill.openingNanoEur,
     closingNanoEur: (bill) => bill.closingNanoEur,
-  };
-  return csvText(
-    Object.keys(columns),
-    bills.map((bill) => Object.values(columns).map((cell) => cell(bill))),
-  );
+  });
 }
 
 /** Text by file name. */
