@@ -9,9 +9,10 @@ export interface Drawing {
   readonly height: number;
   readonly title: string;
   readonly areas: readonly { readonly color: string; readonly boxes: readonly Box[] }[];
-  /** `y` is the baseline. */
-  readonly labels: readonly { text: string; x: number; y: number; anchor: 'start' | 'middle' | 'end' }[];
+  readonly labels: readonly Label[];
 }
+/** `y` is the baseline. */
+type Label = { text: string; x: number; y: number; anchor: 'start' | 'middle' | 'end' };
 type Box = readonly [x: number, y: number, width: number, height: number];
 
 export const LABEL_SIZE = 7;
@@ -86,18 +87,16 @@ export function dailyChart(
     );
   const ticks = [0, mostWh / 2, mostWh];
   const legend = { shared: width - 82, rest: width - 30 };
-  const dayLabels = days.flatMap((_, i) =>
-    days.length <= 10 || i % 5 === 0
-      ? [
-          {
-            text: String(firstDay + i),
-            x: left + (i + 0.5) * pitch,
-            y: height - 3,
-            anchor: 'middle' as const,
-          },
-        ]
-      : [],
-  );
+  const dayLabels = days
+    .map(
+      (_, i): Label => ({
+        text: String(firstDay + i),
+        x: left + (i + 0.5) * pitch,
+        y: height - 3,
+        anchor: 'middle',
+      }),
+    )
+    .filter((_, i) => days.length <= 10 || i % 5 === 0);
   return {
     width,
     height,
@@ -111,12 +110,9 @@ export function dailyChart(
       { text: title, x: 0, y: 9, anchor: 'start' },
       { text: speaker.say('shared'), x: legend.shared + 9, y: 9, anchor: 'start' },
       { text: speaker.say('rest'), x: legend.rest + 9, y: 9, anchor: 'start' },
-      ...ticks.map((wh) => ({
-        text: speaker.number(wh / 1000),
-        x: left - 3,
-        y: yOf(wh) + 2.5,
-        anchor: 'end' as const,
-      })),
+      ...ticks.map(
+        (wh): Label => ({ text: speaker.number(wh / 1000), x: left - 3, y: yOf(wh) + 2.5, anchor: 'end' }),
+      ),
       ...dayLabels,
     ],
   };

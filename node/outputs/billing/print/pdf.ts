@@ -65,12 +65,8 @@ function draw(doc: Doc, { areas, labels }: Drawing, x: number, y: number): void 
     doc.fill(color);
   }
   doc.restore();
-  for (const label of labels)
-    put(doc, label.text, x + label.x, y + label.y - 0.93 * LABEL_SIZE, {
-      ...SMALL,
-      size: LABEL_SIZE,
-      anchor: label.anchor,
-    });
+  for (const { text, anchor, ...at } of labels)
+    put(doc, text, x + at.x, y + at.y - 0.93 * LABEL_SIZE, { ...SMALL, size: LABEL_SIZE, anchor });
 }
 
 function namedValues(doc: Doc, fields: readonly Field[], x: number, top: number, width: number): number {
@@ -84,13 +80,8 @@ function namedValues(doc: Doc, fields: readonly Field[], x: number, top: number,
 function letterhead(doc: Doc, { issuer, recipient, facts }: InvoiceView): number {
   const lines = (texts: readonly string[], top: number, width: number, first: Style, other: Style) =>
     texts.reduce((y, text, i) => wrap(doc, text, LEFT, y, width, i === 0 ? first : other), top);
-  const below = lines(
-    issuer,
-    TOP,
-    WIDTH,
-    { size: 13, isBold: true, color: COLORS.shared },
-    { color: COLORS.muted },
-  );
+  const nameStyle = { size: 13, isBold: true, color: COLORS.shared };
+  const below = lines(issuer, TOP, WIDTH, nameStyle, { color: COLORS.muted });
   const top = Math.max(ADDRESS_TOP, below + 16);
   return Math.max(
     lines(recipient, top, 215, { size: 10, isBold: true }, { size: 10 }),
@@ -133,10 +124,8 @@ function tableRow(
 function dueBox(doc: Doc, { headline, text, fields, code }: InvoiceView['due'], below: number): number {
   const padding = 10;
   const width = WIDTH - 2 * padding - (code ? code.width + padding : 0);
-  const textHeight = [text, ...fields.map(({ value }) => value)].reduce(
-    (sum, line) => sum + heightOf(doc, line, width - 68) + 1,
-    0,
-  );
+  const lines = [text, ...fields.map(({ value }) => value)];
+  const textHeight = lines.reduce((sum, line) => sum + heightOf(doc, line, width - 68) + 1, 0);
   const top = place(doc, below, Math.max(textHeight + 45, code ? code.height + 16 : 0));
   let y = wrap(doc, headline, LEFT + padding, top + padding, width, { size: 13, isBold: true });
   y = wrap(doc, text, LEFT + padding, y + 3, width);
@@ -181,10 +170,8 @@ function numberPages(doc: Doc, { title, speaker }: InvoiceView): void {
   const pages = doc.bufferedPageRange().count;
   for (let page = 1; page <= pages; page++) {
     doc.switchToPage(page - 1);
-    put(doc, `${title} · ${speaker.say('page', { page, pages })}`, RIGHT, BOTTOM + 12, {
-      ...SMALL,
-      anchor: 'end',
-    });
+    const footer = `${title} · ${speaker.say('page', { page, pages })}`;
+    put(doc, footer, RIGHT, BOTTOM + 12, { ...SMALL, anchor: 'end' });
   }
 }
 

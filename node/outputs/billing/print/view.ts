@@ -80,11 +80,8 @@ function rowsOf(context: Context): TableRow[] {
     cells: [text, '', '', '', '', '', cents(amount)],
   });
   const carried = [
-    ...invoice.payments.map((payment) =>
-      amountRow(
-        say(payment.cents > 0 ? 'paymentIn' : 'paymentOut', { date: speaker.date(payment.date) }),
-        -payment.cents,
-      ),
+    ...invoice.payments.map(({ cents, date }) =>
+      amountRow(say(cents > 0 ? 'paymentIn' : 'paymentOut', { date: speaker.date(date) }), -cents),
     ),
     ...invoice.pending.map((order) =>
       amountRow(say(order.cents > 0 ? 'pendingDebit' : 'pendingPayout', order), -order.cents),
@@ -94,18 +91,14 @@ function rowsOf(context: Context): TableRow[] {
   if (writtenOffCents !== 0)
     carried.push(amountRow(say(invoice.showsReversal ? 'writeOffReversed' : 'writtenOff'), -writtenOffCents));
 
-  const hasHistory = carried.length > 0 || previousCents !== 0;
-  return [
+  const ofMonth = [
     ...lines.map((line) => lineRow(context, line)),
     { cells: [say('total'), '', '', ...sums, cents(invoice.totalCents)], isBold: true },
-    ...(hasHistory
-      ? [
-          amountRow(say('previous'), previousCents + writtenOffCents),
-          ...carried,
-          { ...amountRow(say('balance'), invoice.dueCents), isBold: true },
-        ]
-      : []),
   ];
+  if (carried.length === 0 && previousCents === 0) return ofMonth;
+
+  const balance = { ...amountRow(say('balance'), invoice.dueCents), isBold: true };
+  return [...ofMonth, amountRow(say('previous'), previousCents + writtenOffCents), ...carried, balance];
 }
 
 function tableNote({ issue, invoice, speaker: { say, money, number } }: Context): string {
@@ -133,17 +126,12 @@ const isSelfBilled = ({ issue, invoice }: Context): boolean =>
   issue.separatesVat === true && [...invoice.lines, ...invoice.deductions].some(isSaleLine);
 
 function titleOf(context: Context): string {
-  const {
-    invoice,
-    speaker: { say },
-  } = context;
+  const { invoice } = context;
+  const { say } = context.speaker;
   if (invoice.corrects) return say('correction');
   if (!isSelfBilled(context)) return say(invoice.totalCents < 0 ? 'creditNote' : 'invoice');
-  return say(
-    invoice.lines.some((line) => !isSaleLine(line) && line.netCents > 0)
-      ? 'invoiceAndSelfBilling'
-      : 'selfBilling',
-  );
+  const hasPurchases = invoice.lines.some((line) => !isSaleLine(line) && line.netCents > 0);
+  return say(hasPurchases ? 'invoiceAndSelfBilling' : 'selfBilling');
 }
 
 function meterText({ invoice, speaker: { date } }: Context, id: string): string {
@@ -183,17 +171,13 @@ function energyFields({ issue: { terms }, invoice, speaker }: Context): Field[] 
 
 function savingFields({ issue, invoice: { saving }, speaker: { say, money } }: Context): Field[] {
   if (saving === null) return [];
+
+  const { standAloneCents, supplierCents, cents } = saving;
   return present<Field>([
-    { name: say('standAlone'), value: money(saving.standAloneCents) },
-    issue.terms.model === 'own-suppliers' && {
-      name: say('supplierCost'),
-      value: money(saving.supplierCents),
-    },
-    {
-      name: say('communityCost'),
-      value: money(saving.standAloneCents - saving.supplierCents - saving.cents),
-    },
-    { name: say(saving.cents < 0 ? 'loss' : 'saving'), value: money(Math.abs(saving.cents)), isBold: true },
+    { name: say('standAlone'), value: money(standAloneCents) },
+    issue.terms.model === 'own-suppliers' && { name: say('supplierCost'), value: money(supplierCents) },
+    { name: say('communityCost'), value: money(standAloneCents - supplierCents - cents) },
+    { name: say(cents < 0 ? 'loss' : 'saving'), value: money(Math.abs(cents)), isBold: true },
   ]);
 }
 
@@ -244,11 +228,8 @@ function notesOf(context: Context): string[] {
 }
 
 /** Estimates from files are shared like readings. A chain's gaps are not. */
-function describeGaps({
-  issue,
-  invoice: { estimate },
-  speaker: { say, number, kwh },
-}: Context): string | null {
+function describeGaps({ issue, invoice: { estimate }, speaker }: Context): string | null {
+  const { say, number, kwh } = speaker;
   if (estimate === null) return null;
 
   const { stepMinutes = issue.terms.stepMinutes } = estimate;
@@ -269,16 +250,13 @@ function describeGaps({
 
 function noticesOf(context: Context): string[] {
   const { issue, invoice, speaker, isDraft } = context;
-  const { say } = speaker;
+  const { say, money } = speaker;
   const { corrects, isFinal } = invoice;
   return present<string>([
     isDraft && say('draftNotice'),
     corrects && say('corrects', { number: corrects }),
     ...(invoice.withdrawn ?? []).map(({ number, cents }) =>
-      say(cents > 0 ? 'debitWithdrawn' : 'payoutWithdrawn', {
-        number,
-        amount: speaker.money(Math.abs(cents)),
-      }),
+      say(cents > 0 ? 'debitWithdrawn' : 'payoutWithdrawn', { number, amount: money(Math.abs(cents)) }),
     ),
     isSelfBilled(context) && say('selfBillingNotice'),
     isFinal && !corrects && say('final', { date: speaker.date(invoice.to) }),
@@ -303,6 +281,7 @@ export function viewOf(issue: Issue, invoice: Invoice, { isDraft = false } = {})
   const context = { issue, invoice, speaker, isDraft };
   const { recipient, meters, settledBy } = invoice;
   const period = `${date(invoice.from)} – ${date(invoice.to)}`;
+  const hasDueDate = settledBy === 'transfer' || settledBy === 'debit' || settledBy === 'payout';
   return {
     language: invoice.language,
     speaker,
@@ -312,9 +291,7 @@ export function viewOf(issue: Issue, invoice: Invoice, { isDraft = false } = {})
     recipient: listAddressLines(recipient),
     facts: present<Field>([
       { name: say('issueDate'), value: date(issue.issueDate) },
-      settledBy !== 'nothing' &&
-        settledBy !== 'deferred' &&
-        settledBy !== 'credit' && { name: say('dueDate'), value: date(issue.dueDate) },
+      hasDueDate && { name: say('dueDate'), value: date(issue.dueDate) },
       { name: say('period'), value: period },
       memberField(invoice.memberNumber, invoice.member, speaker),
       recipient.vatId && { name: say('vatId'), value: recipient.vatId },

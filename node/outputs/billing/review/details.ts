@@ -58,8 +58,10 @@ export function reviewAccount(
   return [...changes, ...doubts];
 }
 
+const isSameMeter = (a: string, b: string): boolean => bareMeterKey(a) === bareMeterKey(b);
+
 const hasMeter = (invoice: Invoice | undefined, meter: string): boolean =>
-  invoice?.meters.some((own) => bareMeterKey(own) === bareMeterKey(meter)) ?? false;
+  invoice?.meters.some((own) => isSameMeter(own, meter)) ?? false;
 
 export function reviewMeters({ member, invoice, last }: Comparison, others: readonly Comparison[]): Change[] {
   const gained = invoice.meters
@@ -70,7 +72,7 @@ export function reviewMeters({ member, invoice, last }: Comparison, others: read
 
       // A move has a date. Without one, two entries may have been mixed up.
       const isDated =
-        member.meterDates?.some((own) => bareMeterKey(own.meter) === bareMeterKey(meter)) ||
+        member.meterDates?.some((own) => isSameMeter(own.meter, meter)) ||
         (last === undefined && member.joined !== undefined) ||
         owners.every((owner) => owner.member.left !== undefined);
       return labelChanges('meters', [`takes meter ${meter} from ${listNames(owners)}`], !isDated);
@@ -79,18 +81,12 @@ export function reviewMeters({ member, invoice, last }: Comparison, others: read
   // A meter that ended within the month before is no news.
   const hadEnded = (meter: string) =>
     last!.meterDates?.some(
-      (own) =>
-        bareMeterKey(own.meter) === bareMeterKey(meter) && own.to !== undefined && own.to < invoice.from,
+      (own) => isSameMeter(own.meter, meter) && own.to !== undefined && own.to < invoice.from,
     );
-  const lost = (last?.meters ?? []).filter((meter) => !hasMeter(invoice, meter) && !hadEnded(meter));
-
-  return [
-    ...gained,
-    ...labelChanges(
-      'meters',
-      lost.map((meter) => `no longer has meter ${meter}`),
-    ),
-  ];
+  const lost = (last?.meters ?? [])
+    .filter((meter) => !hasMeter(invoice, meter) && !hadEnded(meter))
+    .map((meter) => `no longer has meter ${meter}`);
+  return [...gained, ...labelChanges('meters', lost)];
 }
 
 const describeCharges = (invoice: Invoice | undefined): string[] =>

@@ -1,5 +1,6 @@
 /** Energy and amounts that neither the season nor a holiday explains. */
 
+import { upperRankQuantile } from '../../../platform/util/statistics.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { centsText } from '../cents.ts';
@@ -29,9 +30,6 @@ const JUMP_FACTOR = 1.8;
 /** A newcomer's amount is unusual at this multiple of the largest other one. */
 const NEWCOMER_FACTOR = 10;
 
-const findQuantile = (values: readonly number[], share: number): number | undefined =>
-  values.toSorted((a, b) => a - b)[Math.floor(share * values.length)];
-
 /** By which factor two positive values differ, either way. */
 const measureGap = (a: number, b: number): number => Math.max(a / b, b / a);
 
@@ -39,9 +37,13 @@ const listDays = ({ days }: Invoice, channel: number): number[] => days.map((day
 
 /** One of the month's highest days, which three weeks of absence or clouds leave as it is. */
 const findFullDayWh = (invoice: Invoice, channel: number): number =>
-  findQuantile(listDays(invoice, channel), 0.85)!;
+  upperRankQuantile(listDays(invoice, channel), 0.85);
 
 const listRegularLines = ({ lines }: Invoice) => lines.filter(({ kind }) => kind !== 'charge');
+
+/** Purchases and sales are added, because their difference can be near zero. */
+const sumTurnoverCents = (invoice: Invoice): number =>
+  sumBy(listRegularLines(invoice), ({ netCents }) => Math.abs(netCents));
 
 const QUANTITIES: readonly Quantity[] = [
   {
@@ -60,12 +62,7 @@ const QUANTITIES: readonly Quantity[] = [
   },
   {
     name: 'amount',
-    // Purchases and sales are added, because their difference can be near zero.
-    level: (invoice) =>
-      Math.max(
-        50,
-        sumBy(listRegularLines(invoice), ({ netCents }) => Math.abs(netCents)) / invoice.days.length,
-      ),
+    level: (invoice) => Math.max(50, sumTurnoverCents(invoice) / invoice.days.length),
     total: (invoice) => centsText(grossCents(listRegularLines(invoice))),
     factor: 4,
   },
@@ -135,7 +132,7 @@ function compareLevels({ name, channel, level, total, factor }: Quantity, all: r
     const peers = [...ratios]
       .filter(([other, moved]) => other !== own && moved !== 1)
       .map(([, moved]) => moved);
-    const trend = peers.length < 2 ? 1 : findQuantile(peers, 0.5)!;
+    const trend = peers.length < 2 ? 1 : upperRankQuantile(peers, 0.5);
     const isOrdinary =
       measureGap(ratio, 1) < factor ||
       (measureGap(trend, 1) < factor && measureGap(ratio, trend) < JUMP_FACTOR) ||

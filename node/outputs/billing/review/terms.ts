@@ -86,10 +86,8 @@ export function reviewSupplyVat(
 ): Change[] {
   if (last === undefined || invoice.exportWh === 0) return [];
 
-  const [oldBps, bps] = [
-    supplyVatOn(lastIssue.terms, last, last.to),
-    supplyVatOn(issue.terms, invoice, invoice.to),
-  ];
+  const oldBps = supplyVatOn(lastIssue.terms, last, last.to);
+  const bps = supplyVatOn(issue.terms, invoice, invoice.to);
   if (oldBps === bps) return [];
 
   return labelChanges('terms', [

@@ -83,19 +83,16 @@ function linesOf(period: Period, account: Activity, genesisRoot: string): BillLi
   return Object.entries(GROUP_OF).flatMap(([kind, group]) => {
     const total = totals.kinds.find((row) => row.kind === kind);
     if (total === undefined) return [];
-    const common = {
-      group,
-      text: STORED_TEXTS.get(total.kind) ?? kindText(total.kind),
-      energyWh: total.energyWh,
-    };
+    const text = STORED_TEXTS.get(total.kind) ?? kindText(total.kind);
+    const common = { group, text, energyWh: total.energyWh };
     const single = postings.filter((line) => line.kind === kind && line.step < untilStep);
     if (single.length === 0)
       return [{ ...common, note: '', cents: centsOf(total.amountNanoEur, period.currency) }];
     return single.map((line) => ({
       ...common,
-      ...(clearings.some(({ hash }) => hash === line.posting!.reference) && {
-        text: 'cleared against the invoice',
-      }),
+      text: clearings.some(({ hash }) => hash === line.posting!.reference)
+        ? 'cleared against the invoice'
+        : text,
       note: postingNote(period, line),
       cents: centsOf(line.amountNanoEur, period.currency),
     }));

@@ -8,10 +8,10 @@ import { monthOutcome } from './outcome.ts';
 
 /** The final steps of a month in the form of `prosumer_getStatement`, without its line limit. */
 export async function itemisedStatement(client: Caller, period: Period, id: string): Promise<Statement> {
-  const { fromStep, untilStep } = finalSteps(period);
+  const steps = finalSteps(period);
+  const { fromStep, untilStep } = steps;
   const { accounts, genesisRoot, asOf } = await readActivity(client, {
-    fromStep,
-    untilStep,
+    ...steps,
     member: id,
     detail: 'lines',
   });
@@ -26,7 +26,7 @@ export async function itemisedStatement(client: Caller, period: Period, id: stri
     currency,
     fromStep,
     toStep: untilStep - 1,
-    outcome: monthOutcome(genesisRoot, accounts[0]!, { fromStep, untilStep }).outcome,
+    outcome: monthOutcome(genesisRoot, accounts[0]!, steps).outcome,
     openingNanoEur: fromStep === 0 ? '0' : balancesOf(accounts[0]!).openingNanoEur,
     laterNanoEur,
     balanceNanoEur,

@@ -5,9 +5,7 @@ import {
   type Span,
   settledIn,
 } from '../../../chain/accounting/corrections.ts';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-
-type Activity = Result<'billing_getActivity'>['items'][number];
+import type { Activity } from '../activity.ts';
 
 /** As `settledIn`, for an account. */
 export const bookedFor = (hashOf: (reference: string) => string, account: Activity, span: Span) =>
