@@ -33,7 +33,6 @@ export function notFinal(period: Period): WattmeshError {
   return billingError(
     'BILLING_NOT_FINAL',
     `${month} is not final: final blocks have settled ${settled}`,
-
     'repeat this once the chain has settled the whole month; see its step and finality with: wattmesh status',
   );
 }

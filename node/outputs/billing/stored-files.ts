@@ -29,10 +29,14 @@ export function readStoredJson<T>(
   }
 }
 
-/** Writes a file that only its owner can read, and creates its folder. */
-export function writePrivateFile(path: string, content: string | Uint8Array): void {
-  mkdirSync(dirname(path), { recursive: true });
+/** Writes a file that only its owner can read. Its folder must exist. */
+export const writePrivateFile = (path: string, content: string | Uint8Array): void =>
   writeFileAtomic(path, content, { mode: 0o600 });
+
+/** As `writePrivateFile`, but creates the folder. Not for a staged folder, whose loss must be noticed. */
+export function storePrivateFile(path: string, content: string | Uint8Array): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writePrivateFile(path, content);
 }
 
 /** Creates a folder whole or not at all. False if it exists. */

@@ -165,8 +165,12 @@ function addReturn(transaction: BankTransaction, nodes: readonly Node[], entry: 
 }
 
 /** The transactions of a collective entry; null unless they add up to it, as stated or with their charges. */
-function splitEntry(entry: Node, date: string, cents: number): BankTransaction[] | null {
-  const details = all(entry, 'NtryDtls/TxDtls');
+function splitEntry(
+  entry: Node,
+  details: readonly Node[],
+  date: string,
+  cents: number,
+): BankTransaction[] | null {
   const stated = details.flatMap((part) => {
     const own = amountOf(part, entry);
     return own === null ? [] : [{ date, ...own, ...describe(part) }];
@@ -187,7 +191,7 @@ function readEntry(entry: Node): Omit<CamtEntry, 'account' | 'rank'> {
   const head = { date, cents: amount.cents, reference: texts(entry, 'AcctSvcrRef')[0] };
 
   const details = all(entry, 'NtryDtls/TxDtls');
-  const parts = details.length > 1 ? splitEntry(entry, date, amount.cents) : null;
+  const parts = details.length > 1 ? splitEntry(entry, details, date, amount.cents) : null;
   if (parts !== null) return { ...head, transactions: parts };
 
   const only = details.length === 1 ? details[0]! : '';

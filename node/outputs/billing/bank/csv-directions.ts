@@ -220,7 +220,6 @@ export function checkReturns(table: BankTable, all: readonly Row[], options: Ban
   if (listColumns(table, rows).some(isMarkedIn)) return;
 
   const columns = listPositions(rows);
-
   const headings = columns.map((column) => wordsOf(textAt(table.header, column)));
   const notes = columns.filter((_, i) => {
     const heading = headings[i]!;

@@ -216,6 +216,7 @@ function askForColumns({ rows }: Grid, options: BankOptions): TableError {
 export function findBankTable(grid: Grid, options: BankOptions): BankTable {
   const table = findWithHeader(grid, options) ?? findWithoutHeader(grid, options);
   if (table === null) throw askForColumns(grid, options);
+
   // Only Livebank's last column runs on by design.
   const runsOn = grid.separator !== ',' && wordsOf(String(table.header.cells.at(-1))) === 'umsatztext';
   if (!runsOn) refuseWideRows(table.below, table.header);

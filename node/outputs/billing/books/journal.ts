@@ -1,3 +1,7 @@
+/**
+ * The books: an append-only journal in `DIR/journal/`. One rename creates an entry whole and fails if its number is
+ * taken, so neither a crash nor a concurrent command can repeat or skip an invoice number.
+ */
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';

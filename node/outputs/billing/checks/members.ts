@@ -235,6 +235,7 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
     const [account, last] = [ensureAccount(ledger, key), invoicesOf(billed, member).at(-1)];
     const isAwaited = account.documents.length === 0 && left >= issue.month;
     if (isAwaited || Math.round(openingBalance * 100) === fileOpeningCents(account)) return unbilled;
+
     const message = `the books have an opening balance of ${centsText(fileOpeningCents(account))} for "${name}", not ${openingBalance.toFixed(2)}`;
     const otherwise = 'it needs an invoice; settle the balance of a former member in your old books';
     return [...unbilled, warn(message, last?.to.slice(0, 7), otherwise)];

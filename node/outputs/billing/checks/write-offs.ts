@@ -34,8 +34,10 @@ function describeRepair(request: IssueRequest, key: string, account: Account, ri
 
 export function listWriteOffWarnings(request: IssueRequest): string[] {
   const { books } = request;
-  if (!listRecords(books.entries).some((own) => own.type === 'booking' && own.source === 'write-off'))
-    return [];
+  const hasWriteOff = listRecords(books.entries).some(
+    (record) => record.type === 'booking' && record.source === 'write-off',
+  );
+  if (!hasWriteOff) return [];
 
   const right = buildLedger(books, { derivesReversals: true });
   return [...buildLedger(books).accounts].flatMap(([key, account]) => {

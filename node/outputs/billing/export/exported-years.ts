@@ -5,7 +5,7 @@ import { listOf } from '../../../inputs/tables/table.ts';
 import type { Community } from '../books/journal.ts';
 import { buildLedger, nameAccount } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
-import { listFiles, writePrivateFile } from '../stored-files.ts';
+import { listFiles, storePrivateFile } from '../stored-files.ts';
 import { collectYear, type Year } from './year.ts';
 
 const balanceLines = ({ members }: Year): string[] =>
@@ -14,7 +14,7 @@ const balanceLines = ({ members }: Year): string[] =>
     .map(({ account, closingCents }) => `${centsText(closingCents)} ${account}`);
 
 export function rememberExport(dir: string, year: Year): void {
-  writePrivateFile(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'));
+  storePrivateFile(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'));
 }
 
 export function changedYearWarnings(request: Community): string[] {

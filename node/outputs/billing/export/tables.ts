@@ -1,3 +1,4 @@
+/** A year's CSV files. Each column of amounts can be added up. */
 import { groupBy } from '../../../platform/util/maps.ts';
 import { centsText, sumCents } from '../cents.ts';
 import { formatTable } from '../column-table.ts';

@@ -61,7 +61,6 @@ export function requireBookable(
   throw billingError(
     'BILLING_MISMATCH',
     `${unknownBookingText(unknown.settled)}; booking only these files may undo it`,
-
     'copy billing/final from the regulator who booked it, or give those files too and add --supersede',
   );
 }
@@ -77,7 +76,6 @@ export async function requireNoPendingPostings(client: Client): Promise<void> {
     throw billingError(
       'BILLING_PENDING',
       "earlier postings wait behind a gap in the regulator's numbers; nothing was booked",
-
       'finish a partly signed action with "wattmesh regulator cosign FILE", or fill the gap with any action: "wattmesh regulator lift MEMBER" changes nothing for a member who faces no suspension or expulsion. Repeat the command after the next block',
     );
   }

@@ -1,10 +1,11 @@
+/** Keeps a node's answers about final blocks on disk, so that a month's commands execute its blocks only once. */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
 import { VERSION } from '../../../platform/util/version.ts';
-import { sha256, writePrivateFile } from '../stored-files.ts';
+import { sha256, storePrivateFile } from '../stored-files.ts';
 import type { Client } from './chain-month.ts';
 
 type Page = Result<'billing_getSteps' | 'billing_getActivity'>;
@@ -32,7 +33,7 @@ function removeOldest(dir: string): void {
 }
 
 function writePage(path: string, page: Page): void {
-  writePrivateFile(path, gzipSync(JSON.stringify(page)));
+  storePrivateFile(path, gzipSync(JSON.stringify(page)));
   removeOldest(dirname(path));
 }
 

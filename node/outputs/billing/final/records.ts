@@ -1,3 +1,4 @@
+/** The official data of each settlement that a node's operator signed, in `final/YYYY-MM/` of the billing folder. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -17,7 +18,7 @@ import { billingError } from '../errors.ts';
 import type { MonthPricing } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import type { Period } from '../period.ts';
-import { listFiles, readStoredJson, sha256, writePrivateFile } from '../stored-files.ts';
+import { listFiles, readStoredJson, sha256, storePrivateFile } from '../stored-files.ts';
 import { parseCheck } from './member-check.ts';
 
 const values = () => z.array(z.int().nullable());
@@ -172,7 +173,7 @@ export function readClosing(billingDir: string | null, month: string, root: stri
 }
 
 export function writeClosing(billingDir: string, month: string, root: string | null, closing: Closing): void {
-  writePrivateFile(closingPath(billingDir, month), storedText({ root, closing }));
+  storePrivateFile(closingPath(billingDir, month), storedText({ root, closing }));
 }
 
 /** The checksum guards the terms, as in the journal. */
@@ -193,5 +194,5 @@ export function readPricing(billingDir: string | null, month: string): MonthPric
 
 export function writePricing(billingDir: string, { month, terms, invoices }: Issue): void {
   const supplyVat = invoices.map(({ account, supplyVatBps }) => ({ account, supplyVatBps }));
-  writePrivateFile(pricingPath(billingDir, month), storedText({ terms, supplyVat }));
+  storePrivateFile(pricingPath(billingDir, month), storedText({ terms, supplyVat }));
 }

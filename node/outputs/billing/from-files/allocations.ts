@@ -177,7 +177,10 @@ function checkSide(
 }
 
 /** `unbilled` are the downloads of meters that belong to no member. */
-export function findImpossibleAllocations(month: BilledMonth, unbilled: readonly Omit<Flow, 'span'>[]) {
+export function findImpossibleAllocations(
+  month: BilledMonth,
+  unbilled: readonly Omit<Flow, 'span'>[],
+): ImpossibleAllocation[] {
   const outside = unbilled.flatMap((flow) => (flow.series ? { ...flow, span: periodOf(flow.series) } : []));
   return SIDES.flatMap((side) => checkSide(side, month, outside));
 }

@@ -124,6 +124,7 @@ export function findChange(request: IssueRequest, data: MonthData, read: ReadTot
     const totals = tryReading(() => read(own));
     if (totals === undefined) continue;
     if (totals.root === closedRoot) return undefined;
+
     const pricesNew = () => request.reprice && pricesNewEnergy(request, data.totals, billed);
     if (hasBilledAmounts(own, totals, billed) && !pricesNew()) return undefined;
     compared = { request: own, totals };

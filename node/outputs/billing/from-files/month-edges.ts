@@ -70,7 +70,11 @@ function warnOfNextMonth(request: IssueRequest, month: string, closing: readonly
   ];
 }
 
-export function checkEdges(request: IssueRequest, billed: BilledMonth, recalculate: Recalculate) {
+export function checkEdges(
+  request: IssueRequest,
+  billed: BilledMonth,
+  recalculate: Recalculate,
+): MonthEdges & { closingReadings: ClosingReading[] } {
   const { month } = billed;
   const previous = addMonths(month, -1);
   const closed = listIssues(request.books, previous).at(-1);

@@ -6,7 +6,7 @@ import { type Order, orderState } from '../books/account.ts';
 import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger, type Ledger } from '../books/ledger.ts';
 import type { Issue } from '../model/invoice.ts';
-import { writePrivateFile } from '../stored-files.ts';
+import { storePrivateFile, writePrivateFile } from '../stored-files.ts';
 import { issueFolder, SEPA_FILES } from './documents.ts';
 
 /** The other documents stay in the issue, because the file's id names the first of them. */
@@ -66,7 +66,7 @@ export function updateBankFiles(books: Books): string[] {
   for (const { path } of outdated) rmSync(path, { force: true });
 
   for (const { id, issue, kind } of touched)
-    if (!existsSync(locateOriginal(id))) writePrivateFile(locateOriginal(id), sepaFile(issue, kind)!);
+    if (!existsSync(locateOriginal(id))) storePrivateFile(locateOriginal(id), sepaFile(issue, kind)!);
 
   return outdated.map(({ path, text, standing }) => {
     if (text === null) return `Removed ${path}: its orders are withdrawn.`;

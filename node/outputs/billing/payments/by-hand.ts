@@ -95,6 +95,7 @@ function findRepeated(
   const isOwed = openDemandCents(listOpenItems(account).items, number) / cents >= 1;
   if (isOwed && isDated) return undefined;
   if (!isOwed && !isDated) return earlier;
+
   const remedy = `${suggestBookedDay(earlier)}; if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`;
   refuseDuplicate(ledger, `${number} has a payment`, earlier, remedy);
 }

@@ -1,3 +1,4 @@
+/** Books a bank statement: stores its entries, ties those whose money is in the books, and assigns or lists the rest. */
 import type { BankStatement } from '../bank/transaction.ts';
 import { findConfirmation, findEvent, isUnconfirmed, type Order } from '../books/account.ts';
 import { findLastNumber } from '../books/journal.ts';

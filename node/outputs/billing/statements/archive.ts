@@ -1,6 +1,6 @@
 /** The folder of closed months. A month is closed once its subfolder exists; one rename creates it whole. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { nanoEur } from '../../../daemon/rpc/schema/common.ts';
@@ -22,6 +22,7 @@ const ClosedMonth = z.object({
 export function readClosed(root: string, { month, genesisHash }: Pick<Period, 'month' | 'genesisHash'>) {
   const folder = join(root, month);
   if (!existsSync(folder)) return null;
+
   const remedy = `restore it, or move ${folder} away and close that month again: the amounts will be the same`;
   const record = readStoredJson(join(folder, RECORD_FILE), 'missing or damaged', remedy, ClosedMonth.parse);
   if (record.genesisHash === genesisHash && record.month === month) return record;
@@ -82,6 +83,7 @@ export async function writeClosed(root: string, billed: BilledMonth): Promise<bo
 /** Returns the folder of the drafts, which is never that of a closed month. */
 export function writeDrafts(root: string, billed: BilledMonth): string {
   const folder = join(root, `${billed.month}-preview`);
+  mkdirSync(folder, { recursive: true });
   writeFiles(folder, monthFiles(billed, { isDraft: true }));
   return folder;
 }
