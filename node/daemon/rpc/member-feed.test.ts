@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { createClient } from '../../library/client.ts';
+import { createMemberSender } from './member-feed.ts';
 import { loadReadKey, replaceReadKey } from './read-key.ts';
 import { fakeMemberFeed } from './testing/member-feed.ts';
 import { startTestServer } from './testing/server.ts';
@@ -46,6 +47,24 @@ it('queues nothing for a subscriber that stops reading, and sends it a snapshot 
   const { seq, dropped, data } = events().at(-1);
   expect([data.snapshot, seq, dropped]).toEqual([true, CHANGES, CHANGES + 1 - events().length]);
   expect(dropped).toBeGreaterThan(CHANGES / 2);
+});
+
+it('sends a snapshot after a single missed change', async () => {
+  const sent = [];
+  const listener = createMemberSender(async (data, missed) => void sent.push([data, missed]));
+  const update = (version) => ({
+    version,
+    changes: `change ${version}`,
+    getSnapshot: () => `all ${version}`,
+  });
+
+  await Promise.all([0, 1, 2].map((version) => listener(update(version))));
+  await listener(update(3));
+  expect(sent).toEqual([
+    ['all 0', 0],
+    ['all 2', 1],
+    ['change 3', 0],
+  ]);
 });
 
 it('sends nothing more once the read key is replaced', async () => {

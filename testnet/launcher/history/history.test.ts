@@ -283,6 +283,14 @@ describe('a loser whose database was damaged', () => {
     ]);
   });
 
+  it('of 0.11.0 has no final orphan because its next tip is one block higher', () => {
+    const net = createLoss();
+    net.tip(['n03'], 60, 'a', 61, 60);
+    removeHashes(net);
+
+    expect(listTypes(net, ORPHAN)).toEqual(['mined n03']);
+  });
+
   it('is not a node that restarts for a deep fork', () => {
     const net = createFolder();
     net.tip(['n03'], 42, 'b', 60, 40);

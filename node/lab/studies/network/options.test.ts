@@ -50,6 +50,7 @@ it.each([
     { miners: [40], blocks: 20_000, delayMs: [10_000] },
     'too large',
   ],
+  [{ blocks: 10, seeds: 500, delayMs: [4000] }, { blocks: 10, seeds: 500, delayMs: [8000] }, 'too large'],
   [{ miners: [100], delayMs: [1000] }, { miners: [100], delayMs: [1000], topology: ['ring'] }, 'too large'],
   [
     { hashShares: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], blocks: 10, seeds: 1000 },
