@@ -1,7 +1,8 @@
 /** Compares the sheet of a meter export that is read with the workbook's other sheets. */
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { type Grid, TableError } from '../tables/table.ts';
+import { attempt, type Grid, TableError } from '../tables/table.ts';
 import { describeUnreadSheets } from '../tables/unread.ts';
+import { isFeed } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 
 const isCoarse = ({ timeline: { startMs, endMs } }: Column): boolean =>
@@ -9,13 +10,12 @@ const isCoarse = ({ timeline: { startMs, endMs } }: Column): boolean =>
 
 /** Whether `fine` has energy of the same direction and time as `coarse`, in short intervals. */
 function refines(fine: Column, coarse: Column): boolean {
-  const isOutgoing = ({ role }: Column) => role === 'export' || role === 'pv';
   const { startMs, endMs } = coarse.timeline;
   const [fromMs, toMs] = [Math.min(startMs[0]!, startMs.at(-1)!), Math.max(endMs[0]!, endMs.at(-1)!)];
 
   return (
     ![fine.role, coarse.role].includes('other') &&
-    isOutgoing(fine) === isOutgoing(coarse) &&
+    isFeed(fine) === isFeed(coarse) &&
     !isCoarse(fine) &&
     fine.timeline.startMs.some((ms) => ms >= fromMs && ms < toMs)
   );
@@ -34,13 +34,10 @@ export function compareSheets(
   parseSheet: (name: string) => ProfileFile,
 ): ProfileFile {
   const isFiner = (name: string) => {
-    try {
-      return parseSheet(name).columns.some((fine) => file.columns.some((own) => refines(fine, own)));
-    } catch (error) {
-      // The notice names a sheet that cannot be read.
-      if (error instanceof TableError) return false;
-      throw error;
-    }
+    // The notice names a sheet that cannot be read.
+    const other = attempt(() => parseSheet(name));
+    if (other instanceof TableError) return false;
+    return other.columns.some((fine) => file.columns.some((own) => refines(fine, own)));
   };
   const finer = file.columns.every(isCoarse) ? listRivalSheets(grid).find(isFiner) : undefined;
 

@@ -84,16 +84,11 @@ export function csvGrid(source: string, encoding: string, isHeading?: (cell: str
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause;
     const records = splitQuotedLines(text, separator);
-    if (records !== null) {
-      rows.length = 0;
-      for (const [i, cells] of records.entries()) addRow(i + 1, cells);
-      return grid;
-    }
-    throw new TableError(
-      Number(cause.lines),
-      `invalid CSV: ${cleanText(cause.message)}`,
-      'check the quotation marks',
-    );
+    const problem = `invalid CSV: ${cleanText(cause.message)}`;
+    if (records === null) throw new TableError(Number(cause.lines), problem, 'check the quotation marks');
+
+    rows.length = 0;
+    for (const [i, cells] of records.entries()) addRow(i + 1, cells);
   }
   return grid;
 }

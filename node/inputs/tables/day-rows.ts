@@ -109,9 +109,10 @@ function findNumberedHeader(row: Row, grid: Grid): DayHeader | undefined {
 /** The columns that say whose day a row is. Figures for the whole day must not be repeated in each interval. */
 function findKeyColumns({ row, slots }: DayHeader, days: readonly Row[]): number[] {
   const [first, last] = [Math.min(...slots[0]!.columns), Math.max(...slots.at(-1)!.columns)];
+  const dated = days.filter(({ cells }) => cells.some(isDated));
   return [...row.cells.keys()].filter((column) => {
     if (column >= first && column <= last) return false;
-    const numbers = days.map((day) => textAt(day, column)).filter(isNumeric);
+    const numbers = dated.map((day) => textAt(day, column)).filter(isNumeric);
     const isTotal = /total|\bsum|gesamt|\b[km]?wh?\b/.test(wordsOf(textAt(row, column)));
     const id = column < first && !isTotal ? /^\d+$|E\+/ : /^\d{8,}$/;
     return numbers.every((text) => id.test(text));
@@ -130,15 +131,10 @@ export function dayRowsToTimes(grid: Grid): Grid {
   const { slots, names } = header;
   const nameDay = ({ cells }: Row) => cells.slice(0, slots[0]!.columns[0]).join();
   const days = grid.rows.filter((row) => row.line > header.row.line && nameDay(row) !== nameDay(header.row));
-  const keyColumns = findKeyColumns(
-    header,
-    days.filter(({ cells }) => cells.some(isDated)),
-  );
+  const keyColumns = findKeyColumns(header, days);
   const pickKeys = (row: Row) => keyColumns.map((column) => textAt(row, column));
-  checkGridSize(
-    days.length * slots.length,
-    days.length * slots.length * (keyColumns.length + names.length - 2),
-  );
+  const rowCount = days.length * slots.length;
+  checkGridSize(rowCount, rowCount * (keyColumns.length + names.length - 2));
 
   const expand = (row: Row, fromMs = 0, toMs = Number.POSITIVE_INFINITY): Row[] => {
     const keys = pickKeys(row);

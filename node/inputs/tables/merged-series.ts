@@ -2,7 +2,7 @@
 import { isSummaryRow } from './layout.ts';
 import { fillMerged } from './merged-cells.ts';
 import { isMissing, isNumeric } from './numbers.ts';
-import { type Cell, type Grid, type Row, textAt } from './table.ts';
+import { type Cell, type Grid, listFilled, type Row, textAt } from './table.ts';
 import { isDated, parseTimeCell } from './timestamps.ts';
 
 const isFigure = (cell: Cell): boolean =>
@@ -12,10 +12,8 @@ const isFigure = (cell: Cell): boolean =>
 function isSubtotal(row: Row, first: Row): boolean {
   if (row.cells.some(parseTimeCell) || !isSummaryRow(row)) return false;
 
-  const above = textAt(
-    first,
-    row.cells.findIndex((cell) => cell !== ''),
-  );
+  const labelColumn = row.cells.findIndex((cell) => cell !== '');
+  const above = textAt(first, labelColumn);
   return above === '' || isFigure(above);
 }
 
@@ -23,7 +21,7 @@ function isSubtotal(row: Row, first: Row): boolean {
 function isDataRow(row: Row, first: Row): boolean {
   if (!row.cells.some(isDated) && !first.cells.some(isFigure)) return false;
 
-  const filled = row.cells.filter((cell) => cell !== '');
+  const filled = listFilled(row);
   const isGap = () => filled.some((cell) => isMissing(String(cell))) && first.cells.some(isDated);
   return (filled.some(isFigure) || isGap()) && !isSubtotal(row, first);
 }

@@ -123,10 +123,10 @@ function createRowCollector() {
       [cells, column, line] = [[], 0, line + repeats];
     },
 
-    endSheet(): { rows: Row[]; ranges: MergedRange[] } {
+    endSheet(name: string, isVisible: boolean): Sheet {
       const ended = { rows, ranges };
       [rows, ranges, line] = [[], [], 1];
-      return ended;
+      return { name, isVisible, readRows: () => markMerged(ended.rows, ended.ranges) };
     },
   };
 }
@@ -157,13 +157,8 @@ export function listOpenSheets(zip: Zip): Sheet[] {
     else if (name === 'table-properties' && attributes.display === 'false')
       hiddenStyles.add(parent?.attributes.name);
     else if (name === 'table') {
-      const { rows, ranges } = collector.endSheet();
       const isVisible = !hiddenStyles.has(attributes['style-name']);
-      sheets.push({
-        name: cleanText(attributes.name ?? ''),
-        isVisible,
-        readRows: () => markMerged(rows, ranges),
-      });
+      sheets.push(collector.endSheet(cleanText(attributes.name ?? ''), isVisible));
     }
   });
 

@@ -88,6 +88,16 @@ export class TableError extends Error {
   }
 }
 
+/** The result of `read`, or the fault that it found in the file. */
+export function attempt<T>(read: () => T): T | TableError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof TableError) return error;
+    throw error;
+  }
+}
+
 export const tooLarge = (limit: string, remedy = 'export a shorter period'): TableError =>
   new TableError(0, `the file is too large: its size is more than ${limit}`, remedy);
 
@@ -107,6 +117,7 @@ export function checkRowWidth(row: Row, header: Row): void {
 }
 
 export const textAt = (row: Row, column: number): string => String(row.cells[column] ?? '');
+export const listFilled = ({ cells }: Row): Cell[] => cells.filter((cell) => cell !== '');
 
 /** Longer text cannot be a name, date or number; truncating it bounds the cost of pattern matching. */
 const MAX_CELL_LENGTH = 500;

@@ -217,15 +217,9 @@ function describeRepairs(rows: readonly Row[]): string[] {
   ];
 }
 
-function checkTimeZone(given: TimeOptions): void {
-  if (given.timeZone !== undefined && !isTimeZone(given.timeZone)) {
-    throw new TableError(
-      0,
-      `"${given.timeZone}" is not a time zone`,
-      'give a name such as Europe/Rome',
-      'timeZone',
-    );
-  }
+export function checkTimeZone(name: string | undefined): void {
+  if (name !== undefined && !isTimeZone(name))
+    throw new TableError(0, `"${name}" is not a time zone`, 'give a name such as Europe/Rome', 'timeZone');
 }
 
 /**
@@ -239,7 +233,7 @@ export function readTimeAxis(
   usual: TimeOptions = {},
   warnOfOrder?: (message: string) => void,
 ): TimeAxis {
-  checkTimeZone(given);
+  checkTimeZone(given.timeZone);
 
   const { rows } = table;
   const cells = readCells(table, columns);

@@ -34,18 +34,11 @@ const MAX_JOINED_CELLS = 6;
 const MAX_LENGTH = 100;
 const MAX_WILDCARDS = 3;
 
-function writeTime({
-  year = '',
-  month = '',
-  day = '',
-  hour,
-  minute = '',
-  second = '',
-  half = '',
-  offset = '',
-  unix,
-}: Fields): string {
-  if (unix !== undefined) return new Date(Number(unix.slice(0, 10)) * 1000).toISOString();
+const wrongFormat = (problem: string): TableError => new TableError(0, problem, EXAMPLE, 'timeFormat');
+
+function writeTime(fields: Fields): string {
+  const { year = '', month = '', day = '', hour, minute = '', second = '', half = '', offset = '' } = fields;
+  if (fields.unix !== undefined) return new Date(Number(fields.unix.slice(0, 10)) * 1000).toISOString();
 
   const pad = (digits: string | number) => String(digits).padStart(2, '0');
   const date = `${year.padStart(4, '20')}-${pad(/\d/.test(month) ? month : findMonth(month))}-${pad(day)}`;
@@ -72,20 +65,15 @@ function compileFormat(format: string): (text: string) => string | undefined {
 
   const absent = (['year', 'month', 'day'] as const).find((field) => !fields.includes(field));
   if (absent !== undefined && !fields.includes('unix'))
-    throw new TableError(0, `the time format "${format}" has no ${absent}`, EXAMPLE, 'timeFormat');
+    throw wrongFormat(`the time format "${format}" has no ${absent}`);
   const isRange = fields.indexOf('hour') !== fields.lastIndexOf('hour');
   const twice = fields.find((field, i) => fields.indexOf(field) < i);
   if (twice !== undefined && !isRange)
-    throw new TableError(0, `the time format "${format}" has the ${twice} twice`, EXAMPLE, 'timeFormat');
+    throw wrongFormat(`the time format "${format}" has the ${twice} twice`);
 
   // Each further wildcard multiplies the time that a mismatch takes.
   if (source.split('.*?').length > MAX_WILDCARDS + 1)
-    throw new TableError(
-      0,
-      `the time format skips text more than ${MAX_WILDCARDS} times`,
-      EXAMPLE,
-      'timeFormat',
-    );
+    throw wrongFormat(`the time format skips text more than ${MAX_WILDCARDS} times`);
 
   const pattern = new RegExp(`^${source}$`, 'iu');
   return (text) => {
@@ -132,8 +120,7 @@ export function applyTimeFormat(grid: Grid, format: string): Grid {
   const toIso = compileFormat(format);
   // A column of numbers may match a format of digits, but gives no calendar dates.
   const spans = findSpans(grid, (text) => parseTimeCell(toIso(text))?.start.date?.ymd);
-  if (spans.length === 0)
-    throw new TableError(0, `no cell has the time format "${format}"`, EXAMPLE, 'timeFormat');
+  if (spans.length === 0) throw wrongFormat(`no cell has the time format "${format}"`);
 
   const first = grid.rows.findIndex((row) => toIso(joinCells(row, spans[0]!)));
   const rewrite = (row: Row, index: number): RewrittenRow => {

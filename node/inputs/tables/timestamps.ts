@@ -23,27 +23,16 @@ export interface TimeCell {
 }
 
 const MAX_LENGTH = 100;
-const OFFSET_HOURS = new Map(
-  Object.entries({
-    Z: 0,
-    UTC: 0,
-    GMT: 0,
-    WET: 0,
-    WEST: 1,
-    BST: 1,
-    CET: 1,
-    MEZ: 1,
-    CEST: 2,
-    MESZ: 2,
-    EET: 2,
-    EEST: 3,
-  }),
-);
+/** The names of zones, by their hours east of UTC. */
+const ZONE_NAMES = [/^(?:Z|UTC|GMT|WET)$/, /^(?:WEST|BST|CET|MEZ)$/, /^(?:CEST|MESZ|EET)$/, /^EEST$/];
 const NUMERIC_DATE = /^(\d{4}|\d\d?)([-/._]) ?(\d\d?)\2 ?(\d{4}|\d\d?)(?!\d)/;
-const COMPACT_DATE = /^((?:19|2\d)\d\d)([01]\d)([0-3]\d)(?=$|[T ]|\d{4}(?:00)?$)/;
-const NAMED_DATE =
-  /^(?:(\d\d?)(?:\.|st|nd|rd|th)?[ /-]?(\p{L}{3,})\.?|(\p{L}{3,})\.? (\d\d?)(?:st|nd|rd|th)?),?[ /-](\d{4}(?!\d)|\d\d(?![\d:]))/u;
-const YEAR_FIRST_DATE = /^(\d{4})\.?[ /-](\p{L}{3,})\.?[ /-](\d\d?)(?![\d:])/u;
+/** Dates that read alike in every order: `20250617`, `2025 June 17`, `17 June 2025` and `June 17, 2025`. */
+const CLEAR_DATES = [
+  /^(?<year>(?:19|2\d)\d\d)(?<month>[01]\d)(?<day>[0-3]\d)(?=$|[T ]|\d{4}(?:00)?$)/,
+  /^(?<year>\d{4})\.?[ /-](?<name>\p{L}{3,})\.?[ /-](?<day>\d\d?)(?![\d:])/u,
+  /^(?<day>\d\d?)(?:\.|st|nd|rd|th)?[ /-]?(?<name>\p{L}{3,})\.?,?[ /-](?<year>\d{4}(?!\d)|\d\d(?![\d:]))/u,
+  /^(?<name>\p{L}{3,})\.? (?<day>\d\d?)(?:st|nd|rd|th)?,?[ /-](?<year>\d{4}(?!\d)|\d\d(?![\d:]))/u,
+];
 /** A word that stands apart, with its brackets and punctuation. */
 const WORD = /(?<=^| )\(?(\p{L}+(?:-feira)?)\.?\)?,?(?: |$)/gu;
 /** Words that join the parts of a date or a time, such as "of" and "o'clock". */
@@ -72,32 +61,26 @@ function leadingDate(text: string): [DateReadings, number] | null {
     // No year has one digit: `1.8.0` is an OBIS code.
     if (a.length === 1 && c.length === 1) return null;
     const ymd = midnightOf(a, b, c);
-    return [
-      a.length === 4 ? inAnyOrder(ymd) : { dmy: midnightOf(c, b, a), mdy: midnightOf(c, a, b), ymd },
-      length,
-    ];
+    if (a.length === 4) return [inAnyOrder(ymd), length];
+    return [{ dmy: midnightOf(c, b, a), mdy: midnightOf(c, a, b), ymd }, length];
   }
-  const compact = COMPACT_DATE.exec(text);
-  if (compact !== null)
-    return [inAnyOrder(midnightOf(compact[1]!, compact[2]!, compact[3]!)), compact[0].length];
-  const yearFirst = YEAR_FIRST_DATE.exec(text);
-  if (yearFirst !== null && findMonth(yearFirst[2]!) > 0)
-    return [
-      inAnyOrder(midnightOf(yearFirst[1]!, findMonth(yearFirst[2]!), yearFirst[3]!)),
-      yearFirst[0].length,
-    ];
-  const named = NAMED_DATE.exec(text);
-  if (named === null) return null;
-  const month = findMonth(named[2] ?? named[3]!);
-  return month === 0
-    ? null
-    : [inAnyOrder(midnightOf(named[5]!, month, named[1] ?? named[4]!)), named[0].length];
+
+  const match = CLEAR_DATES.map((pattern) => pattern.exec(text)).find(Boolean);
+  if (!match) return null;
+  const { year, name, month = findMonth(name!), day } = match.groups!;
+  return month === 0 ? null : [inAnyOrder(midnightOf(year!, month, day!)), match[0].length];
+}
+
+/** NaN for an unknown name. */
+function findZoneOffsetMs(name: string): number {
+  const hours = ZONE_NAMES.findIndex((pattern) => pattern.test(name));
+  return hours < 0 ? Number.NaN : hours * HOUR_MS;
 }
 
 function parseOffset(text: string): number {
   const label = text.replace(/[()]|\[.*\]$/g, '').toUpperCase();
   const match = /^(?:UTC|GMT)?([+-])([0-2]?\d)(?::?([0-5]\d))?$/.exec(label);
-  if (match === null) return (OFFSET_HOURS.get(label) ?? Number.NaN) * HOUR_MS;
+  if (match === null) return findZoneOffsetMs(label);
   return (match[1] === '-' ? -60_000 : 60_000) * (60 * Number(match[2]) + Number(match[3] ?? 0));
 }
 
@@ -163,7 +146,7 @@ function parseRange(text: string): TimeCell | null {
     return { start: { ...dated, timeMs: Number(from) * HOUR_MS }, end: { timeMs: Number(to) * HOUR_MS } };
 
   for (const { 0: separator, index } of text.matchAll(RANGE_SEPARATOR)) {
-    if (OFFSET_HOURS.has(separator.trim().toUpperCase())) continue;
+    if (ZONE_NAMES.some((pattern) => pattern.test(separator.trim().toUpperCase()))) continue;
     const start = parseTimestamp(text.slice(0, index));
     const end =
       start?.timeMs === undefined ? null : parseTimestamp(text.slice(index + separator.length).trim());

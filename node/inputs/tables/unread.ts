@@ -3,9 +3,11 @@ import { findDateColumn, hasDatedRows, isMarked, isSummaryRow } from './layout.t
 import { findHeadingRow } from './layout-name.ts';
 import { isNumeric } from './numbers.ts';
 import {
+  attempt,
   type Cell,
   columnLetters,
   type Grid,
+  listFilled,
   listOf,
   type Row,
   type Sheet,
@@ -58,7 +60,6 @@ export function describeUnreadColumns(headings: readonly string[], remedy: strin
   return [`not read: ${listOf(headings)}; ${remedy}, or start its heading with # to ignore it`];
 }
 
-const listFilled = ({ cells }: Row): Cell[] => cells.filter((cell) => cell !== '');
 const countFilled = (row: Row): number => listFilled(row).length;
 const hasNumber = ({ cells }: Row): boolean => cells.some(isNumeric);
 
@@ -97,8 +98,11 @@ function findHeadings(rows: readonly Row[], read: readonly Row[], isHeading: IsH
   });
 }
 
-function hasData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
-  const rows = sheet.readRows();
+/** False for notes, a cover, and an empty sheet. `read` are the rows of the chosen sheet. */
+export function holdsData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
+  // A sheet that is too large or damaged may hold data too. It fails if it is chosen.
+  const rows = attempt(sheet.readRows);
+  if (rows instanceof TableError) return true;
 
   // A sheet that is prepared for a later month has only its headings and a total.
   const header = findHeadings(rows, read, isHeading);
@@ -109,17 +113,6 @@ function hasData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): bool
 
   // Hidden tables of another kind serve formulas and drop-down lists.
   return isHeading !== undefined && sheet.isVisible && isTable(rows);
-}
-
-/** False for notes, a cover, and an empty sheet. `read` are the rows of the chosen sheet. */
-export function holdsData(sheet: Sheet, read: readonly Row[], isHeading: IsHeading): boolean {
-  try {
-    return hasData(sheet, read, isHeading);
-  } catch (error) {
-    // A sheet that is too large or damaged may hold data too. It fails if it is chosen.
-    if (error instanceof TableError) return true;
-    throw error;
-  }
 }
 
 /** One warning, or none. `remedy` says how to have a sheet read. */
