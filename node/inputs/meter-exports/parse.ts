@@ -8,7 +8,7 @@ import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
 import { fillSeries } from '../tables/merged-series.ts';
 import { currencyBeside, isMissing, isNumeric, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
-import { type Grid, listOf, type Row, TableError, textAt } from '../tables/table.ts';
+import { type Grid, listOf, mapCells, type Row, TableError, textAt } from '../tables/table.ts';
 import { findStatedZone } from '../tables/time-axis.ts';
 import type { TimeColumns } from '../tables/time-columns.ts';
 import { applyTimeFormat } from '../tables/time-format.ts';
@@ -109,13 +109,8 @@ function readValues(
 }
 
 /** The table with a column's cells emptied where they are no numbers. */
-const withoutTexts = (table: Table, column: number): Table => ({
-  ...table,
-  rows: table.rows.map((row) => ({
-    ...row,
-    cells: row.cells.map((cell, i) => (i !== column || isNumeric(cell) ? cell : '')),
-  })),
-});
+const withoutTexts = (table: Table, column: number): Table =>
+  mapCells(table, (cell, i) => (i !== column || isNumeric(cell) ? cell : ''));
 
 /** A heading that occurs again gets a number, so that `column` can select it. */
 function headingOf({ names }: Table, column: number): string {

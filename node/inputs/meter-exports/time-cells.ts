@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DAY_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { hasDatedRows, type Table } from '../tables/layout.ts';
-import { type Cell, type Grid, type Row, textAt, wordsOf } from '../tables/table.ts';
+import { type Cell, type Grid, mapCells, type Row, textAt, wordsOf } from '../tables/table.ts';
 import { findTimeColumns, type TimeColumns } from '../tables/time-columns.ts';
 import { isDated, parseTimeCell } from '../tables/timestamps.ts';
 
@@ -18,13 +18,13 @@ export function timeColumnsOf(table: Table): TimeColumns {
   if (columns.end >= 0 || columns.marksEnd) return columns;
   const start = clockColumn(columns);
   const rows = table.rows.slice(0, SAMPLE_ROWS);
-  const starts = new Set(rows.map((row) => textAt(row, start)));
-  const endsRows = (column: number) =>
-    column > start &&
-    new Set(rows.map((row) => textAt(row, column))).size > starts.size / 2 &&
-    rows.filter((row) => textAt(row, column) !== textAt(row, start) && starts.has(textAt(row, column)))
-      .length >
-      0.8 * rows.length;
+  const texts = rows.map((row) => textAt(row, start));
+  const starts = new Set(texts);
+  const endsRows = (column: number) => {
+    const ends = rows.map((row) => textAt(row, column));
+    const linked = ends.filter((text, i) => text !== texts[i] && starts.has(text));
+    return column > start && new Set(ends).size > starts.size / 2 && linked.length > 0.8 * rows.length;
+  };
   // Two clocks, such as UTC and local time, also share their texts, but lie more than one row apart or name a zone.
   const isNext = (column: number) => {
     const order = [...starts];
@@ -33,10 +33,8 @@ export function timeColumnsOf(table: Table): TimeColumns {
   };
   const namesClock = (column: number) =>
     /utc|gmt|lo[ck]al|ces?t/i.test(`${table.names[start]} ${table.names[column]}`);
-  return {
-    ...columns,
-    end: columns.all.find((column) => endsRows(column) && isNext(column) && !namesClock(column)) ?? -1,
-  };
+  const end = columns.all.find((column) => endsRows(column) && isNext(column) && !namesClock(column));
+  return { ...columns, end: end ?? -1 };
 }
 
 const MIDNIGHT = /(?<![\d:+-])0?0:00(?=(?::00)?$)/;
@@ -63,14 +61,8 @@ export function withClosingMidnights(table: Table, columns: TimeColumns): Table 
     MIDNIGHT.test(textAt(rows[i]!, clock)) &&
     (isLastHour(i - 1, i) || (isLastHour(i + 1, i) && isNewestFirst(i)));
   if (columns.end >= 0 || !rows.some((_, i) => closes(i))) return table;
-  return {
-    ...table,
-    rows: rows.map((row, i) =>
-      closes(i)
-        ? { ...row, cells: row.cells.with(clock, textAt(row, clock).replace(MIDNIGHT, '24:00')) }
-        : row,
-    ),
-  };
+  const close = (row: Row) => row.cells.with(clock, textAt(row, clock).replace(MIDNIGHT, '24:00'));
+  return { ...table, rows: rows.map((row, i) => (closes(i) ? { ...row, cells: close(row) } : row)) };
 }
 
 const EXCEL_EPOCH_MS = Date.UTC(1899, 11, 30);
@@ -104,19 +96,12 @@ function isClock(cells: readonly Cell[]): boolean {
 
 /** Excel turns only the dates that it recognizes into numbers, so a column may have both. */
 function withMixedDates(grid: Grid, sample: readonly Row[]): Grid {
-  const isSerial = (row: Row, column: number) => SERIAL.test(textAt(row, column));
   const column = (sample.find(({ cells }) => cells.some(isDated))?.cells ?? []).findIndex(isDated);
-  if (sample.filter((row) => isSerial(row, column)).length < 3) return grid;
-  const rewrite = (row: Row) => ({
-    ...row,
-    cells: row.cells.with(column, toWholeMinute(row.cells[column]!)),
-  });
-  const isDateColumn = isClock(
-    sample.filter((row) => isSerial(row, column)).map((row) => row.cells[column]!),
+  const serials = sample.map((row) => textAt(row, column)).filter((text) => SERIAL.test(text));
+  if (serials.length < 3 || !isClock(serials)) return grid;
+  return mapCells(grid, (cell, i) =>
+    i === column && SERIAL.test(String(cell)) ? toWholeMinute(cell) : cell,
   );
-  return isDateColumn
-    ? { ...grid, rows: grid.rows.map((row) => (isSerial(row, column) ? rewrite(row) : row)) }
-    : grid;
 }
 
 /** Turns Excel's serial dates and fractions of a day into text. */
@@ -141,5 +126,5 @@ export function withSerialDates(grid: Grid): Grid {
     if (!fractions.includes(column) || dates.length === 0 || !FRACTION.test(String(cell))) return cell;
     return `${Math.floor(minutesOf(cell) / 60)}:${String(minutesOf(cell) % 60).padStart(2, '0')}`;
   };
-  return { ...grid, rows: grid.rows.map((row) => ({ ...row, cells: row.cells.map(rewrite) })) };
+  return mapCells(grid, rewrite);
 }

@@ -119,6 +119,10 @@ export function checkRowWidth(row: Row, header: Row): void {
 export const textAt = (row: Row, column: number): string => String(row.cells[column] ?? '');
 export const listFilled = ({ cells }: Row): Cell[] => cells.filter((cell) => cell !== '');
 
+export function mapCells<T extends Grid>(grid: T, change: (cell: Cell, column: number) => Cell): T {
+  return { ...grid, rows: grid.rows.map((row) => ({ ...row, cells: row.cells.map(change) })) };
+}
+
 /** Longer text cannot be a name, date or number; truncating it bounds the cost of pattern matching. */
 const MAX_CELL_LENGTH = 500;
 

@@ -28,12 +28,7 @@ const linked = (entries: unknown[], matches: (entry: unknown) => boolean): unkno
   entries.length === 1 ? entries[0] : entries.find(matches);
 
 /** Some feeds give all their MeterReadings one address. Then each goes with the blocks just before it, or just after. */
-function readingOf(
-  block: unknown,
-  entries: readonly unknown[],
-  readings: unknown[],
-  blocksLead: boolean,
-): unknown {
+function readingOf(block: unknown, entries: unknown[], readings: unknown[], blocksLead: boolean): unknown {
   const matching = readings.length === 1 ? readings : readings.filter((entry) => isBelow(block, entry));
   if (matching.length < 2) return matching[0];
   const isAfter = (entry: unknown) => entries.indexOf(entry) > entries.indexOf(block);
@@ -48,32 +43,23 @@ function readingCells(reading: unknown, type: unknown) {
   if (!/^\d{1,10}$/.test(start) || !/^\d{1,8}$/.test(seconds) || !Number.isFinite(wh)) {
     throw new TableError(0, `the IntervalReading at "${start}" has an invalid time or value`, DOWNLOAD);
   }
-  return [
-    isoTime(1000 * Number(start)),
-    isoTime(1000 * (Number(start) + Number(seconds))),
-    value === '' ? '' : wh,
-  ];
+  const times = [0, Number(seconds)].map((elapsed) => isoTime(1000 * (Number(start) + elapsed)));
+  return [...times, value === '' ? '' : wh];
 }
 
 /** Throws TableError. */
 export function greenButtonGrid(xml: string): Grid {
   const entries = all(parseXml(xml, DOWNLOAD), 'feed', 'entry');
-  const [points = [], readings = [], types = [], blocks = []] = [
-    'UsagePoint',
-    'MeterReading',
-    'ReadingType',
-    'IntervalBlock',
-  ].map((kind) => entries.filter((entry) => all(entry, 'content', kind).length > 0));
+  const select = (kind: string) => entries.filter((entry) => all(entry, 'content', kind).length > 0);
+  const [points, readings] = [select('UsagePoint'), select('MeterReading')];
+  const [types, blocks] = [select('ReadingType'), select('IntervalBlock')];
   const registers = new Map<string, Map<string, Row[]>>();
   const blocksLead = entries.indexOf(blocks[0]) < entries.indexOf(readings[0]);
   for (const block of blocks) {
     const reading = readingOf(block, entries, readings, blocksLead);
     const isRelated = (entry: unknown) => links(reading, 'related').includes(links(entry, 'self')[0] ?? '');
-    const [type] = all(
-      types.find(isRelated) ?? linked(types, (entry) => isBelow(entry, reading)),
-      'content',
-      'ReadingType',
-    );
+    const typeEntry = types.find(isRelated) ?? linked(types, (entry) => isBelow(entry, reading));
+    const [type] = all(typeEntry, 'content', 'ReadingType');
     if (type === undefined)
       throw new TableError(0, 'an IntervalBlock has no ReadingType, so its unit is unknown', DOWNLOAD);
     const point = linked(points, (entry) => isBelow(reading, entry));
@@ -82,11 +68,8 @@ export function greenButtonGrid(xml: string): Grid {
     if (!isElectricity || text(type, 'uom') !== WATT_HOURS || direction === undefined) continue;
     const meter = points.length > 1 ? `UsagePoint ${links(point, 'self')[0]?.split('/').at(-1)}` : '';
     const byLength = getOrInsert(registers, `${meter} ${direction}`, () => new Map<string, Row[]>());
-    const rows = getOrInsert(
-      byLength,
-      Number(text(type, 'intervalLength')) > 3600 ? 'totals' : 'intervals',
-      () => [],
-    );
+    const length = Number(text(type, 'intervalLength')) > 3600 ? 'totals' : 'intervals';
+    const rows = getOrInsert(byLength, length, () => []);
     for (const interval of all(block, 'content', 'IntervalBlock', 'IntervalReading')) {
       rows.push({ line: 0, cells: [meter, direction, ...readingCells(interval, type)] });
     }

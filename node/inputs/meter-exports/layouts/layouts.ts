@@ -54,6 +54,10 @@ export interface Layout {
   readonly states?: true;
 }
 
+const REGISTER_ROLES: RoleRules = [
+  ['import', /^import/],
+  ['export', /^export/],
+];
 const AUSTRIA = { timeZone: 'Europe/Vienna', unit: 'kWh', meter: /AT\d{6}[\dA-Z]{20,27}/ } as const;
 const SPAIN = {
   timeZone: 'Europe/Madrid',
@@ -89,10 +93,7 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     name: 'MSCONS',
     header: /^edifact mscons$/,
     timeZone: 'Europe/Berlin',
-    roles: [
-      ['import', /^import/],
-      ['export', /^export/],
-    ],
+    roles: REGISTER_ROLES,
   },
   {
     name: 'EDC',
@@ -212,10 +213,7 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     reshape: nem12Rows,
     timeZone: 'Australia/Brisbane',
     summed: true,
-    roles: [
-      ['import', /^import/],
-      ['export', /^export/],
-    ],
+    roles: REGISTER_ROLES,
   },
   {
     name: 'SMA',

@@ -109,11 +109,9 @@ function readLocation(location: readonly Segment[]): Row[] {
       // A billing period's total is sent besides the load profile.
       if (endMs - startMs > DAY_MS + HOUR_MS) return [];
 
+      const times = [startMs, endMs].map(isoTime);
       const value = Number(amount.replace(',', '.'));
-      return {
-        line: 0,
-        cells: [meter, register, isoTime(startMs), isoTime(endMs), value, UNITS.get(unit) ?? unit, status],
-      };
+      return { line: 0, cells: [meter, register, ...times, value, UNITS.get(unit) ?? unit, status] };
     });
   });
 }
@@ -137,21 +135,13 @@ function readMessage(message: readonly Segment[]): Row[] {
 /** A value that a later message sends again replaces the earlier one. Throws TableError. */
 export function msconsGrid(text: string): Grid {
   const segments = splitSegments(text);
-  const newestFirst = splitGroups(segments, 'UNH')
+  const messages = splitGroups(segments, 'UNH')
     .map((message) => ({ sent: findDate(message, DTM.sent) ?? '', rows: readMessage(message) }))
-    .sort((a, b) => a.sent.localeCompare(b.sent))
-    .reverse();
+    .sort((a, b) => a.sent.localeCompare(b.sent));
 
-  const replaced = new Set<string>();
   const identify = ({ cells }: Row) => cells.slice(0, 3).join();
-  const rows = newestFirst
-    .map((message) => {
-      const kept = message.rows.filter((row) => !replaced.has(identify(row)));
-      for (const row of kept) replaced.add(identify(row));
-      return kept;
-    })
-    .reverse()
-    .flat();
+  const latest = new Map(messages.flatMap((own) => own.rows.map((row) => [identify(row), own])));
+  const rows = messages.flatMap((own) => own.rows.filter((row) => latest.get(identify(row)) === own));
 
   if (rows.length === 0) {
     const product = findProduct(segments);
@@ -163,8 +153,6 @@ export function msconsGrid(text: string): Grid {
   }
   checkGridSize(rows.length, 0);
   const header = ['metering point', 'register', 'start', 'end', 'value', 'unit', 'status'];
-  return {
-    description: 'EDIFACT',
-    rows: [{ line: 0, cells: ['EDIFACT MSCONS'] }, { line: 0, cells: header }, ...rows],
-  };
+  const head = [['EDIFACT MSCONS'], header].map((cells) => ({ line: 0, cells }));
+  return { description: 'EDIFACT', rows: [...head, ...rows] };
 }

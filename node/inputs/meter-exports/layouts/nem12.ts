@@ -1,5 +1,6 @@
 /** Turns Australia's NEM12 records into a table (AEMO's Meter Data File Format). */
 
+import { sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import { type Cell, checkGridSize, type Grid, type Row, TableError, textAt } from '../../tables/table.ts';
 import { isoTime } from '../series.ts';
@@ -17,9 +18,8 @@ interface Stream {
   readonly minutes: number;
 }
 
-interface Day {
+interface Day extends Stream {
   readonly line: number;
-  readonly stream: Stream;
   readonly startMs: number;
   readonly values: readonly Cell[];
   readonly qualities: string[];
@@ -46,33 +46,17 @@ function dayOf(row: Row, stream: Stream | undefined): Day {
   if (!QUALITY.test(quality))
     throw new TableError(row.line, `the day does not have ${count} values followed by their quality`, REMEDY);
   const qualities = values.map(() => quality);
-  return {
-    line: row.line,
-    stream,
-    startMs: midnightMs - MARKET_OFFSET_MS,
-    values,
-    qualities,
-    updated: textAt(row, 5 + count),
-  };
+  const startMs = midnightMs - MARKET_OFFSET_MS;
+  return { ...stream, line: row.line, startMs, values, qualities, updated: textAt(row, 5 + count) };
 }
 
-function rowsOf({ line, stream, startMs, values, qualities }: Day): Row[] {
-  const stepMs = stream.minutes * MINUTE_MS;
+function rowsOf({ line, nmi, suffix, unit, minutes, startMs, values, qualities }: Day): Row[] {
+  const register = `${{ E: 'import', B: 'export' }[suffix[0]!] ?? 'other'} ${suffix}`;
   return values.map((value, i) => {
     const flag = qualities[i]![0]!;
-    const times = [i, i + 1].map((step) => isoTime(startMs + step * stepMs));
-    const register = `${{ E: 'import', B: 'export' }[stream.suffix[0]!] ?? 'other'} ${stream.suffix}`;
-    return {
-      line,
-      cells: [
-        stream.nmi,
-        register,
-        ...times,
-        flag === 'N' ? '' : value,
-        stream.unit,
-        'EFS'.includes(flag) ? 'estimated' : '',
-      ],
-    };
+    const status = 'EFS'.includes(flag) ? 'estimated' : '';
+    const times = [i, i + 1].map((step) => isoTime(startMs + step * minutes * MINUTE_MS));
+    return { line, cells: [nmi, register, ...times, flag === 'N' ? '' : value, unit, status] };
   });
 }
 
@@ -93,15 +77,13 @@ export function nem12Rows(grid: Grid): Grid {
       day?.qualities.fill(textAt(row, 3) || 'A', Number(textAt(row, 1)) - 1, Number(textAt(row, 2)));
     else if (record === '300') {
       day = dayOf(row, stream);
-      const key = `${day.stream.nmi} ${day.stream.suffix} ${day.startMs}`;
+      const key = `${day.nmi} ${day.suffix} ${day.startMs}`;
       if (day.updated >= (days.get(key)?.updated ?? '')) days.set(key, day);
     } else if (!['100', '500', '900'].includes(record) && day !== undefined && row.cells.length > 2)
       throw new TableError(row.line, `"${record}" is not a NEM12 record`, REMEDY);
   }
-  checkGridSize(
-    [...days.values()].reduce((count, { values }) => count + values.length, 0),
-    0,
-  );
+  const rowCount = sumBy([...days.values()], ({ values }) => values.length);
+  checkGridSize(rowCount, 0);
   const header = ['NMI', 'register', 'start', 'end', 'value', 'unit', 'status'];
   return { ...grid, rows: [{ line: 0, cells: header }, ...[...days.values()].flatMap(rowsOf)] };
 }

@@ -8,6 +8,7 @@ import {
   checkGridSize,
   checkRowWidth,
   type Grid,
+  mapCells,
   type Row,
   TableError,
   textAt,
@@ -156,7 +157,7 @@ export function datadisHours(grid: Grid): Grid {
   );
   if (!isOrdinal) return grid;
   const toOrdinal = (cell: Cell, i: number) => (i === hour ? String(cell).replace(/:00$/, '') : cell);
-  return { ...grid, rows: grid.rows.map((row) => ({ ...row, cells: row.cells.map(toOrdinal) })) };
+  return mapCells(grid, toOrdinal);
 }
 
 /** EDC writes consumption (`-O`) with a minus. Throws TableError for its report by pairs of metering points. */
@@ -175,10 +176,7 @@ export function edcColumns(grid: Grid): Grid {
     if (!isConsumption[column]) return cell;
     return typeof cell === 'number' ? Math.abs(cell) : cell.replace(/^[-−–]|-$|[()]/g, '');
   };
-  return withSerialDates({
-    ...grid,
-    rows: grid.rows.map((row) => ({ ...row, cells: row.cells.map(unsign) })),
-  });
+  return withSerialDates(mapCells(grid, unsign));
 }
 
 /** Victron's portal leaves a flow empty while it is zero. A row without any value is still a gap. */
@@ -196,9 +194,8 @@ export function victronZeros(grid: Grid): Grid {
 export function portaleDays(grid: Grid): Grid {
   const header = rowNamed(grid, 'data_lettura');
   const names = header.cells.map((cell) => wordsOf(String(cell)));
-  const [pod, day, received] = ['pod', 'data lettura', 'data ricezione'].map((name) =>
-    names.indexOf(name),
-  ) as [number, number, number];
+  const [pod, day] = [names.indexOf('pod'), names.indexOf('data lettura')];
+  const received = names.indexOf('data ricezione');
   const quarters = [...names.keys()].filter((column) => /^ea ?\d+$/.test(names[column]!));
   const readDay = (row: Row, column: number) =>
     parseTimeCell(toWholeMinute(textAt(row, column)))?.start.date?.dmy || 0;
@@ -231,17 +228,13 @@ export function portaleDays(grid: Grid): Grid {
     latest.set([row.cells[pod], row.cells[day], isSummerPart].join(), row);
   }
 
-  const rows = [header, ...latest.values()]
-    .sort((a, b) => a.line - b.line)
-    .map((row) => ({
-      line: row.line,
-      cells: [
-        textAt(row, pod),
-        toWholeMinute(textAt(row, day)),
-        ...quarters.map((column) => row.cells[column] ?? ''),
-      ],
-    }));
-  return dayRowsToTimes({ ...grid, rows });
+  const pickCells = (row: Row) => [
+    textAt(row, pod),
+    toWholeMinute(textAt(row, day)),
+    ...quarters.map((column) => row.cells[column] ?? ''),
+  ];
+  const rows = [header, ...latest.values()].map((row) => ({ line: row.line, cells: pickCells(row) }));
+  return dayRowsToTimes({ ...grid, rows: rows.sort((a, b) => a.line - b.line) });
 }
 
 const VALUE_WITH_UNIT = /^([-+]?[\d.,]+) ?([km]?wh?)$/i;

@@ -9,16 +9,8 @@ const DOWNLOAD = 'ask the grid operator for the E66 message again';
 /** Other products are reactive energy, or shares of the total. */
 const ACTIVE_PRODUCTS = ['8716867000030', '8716867000016', ''];
 const POINTS = { ConsumptionMeteringPoint: 'import', ProductionMeteringPoint: 'export' };
-const UNITS = new Map([
-  ['KWH', 'kWh'],
-  ['MWH', 'MWh'],
-  ['KWT', 'kW'],
-  ['MAW', 'MW'],
-]);
-const UNIT_MINUTES = new Map([
-  ['MIN', 1],
-  ['HUR', 60],
-]);
+const UNITS = new Map(Object.entries({ KWH: 'kWh', MWH: 'MWh', KWT: 'kW', MAW: 'MW' }));
+const UNIT_MINUTES = new Map(Object.entries({ MIN: 1, HUR: 60 }));
 /** Temporary and substitute values. */
 const ESTIMATED_CONDITIONS = ['21', '56'];
 
@@ -35,7 +27,8 @@ function blockRows(block: unknown): Row[] {
   }) as [number, number];
   const minutes = UNIT_MINUTES.get(text(block, 'Resolution', 'Unit')) ?? Number.NaN;
   const stepMs = Number(text(block, 'Resolution', 'Resolution')) * minutes * MINUTE_MS;
-  const [meter, unit] = [text(block, point, 'VSENationalID'), text(block, 'Product', 'MeasureUnit')];
+  const [meter, unitCode] = [text(block, point, 'VSENationalID'), text(block, 'Product', 'MeasureUnit')];
+  const unit = UNITS.get(unitCode) ?? (unitCode || '?');
   return all(block, 'Observation').map((observation) => {
     const sequence = text(observation, 'Position', 'Sequence');
     const fromMs = startMs + (Number(sequence) - 1) * stepMs;
@@ -46,18 +39,8 @@ function blockRows(block: unknown): Row[] {
     const quality = ESTIMATED_CONDITIONS.includes(text(observation, 'Condition')) ? 'estimated' : '';
     const volume = text(observation, 'Volume');
     const value = /^-?\d+(?:\.\d+)?$/.test(volume) ? Number(volume) : volume;
-    return {
-      line: 0,
-      cells: [
-        meter,
-        direction!,
-        isoTime(fromMs),
-        isoTime(fromMs + stepMs),
-        value,
-        UNITS.get(unit) ?? (unit || '?'),
-        quality,
-      ],
-    };
+    const times = [fromMs, fromMs + stepMs].map(isoTime);
+    return { line: 0, cells: [meter, direction!, ...times, value, unit, quality] };
   });
 }
 
