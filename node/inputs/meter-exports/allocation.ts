@@ -2,11 +2,10 @@
 import { listOf, wordsOf } from '../tables/table.ts';
 import { findPart } from './allocation-columns.ts';
 import { convert, valuesOf } from './convert.ts';
-import type { AllocationPart, Column, ProfileFile } from './file.ts';
+import type { AllocationPart, Column, OpenFile, ProfileFile } from './file.ts';
 import type { AllocationRules } from './layouts/layouts.ts';
 import { combineValues } from './relations.ts';
 import { mergeSeries, type Series } from './series.ts';
-import type { ProfileSource } from './source.ts';
 import { scaleOf } from './units.ts';
 
 /**
@@ -57,12 +56,11 @@ function suppliedColumn(
 
 type Sources = Record<'received' | 'supplied', Column | undefined>;
 
-function findByRules(
-  columns: readonly Column[],
-  rules: AllocationRules,
-  imported?: Column,
-  exported?: Column,
-): Sources {
+/** A meter's columns. */
+type Flows = Partial<Record<'imported' | 'exported', Column | undefined>>;
+
+function findByRules(columns: readonly Column[], rules: AllocationRules, flows: Flows): Sources {
+  const { imported, exported } = flows;
   const [residual, shared] = [find(columns, rules.residual), find(columns, rules.shared)];
   const rest = imported ? columns.filter((column) => column !== shared) : columns;
   return {
@@ -71,12 +69,7 @@ function findByRules(
   };
 }
 
-function findByParts(
-  file: ProfileFile,
-  columns: readonly Column[],
-  imported?: Column,
-  exported?: Column,
-): Sources {
+function findByParts(file: ProfileFile, columns: readonly Column[], { imported, exported }: Flows): Sources {
   const part = (name: AllocationPart) => findPart(file, columns, name);
   const [residual, surplus] = [part('residual'), part('surplus')];
   return {
@@ -105,26 +98,20 @@ export function findWrongSplit(file: ProfileFile, total: Column, isImport: boole
   return `on line ${total.timeline.line[i]}, "${total.name}" is ${relation} ${listOf(parts.map(({ name }) => name))}`;
 }
 
-/** `imported` and `exported` are the meter's columns. Undefined if the file has no allocation. Throws TableError. */
-export function readAllocation(
-  file: ProfileFile,
-  { unit, checkTotals }: Pick<ProfileSource, 'unit' | 'checkTotals'>,
-  imported?: Column,
-  exported?: Column,
-): Allocation | undefined {
+/** Undefined if the file has no allocation. Throws TableError. */
+export function readAllocation({ file, options }: OpenFile, flows: Flows): Allocation | undefined {
+  const metered = flows.imported ?? flows.exported;
   const rules = file.layout.allocation;
   const hasRules = rules !== undefined && file.headings.some((heading) => namesAllocation(rules, heading));
   // A user who bills the rest as the import has left the allocation out.
-  if (!(hasRules || file.isAllocated) || (imported ?? exported)?.part !== undefined) return undefined;
+  if (!(hasRules || file.isAllocated) || metered?.part !== undefined) return undefined;
 
-  const columns = file.columns.filter(({ meter }) => meter === (imported ?? exported)?.meter);
-  const sources = file.isAllocated
-    ? findByParts(file, columns, imported, exported)
-    : findByRules(columns, rules!, imported, exported);
+  const columns = file.columns.filter(({ meter }) => meter === metered?.meter);
+  const sources = file.isAllocated ? findByParts(file, columns, flows) : findByRules(columns, rules!, flows);
   const conversion = { channel: 'import', cumulative: false, kwp: undefined, notify: () => {} } as const;
   const readSeries = (column: Column) => {
-    const own = file.isAllocated ? (unit ?? column.unit ?? (imported ?? exported)?.unit) : undefined;
-    return convert(file, column, { ...conversion, unit: own }, []).series;
+    const own = file.isAllocated ? (options.unit ?? column.unit ?? metered?.unit) : undefined;
+    return convert(file, column, { ...conversion, unit: own }).series;
   };
 
   const allocation: Allocation = Object.fromEntries(
@@ -132,7 +119,7 @@ export function readAllocation(
       column === undefined || valuesOf(column).every(Number.isNaN) ? [] : [[key, readSeries(column)]],
     ),
   );
-  return checkTotals === false ? { ...allocation, isUnchecked: true } : allocation;
+  return options.checkTotals === false ? { ...allocation, isUnchecked: true } : allocation;
 }
 
 /** Joins the allocations of one meter's files. */

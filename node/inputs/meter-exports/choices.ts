@@ -17,6 +17,13 @@ export class ChoiceError extends TableError {
   }
 }
 
+/** The remedy of a fault, with the option that it offers. */
+export function describeRemedy(error: TableError, nameOf: (option: ChoiceKey) => string): string {
+  if (error instanceof ChoiceError) return error.remedyWith(nameOf);
+  const option = error.option === 'series' ? 'meter' : error.option;
+  return option === undefined ? error.remedy : `${error.remedy} with ${nameOf(option)}`;
+}
+
 export const fileChoiceSchema = z
   .strictObject({
     files: z

@@ -4,6 +4,7 @@ import { getOrInsert } from '../../platform/util/maps.ts';
 import { listOf } from '../tables/table.ts';
 import { namesAllocation } from './allocation.ts';
 import type { ChannelColumns } from './channels.ts';
+import type { Converted } from './convert.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import { CHANNELS, type Channel } from './series.ts';
 import { isPower, type ProfileUnit } from './units.ts';
@@ -22,7 +23,7 @@ export interface ColumnUse {
 
 interface ReadMeter {
   readonly id: string;
-  readonly channels: Partial<Record<Channel, { readonly unit: ProfileUnit; readonly cumulative: boolean }>>;
+  readonly channels: Partial<Record<Channel, Converted>>;
 }
 
 const UNUSED = { channels: [], unit: null, form: null } as const;

@@ -34,6 +34,12 @@ export interface Conversion extends SignRequest, Pick<ProfileSource, 'unit' | 'c
   readonly isQuiet?: boolean | undefined;
 }
 
+export interface Converted {
+  readonly series: Series;
+  readonly unit: ProfileUnit;
+  readonly cumulative: boolean;
+}
+
 /** Values without a unit that are usually above this are more likely W or Wh than kWh. */
 const MAX_ASSUMED_KWH = 20;
 const MAX_INTERVAL_WH = 1e9;
@@ -51,40 +57,31 @@ function unitOf(
   cumulative: boolean,
   { unit, notify, isRequested }: Conversion,
 ): ProfileUnit {
-  if (unit !== undefined && column.unit !== undefined && unit !== column.unit) {
-    notify(`"${column.name}" is read in ${unit} as requested, although the file suggests ${column.unit}`);
+  const ask = (problem: string, remedy = SET_UNIT) =>
+    new TableError(file.headerLine, problem, remedy, 'unit');
+  const { name, unitDoubt, unknownUnit } = column;
+  if (unit !== undefined && column.unit !== undefined && unit !== column.unit)
+    notify(`"${name}" is read in ${unit} as requested, although the file suggests ${column.unit}`);
+  if (unit !== undefined) return unit;
+
+  if (unitDoubt !== undefined) {
+    const remedy = 'compare a value with the portal, and set the unit';
+    throw ask(`the unit of "${name}" is in doubt: ${unitDoubt}`, remedy);
   }
-  if (unit === undefined && column.unitDoubt !== undefined) {
-    const problem = `the unit of "${column.name}" is in doubt: ${column.unitDoubt}`;
-    throw new TableError(
-      file.headerLine,
-      problem,
-      'compare a value with the portal, and set the unit',
-      'unit',
-    );
-  }
-  const stated = unit ?? column.unit;
-  if (stated !== undefined) return stated;
-  if (column.unknownUnit !== undefined) {
-    throw new TableError(
-      file.headerLine,
-      `"${column.name}" has ${column.unknownUnit === '?' ? 'no unit' : `the unknown unit "${column.unknownUnit}"`}`,
-      SET_UNIT,
-      'unit',
-    );
-  }
+  if (column.unit !== undefined) return column.unit;
+  if (unknownUnit !== undefined)
+    throw ask(`"${name}" has ${unknownUnit === '?' ? 'no unit' : `the unknown unit "${unknownUnit}"`}`);
+
   const { known, rises } = trendOf(column);
   const sizes = cumulative ? rises : known.map(Math.abs).filter((value) => value > 0);
   const isLarge = sizes.length > 0 && nearestRankQuantile(sizes, 0.5) > MAX_ASSUMED_KWH;
-  const mayBePower =
-    !cumulative && (file.layout.states || /power|leistung|potenza|puissance/i.test(column.name));
+  const mayBePower = !cumulative && (file.layout.states || /power|leistung|potenza|puissance/i.test(name));
   // An unknown word without a unit may name anything, such as a temperature.
   const mayBeOther =
     !isRequested && column.role === 'unnamed' && column.meter === '' && /^\D+$/.test(column.owner);
-  if (isLarge || mayBePower || mayBeOther || column.role === 'other') {
-    throw new TableError(file.headerLine, `the unit of "${column.name}" is unknown`, SET_UNIT, 'unit');
-  }
-  notify(`"${column.name}" names no unit and is read as kWh`);
+  if (isLarge || mayBePower || mayBeOther || column.role === 'other')
+    throw ask(`the unit of "${name}" is unknown`);
+  notify(`"${name}" names no unit and is read as kWh`);
   return 'kWh';
 }
 
@@ -194,26 +191,18 @@ function continuedReadings(
     const atMs = Math.max(...file.columns.map(({ timeline }) => timeline.stampMs.at(-1) ?? 0));
     readings.push({ atMs, wh: readings.at(-1)!.wh });
   }
+  const findLastMs = ({ timeline }: Column) => timeline.stampMs.at(-1)!;
   const [next] = sequels
-    .filter(
-      (sequel) =>
-        sequel.values instanceof Float64Array &&
-        sequel.timeline.stampMs.at(-1)! > column.timeline.stampMs.at(-1)!,
-    )
+    .filter((sequel) => sequel.values instanceof Float64Array && findLastMs(sequel) > findLastMs(column))
     .sort((a, b) => a.timeline.stampMs[0]! - b.timeline.stampMs[0]!);
   const bridge = next && registerReadings(next, scale)[0];
   if (bridge !== undefined && bridge.atMs > readings.at(-1)!.atMs) readings.push(bridge);
   return readings;
 }
 
-/** `sequels` are the same column in other files of the meter; a register runs on to the next of them. Throws TableError. */
-export function convert(
-  file: ProfileFile,
-  column: Column,
-  conversion: Conversion,
-  sequels: readonly Column[],
-): { series: Series; unit: ProfileUnit; cumulative: boolean } {
-  const { kwp, notify, isQuiet } = conversion;
+/** Throws TableError. */
+export function convert(file: ProfileFile, column: Column, conversion: Conversion): Converted {
+  const { kwp, notify, isQuiet, sequels = [] } = conversion;
   const values = valuesOf(column);
   const cumulative =
     conversion.cumulative ??
@@ -226,25 +215,15 @@ export function convert(
   if (cumulative && isPower(unit))
     throw refusal(`cannot be a cumulative register in ${unit}`, 'set the unit Wh, kWh or MWh');
   const scale = scaleOf(unit) * (isPerKwp(unit) ? kwp! : 1);
-  const huge = values.findIndex(
-    (value) => Math.abs(value * scale) > MAX_INTERVAL_WH * (cumulative ? 1000 : 1),
-  );
+  const limitWh = MAX_INTERVAL_WH * (cumulative ? 1000 : 1);
+  const huge = values.findIndex((value) => Math.abs(value * scale) > limitWh);
   if (huge >= 0) {
-    throw new TableError(
-      column.timeline.line[huge]!,
-      `${values[huge]} ${unit} is too large for a meter`,
-      'correct the cell, or set the unit',
-      'unit',
-    );
+    const problem = `${values[huge]} ${unit} is too large for a meter`;
+    throw new TableError(column.timeline.line[huge]!, problem, 'correct the cell, or set the unit', 'unit');
   }
   if (!cumulative) {
-    const intervals = intervalEnergy(
-      file,
-      column,
-      isPower(unit),
-      scale * findSign(file, column, conversion, sequels),
-      conversion,
-    );
+    const sign = findSign(file, column, conversion);
+    const intervals = intervalEnergy(file, column, isPower(unit), scale * sign, conversion);
     if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
     checkStamp(file, column, isPower(unit), conversion);
 
@@ -259,10 +238,7 @@ export function convert(
     notify(`"${column.name}" is read as a cumulative register`);
   if (!file.layout.states) checkOneRegister(column);
   const readings = continuedReadings(file, column, scale * (conversion.factor ?? 1), sequels);
-  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify, {
-    // Billing may still count a jump, and names those that it does not.
-    namesResets: !isQuiet,
-  });
+  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, conversion);
   if (intervals.length === 0)
     throw refusal('has fewer than two usable register readings', 'export a longer period');
   return { series: seriesOf(intervals, interpolated), unit, cumulative };

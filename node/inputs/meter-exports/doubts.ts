@@ -2,12 +2,10 @@
 import { readAllocation } from './allocation.ts';
 import { ChoiceError } from './choices.ts';
 import { namesOf } from './directions.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
 import { namesOwnUse, namesRest } from './headings.ts';
 import { formOf, isSumOf, isZero } from './relations.ts';
 import { judgeWhole, listTariffs, repeats } from './repetitions.ts';
-import type { Channel } from './series.ts';
-import type { ProfileSource } from './source.ts';
 
 /** Comparing every pair of chosen columns is affordable up to here. */
 const MAX_CHOSEN = 12;
@@ -29,7 +27,7 @@ export function isRemainder(file: ProfileFile, column: Column): boolean {
   return !isStated && namesRest(column.name) && !followsOwnUse(file, column);
 }
 
-function doubtRest(file: ProfileFile, column: Column, channel: Channel): ChoiceError | undefined {
+function doubtRest({ file, channel }: FilePart, column: Column): ChoiceError | undefined {
   if (!isRemainder(file, column) || (channel !== 'import' && channel !== 'export')) return undefined;
 
   return new ChoiceError(
@@ -40,7 +38,7 @@ function doubtRest(file: ProfileFile, column: Column, channel: Channel): ChoiceE
   );
 }
 
-function doubtWhole(file: ProfileFile, column: Column, channel: Channel): ChoiceError | undefined {
+function doubtWhole({ file, channel }: FilePart, column: Column): ChoiceError | undefined {
   const tariffs = listTariffs(file, column, file.columns);
   if (judgeWhole(file, column, tariffs) === 'sum') return undefined;
 
@@ -53,17 +51,13 @@ function doubtWhole(file: ProfileFile, column: Column, channel: Channel): Choice
 }
 
 /** Chosen columns are added even if one repeats another. Two that are alike may be two meters. */
-function doubtChosen(
-  file: ProfileFile,
-  columns: readonly Column[],
-  channel: Channel,
-): ChoiceError | undefined {
+function doubtChosen({ file, columns, channel }: FilePart): ChoiceError | undefined {
   if (columns.length > MAX_CHOSEN || columns.some(({ statedBy }) => statedBy !== 'user')) return undefined;
 
-  const copy = columns.find((column) => {
-    const others = columns.filter((other) => formOf(file, other) === 'energy');
-    return formOf(file, column) !== 'energy' && others.length > 0 && repeats(file, column, others);
-  });
+  const energies = columns.filter((column) => formOf(file, column) === 'energy');
+  const copy = columns.find(
+    (column) => energies.length > 0 && !energies.includes(column) && repeats(file, column, energies),
+  );
   if (copy === undefined) return undefined;
 
   return new ChoiceError(
@@ -74,38 +68,28 @@ function doubtChosen(
 }
 
 /** The grid operator's allocation is billed as it is, however long its intervals are. Throws TableError. */
-export function needsFinerSheet(
-  file: ProfileFile,
-  options: ProfileSource,
-  column: Column,
-  channel: Channel,
-): boolean {
-  if (file.finerSheet === undefined || isZero(column)) return false;
+export function needsFinerSheet(part: FilePart): boolean {
+  const column = part.columns[0]!;
+  if (part.file.finerSheet === undefined || isZero(column)) return false;
 
-  const [imported, exported] = channel === 'export' ? [undefined, column] : [column];
-  const { received, supplied } = readAllocation(file, options, imported, exported) ?? {};
+  const flows = part.channel === 'export' ? { exported: column } : { imported: column };
+  const { received, supplied } = readAllocation(part, flows) ?? {};
   return (received ?? supplied) === undefined;
 }
 
-/** `columns` add up to the channel. */
-export function findDoubt(
-  file: ProfileFile,
-  options: ProfileSource,
-  columns: readonly Column[],
-  channel: Channel,
-): ChoiceError | undefined {
-  const [column, second] = columns;
+export function findDoubt(part: FilePart): ChoiceError | undefined {
+  const { file, options, columns, channel } = part;
+  const column = columns[0]!;
   if (file.finerSheet !== undefined)
     return new ChoiceError(0, file.finerSheet, (nameOf) => `choose the finest with ${nameOf('sheet')}`);
-  if (second) return doubtChosen(file, columns, channel);
-  if (options.column !== undefined || column!.statedBy === 'user') return undefined;
+  if (columns.length > 1) return doubtChosen(part);
+  if (options.column !== undefined || column.statedBy === 'user') return undefined;
 
-  if (column!.energyRole === undefined)
-    return doubtRest(file, column!, channel) ?? doubtWhole(file, column!, channel);
+  if (column.energyRole === undefined) return doubtRest(part, column) ?? doubtWhole(part, column);
 
   return new ChoiceError(
     file.headerLine,
-    `"${column!.name}" is read as energy, but its name suggests money`,
+    `"${column.name}" is read as energy, but its name suggests money`,
     (nameOf) =>
       `download the meter's readings. If these are they, name it with ${nameOf(`${channel}Column`)}`,
   );

@@ -2,8 +2,10 @@
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { listOf } from '../tables/table.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Converted } from './convert.ts';
+import type { Column, FilePart } from './file.ts';
 import { findFirstReadingWh } from './idle-registers.ts';
+import { describeOrigin } from './origin.ts';
 import { readPowerBeside } from './power-check.ts';
 import { readOwnRegister, readRegisterBeside } from './register-columns.ts';
 import { findRegisterFactor } from './register-factor.ts';
@@ -19,40 +21,32 @@ import {
   sumSeries,
   totalWh,
 } from './series.ts';
-import type { ProfileSource } from './source.ts';
-import type { ProfileUnit } from './units.ts';
 
-interface Summand extends Pick<FileSeries, 'series' | 'form'> {
-  readonly column: Column;
-  readonly unit: ProfileUnit;
-  readonly cumulative: boolean;
-}
-
-type Request = ProfileSource & { readonly channel: Channel; readonly isBilled: boolean | undefined };
+type Summand = Converted & Pick<FileSeries, 'form'> & { readonly column: Column };
 
 /** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
-function addColumns(file: ProfileFile, parts: readonly Summand[], notices: Set<string>): Series {
+function addColumns({ file, columns }: FilePart, parts: readonly Summand[], notices: Set<string>): Series {
   const summands = parts.map(({ series }) => series);
   const sum = sumSeries(summands);
   const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
   const layers = sumBy(summands, coveredMs) / coveredMs(sum);
   if (layers > 1 && layers < summands.length) {
     notices.add(
-      `${file.path}: ${listOf(parts.map(({ column }) => column.name))} are added; at times only some have a reading, and only those count`,
+      `${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
     );
   }
   return sum;
 }
 
-function readChecks(file: ProfileFile, summands: readonly Summand[], series: Series, request: Request) {
-  const columns = summands.map(({ column }) => column);
+function readChecks(part: FilePart, summands: readonly Summand[], series: Series) {
+  const { file, options, columns } = part;
 
   // Zeros beside a register look like one themselves.
   if (!summands.some(({ cumulative, column }) => cumulative && !isZero(column)))
-    return { register: readRegisterBeside(file, columns, series, request) };
+    return { register: readRegisterBeside(part, series) };
   if (!summands.every(({ cumulative }) => cumulative)) return {};
 
-  const factor = findRegisterFactor(file, columns[0]!, request);
+  const factor = findRegisterFactor(file, columns[0]!, options);
   const register = readOwnRegister(columns, summands[0]!.unit, series, factor);
   return { register, power: readPowerBeside(file, columns[0]!) };
 }
@@ -64,23 +58,25 @@ function withStillEdges(series: Series, { timeline }: Column): Series {
 }
 
 export function sumFile(
-  file: ProfileFile,
+  chosen: FilePart,
   summands: readonly Summand[],
-  request: Request,
+  isBilled: boolean,
   notices: Set<string>,
 ): FileSeries {
-  const series = addColumns(file, summands, notices);
+  const part = { ...chosen, columns: summands.map((own) => own.column) };
+  const series = addColumns(part, summands, notices);
   const [{ form, column }] = summands as [Summand];
   const isUniform = summands.every((own) => own.form === form);
   const isIdle = summands.every(({ cumulative }) => cumulative) && totalWh(series) === 0;
-  const isAssumed = summands.some((own) => own.form === 'assumed');
+  const assumed = summands.filter((own) => own.form === 'assumed').map((own) => own.series);
 
   return {
-    series: isIdle && request.isBilled ? withStillEdges(series, column) : series,
-    form: isUniform ? form : isAssumed ? 'assumed' : 'stated',
-    assumed: summands.filter((own) => own.form === 'assumed').map((own) => own.series),
+    series: isIdle && isBilled ? withStillEdges(series, column) : series,
+    form: isUniform ? form : assumed.length > 0 ? 'assumed' : 'stated',
+    assumed,
     readingWh: findFirstReadingWh(column),
-    ...(request.checkTotals !== false && readChecks(file, summands, series, request)),
+    ...(part.options.checkTotals !== false && readChecks(part, summands, series)),
+    origin: describeOrigin(part, summands),
   };
 }
 

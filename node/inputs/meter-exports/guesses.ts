@@ -3,9 +3,8 @@ import { nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { ChoiceError } from './choices.ts';
 import { trendOf } from './cumulative.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
 import { periodOf, ROUNDING_WH, type Series } from './series.ts';
-import type { ProfileSource } from './source.ts';
 
 /** Street lights and routers draw less, and may well be constant. */
 const MIN_CONSTANT_WH = 1000;
@@ -66,12 +65,8 @@ function doubtCode(file: ProfileFile, column: Column): ChoiceError | undefined {
   );
 }
 
-export function findGuess(
-  file: ProfileFile,
-  column: Column,
-  options: ProfileSource,
-  isRegister: boolean,
-): ChoiceError | undefined {
+export function findGuess(part: FilePart, column: Column, isRegister: boolean): ChoiceError | undefined {
+  const { file, options } = part;
   const unit = options.unit ?? column.unit;
   const mayHaveCode = options.importSign === undefined && /^kWh?$/.test(unit ?? 'kWh');
   const doubt = unit === undefined ? doubtUnit(file, column, isRegister) : undefined;

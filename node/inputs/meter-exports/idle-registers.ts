@@ -1,9 +1,8 @@
 /** A register that hardly moves does not look like one, and would be billed as the energy of every interval. */
 import { trendOf } from './cumulative.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart } from './file.ts';
 import { namesRegister } from './headings.ts';
 import { formOf, numbersOf } from './relations.ts';
-import type { ProfileSource } from './source.ts';
 import { isPower, scaleOf } from './units.ts';
 
 const MIN_STILL_READINGS = 24;
@@ -36,11 +35,7 @@ interface QuietRegister {
 }
 
 /** Undefined unless the heading names a register, and the values move too seldom to show that by themselves. */
-export function findQuietRegister(
-  file: ProfileFile,
-  options: ProfileSource,
-  column: Column,
-): QuietRegister | undefined {
+export function findQuietRegister({ file, options }: FilePart, column: Column): QuietRegister | undefined {
   if (isPower(options.unit) || options.cumulative === false) return undefined;
 
   // A portal's known layout says what its columns hold.

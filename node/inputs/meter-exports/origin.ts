@@ -1,11 +1,10 @@
 /** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
 import { isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
 import { isSameOwner, meterNamedIn, roleNamedIn } from './headings.ts';
 import { IS_EMPTY } from './row-groups.ts';
 import { joinPeriods, type Origin, type Period } from './series.ts';
-import type { ProfileSource } from './source.ts';
 
 /** A register measures from its first row to its last. */
 function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister: boolean): Period[] {
@@ -30,13 +29,10 @@ function hasEmptyOpposite({ headings, columns, ignored }: ProfileFile, column: C
   );
 }
 
-export function describeOrigin(
-  file: ProfileFile,
-  options: ProfileSource,
-  summands: readonly { column: Column; cumulative: boolean }[],
-): Origin {
-  const lacksUnit = options.unit === undefined && summands.some(({ column }) => column.unit === undefined);
-  const [first, second] = summands.map(({ column }) => column) as [Column, Column?];
+export function describeOrigin(part: FilePart, summands: readonly { cumulative: boolean }[]): Origin {
+  const { file, options, columns } = part;
+  const lacksUnit = options.unit === undefined && columns.some(({ unit }) => unit === undefined);
+  const first = columns[0]!;
 
   // Only the user can tell what a home's own use left of its generation from what sharing left.
   const isChosenFeed = isFeed(first) && (first.statedBy === 'user' || options.column !== undefined);
@@ -44,14 +40,14 @@ export function describeOrigin(
   return {
     path: file.path,
     layout: file.layoutName,
-    columns: second ? summands.map(({ column }) => column.name) : first.name,
+    columns: columns.length > 1 ? columns.map(({ name }) => name) : first.name,
     isChosen:
       first.statedBy === 'user' &&
       (options.importColumn ?? options.loadColumn ?? options.direction) !== undefined,
-    isRemainder: !isChosenFeed && summands.every(({ column }) => isRemainder(file, column)),
-    rows: joinPeriods(summands.flatMap(({ column, cumulative }) => listRows(column, cumulative))),
+    isRemainder: !isChosenFeed && columns.every((column) => isRemainder(file, column)),
+    rows: joinPeriods(columns.flatMap((column, i) => listRows(column, summands[i]!.cumulative))),
     hasEmptyOpposite: hasEmptyOpposite(file, first),
-    isDirectionGuessed: summands.some(({ column }) => hasGuessedDirection(file, column)),
+    isDirectionGuessed: columns.some((column) => hasGuessedDirection(file, column)),
     layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,
   };
 }

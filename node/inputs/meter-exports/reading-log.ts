@@ -3,14 +3,10 @@
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { GuessedLayout } from '../tables/layout-name.ts';
 import { wordsOf } from '../tables/table.ts';
-import type { FileChoice } from './choices.ts';
 import { stampText } from './column-uses.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
 
-interface LoggedFile {
-  readonly file: ProfileFile;
-  /** The saved choices that name its layout. */
-  readonly choices: readonly FileChoice[];
+interface LoggedFile extends Pick<FilePart, 'file' | 'confirmed'> {
   /** By column index and then by use, such as "import in kWh", its energy in Wh. */
   readonly uses: Map<number, Map<string, number>>;
 }
@@ -42,20 +38,15 @@ function describeFile({ file, uses }: LoggedFile): GuessedLayout {
   const zone = file.columns[0]!.timeline.timeZone ?? 'the UTC offset of each row';
   const marks = file.stamp.marks === 'unknown' ? 'instant' : file.stamp.marks;
   const readAs = [...columns.map(({ role }) => role), `times: ${marks}`].join('; ');
-  const choice = { layout: file.layoutName, readAs };
-  return {
-    path: file.path,
-    columns,
-    notes: [`Times: ${stampText({ ...file.stamp, marks })}, in ${zone}.`],
-    choice,
-  };
+  const notes = [`Times: ${stampText({ ...file.stamp, marks })}, in ${zone}.`];
+  return { path: file.path, columns, notes, choice: { layout: file.layoutName, readAs } };
 }
 
 export class ReadingLog {
   readonly #files = new Map<string, LoggedFile>();
 
-  add(file: ProfileFile, choices: readonly FileChoice[], column: Column, use: string, wh: number): void {
-    const { uses } = getOrInsert(this.#files, file.path, () => ({ file, choices, uses: new Map() }));
+  add({ file, confirmed }: FilePart, column: Column, use: string, wh: number): void {
+    const { uses } = getOrInsert(this.#files, file.path, () => ({ file, confirmed, uses: new Map() }));
     getOrInsert(uses, column.index, () => new Map<string, number>()).set(use, wh);
   }
 
@@ -67,15 +58,13 @@ export class ReadingLog {
   /** The files without a built-in layout, unless a saved choice confirms that layout with the same reading. */
   listGuesses(): GuessedLayout[] {
     return [...this.#files.values()].flatMap((logged) => {
-      const { file, choices } = logged;
-      if (
-        file.layout.name !== 'table' ||
-        file.headings.every((heading) => PLAIN_HEADING.test(wordsOf(heading)))
-      )
-        return [];
+      const { file, confirmed } = logged;
+      const isPlain = file.headings.every((heading) => PLAIN_HEADING.test(wordsOf(heading)));
+      if (file.layout.name !== 'table' || isPlain) return [];
 
       const guess = describeFile(logged);
-      return choices.some(({ readAs = guess.choice.readAs }) => readAs === guess.choice.readAs) ? [] : guess;
+      const { readAs } = guess.choice;
+      return confirmed.some((choice) => (choice.readAs ?? readAs) === readAs) ? [] : guess;
     });
   }
 }

@@ -4,7 +4,7 @@ import { narrow } from '../tables/time-columns.ts';
 import { computePowerW, findUsualPeakW } from './connection.ts';
 import { trendOf } from './cumulative.ts';
 import { isDraw, isFeed, isPart, isUnnamed } from './directions.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
 import { isSameOwner, namesPlace, namesRegister, namesSubflow } from './headings.ts';
 import { findRegisterFactor } from './register-factor.ts';
 import { withoutGlitches } from './registers.ts';
@@ -145,14 +145,9 @@ function seemsWh(readings: readonly RegisterReading[], values: Series): boolean 
   return readings.every(({ wh }) => wh % 1000 === 0) && nearestRankQuantile(powers, 0.5) > limitW;
 }
 
-export function readRegisterBeside(
-  file: ProfileFile,
-  columns: readonly Column[],
-  series: Series,
-  options: ProfileSource & { readonly channel: Channel },
-): Register | undefined {
-  const { channel, registerDirection } = options;
-  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, registerDirection);
+export function readRegisterBeside(part: FilePart, series: Series): Register | undefined {
+  const { file, options, columns, channel } = part;
+  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, options.registerDirection);
   if (registers.length === 0) return undefined;
 
   const readings = sumReadings(registers);

@@ -123,8 +123,7 @@ const MISSED_READING_FACTOR = 1.5;
 export function registerIntervals(
   all: readonly RegisterReading[],
   reportsChangesOnly: boolean,
-  notify: (notice: string) => void,
-  { namesResets = true } = {},
+  { notify, isQuiet }: { notify(notice: string): void; readonly isQuiet?: boolean | undefined },
 ) {
   const distinct = all.filter(({ atMs }, i) => atMs !== all[i + 1]?.atMs);
   const readings = withoutGlitches(distinct);
@@ -149,7 +148,8 @@ export function registerIntervals(
 
   const resets = steps.filter(isReset);
   const jumps = steps.filter((step, i) => isReset(step) && step.wh > 0 && readings[i + 1]!.wh > largestWh);
-  if (resets.length > 0 && namesResets) notify(describeResets(resets, jumps));
+  // Billing may still count a jump, and names those that it does not.
+  if (resets.length > 0 && !isQuiet) notify(describeResets(resets, jumps));
 
   const isRegular = !isIrregular(times) && usualMs >= FINEST_GRID_MS;
   const binMs = usualMs < 2 * QUARTER_MS ? QUARTER_MS : HOUR_MS;

@@ -11,6 +11,8 @@ export interface SignRequest extends Pick<ProfileSource, 'importSign' | 'directi
   readonly channel: Channel;
   /** Whether the user gave the file for this channel, which implies that it holds energy. */
   readonly isRequested?: boolean | undefined;
+  /** The same column in the meter's other files. A register runs on to the next of them. */
+  readonly sequels?: readonly Column[];
   notify(notice: string): void;
 }
 
@@ -26,14 +28,8 @@ function isNegativeThroughout(columns: readonly Column[]): boolean {
 }
 
 /** The sign of import in a column that has negative values from `line` on. Throws ChoiceError. */
-function inferImportSign(
-  file: ProfileFile,
-  column: Column,
-  request: SignRequest,
-  sequels: readonly Column[],
-  line: number,
-): number {
-  const { channel, notify } = request;
+function inferImportSign(file: ProfileFile, column: Column, request: SignRequest, line: number): number {
+  const { channel, notify, sequels = [] } = request;
   if (isReversedNet(file, column)) {
     notify(
       `"${column.name}" is read as a net flow: positive is export, because it follows the sun, and negative is import`,
@@ -58,16 +54,8 @@ function inferImportSign(
   return 1;
 }
 
-/**
- * The factor that makes the channel's energy positive; the other sign counts as zero. `sequels` are the same column in
- * the meter's other files. Throws TableError.
- */
-export function findSign(
-  file: ProfileFile,
-  column: Column,
-  request: SignRequest,
-  sequels: readonly Column[],
-): number {
+/** The factor that makes the channel's energy positive; the other sign counts as zero. Throws TableError. */
+export function findSign(file: ProfileFile, column: Column, request: SignRequest): number {
   const { channel, importSign, notify } = request;
   const values = numbersOf(column);
   const negative = values.findIndex((value) => value < 0);
@@ -87,7 +75,7 @@ export function findSign(
 
   if (column.isSigned && channel !== 'pv' && column.role !== 'export' && column.role !== 'pv') {
     const chosen = importSign && (importSign === 'negative' ? -1 : 1);
-    const sign = chosen ?? (negative < 0 ? 1 : inferImportSign(file, column, request, sequels, line));
+    const sign = chosen ?? (negative < 0 ? 1 : inferImportSign(file, column, request, line));
     return channel === 'export' ? -sign : sign;
   }
   if (negative < 0) return 1;
