@@ -6,14 +6,14 @@ import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
 import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
 import { fillSeries } from '../tables/merged-series.ts';
-import { currencyBeside, isMissing, isNumeric, readNumbers } from '../tables/numbers.ts';
+import { currencyBeside, type DecimalMark, isMissing, isNumeric, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
-import { type Grid, listOf, mapCells, type Row, TableError, textAt } from '../tables/table.ts';
+import { attempt, type Grid, listOf, mapCells, type Row, TableError, textAt } from '../tables/table.ts';
 import { findStatedZone } from '../tables/time-axis.ts';
 import type { TimeColumns } from '../tables/time-columns.ts';
 import { applyTimeFormat } from '../tables/time-format.ts';
-import { ChoiceError } from './choices.ts';
-import { describeColumn } from './describe.ts';
+import { ChoiceError, describeRemedy } from './choices.ts';
+import { describeColumn, type UnitCell } from './describe.ts';
 import { fillEmptyZeros } from './empty-zeros.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import { namesLowTariff, namesRegister } from './headings.ts';
@@ -47,6 +47,8 @@ export interface KnownIds {
   readonly knownIds?: readonly string[] | undefined;
 }
 
+type ParseRequest = ParseOptions & KnownIds;
+
 interface Content {
   readonly path: string;
   readonly layoutName: string;
@@ -56,61 +58,54 @@ interface Content {
   readonly table: Table;
   readonly layout: Layout;
   /** Units found in the cells, by column. */
-  readonly units?: ReadonlyMap<number, string>;
+  readonly units: ReadonlyMap<number, string>;
   readonly times: TimeColumns;
   readonly rows: ReturnType<typeof groupRows>;
   /** Collects what the user should know about the reading. */
   readonly notices: Set<string>;
 }
 
-function readValues(
-  whole: Table,
-  part: Table,
-  column: ValueColumn,
-  timeline: Timeline,
-  options: ParseOptions,
-) {
-  try {
-    const numbers = readNumbers(part, column.index, options.decimalMark, whole);
-    // Exports pad the hour that daylight saving skips with zeros or empty cells.
-    for (const [index, error] of timeline.invalid) if (numbers[index]) throw error;
-    const quality = readQuality(part, column.statusColumns, numbers);
+/** Throws TableError. */
+function readValues(whole: Table, part: Table, column: ValueColumn, timeline: Timeline, mark?: DecimalMark) {
+  const numbers = readNumbers(part, column.index, mark, whole);
+  // Exports pad the hour that daylight saving skips with zeros or empty cells.
+  for (const [index, error] of timeline.invalid) if (numbers[index]) throw error;
+  const quality = readQuality(part, column.statusColumns, numbers);
 
-    const values = new Float64Array(timeline.rowIndex.length);
-    const estimated: Period[] = [];
-    const emptyCells: number[] = [];
-    const isEmpty = (row: Row) =>
-      row.merged?.[column.index] === undefined &&
-      !column.statusColumns.some((at) => marksGap(textAt(row, at)));
+  const values = new Float64Array(timeline.rowIndex.length);
+  const estimated: Period[] = [];
+  const emptyCells: number[] = [];
+  const isEmpty = (row: Row) =>
+    row.merged?.[column.index] === undefined && !column.statusColumns.some((at) => marksGap(textAt(row, at)));
 
-    for (let i = 0; i < values.length; i++) {
-      const index = timeline.rowIndex[i]!;
-      values[i] = quality.missing.has(index) ? Number.NaN : (numbers[index] ?? Number.NaN);
-      if (numbers[index] === null && isEmpty(part.rows[index]!)) emptyCells.push(i);
-      if (quality.estimated.has(index))
-        estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
-    }
-
-    const { merged, notices } = takeMergedReadings(part.rows, column.index, timeline, values);
-    const isSigned = values.some((value) => value < 0);
-    return {
-      values,
-      emptyCells,
-      merged,
-      estimated: joinPeriods(estimated),
-      isSigned,
-      notices: [...quality.notices, ...notices],
-    };
-  } catch (error) {
-    if (error instanceof TableError)
-      return { values: error, emptyCells: [], estimated: [], isSigned: false, notices: [] };
-    throw error;
+  for (let i = 0; i < values.length; i++) {
+    const index = timeline.rowIndex[i]!;
+    values[i] = quality.missing.has(index) ? Number.NaN : (numbers[index] ?? Number.NaN);
+    if (numbers[index] === null && isEmpty(part.rows[index]!)) emptyCells.push(i);
+    if (quality.estimated.has(index))
+      estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
   }
+
+  const { merged, notices: ofMerged } = takeMergedReadings(part.rows, column.index, timeline, values);
+  const isSigned = values.some((value) => value < 0);
+  const notices = [...quality.notices, ...ofMerged];
+  return { values, emptyCells, merged, estimated: joinPeriods(estimated), isSigned, notices };
 }
 
 /** The table with a column's cells emptied where they are no numbers. */
 const withoutTexts = (table: Table, column: number): Table =>
   mapCells(table, (cell, i) => (i !== column || isNumeric(cell) ? cell : ''));
+
+/** A faulty column has its fault in place of the values. Of a register, the cells that are numbers stay `legible`. */
+function tryValues(whole: Table, part: Table, column: ValueColumn, timeline: Timeline, mark?: DecimalMark) {
+  const read = attempt(() => readValues(whole, part, column, timeline, mark));
+  if (!(read instanceof TableError)) return read;
+
+  const readLegible = () =>
+    readValues(withoutTexts(whole, column.index), withoutTexts(part, column.index), column, timeline, mark);
+  const legible = namesRegister(whole.names[column.index]!) ? attempt(() => readLegible().values) : undefined;
+  return { values: read, legible, emptyCells: [], estimated: [], isSigned: false, notices: [] };
+}
 
 /** A heading that occurs again gets a number, so that `column` can select it. */
 function headingOf({ names }: Table, column: number): string {
@@ -118,11 +113,18 @@ function headingOf({ names }: Table, column: number): string {
   return names[column] ? `${names[column]}${earlier > 0 ? ` #${earlier + 1}` : ''}` : `column ${column + 1}`;
 }
 
-function readColumns(
-  content: Content,
-  options: ParseOptions & KnownIds,
-  timeZone: string | undefined,
-): Column[] {
+function readUnitCell(content: Content, rows: readonly Row[], { index, unitColumn }: ValueColumn): UnitCell {
+  const inCells = content.units.get(index);
+  const withUnit = unitColumn < 0 ? undefined : rows.find((row) => !isMissing(textAt(row, unitColumn)));
+  const currency = currencyBeside(String(rows.find((row) => /[1-9]/.test(textAt(row, index)))?.cells[index]));
+  return {
+    text: currency.replace(/^ct$/i, 'cent') || (inCells ?? (withUnit ? textAt(withUnit, unitColumn) : '')),
+    isStated: inCells !== undefined || namesUnit(content.table.names[unitColumn] ?? ''),
+    isOwn: inCells !== undefined || content.rows.valueColumns.length === 1,
+  };
+}
+
+function readColumns(content: Content, options: ParseRequest, timeZone: string | undefined): Column[] {
   const { table, layout, times, rows } = content;
   const names = [...table.names, ...rows.groups.flatMap(({ label, register }) => [label, register])];
   const source = {
@@ -131,48 +133,28 @@ function readColumns(
     knownIds: options.knownIds,
     hasLowTariff: names.some(namesLowTariff),
   };
+  const usual = { ...layout, timeZone: timeZone ?? layout.timeZone };
   const proveOrder = rows.groups.length > 1 ? createOrderProver(table.rows, times.date) : undefined;
 
   const columns = rows.groups.flatMap((group) => {
     const part = { ...table, rows: group.rows };
-    const timeline = readTimeline(
-      part,
-      times,
-      { ...options, dateOrder: options.dateOrder ?? proveOrder?.(group.rows) },
-      { ...layout, timeZone: timeZone ?? layout.timeZone },
-    );
+    const dateOrder = options.dateOrder ?? proveOrder?.(group.rows);
+    const timeline = readTimeline(part, times, { ...options, dateOrder }, usual);
     return rows.valueColumns.flatMap((column) => {
-      const { index, unitColumn } = column;
-      const { notices, ...read } = readValues(table, part, column, timeline, options);
+      const { index } = column;
+      const { notices, ...read } = tryValues(table, part, column, timeline, options.decimalMark);
       for (const notice of [...timeline.notices, ...notices]) content.notices.add(notice);
       if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) return [];
-      const withUnit =
-        unitColumn < 0 ? undefined : group.rows.find((row) => !isMissing(textAt(row, unitColumn)));
-      const currency = currencyBeside(
-        String(group.rows.find((row) => /[1-9]/.test(textAt(row, index)))?.cells[index]),
-      );
-      const unitText =
-        currency.replace(/^ct$/i, 'cent') ||
-        (content.units?.get(index) ?? (withUnit ? textAt(withUnit, unitColumn) : ''));
-      const isStated = content.units?.has(index) || namesUnit(table.names[unitColumn] ?? '');
-      const isOwn = content.units?.has(index) || source.width === 1;
+      const cell = readUnitCell(content, group.rows, column);
       const found: Column = {
         index,
-        ...describeColumn(source, group, index, headingOf(table, index), { text: unitText, isStated, isOwn }),
+        ...describeColumn({ ...source, group, index, heading: headingOf(table, index), cell }),
         ...read,
-        legible:
-          read.values instanceof TableError && namesRegister(table.names[index] ?? '')
-            ? readValues(withoutTexts(table, index), withoutTexts(part, index), column, timeline, options)
-                .values
-            : undefined,
         examples: listExamples(group.rows, index),
         timeline,
       };
-      const isAlone = rows.groups.length === 1;
-      return {
-        ...found,
-        wrongTotal: isAlone ? findWrongTotal(content, found, index, source.width === 1) : undefined,
-      };
+      if (rows.groups.length > 1) return found;
+      return { ...found, wrongTotal: findWrongTotal(content, found, source.width === 1) };
     });
   });
   if (columns.length > 0) return columns.map((column, index) => ({ ...column, index }));
@@ -210,38 +192,25 @@ const nameCells = (data: ReturnType<typeof readCells>): string =>
 export const readLayoutName = (path: string, sheet: string | undefined): string =>
   nameCells(readCells(path, sheet));
 
-function rewriteCells(cells: Grid, timeFormat: string | undefined): Grid {
+function findLayout(cells: ReturnType<typeof readCells>, timeFormat: string | undefined) {
+  if ('xml' in cells) return xmlGrid(cells.xml);
+
   // A portal's own reshaping may lose the ranges, and would then count a repeated number twice.
   const filled = fillSeries(cells, detectLayout(cells).reshape === undefined);
-  return timeFormat === undefined ? filled : applyTimeFormat(filled, timeFormat);
+  const grid = timeFormat === undefined ? filled : applyTimeFormat(filled, timeFormat);
+  return { layout: detectLayout(grid), grid };
 }
 
-function readContent(
-  path: string,
-  cells: ReturnType<typeof readCells>,
-  { timeFormat, knownIds }: ParseOptions & KnownIds,
-): Content {
-  const data = 'xml' in cells ? cells : rewriteCells(cells, timeFormat);
-  const { layout, grid: raw } =
-    'xml' in data ? xmlGrid(data.xml) : { layout: detectLayout(data), grid: data };
+function readContent(path: string, cells: ReturnType<typeof readCells>, options: ParseRequest): Content {
+  const { layout, grid: raw } = findLayout(cells, options.timeFormat);
   const { grid, units } = splitCellUnits(
     layout.reshape?.(raw) ?? joinBlocks(stackTables(dayRowsToTimes(carryDays(withSerialDates(raw))))),
   );
   const table = findTable(grid);
   const times = timeColumnsOf(table);
-  const rows = groupRows(table, times.all, knownIds);
-  return {
-    path,
-    layoutName: nameCells(cells),
-    raw,
-    grid,
-    table,
-    layout,
-    units,
-    times,
-    rows,
-    notices: new Set(rows.notices),
-  };
+  const rows = groupRows(table, times.all, options.knownIds);
+  const [layoutName, notices] = [nameCells(cells), new Set(rows.notices)];
+  return { path, layoutName, raw, grid, table, layout, units, times, rows, notices };
 }
 
 /** The timestamp convention stated by the user, the layout or the file's text. */
@@ -268,52 +237,38 @@ function withGasMarked(file: ProfileFile): ProfileFile {
     column.role !== 'other' &&
     volumes.some((volume) => volume.meter === column.meter && isGasEnergy(file, column, volume));
   const reason = 'it is gas: a volume in the file times a calorific value';
-  return {
-    ...file,
-    columns: file.columns.map((column) => (isGas(column) ? { ...column, role: 'other', reason } : column)),
-  };
+  const mark = (column: Column): Column => (isGas(column) ? { ...column, role: 'other', reason } : column);
+  return { ...file, columns: file.columns.map(mark) };
 }
 
 function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[] {
-  const totals = [...new Set(columns.map(({ timeline }) => timeline))].flatMap(({ totals: rows }) =>
-    rows.map(({ line }) => line),
-  );
-  const lines = [...skippedLines, ...totals].sort((a, b) => a - b);
-  return lines.length > 0
-    ? [`rows of totals or remarks skipped: ${lines.length}, from line ${lines[0]}`]
-    : [];
+  const totals = [...new Set(columns.flatMap(({ timeline }) => timeline.totals))];
+  const lines = [...skippedLines, ...totals.map(({ line }) => line)].sort((a, b) => a - b);
+  if (lines.length === 0) return [];
+  return [`rows of totals or remarks skipped: ${lines.length}, from line ${lines[0]}`];
 }
 
 /** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
-export function parseProfile(path: string, options: ParseOptions & KnownIds, usual: UsualZone): ProfileFile {
+export function parseProfile(path: string, options: ParseRequest, usual: UsualZone): ProfileFile {
   const cells = readCells(path, options.sheet);
-  try {
-    const content = readContent(path, cells, options);
-    const parseSheet = (sheet: string) => parseProfile(path, { ...options, sheet }, usual);
-    const filled = fillEmptyZeros(buildProfile(content, options, usual));
-    return 'xml' in cells ? filled : compareSheets(filled, cells, parseSheet);
-  } catch (error) {
-    if (
-      !(error instanceof TableError) ||
-      error instanceof ChoiceError ||
-      error.option === 'sheet' ||
-      'xml' in cells
-    )
-      throw error;
+  const parse = () => fillEmptyZeros(buildProfile(readContent(path, cells, options), options, usual));
+  if ('xml' in cells) return parse();
 
-    // The first sheet is often a summary.
-    const others = listRivalSheets(cells);
-    if (others.length === 0) throw error;
-    const problem = `in sheet "${cells.sheets!.name}", ${error.message}; there are also readings in ${listOf(others)}`;
-    const { line, remedy, option } = error;
-    throw new ChoiceError(line, problem, (nameOf) => {
-      const named = option ? ` with ${nameOf(option === 'series' ? 'meter' : option)}` : '';
-      return `choose a sheet with ${nameOf('sheet')}, or ${remedy}${named}`;
-    });
-  }
+  const result = attempt(parse);
+  if (!(result instanceof TableError))
+    return compareSheets(result, cells, (sheet) => parseProfile(path, { ...options, sheet }, usual));
+
+  // The first sheet is often a summary.
+  const others = result instanceof ChoiceError || result.option === 'sheet' ? [] : listRivalSheets(cells);
+  if (others.length === 0) throw result;
+  throw new ChoiceError(
+    result.line,
+    `in sheet "${cells.sheets!.name}", ${result.message}; there are also readings in ${listOf(others)}`,
+    (nameOf) => `choose a sheet with ${nameOf('sheet')}, or ${describeRemedy(result, nameOf)}`,
+  );
 }
 
-function buildProfile(content: Content, options: ParseOptions & KnownIds, usual: UsualZone): ProfileFile {
+function buildProfile(content: Content, options: ParseRequest, usual: UsualZone): ProfileFile {
   const { path, table, layout, times } = content;
   const isForeign =
     usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
@@ -323,18 +278,14 @@ function buildProfile(content: Content, options: ParseOptions & KnownIds, usual:
   const { timeline } = columns.find((column) => column.timeline.marks === 'end') ?? columns[0]!;
   const stated = statedStamp(content, timeline, options);
   const heading = table.names[clockColumn(times)]!;
+  const namedZone = timeZone ?? options.timeZone ?? layout.timeZone ?? timeline.timeZone;
   const file: ProfileFile = {
     path,
     layout,
     layoutName: content.layoutName,
     format: table.description,
     headerLine: table.headerLine,
-    localZone:
-      timeZone ??
-      options.timeZone ??
-      layout.timeZone ??
-      timeline.timeZone ??
-      zoneOfOffset(timeline.offsetsMs[0]),
+    localZone: namedZone ?? zoneOfOffset(timeline.offsetsMs[0]),
     stamp: stated ?? { marks: 'unknown', reason: '' },
     stated: {
       stamp: times.marksEnd ? 'end' : namesStart(heading) && times.end < 0 ? 'start' : undefined,
@@ -348,11 +299,8 @@ function buildProfile(content: Content, options: ParseOptions & KnownIds, usual:
   };
   const stamp = stated ?? inferStamp(file, heading);
   const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');
-  return withGasMarked({
-    ...file,
-    stamp,
-    columns: isMisplaced ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns,
-  });
+  const placed = isMisplaced ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns;
+  return withGasMarked({ ...file, stamp, columns: placed });
 }
 
 /** The fixed zone nearest to a UTC offset. Its name has the opposite sign. */

@@ -1,6 +1,6 @@
 /** Interprets the status that a file gives each value: measured, estimated, or no reading. */
 
-import { getOrInsert } from '../../platform/util/maps.ts';
+import { groupBy } from '../../platform/util/maps.ts';
 import type { Table } from '../tables/layout.ts';
 import { textAt, wordsOf } from '../tables/table.ts';
 
@@ -42,15 +42,6 @@ export function findStatusColumns(
   return texts.filter((text) => text < values[0]! || (text >= from && text < to));
 }
 
-/** By status, the indexes of the rows that have a value. */
-function groupByStatus({ rows }: Table, column: number, numbers: readonly (number | null)[]) {
-  const groups = new Map<string, number[]>();
-  for (let i = 0; i < rows.length; i++) {
-    if (numbers[i] !== null) getOrInsert(groups, textAt(rows[i]!, column), () => []).push(i);
-  }
-  return groups;
-}
-
 /** The indexes of the rows whose `numbers` are no readings or are estimates, and what to tell the user. */
 export function readQuality(
   table: Table,
@@ -59,10 +50,11 @@ export function readQuality(
 ) {
   const [missing, estimated] = [new Set<number>(), new Set<number>()];
   const notices: string[] = [];
+  const filled = [...numbers.keys()].filter((index) => numbers[index] !== null);
   const zeroCount = numbers.filter((value) => value === 0).length;
 
   for (const column of statusColumns) {
-    const groups = groupByStatus(table, column, numbers);
+    const groups = groupBy(filled, (index) => textAt(table.rows[index]!, column));
     const isStatus = namesStatus(table.names[column]!);
 
     for (const [status, indexes] of groups) {
@@ -73,12 +65,8 @@ export function readQuality(
       }
 
       const zeros = indexes.filter((index) => numbers[index] === 0);
-      const isSuspect =
-        isStatus &&
-        status !== '' &&
-        groups.size > 1 &&
-        zeros.length === indexes.length &&
-        !MEASURED.test(words);
+      const isUnknown = isStatus && status !== '' && groups.size > 1 && !MEASURED.test(words);
+      const isSuspect = isUnknown && zeros.length === indexes.length;
       // An unknown status marks a gap if the meter shows zero at no other time.
       const marksZeros = NO_READING.test(words) || (isSuspect && zeros.length === zeroCount);
       const gaps = UNUSABLE.test(words) ? indexes : marksZeros ? zeros : [];

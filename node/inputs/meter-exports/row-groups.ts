@@ -61,11 +61,10 @@ export function groupRows(table: Table, times: readonly number[], knownIds: read
     namesOnlyQuantity(word) && !knownIds.map(wordsOf).includes(wordsOf(word));
   const keys = findKeyColumns(table, { times, texts, numbers, units }, isCaption);
 
+  const isFree = (column: number) => ![...Object.values(keys), ...units].includes(column);
   const listUnexplained = () =>
     [...texts, ...(numbers.length > 1 ? numbers : [])].filter(
-      (column) =>
-        ![...Object.values(keys), ...units].includes(column) &&
-        !describesSeries(table, column, [keys.register, keys.label]),
+      (column) => isFree(column) && !describesSeries(table, column, [keys.register, keys.label]),
     );
   const isOpen = keys.meter < 0 || constantWord(table, keys.meter) !== '';
   const successive = findSuccessiveIds(table, isOpen ? listUnexplained() : [], keys.meter < 0);
@@ -78,12 +77,8 @@ export function groupRows(table: Table, times: readonly number[], knownIds: read
     meter = textAt(row, keys.meter) || meter;
     const [register, label] = [textAt(row, keys.register), textAt(row, keys.label)];
     const unit = units.length === 1 ? textAt(row, units[0]!).toLowerCase() : '';
-    getOrInsert(groups, [meter, register, label, unit].join('\n').normalize(), () => ({
-      meter,
-      register,
-      label,
-      rows: [],
-    })).rows.push(row);
+    const key = [meter, register, label, unit].join('\n').normalize();
+    getOrInsert(groups, key, () => ({ meter, register, label, rows: [] })).rows.push(row);
   }
   if (groups.size > MAX_GROUPS)
     throw tooLarge(`${MAX_GROUPS} meters and registers`, 'export fewer meters in each file');
@@ -92,10 +87,7 @@ export function groupRows(table: Table, times: readonly number[], knownIds: read
   const values = numbers.filter(
     (column) => column !== keys.meter && column !== keys.label && !isRowNumber(column),
   );
-  const remarks = texts.filter(
-    (column) =>
-      ![...Object.values(keys), ...units].includes(column) && !/phase|fase/i.test(table.names[column]!),
-  );
+  const remarks = texts.filter((column) => isFree(column) && !/phase|fase/i.test(table.names[column]!));
   const contextOf = (rows: readonly Row[]) =>
     texts.flatMap((column) =>
       rows.every((row) => textAt(row, column) === textAt(rows[0]!, column)) ? textAt(rows[0]!, column) : [],
@@ -106,15 +98,14 @@ export function groupRows(table: Table, times: readonly number[], knownIds: read
     if (units.includes(column)) return 'it gives the unit';
     return sampleOf(table, column).length === 0 ? IS_EMPTY : 'it holds no readings';
   };
+  const describeValues = (index: number): ValueColumn => ({
+    index,
+    unitColumn: unitColumnOf(index, units),
+    statusColumns: findStatusColumns(index, values, remarks),
+  });
   return {
     groups: [...groups.values()].map((group): RowGroup => ({ ...group, context: contextOf(group.rows) })),
-    valueColumns: values.map(
-      (index): ValueColumn => ({
-        index,
-        unitColumn: unitColumnOf(index, units),
-        statusColumns: findStatusColumns(index, values, remarks),
-      }),
-    ),
+    valueColumns: values.map(describeValues),
     notices: successive.notices,
     ignored: others
       .filter((column) => !values.includes(column) && table.names[column] !== '')

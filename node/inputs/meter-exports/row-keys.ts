@@ -6,7 +6,7 @@ import { type Table, valuesOf } from '../tables/layout.ts';
 import { isMissing } from '../tables/numbers.ts';
 import { type Row, textAt, wordsOf } from '../tables/table.ts';
 import { parseTimeCell } from '../tables/timestamps.ts';
-import { findMeterNumber, namesGas, roleNamedIn } from './headings.ts';
+import { findMeterNumber, namesDirection, namesGas, roleNamedIn } from './headings.ts';
 import { namesStatus } from './quality.ts';
 import { unitNamedIn } from './units.ts';
 
@@ -36,34 +36,28 @@ export function sampleOf({ rows }: Table, column: number): string[] {
 export function holdsIds(table: Table, column: number): boolean {
   const texts = sampleOf(table, column);
   if (texts.length === 0 || !texts.every((text) => /^\d{5,}$|^\d[.,]\d+E\+1\d$/.test(text))) return false;
-  const isEnergy =
-    /\b[km]?wh?\b/.test(wordsOf(table.names[column]!)) ||
-    !['unnamed', 'other'].includes(roleNamedIn(table.names[column]!));
-  return (
-    texts.every((text) => text.length > 12) ||
-    (!isEnergy && table.rows.length > 2 && valuesOf(table, column).length === 1)
-  );
+  if (texts.every((text) => text.length > 12)) return true;
+
+  const heading = table.names[column]!;
+  const isEnergy = /\b[km]?wh?\b/.test(wordsOf(heading)) || namesDirection(heading);
+  return !isEnergy && table.rows.length > 2 && valuesOf(table, column).length === 1;
 }
 
 /** The column's only text, if that has no digit; otherwise ''. */
 export function constantWord(table: Table, column: number): string {
   const [word = ''] = sampleOf(table, column);
-  return !/\d/.test(word) && valuesOf(table, column).every((text) => text === word || isMissing(text))
-    ? word
-    : '';
+  const isConstant = (text: string) => text === word || isMissing(text);
+  return !/\d/.test(word) && valuesOf(table, column).every(isConstant) ? word : '';
 }
 
-const namesDirection = (text: string): boolean => !['unnamed', 'other'].includes(roleNamedIn(text));
+/** Counts the distinct combinations of some columns' cells. */
+type Counter = (columns: readonly number[]) => number;
 
-/** Returns a function that counts the distinct combinations of some columns' cells. */
-function createCounter(rows: readonly Row[]): (columns: readonly number[]) => number {
+function createCounter(rows: readonly Row[]): Counter {
   const counts = new Map<string, number>();
-  return (columns) =>
-    getOrInsert(
-      counts,
-      columns.join(),
-      () => new Set(rows.map((row) => columns.map((column) => textAt(row, column)).join())).size,
-    );
+  const count: Counter = (columns) =>
+    new Set(rows.map((row) => columns.map((column) => textAt(row, column)).join())).size;
+  return (columns) => getOrInsert(counts, columns.join(), () => count(columns));
 }
 
 function isAfterClockChanges({ cells }: Row, times: readonly number[]): boolean {
@@ -74,13 +68,8 @@ function isAfterClockChanges({ cells }: Row, times: readonly number[]): boolean 
 }
 
 /** Returns whether a column tells apart rows that have the same `keys`. */
-function createKeyTest(
-  table: Table,
-  { times, numbers }: ColumnKinds,
-  distinct: ReturnType<typeof createCounter>,
-) {
-  const { rows, names } = table;
-  let byDay: typeof distinct | undefined;
+function createKeyTest({ rows, names }: Table, { times, numbers }: ColumnKinds, distinct: Counter) {
+  let byDay: Counter | undefined;
 
   return (column: number, keys: readonly number[]): boolean => {
     if (distinct(keys) === rows.length || 2 * distinct([column]) > rows.length) return false;

@@ -15,6 +15,9 @@ interface StatedTotal {
   readonly candidates: readonly (readonly number[])[];
 }
 
+/** While a table is parsed, a column's `index` is its position in the rows. */
+type SoundColumn = Column & { readonly values: Float64Array };
+
 const RELATIVE_TOLERANCE = 0.005;
 const MIN_TOLERANCE = 0.005;
 /** A row that holds a day has at least a value per hour. */
@@ -22,13 +25,7 @@ const DAY_COLUMNS = 24;
 const TOTAL_LABEL = /\b(?:(?:sub|tages)?(?:total\w*|summe)|totaal|sum|somma|gesamt)\b/;
 
 /** A total in a row follows or precedes its values, or is that of the whole file. */
-function listRowTotals(
-  grid: Grid,
-  table: Table,
-  { timeline }: Column,
-  values: Float64Array,
-  position: number,
-) {
+function listRowTotals(grid: Grid, table: Table, { timeline, values, index }: SoundColumn): StatedTotal[] {
   const skipped = new Set(table.skippedLines);
   const rows = grid.rows.filter(
     (row) => skipped.has(row.line) && TOTAL_LABEL.test(findSummaryLabel(row, table.dateColumn) ?? ''),
@@ -37,23 +34,15 @@ function listRowTotals(
   const all = rows.length > 0 ? [...values] : [];
   const valuesBetweenLines = (from = 0, to = Number.POSITIVE_INFINITY) =>
     all.filter((_, i) => timeline.line[i]! > from && timeline.line[i]! < to);
-  return rows.map(({ line, cells }, i): StatedTotal => {
-    const candidates = [
-      valuesBetweenLines(rows[i - 1]?.line, line),
-      valuesBetweenLines(line, rows[i + 1]?.line),
-      all,
-    ];
-    return { line, cell: cells[position] ?? '', candidates };
+  return rows.map(({ line, cells }, i) => {
+    const above = valuesBetweenLines(rows[i - 1]?.line, line);
+    const below = valuesBetweenLines(line, rows[i + 1]?.line);
+    return { line, cell: cells[index] ?? '', candidates: [above, below, all] };
   });
 }
 
 /** Rows for a day or a month among shorter ones. One whose period the others do not fill cannot be checked. */
-function listPeriodTotals(
-  { rows }: Table,
-  { timeline }: Column,
-  values: Float64Array,
-  position: number,
-): StatedTotal[] {
+function listPeriodTotals({ rows }: Table, { timeline, values, index: position }: SoundColumn) {
   const { startMs, endMs } = timeline;
   const firstFrom = (ms: number) => partitionPoint(0, startMs.length, (i) => startMs[i]! < ms);
 
@@ -66,7 +55,7 @@ function listPeriodTotals(
 }
 
 /** A file with a row per day was turned into a row per interval, which left out its column of totals. */
-function listDayTotals(raw: Grid, table: Table, { timeline }: Column, values: Float64Array): StatedTotal[] {
+function listDayTotals(raw: Grid, table: Table, { timeline, values }: SoundColumn): StatedTotal[] {
   const header = raw.rows.find(({ line }) => line === table.headerLine);
   if (header === undefined || header.cells.length <= DAY_COLUMNS || table.names.length >= DAY_COLUMNS)
     return [];
@@ -118,29 +107,26 @@ function isSum(total: number, values: readonly number[], intervalHours: number, 
 export function findWrongTotal(
   { raw, grid, table }: Record<'raw' | 'grid', Grid> & { table: Table },
   column: Column,
-  position: number,
   isOnlyColumn: boolean,
 ): string | undefined {
   const { values, timeline } = column;
   if (!(values instanceof Float64Array)) return undefined;
 
   const intervalHours = (timeline.endMs[0]! - timeline.startMs[0]!) / HOUR_MS;
+  const sound = { ...column, values };
   const stated = [
-    ...listPeriodTotals(table, column, values, position),
-    ...listRowTotals(grid, table, column, values, position),
-    ...(isOnlyColumn ? listDayTotals(raw, table, column, values) : []),
+    ...listPeriodTotals(table, sound),
+    ...listRowTotals(grid, table, sound),
+    ...(isOnlyColumn ? listDayTotals(raw, table, sound) : []),
   ];
 
   const precision = findPrecision(stated);
   const wrong = stated.find(({ cell, candidates }) => {
     // A total may use another decimal mark than the values.
     const totals = [parseNumber(cell, 'point'), parseNumber(cell, 'comma')].filter(Number.isFinite);
-    return (
-      totals.length > 0 &&
-      !totals.some((total) =>
-        candidates.some((summands) => isSum(Math.abs(total), summands, intervalHours, precision)),
-      )
-    );
+    const fits = (total: number) =>
+      candidates.some((summands) => isSum(Math.abs(total), summands, intervalHours, precision));
+    return totals.length > 0 && !totals.some(fits);
   });
   return wrong && `the total ${wrong.cell} on line ${wrong.line} is not the sum of "${column.name}"`;
 }

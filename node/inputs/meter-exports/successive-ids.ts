@@ -3,7 +3,7 @@ import type { Table } from '../tables/layout.ts';
 import { isMissing, isNumeric } from '../tables/numbers.ts';
 import { listOf, textAt, wordsOf } from '../tables/table.ts';
 import { parseTimeCell } from '../tables/timestamps.ts';
-import { namesTariff, roleNamedIn } from './headings.ts';
+import { namesDirection, namesTariff, roleNamedIn } from './headings.ts';
 import { isKnownStatus, namesStatus } from './quality.ts';
 import { unitNamedIn } from './units.ts';
 
@@ -40,7 +40,7 @@ const mayNameMeters = (heading: string): boolean =>
   !namesStatus(heading) &&
   !NO_METER.test(wordsOf(heading)) &&
   unitNamedIn(heading) === undefined &&
-  ['unnamed', 'other'].includes(roleNamedIn(heading));
+  !namesDirection(heading);
 
 const mayHoldCodes = (heading: string): boolean =>
   roleNamedIn(heading) === 'unnamed' || /^n[or]$/.test(wordsOf(heading));

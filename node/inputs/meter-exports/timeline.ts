@@ -133,13 +133,8 @@ function buildTimeline(
   const table = withClosingMidnights(source, columns);
   const stamp = given.stamp ?? usual.stamp;
   const doubts: string[] = [];
-  const axis = readTimeAxis(
-    table,
-    stamp === undefined ? columns : { ...columns, marksEnd: stamp === 'end' },
-    given,
-    usual,
-    (message) => doubts.push(message),
-  );
+  const stamped = stamp === undefined ? columns : { ...columns, marksEnd: stamp === 'end' };
+  const axis = readTimeAxis(table, stamped, given, usual, (message) => doubts.push(message));
   const invalid = new Map<number, TableError>();
   const all = table.rows.flatMap(({ line }, index): RowPeriod[] => {
     try {

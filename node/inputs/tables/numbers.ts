@@ -1,7 +1,7 @@
 /** Numbers with either decimal mark, thousands separators and currency signs. */
 import { type Cell, type Grid, TableError, textAt } from './table.ts';
 
-type DecimalMark = 'point' | 'comma';
+export type DecimalMark = 'point' | 'comma';
 
 const MISSING = /^(?:|[-–—]+|#?n[/.]?[adev]\.?|nan|null|none|unavailable|unknown|<na>|\\N)$/i;
 const CURRENCY =
