@@ -14,16 +14,8 @@ export interface Readings {
 /** Returns the local time of an instant. The offset is looked up once per day, so it may lag a clock change. */
 export function localClock(timeZone: string): (utcMs: number) => number {
   const offsets = new Map<number, number>();
-  let day = Number.NaN;
-  let offsetMs = 0;
-  const lookUp = (utcMs: number) => getOrInsert(offsets, day, () => offsetMsAt(utcMs, timeZone));
-  return (utcMs) => {
-    if (Math.floor(utcMs / DAY_MS) !== day) {
-      day = Math.floor(utcMs / DAY_MS);
-      offsetMs = lookUp(utcMs);
-    }
-    return utcMs + offsetMs;
-  };
+  return (utcMs) =>
+    utcMs + getOrInsert(offsets, Math.floor(utcMs / DAY_MS), () => offsetMsAt(utcMs, timeZone));
 }
 
 export const timeOfDay = (wallMs: number): number => ((wallMs % DAY_MS) + DAY_MS) % DAY_MS;

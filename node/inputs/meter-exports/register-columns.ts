@@ -7,7 +7,7 @@ import { isDraw, isFeed, isPart, isUnnamed } from './directions.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
 import { isSameOwner, namesPlace, namesRegister, namesSubflow } from './headings.ts';
 import { findRegisterFactor } from './register-factor.ts';
-import { withoutGlitches } from './registers.ts';
+import { listSteps, withoutGlitches } from './registers.ts';
 import { formOf, isZero, numbersOf } from './relations.ts';
 import type { Channel, Register, RegisterReading, Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
@@ -91,10 +91,8 @@ export function findRegisterColumns(
 ): { registers: readonly Column[]; isUndirected: boolean } {
   const values = file.columns[columns[0]!.index]!;
   const others = file.columns
-    .filter(
-      ({ meter, role, index }) =>
-        meter === values.meter && role !== 'other' && columns.every((own) => own.index !== index),
-    )
+    .filter(({ meter, role }) => meter === values.meter && role !== 'other')
+    .filter(({ index }) => columns.every((own) => own.index !== index))
     .map((column) => (column.legible ? { ...column, values: column.legible } : column));
   const energies = others.filter((column) => !isRegister(file, column) && !isZero(column));
 
@@ -138,9 +136,7 @@ export function findRegisterColumns(
 
 function seemsWh(readings: readonly RegisterReading[], values: Series): boolean {
   const moves = readings.filter(({ wh }, i) => wh !== readings[i - 1]?.wh);
-  const powers = moves
-    .slice(1)
-    .map(({ atMs, wh }, i) => computePowerW({ startMs: moves[i]!.atMs, endMs: atMs, wh: wh - moves[i]!.wh }));
+  const powers = listSteps(moves).map(computePowerW);
   const limitW = Math.max(MAX_ASSUMED_W, 5 * findUsualPeakW(values));
   return readings.every(({ wh }) => wh % 1000 === 0) && nearestRankQuantile(powers, 0.5) > limitW;
 }

@@ -247,9 +247,8 @@ export function describeMismatch(series: Series, files: readonly FileSeries[]): 
 
   const register = joinRegister(files, series, findLimitW(series));
   const found = register && findMismatch(series, register, periodOf(series));
+  if (found === undefined) return undefined;
+
   const format = (wh: number) => `${(wh / 1000).toFixed(3)} kWh`;
-  return (
-    found &&
-    `the register counted ${format(found.riseWh)} from ${periodText(found)}, but the values add up to ${format(found.valuesWh)}`
-  );
+  return `the register counted ${format(found.riseWh)} from ${periodText(found)}, but the values add up to ${format(found.valuesWh)}`;
 }

@@ -1,13 +1,14 @@
 /** Joins a register's readings over all of a meter's files, and lists the steps from each of its movements to the next. */
 import { partitionPoint } from '../../platform/util/binary-search.ts';
-import { sum } from '../../platform/util/sums.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { findUsualPeakW } from './connection.ts';
 import { timeOfDay } from './daylight.ts';
-import { MIN_JUMP_WH, withoutGlitches } from './registers.ts';
+import { listSteps, MIN_JUMP_WH, withoutGlitches } from './registers.ts';
 import {
   type FileSeries,
   measure,
+  overlaps,
   type Period,
   type Register,
   type RegisterReading,
@@ -151,14 +152,13 @@ function placeMoves(readings: readonly RegisterReading[], values: Series, factor
   const shifts = [...new Set([...hours.flatMap((ms) => [ms, -ms]), ...ofRows])];
 
   // Each movement adds at most 1, and the root favours exact fits, so that an outage does not outweigh the others.
+  const changes = listSteps(moves);
   const misfits = shifts.map((shiftMs) =>
-    sum(
-      moves.slice(1).map((to, i) => {
-        const riseWh = factor * Math.abs(to.wh - moves[i]!.wh);
-        const { wh } = measure(values, moves[i]!.atMs + shiftMs, to.atMs + shiftMs);
-        return Math.sqrt(Math.abs(riseWh - wh) / (riseWh + wh));
-      }),
-    ),
+    sumBy(changes, (change) => {
+      const riseWh = factor * Math.abs(change.wh);
+      const { wh } = measure(values, change.startMs + shiftMs, change.endMs + shiftMs);
+      return Math.sqrt(Math.abs(riseWh - wh) / (riseWh + wh));
+    }),
   );
   const shiftMs = shifts[misfits.indexOf(Math.min(...misfits))]!;
   return moves.map(({ atMs, wh }) => ({ atMs: atMs + shiftMs, wh }));
@@ -185,10 +185,10 @@ export function joinRegister(
   const later = readings.slice(old ? readings.findIndex(({ wh }) => wh !== old.wh) : 0);
   const moves = isLone ? readings.filter(isMove) : [old ?? [], placeMoves(later, values, factor)].flat();
 
-  const steps = moves.slice(1).map(({ atMs: endMs, wh: readingWh }, i) => {
-    const startMs = moves[i]!.atMs;
-    const [riseWh, valuesWh] = [factor * (readingWh - moves[i]!.wh), measure(values, startMs, endMs).wh];
-    const isOwn = ownPeriods.some((own) => own.startMs < endMs && startMs < own.endMs);
+  const steps = listSteps(moves).map(({ startMs, endMs, wh }, i) => {
+    const [riseWh, valuesWh] = [factor * wh, measure(values, startMs, endMs).wh];
+    const readingWh = moves[i + 1]!.wh;
+    const isOwn = ownPeriods.some((own) => overlaps(own, { startMs, endMs }));
 
     // A portal may also fill an outage with the reading that follows it.
     const lackingWh = riseWh - valuesWh - digitWh;

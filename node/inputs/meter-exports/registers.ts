@@ -50,12 +50,15 @@ export function rebin(intervals: readonly Interval[], stepMs: number, originMs =
 export const MIN_JUMP_WH = 100_000;
 const JUMP_PER_MEDIAN_RISE = 100;
 
+/** The change from each reading to the next. */
+export const listSteps = (readings: readonly RegisterReading[]): Interval[] =>
+  readings
+    .slice(1)
+    .map((to, i) => ({ startMs: readings[i]!.atMs, endMs: to.atMs, wh: to.wh - readings[i]!.wh }));
+
 /** An increase that is far above the usual ones. */
 function jumpLimitWh(readings: readonly RegisterReading[]): number {
-  const rises = readings
-    .slice(1)
-    .map(({ wh }, i) => wh - readings[i]!.wh)
-    .filter((wh) => wh > 0);
+  const rises = listSteps(readings).flatMap(({ wh }) => (wh > 0 ? wh : []));
   return Math.max(MIN_JUMP_WH, rises.length < 2 ? 0 : JUMP_PER_MEDIAN_RISE * nearestRankQuantile(rises, 0.5));
 }
 
@@ -130,9 +133,7 @@ export function registerIntervals(
   if (readings.length < distinct.length)
     notify(`register readings ignored as spikes or dips: ${distinct.length - readings.length}`);
 
-  const steps = readings
-    .slice(1)
-    .map(({ atMs, wh }, i) => ({ startMs: readings[i]!.atMs, endMs: atMs, wh: wh - readings[i]!.wh }));
+  const steps = listSteps(readings);
   const times = distinct.map(({ atMs }) => atMs);
   const usualMs = usualDistance(times);
   const limitWh = jumpLimitWh(readings);
@@ -163,8 +164,6 @@ export function registerIntervals(
     ({ startMs, endMs, wh }) => wh > 0 && endMs - startMs > longestMs,
   );
 
-  return {
-    intervals: isRegular ? rebin(intervals, usualMs, times[0]) : rebin(intervals, binMs),
-    interpolated,
-  };
+  const binned = isRegular ? rebin(intervals, usualMs, times[0]) : rebin(intervals, binMs);
+  return { intervals: binned, interpolated };
 }

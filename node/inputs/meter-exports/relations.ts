@@ -9,7 +9,7 @@ import { followsSun, type Readings } from './daylight.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { isPower } from './units.ts';
 
-export type Form = 'energy' | 'power' | 'register';
+type Form = 'energy' | 'power' | 'register';
 
 /** With fewer readings, columns may agree by chance. */
 const MIN_READINGS = 12;
@@ -21,18 +21,14 @@ export const numbersOf = ({ values }: Column): Float64Array =>
 const forms = new WeakMap<object, Form>();
 
 export function formOf(file: ProfileFile, column: Column): Form {
-  const form =
-    forms.get(column.values) ??
-    (isCumulative(file, column) ? 'register' : isPower(column.unit) ? 'power' : 'energy');
-  forms.set(column.values, form);
-  return form;
+  return getOrInsert(forms, column.values, () => {
+    if (isCumulative(file, column)) return 'register';
+    return isPower(column.unit) ? 'power' : 'energy';
+  });
 }
 
 export const countOf = (column: Column): number =>
   numbersOf(column).reduce((count, value) => count + (Number.isNaN(value) ? 0 : 1), 0);
-
-const sumOf = (column: Column): number =>
-  numbersOf(column).reduce((sum, value) => sum + Math.abs(value || 0), 0);
 
 /** Combines each value of `column` with that of `other` at the same time. The result has any fault of either. */
 export function combineValues(
@@ -51,36 +47,32 @@ export function combineValues(
 
 /** A faulty column is not known to be zero. */
 export const isZero = (column: Column): boolean =>
-  column.values instanceof Float64Array && sumOf(column) === 0;
+  column.values instanceof Float64Array && !column.values.some(Boolean);
+
+/** The change from each reading of a register to the next; NaN without both. */
+export const listRises = (readings: Float64Array): Float64Array =>
+  readings.subarray(1).map((reading, i) => reading - readings[i]!);
 
 /** The values per interval; of a register, its increase from each reading to the next. */
 function flowOf(file: ProfileFile, column: Column): Readings {
   const { timeline } = column;
   const values = numbersOf(column);
   if (formOf(file, column) !== 'register') return { ...timeline, values };
-  return {
-    startMs: timeline.stampMs,
-    endMs: timeline.stampMs.subarray(1),
-    values: values.subarray(1).map((value, i) => Math.max(0, value - values[i]!)),
-  };
+  const rises = listRises(values).map((rise) => Math.max(0, rise));
+  return { startMs: timeline.stampMs, endMs: timeline.stampMs.subarray(1), values: rises };
 }
 
-const mapped = (flow: Readings, change: (value: number) => number): Readings => ({
-  ...flow,
-  values: Float64Array.from(flow.values, change),
-});
+function hasSunnyPart(file: ProfileFile, column: Column, takePart: (value: number) => number): boolean {
+  const flow = flowOf(file, column);
+  return followsSun({ ...flow, values: Float64Array.from(flow.values, takePart) }, file.localZone);
+}
 
 /** Whether the column, with either sign, is solar generation. */
-export const isSolar = (file: ProfileFile, column: Column): boolean =>
-  followsSun(mapped(flowOf(file, column), Math.abs), file.localZone);
+export const isSolar = (file: ProfileFile, column: Column): boolean => hasSunnyPart(file, column, Math.abs);
 
 /** Whether a net flow counts export as positive. */
 export const isReversedNet = (file: ProfileFile, column: Column): boolean =>
-  !isSolar(file, column) &&
-  followsSun(
-    mapped(flowOf(file, column), (value) => Math.max(0, value)),
-    file.localZone,
-  );
+  !isSolar(file, column) && hasSunnyPart(file, column, (value) => Math.max(0, value));
 
 /** For each start of the first flow, the absolute value of every flow; NaN where one has none. */
 function align(flows: readonly Readings[]): number[][] {
@@ -95,22 +87,15 @@ function align(flows: readonly Readings[]): number[][] {
   return [...rows.values()];
 }
 
-const pairsOf = (a: Readings, b: Readings) =>
-  align([a, b]).filter(([x, y]) => x! + y! > 0) as [number, number][];
-
 /** The factor from `b` to `a`, if it holds in nine of ten intervals of values that vary. */
 function factorOf(a: Readings, b: Readings): number | undefined {
-  const pairs = pairsOf(a, b);
-  if (pairs.length < MIN_READINGS || new Set(pairs.map(([x]) => x)).size < 4) return undefined;
-  const factor = nearestRankQuantile(
-    pairs.map(([x, y]) => x / y),
-    0.5,
-  );
+  const pairs = align([a, b]).filter(([x, y]) => x! + y! > 0) as [number, number][];
+  const [sizes, ratios] = [pairs.map(([x]) => x), pairs.map(([x, y]) => x / y)];
+  if (pairs.length < MIN_READINGS || new Set(sizes).size < 4) return undefined;
+
+  const factor = nearestRankQuantile(ratios, 0.5);
   // Rounding distorts small values, so their error is measured against the typical magnitude.
-  const usual = nearestRankQuantile(
-    pairs.map(([x]) => x),
-    0.5,
-  );
+  const usual = nearestRankQuantile(sizes, 0.5);
   const fits = pairs.filter(([x, y]) => Math.abs(x - factor * y) <= 0.03 * Math.max(x, usual));
   return factor > 0 && fits.length >= 0.9 * pairs.length ? factor : undefined;
 }
@@ -121,17 +106,11 @@ const isFactor = (factor: number | undefined, expected: number): boolean =>
 
 /** Which end of their intervals the times of `values` mark, if `register` counts them. Both have the same rows. */
 export function stampByRegister(register: Column, values: Column): 'start' | 'end' | undefined {
-  const [readings, { startMs, endMs }] = [numbersOf(register), values.timeline];
-  const rises = readings.subarray(1).map((value, i) => value - readings[i]!);
+  const { startMs, endMs } = values.timeline;
+  const rises = { startMs, endMs, values: listRises(numbersOf(register)) };
   const hours = isPower(values.unit) ? (endMs[0]! - startMs[0]!) / HOUR_MS : 1;
   const [isStart, isEnd] = [0, 1].map((lag) =>
-    isFactor(
-      factorOf(
-        { startMs, endMs, values: rises },
-        { startMs, endMs, values: numbersOf(values).subarray(lag) },
-      ),
-      hours,
-    ),
+    isFactor(factorOf(rises, { startMs, endMs, values: numbersOf(values).subarray(lag) }), hours),
   );
   if (isStart === isEnd) return undefined;
   return isEnd ? 'end' : 'start';
@@ -206,10 +185,7 @@ export function isSumOf(file: ProfileFile, total: Column, parts: readonly Column
   const rows = align([total, ...parts].map((column) => flowOf(file, column))).filter(([whole]) => whole! > 0);
   // Only a sum is affected by rounding.
   const tolerance = parts.length > 1 ? 0.02 : 1e-9;
-  const fits = rows.filter(
-    ([whole, ...values]) =>
-      Math.abs(values.reduce((sum, value) => sum + (value || 0), 0) / whole! - 1) < tolerance,
-  );
+  const fits = rows.filter(([whole, ...own]) => Math.abs(sumBy(own, (x) => x || 0) / whole! - 1) < tolerance);
   return rows.length > 0 && fits.length >= 0.9 * rows.length;
 }
 

@@ -121,12 +121,13 @@ export function replaceIntervals(series: Series, intervals: readonly Interval[])
   return { ...series, ...seriesOf(all, series.interpolated) };
 }
 
-function listOutside(series: Series, periods: readonly Period[]): Interval[] {
-  return intervalsOf(series).filter(({ startMs, endMs }) => {
-    const next = periods[partitionPoint(0, periods.length, (i) => periods[i]!.endMs <= startMs)];
-    return next === undefined || next.startMs >= endMs;
-  });
+function overlapsAny(sorted: readonly Period[], period: Period): boolean {
+  const next = sorted[partitionPoint(0, sorted.length, (i) => sorted[i]!.endMs <= period.startMs)];
+  return next !== undefined && next.startMs < period.endMs;
 }
+
+const listOutside = (series: Series, periods: readonly Period[]): Interval[] =>
+  intervalsOf(series).filter((interval) => !overlapsAny(periods, interval));
 
 export function gapsOf({ startMs, endMs }: Series): Period[] {
   const gaps: Period[] = [];
@@ -149,14 +150,8 @@ export function listStandstills(series: Series, period?: Period): Period[] {
   const { standstills = [] } = series;
   if (standstills.length === 0) return [];
 
-  const gaps = missingIn(
-    series,
-    period ?? { startMs: standstills[0]!.startMs, endMs: standstills.at(-1)!.endMs },
-  );
-  return gaps.filter((gap) => {
-    const next = partitionPoint(0, standstills.length, (i) => standstills[i]!.endMs <= gap.startMs);
-    return next < standstills.length && standstills[next]!.startMs < gap.endMs;
-  });
+  const within = period ?? { startMs: standstills[0]!.startMs, endMs: standstills.at(-1)!.endMs };
+  return missingIn(series, within).filter((gap) => overlapsAny(standstills, gap));
 }
 
 /** The intervals that overlap a period, uncut; undefined if there is none. */
@@ -213,9 +208,8 @@ export function measure(series: Series, fromMs: number, toMs: number): { wh: num
 
 /** Cuts at every boundary of every part. `join` gets the energy of each part, null where it has no reading. */
 export function combine(parts: readonly Series[], join: (wh: (number | null)[]) => number): Series {
-  const cuts = Float64Array.from(
-    new Set(parts.flatMap(({ startMs, endMs }) => [...startMs, ...endMs])),
-  ).sort();
+  const bounds = new Set(parts.flatMap(({ startMs, endMs }) => [...startMs, ...endMs]));
+  const cuts = Float64Array.from(bounds).sort();
   const periods = parts.map(periodOf);
   const intervals: Interval[] = [];
   for (let i = 1; i < cuts.length; i++) {
@@ -229,14 +223,9 @@ export function combine(parts: readonly Series[], join: (wh: (number | null)[]) 
   }
 
   const standstills = joinPeriods(parts.flatMap((part) => part.standstills ?? []));
-  return {
-    ...(standstills.length > 0 && { standstills }),
-    ...seriesOf(
-      intervals,
-      parts.flatMap(({ interpolated }) => interpolated),
-    ),
-    estimated: joinPeriods(parts.flatMap(({ estimated = [] }) => estimated)),
-  };
+  const interpolated = parts.flatMap((part) => part.interpolated);
+  const estimated = joinPeriods(parts.flatMap((part) => part.estimated ?? []));
+  return { ...seriesOf(intervals, interpolated), estimated, ...(standstills.length > 0 && { standstills }) };
 }
 
 export const sumSeries = (parts: readonly Series[]): Series =>

@@ -1,5 +1,6 @@
 /** Judges the runs of empty cells beside a register that stands still, by what the register does before and after. */
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { listRises } from './relations.ts';
 
 /** Positions of a column, without `end`. */
 export interface Stretch {
@@ -34,11 +35,8 @@ function compareRises(values: Float64Array, rises: Float64Array) {
       rounding = Math.max(rounding, 1.5 * error);
   }
 
-  const secondLargest =
-    Float64Array.from(active, (i) => rises[i]!)
-      .sort()
-      .at(-2) ?? Number.NaN;
-  return { factor, rounding, usualRise, secondLargest };
+  const sorted = Float64Array.from(active, (i) => rises[i]!).sort();
+  return { factor, rounding, usualRise, secondLargest: sorted.at(-2) ?? Number.NaN };
 }
 
 function listRuns(positions: readonly number[]): { first: number; end: number }[] {
@@ -53,7 +51,7 @@ function listRuns(positions: readonly number[]): { first: number; end: number }[
 
 /** For each position, the register's nearest movement in one direction, and the sum of the values up to it. */
 function findMovements(values: Float64Array, bounds: Float64Array, step: 1 | -1) {
-  const [at, rise, explained] = [0, 0, 0].map(() => new Float64Array(values.length).fill(Number.NaN));
+  const movements = new Array<Record<'at' | 'rise' | 'explained', number>>(values.length);
 
   // Walking against the direction gives each position what lies ahead of it in one pass.
   let ahead = { at: Number.NaN, rise: Number.NaN, explained: 0 };
@@ -69,14 +67,10 @@ function findMovements(values: Float64Array, bounds: Float64Array, step: 1 | -1)
     ahead = change
       ? { at: i, rise: change, explained: unjudged }
       : { ...ahead, explained: ahead.explained + unjudged };
-    [at![i], rise![i], explained![i]] = [ahead.at, ahead.rise, ahead.explained];
+    movements[i] = ahead;
   }
-  return { at: at!, rise: rise!, explained: explained! };
+  return movements;
 }
-
-/** For each value, how much the register rose during its interval; NaN without both readings. */
-const listRises = (bounds: Float64Array): Float64Array =>
-  bounds.subarray(1).map((reading, i) => reading - bounds[i]!);
 
 /** `bounds` are the register's readings at the start of each interval, and at the end of the last. */
 export function findStillStretches(
@@ -89,20 +83,18 @@ export function findStillStretches(
   const [before, after] = [findMovements(values, bounds, -1), findMovements(values, bounds, 1)];
 
   const judge = (first: number, end: number): Stretch['kind'] => {
-    const [earlier, later] = [before.rise[first]!, after.rise[first]!];
+    const [earlier, later] = [before[first]!.rise, after[first]!.rise];
 
     // During an outage a portal may write 0 for the register, or repeat its last reading and catch up afterwards.
-    if (earlier < 0 || later < 0 || later - factor * after.explained[first]! > rounding) return 'outage';
+    if (earlier < 0 || later < 0 || later - factor * after[first]!.explained > rounding) return 'outage';
 
     // A boiler starts with a large value every day, and a sum must be large enough to fill its stretch.
     const sumLimit = Math.max(SUM_FACTOR * secondLargest, ((end - first) * usualRise) / 2);
-    if (after.at[first] === end && rises[end]! > sumLimit && end - first >= SUM_FACTOR) return 'summed';
+    if (after[first]!.at === end && rises[end]! > sumLimit && end - first >= SUM_FACTOR) return 'summed';
 
     return Number.isNaN(earlier) || Number.isNaN(later) ? 'edge' : 'idle';
   };
 
-  return listRuns(emptyCells.filter((i) => rises[i] === 0)).map((run) => ({
-    ...run,
-    kind: judge(run.first, run.end),
-  }));
+  const runs = listRuns(emptyCells.filter((i) => rises[i] === 0));
+  return runs.map(({ first, end }) => ({ first, end, kind: judge(first, end) }));
 }

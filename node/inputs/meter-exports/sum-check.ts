@@ -10,10 +10,7 @@ export const TOLERATED_SHARE = 0.01;
 /** Values with up to this last digit may be cut off, so that their errors add up. Coarser ones must cancel out. */
 export const FINE_DIGIT_WH = 10;
 
-interface SumMismatch extends Period {
-  readonly riseWh: number;
-  readonly valuesWh: number;
-}
+type SumMismatch = Pick<RegisterStep, 'startMs' | 'endMs' | 'riseWh' | 'valuesWh'>;
 
 /** The rounding of the register, and that of a month's values. */
 export function computeToleranceWh({ values, digitWh }: MeterRegister): number {
@@ -50,16 +47,12 @@ export function listMismatches(series: Series, register: MeterRegister, steps = 
 
   // Of all earlier readings, only those at which the register was furthest behind the values, and ahead, can differ most.
   const found: (Period & { isLacking: boolean })[] = [];
-  let [behind, ahead] = [
-    { wh: 0, atMs: 0 },
-    { wh: 0, atMs: 0 },
-  ];
+  let behind = { wh: 0, atMs: 0 };
+  let ahead = behind;
   let [countedWh, lastMs] = [0, Number.NaN];
   for (const { startMs, endMs, riseWh } of steps.filter(({ isChange }) => !isChange)) {
-    const [lowWh, highWh] = [
-      countedWh - most(startMs - HOUR_MS) + beyond(rows.startMs - startMs + HOUR_MS),
-      countedWh - least(startMs + HOUR_MS),
-    ];
+    const lowWh = countedWh - most(startMs - HOUR_MS) + beyond(rows.startMs - startMs + HOUR_MS);
+    const highWh = countedWh - least(startMs + HOUR_MS);
     if (startMs !== lastMs || lowWh < behind.wh) behind = { wh: lowWh, atMs: startMs };
     if (startMs !== lastMs || highWh > ahead.wh) ahead = { wh: highWh, atMs: startMs };
 
@@ -81,11 +74,8 @@ export function findMismatch(
 ): SumMismatch | undefined {
   const select = (times: Period): RegisterStep[] =>
     register.steps.filter((step) => !step.isChange && !step.isOwn && overlaps(step, times));
-  const found = listMismatches(
-    series,
-    register,
-    select(period).filter((step) => !series.interpolated.some((gap) => overlaps(gap, step))),
-  );
+  const measured = select(period).filter((step) => !series.interpolated.some((gap) => overlaps(gap, step)));
+  const found = listMismatches(series, register, measured);
   if (found.length === 0) return undefined;
 
   // A later mismatch in the other direction would cancel this one in the totals.
