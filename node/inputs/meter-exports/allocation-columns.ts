@@ -40,10 +40,11 @@ const asPart = (column: Column, part: AllocationPart): Column => ({
   reason: "it gives the grid operator's allocation",
 });
 
-function markByCode(column: Column, own: readonly Column[], codes: ReadonlySet<string | undefined>): Column {
+function markByCode(file: ProfileFile, column: Column, codes: ReadonlySet<string | undefined>): Column {
   const code = findCode(column.name);
   if (code === undefined) return column;
 
+  const own = file.columns.filter(({ meter }) => meter === column.meter);
   const role = code.startsWith('1') ? 'import' : 'export';
   const metered = { ...column, role, reason: 'its OBIS code says so', statedBy: 'code' } as const;
   const isOnly = own.filter(({ name }) => findCode(name) === code).length === 1;
@@ -68,13 +69,7 @@ function markStated(file: ProfileFile): ProfileFile {
   const texts = [...file.headings, ...file.columns.map(({ name }) => name)];
   const codes = new Set(texts.map(findCode));
   if ([...codes].some((code) => code?.includes('G'))) {
-    const columns = file.columns.map((column) =>
-      markByCode(
-        column,
-        file.columns.filter(({ meter }) => meter === column.meter),
-        codes,
-      ),
-    );
+    const columns = file.columns.map((column) => markByCode(file, column, codes));
     return { ...file, columns, isAllocated: codes.has('2 G.03') || columns.some(({ part }) => part) };
   }
 

@@ -89,8 +89,7 @@ function withoutMarked(inquiry: ReadContext, columns: readonly Column[], { meter
   return keep(
     inquiry,
     columns,
-    (column) =>
-      others.length > 0 && isIgnored(column) && !namesDirection(column) && 'its heading starts with #',
+    (own) => others.length > 0 && isIgnored(own) && !namesDirection(own) && 'its heading starts with #',
   );
 }
 
@@ -121,36 +120,24 @@ function candidates(inquiry: ReadContext, selection: Selection): readonly Column
   if (all.length === 0) throw noElectricity(file);
 
   const energy = selected === undefined ? withoutMarked(inquiry, all, selection) : all;
-  const headingsWithUnit = new Set(
-    energy.flatMap(({ heading, unit }) => (unit === undefined ? [] : heading)),
-  );
-  const metersWithUnit = new Set(energy.flatMap(({ meter, unit }) => (unit === undefined ? [] : meter)));
+  const withUnit = energy.filter(({ unit }) => unit !== undefined);
+  const headingsWithUnit = new Set(withUnit.map(({ heading }) => heading));
+  const metersWithUnit = new Set(withUnit.map(({ meter }) => meter));
   const hasUnits = ({ meter }: Column) =>
     !file.layout.states && (meter === '' ? metersWithUnit.size > 0 : metersWithUnit.has(meter));
-  return keep(
-    inquiry,
-    energy,
-    (column) =>
-      hasUnits(column) &&
-      isUnnamed(column) &&
-      !hasOwnNumber(column) &&
-      !headingsWithUnit.has(column.heading) &&
-      'it has no unit of energy',
-  );
+  const lacksUnit = (column: Column) =>
+    hasUnits(column) && isUnnamed(column) && !hasOwnNumber(column) && !headingsWithUnit.has(column.heading);
+  return keep(inquiry, energy, (column) => lacksUnit(column) && 'it has no unit of energy');
 }
+
+const ownersOf = (columns: readonly Column[]): Set<string> => new Set(columns.map(({ owner }) => owner));
 
 /** The owners that name a meter by their form: `house 3`, or one of `b01` to `b17`. */
 function identifiedOwners(columns: readonly Column[]): Set<string> {
-  const numbered = groupBy(
-    columns.filter((column) => /\d/.test(column.owner) && !isPart(column)),
-    ({ owner }) => owner.replace(/\d+/g, ''),
-  );
-  const series = [...numbered.values()].filter(
-    (group) => new Set(group.map(({ owner }) => owner)).size >= MIN_NUMBERED,
-  );
-  return new Set(
-    [...series.flat(), ...columns.filter(({ owner }) => namesPlace(owner))].map(({ owner }) => owner),
-  );
+  const numbered = columns.filter((column) => /\d/.test(column.owner) && !isPart(column));
+  const alike = groupBy(numbered, ({ owner }) => owner.replace(/\d+/g, ''));
+  const series = [...alike.values()].filter((group) => ownersOf(group).size >= MIN_NUMBERED);
+  return ownersOf([...series.flat(), ...columns.filter(({ owner }) => namesPlace(owner))]);
 }
 
 const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal(name);
@@ -158,13 +145,11 @@ const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal
 /** Whether directed columns belong to several meters, rather than to one site with tariffs, strings and appliances. */
 function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean {
   const columns = all.filter((column) => !isUnnamed(column) && !namesSubflow(column.name));
-  const ownersOf = (some: readonly Column[]) => new Set(some.map(({ owner }) => owner));
   const owned = columns.filter(({ owner }) => owner !== '');
-  const rivals = [
-    ...groupBy(owned, (column) =>
-      isDraw(column) && column.role !== 'import' ? 'load' : column.role,
-    ).values(),
-  ].filter((group) => ownersOf(group).size > 1 && !areParts(inquiry, group));
+  const byFlow = groupBy(owned, ({ role }) => (role === 'consumption' ? 'load' : role));
+  const rivals = [...byFlow.values()]
+    .filter((group) => ownersOf(group).size > 1 && !areParts(inquiry, group))
+    .flat();
   const hasSiteFlow = columns.some(
     (column) => column.owner === '' && column.role !== 'pv' && !isTotal(column),
   );
@@ -177,11 +162,10 @@ function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean
   const isOneConnection =
     (gridFlows.some(({ role }) => role === 'export') &&
       columns.some(isDraw) &&
-      rivals.flat().some(({ role }) => role === 'export')) ||
-    (gridFlows.length > 0 && !rivals.flat().some((column) => gridFlows.includes(column)));
+      rivals.some(({ role }) => role === 'export')) ||
+    (gridFlows.length > 0 && !rivals.some((column) => gridFlows.includes(column)));
   return (
-    shareOwners ||
-    (!isOneConnection && (rivals.flat().some(({ role }) => role !== 'pv') || !columns.some(isDraw)))
+    shareOwners || (!isOneConnection && (rivals.some(({ role }) => role !== 'pv') || !columns.some(isDraw)))
   );
 }
 
@@ -201,10 +185,8 @@ function byOwner(inquiry: ReadContext, all: readonly Column[]): Map<string, Colu
         `choose with ${nameOf('importColumn')} and ${nameOf('exportColumn')}, and give the unit with ${nameOf('unit')}`,
     );
 
-  const groups = groupBy(
-    keep(inquiry, all, (column) => isTotal(column) && 'it is the total of the meters'),
-    ({ owner }) => owner,
-  );
+  const parts = keep(inquiry, all, (column) => isTotal(column) && 'it is the total of the meters');
+  const groups = groupBy(parts, ({ owner }) => owner);
   const unknown = [...groups].flatMap(([owner, group]) =>
     !identified.has(owner) && group.every(isUnnamed) ? group : [],
   );
@@ -239,13 +221,8 @@ function selectMeter(
   );
   if (key !== undefined)
     return keep(inquiry, columns, (column) => key(column) !== wanted && 'another meter was chosen');
-  const ids = listOf([...new Set(columns.map(idOf))]);
-  throw new TableError(
-    inquiry.file.headerLine,
-    `there is no meter "${wanted}"`,
-    `choose among ${ids}`,
-    'series',
-  );
+  const remedy = `choose among ${listOf([...new Set(columns.map(idOf))])}`;
+  throw new TableError(inquiry.file.headerLine, `there is no meter "${wanted}"`, remedy, 'series');
 }
 
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
@@ -259,13 +236,9 @@ export function findMeters(file: ProfileFile, selection: Selection, wanted?: Cha
     const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
     for (const [id, group] of owners ?? [[stated, columns]]) {
       const channels = channelsOf(inquiry, group);
-      const [owner, ...others] = new Set(
-        Object.values(channels).flatMap((used) => used.map((column) => column.owner)),
-      );
-      meters.set(
-        id || (others.length === 0 && !owners && !file.layout.states && !file.layout.roles ? owner! : ''),
-        channels,
-      );
+      const [owner, ...others] = ownersOf(Object.values(channels).flat());
+      const namesOwner = others.length === 0 && !owners && !file.layout.states && !file.layout.roles;
+      meters.set(id || (namesOwner ? owner! : ''), channels);
     }
   }
   return { meters, leftOut: inquiry.leftOut };
@@ -275,17 +248,11 @@ const COUNTERPARTS = { import: 'load', load: 'import', export: 'pv', pv: 'export
 
 /** The columns of one channel of one meter. Throws TableError. */
 export function findChannel(file: ProfileFile, selection: Selection, channel: Channel): readonly Column[] {
-  const meters = narrow(
-    [...findMeters(file, selection, channel).meters],
-    ([, columns]) => columns[channel].length > 0,
-  );
+  const found = [...findMeters(file, selection, channel).meters];
+  const meters = narrow(found, ([, columns]) => columns[channel].length > 0);
   if (meters.length > 1) {
-    throw new TableError(
-      file.headerLine,
-      `the file holds ${meters.length} meters`,
-      `choose among ${listOf(meters.map(([id]) => id))}`,
-      'series',
-    );
+    const remedy = `choose among ${listOf(meters.map(([id]) => id))}`;
+    throw new TableError(file.headerLine, `the file holds ${meters.length} meters`, remedy, 'series');
   }
   const columns = meters[0]![1];
   if (columns[channel].length > 0) return columns[channel];
@@ -298,10 +265,6 @@ export function findChannel(file: ProfileFile, selection: Selection, channel: Ch
   // Load and PV that are measured at the grid are still a pair.
   if (all.every(({ isInferred }) => isInferred)) return columns[COUNTERPARTS[channel]];
   const problem = `there is no column for ${channel}; the file holds ${present.join(' and ')}`;
-  throw new TableError(
-    file.headerLine,
-    problem,
-    `use it as ${present.join(' and ')}, or choose among ${namesOf(file.columns)}`,
-    'column',
-  );
+  const remedy = `use it as ${present.join(' and ')}, or choose among ${namesOf(file.columns)}`;
+  throw new TableError(file.headerLine, problem, remedy, 'column');
 }
