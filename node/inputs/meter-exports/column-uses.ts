@@ -57,17 +57,12 @@ export function columnUses(
     isAllocation(file, column)
       ? "it gives the grid operator's allocation, for invoices"
       : (leftOut.get(column.index) ?? 'another column holds this flow');
+  const readings = file.columns.map((column) => {
+    const { index, name, meter } = column;
+    return used.get(index) ?? { name, meter, hasReadings: true, ...UNUSED, reason: reasonOf(column) };
+  });
   return [
-    ...file.columns.map(
-      (column) =>
-        used.get(column.index) ?? {
-          name: column.name,
-          meter: column.meter,
-          hasReadings: true,
-          ...UNUSED,
-          reason: reasonOf(column),
-        },
-    ),
+    ...readings,
     ...file.ignored.map(({ name, reason }) => ({ name, meter: '', hasReadings: false, ...UNUSED, reason })),
   ];
 }

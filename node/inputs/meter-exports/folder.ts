@@ -9,10 +9,19 @@ import { listOf, wordsOf } from '../tables/table.ts';
 import type { Allocation } from './allocation.ts';
 import type { ColumnUse } from './column-uses.ts';
 import type { Stamp } from './file.ts';
-import { type GuessedSeries, listGuessedSeries } from './guessed-directions.ts';
+import { type Download, type GuessedSeries, listGuessedSeries } from './guessed-directions.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
-import type { Meter, ProfileReader } from './reader.ts';
-import { CHANNELS, type Channel, type FileSeries, mergeSeries, periodOf, type Series } from './series.ts';
+import type { ProfileReader } from './reader.ts';
+import {
+  CHANNELS,
+  type Channel,
+  type FileSeries,
+  mergeSeries,
+  overlaps,
+  type Period,
+  periodOf,
+  type Series,
+} from './series.ts';
 import type { ProfileSource } from './source.ts';
 import { isPerKwp } from './units.ts';
 
@@ -36,7 +45,7 @@ export interface FoundMeter {
     readonly needsKwp: boolean;
   }[];
   /** The times for which no file states the direction. */
-  readonly guessed: readonly Omit<GuessedSeries<unknown>, 'download'>[];
+  readonly guessed: readonly Omit<GuessedSeries, 'download'>[];
   /** The flows with the user's direction in place of the guess. A pair of import and export stays as it is. */
   direct(direction: 'import' | 'export' | undefined): FoundMeter['flows'];
 }
@@ -53,15 +62,6 @@ export interface LeftOutFile {
   readonly file: string;
   readonly message: string;
   readonly remedy: string;
-}
-
-/** One meter in one file. */
-interface Download extends Meter {
-  /** Relative to the folder. */
-  readonly file: string;
-  readonly layout: string;
-  readonly isAlone: boolean;
-  readonly isDirectedByName?: boolean;
 }
 
 type ReadOptions = Omit<ProfileSource, 'file'>;
@@ -127,18 +127,23 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
   };
 }
 
+/** For each channel in which two downloads overlap in time, their two series. */
+function listOverlaps(a: Download, b: Download): [Series, Series][] {
+  return CHANNELS.flatMap((channel) => {
+    const [x, y] = [a.channels[channel]?.series, b.channels[channel]?.series];
+    return x && y && overlaps(periodOf(x), periodOf(y)) ? [[x, y]] : [];
+  });
+}
+
 /**
  * Whether two downloads differ in more of their common intervals than corrections would explain. `isExact`: or in any,
  * if both end together, so that nothing shows which is the newer.
  */
 function contradict(a: Download, b: Download, isExact: boolean): boolean {
-  return CHANNELS.some((channel) => {
-    const [x, y] = [a.channels[channel]?.series, b.channels[channel]?.series];
-    if (x === undefined || y === undefined) return false;
-    if (periodOf(x).endMs <= periodOf(y).startMs || periodOf(y).endMs <= periodOf(x).startMs) return false;
-    const { conflicts, overlaps } = mergeSeries([x, y]);
+  return listOverlaps(a, b).some(([x, y]) => {
+    const { conflicts, overlaps: common } = mergeSeries([x, y]);
     if (isExact && conflicts > 0 && periodOf(x).endMs === periodOf(y).endMs) return true;
-    return conflicts > 1 && 5 * conflicts > overlaps;
+    return conflicts > 1 && 5 * conflicts > common;
   });
 }
 
@@ -147,14 +152,9 @@ const unnumbered = (name: string): string => name.replace(/[-_ ]*(?<!\d)\d{1,3}$
 /** Numbered files are parts of one series if each starts where the one before it ends. */
 function areConsecutive(downloads: readonly Download[]): boolean {
   const periods = downloads.map(({ channels }) => periodOf(Object.values(channels)[0]!.series));
-  return (
-    periods.length > 1 &&
-    periods
-      .slice(1)
-      .every(
-        ({ startMs }, i) => Math.abs(startMs - periods[i]!.endMs) <= HOUR_MS && startMs > periods[i]!.startMs,
-      )
-  );
+  const follows = ({ startMs }: Period, before: Period) =>
+    Math.abs(startMs - before.endMs) <= HOUR_MS && startMs > before.startMs;
+  return periods.length > 1 && periods.slice(1).every((period, i) => follows(period, periods[i]!));
 }
 
 function groupDownloads(
@@ -202,40 +202,25 @@ function flowsOf(
     (has('load') && has('pv') && !(has('import') && has('export'))) ||
     (!has('export') && !isGridImport && (has('load') || has('pv')));
   const draw = having(has('load') && (isGross || !has('import')) ? 'load' : 'import');
-  const downloads: [Channel, Download[]][] = isGross
-    ? [
-        ['load', draw],
-        ['pv', having('pv')],
-      ]
-    : [
-        ['import', draw],
-        ['export', isNet ? having('import', 'export') : having('export')],
-      ];
+  const feed = isNet ? having('import', 'export') : having('export');
+  const downloads = isGross ? { load: draw, pv: having('pv') } : { import: draw, export: feed };
   if (!isGross && has('pv'))
     notices.add(
       `${having('pv')[0]!.file}: load and PV are not used, because the flows to and from the grid are measured`,
     );
-  return downloads
-    .filter(([, parts]) => parts.length > 0)
-    .map(([channel, parts]) => {
-      const files = parts.map(({ file }) => file);
-      const meter = parts.find(({ isAlone }) => !isAlone)?.id;
-      const source = {
-        file: files.length === 1 ? files[0]! : files,
-        ...(meter === undefined ? {} : { meter }),
-        ...options,
-      };
-      const read = reader.series(source, channel, 1);
-      for (const notice of read.notices) notices.add(notice);
-      return {
-        channel,
-        source,
-        series: read.series,
-        byFile: read.byFile,
-        allocation: read.allocation,
-        needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit),
-      };
-    });
+  return CHANNELS.flatMap((channel) => {
+    const parts = downloads[channel] ?? [];
+    if (parts.length === 0) return [];
+
+    const file = parts.length === 1 ? parts[0]!.file : parts.map((part) => part.file);
+    const meter = parts.find(({ isAlone }) => !isAlone)?.id;
+    const source = { file, ...(meter !== undefined && { meter }), ...options };
+    const { series, byFile, allocation, notices: own } = reader.series(source, channel, 1);
+    for (const notice of own) notices.add(notice);
+
+    const needsKwp = isPerKwp(parts[0]!.channels[channel]?.unit);
+    return { channel, source, series, byFile, allocation, needsKwp };
+  });
 }
 
 /** `read` gives the flows of some downloads. */
@@ -267,11 +252,10 @@ function namesOf(groups: readonly Download[][]): string[] {
     const stem = stemOf(file);
     const short = group.length > 1 ? undated(stem) : stem;
     const isNumbered = new Set(group.map(keyOf)).size > 1;
-    return (
-      isAlone
-        ? [undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
-        : [id, `${stem} ${id}`]
-    ).map((name) => name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim());
+    const names = isAlone
+      ? [undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
+      : [id, `${stem} ${id}`];
+    return names.map((name) => name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim());
   });
   const taken = new Set<string>();
   return choices.map((own) => {
@@ -301,12 +285,7 @@ function dropWorkingCopies(downloads: readonly Download[], notices: Set<string>)
   const repeats = (copy: Download, other: Download) =>
     !OPEN_DOCUMENT.test(other.file) &&
     (keyOf(copy) === keyOf(other) || fileKeyOf(copy.file) === fileKeyOf(other.file)) &&
-    CHANNELS.some((channel) => {
-      const [x, y] = [copy, other].map(
-        ({ channels }) => channels[channel] && periodOf(channels[channel].series),
-      );
-      return x && y && x.startMs < y.endMs && y.startMs < x.endMs;
-    });
+    listOverlaps(copy, other).length > 0;
 
   return downloads.filter((copy) => {
     const original = OPEN_DOCUMENT.test(copy.file) && downloads.find((other) => repeats(copy, other));
@@ -352,22 +331,16 @@ export function findFolderMeters(
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
     const { id, isStated, layout, file, isAlone } = group[0]!;
-    if (
-      isStated &&
-      isAlone &&
-      !/\d/.test(id) &&
-      group.some((other) => fileKeyOf(other.file) !== fileKeyOf(file))
-    )
+    const isNamedByWord = isStated && isAlone && !/\d/.test(id);
+    if (isNamedByWord && group.some((other) => fileKeyOf(other.file) !== fileKeyOf(file)))
       notices.add(
         `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
       );
+    const holder = group.findLast((own) => own.holder)?.holder;
     return {
       name: names[i]!,
       id: isStated ? id : '',
-      holder: group
-        .findLast(({ holder }) => holder)
-        ?.holder?.slice(0, MAX_NAME_LENGTH - 10)
-        .trim(),
+      holder: holder?.slice(0, MAX_NAME_LENGTH - 10).trim(),
       layout,
       fileKey: isAlone ? fileKeyOf(file) : '',
       ...findDirections(group, (own, direction) =>

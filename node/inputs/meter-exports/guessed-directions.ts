@@ -1,15 +1,19 @@
 /** Finds the series of a meter whose direction no file states. */
-import { CHANNELS, type Channel, type FileSeries, type Period, periodOf } from './series.ts';
+import type { Meter } from './reader.ts';
+import { CHANNELS, type Period, periodOf } from './series.ts';
 
 /** One meter in one file. */
-interface Download {
-  readonly channels: Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
+export interface Download extends Meter {
+  /** Relative to the folder. */
+  readonly file: string;
+  readonly layout: string;
+  readonly isAlone: boolean;
   /** Whether the file's name gives the direction. */
   readonly isDirectedByName?: boolean;
 }
 
-export interface GuessedSeries<T> extends Period {
-  readonly download: T;
+export interface GuessedSeries extends Period {
+  readonly download: Download;
   /** Whether the meter has the other direction for the same time. */
   readonly isPaired: boolean;
 }
@@ -22,7 +26,7 @@ export const isDirectionNotice = (notice: string): boolean =>
 const coversMost = (one: Period, other: Period): boolean =>
   2 * (Math.min(one.endMs, other.endMs) - Math.max(one.startMs, other.startMs)) > other.endMs - other.startMs;
 
-export function listGuessedSeries<T extends Download>(downloads: readonly T[]): GuessedSeries<T>[] {
+export function listGuessedSeries(downloads: readonly Download[]): GuessedSeries[] {
   const all = downloads.flatMap((download) =>
     CHANNELS.flatMap((channel) =>
       (download.channels[channel]?.byFile ?? []).map(({ series, origin }) => ({

@@ -74,10 +74,8 @@ export function generationShift(series: Series, reference: Series, timeZone: str
   const firstMs = fromMs - timeOfDay(localClock(timeZone)(fromMs));
   const dayCount = Math.ceil((toMs - firstMs) / DAY_MS);
   const stride = Math.ceil(dayCount / MAX_DAYS);
-  const midnights = Array.from(
-    { length: Math.ceil(dayCount / stride) },
-    (_, i) => firstMs + i * stride * DAY_MS,
-  );
+  const midnights: number[] = [];
+  for (let day = 0; day < dayCount; day += stride) midnights.push(firstMs + day * DAY_MS);
   const [a, b] = [daysOf(series, midnights, stepMs), daysOf(reference, midnights, stepMs)];
   const [ripplesA, ripplesB, most] = [ripples(a), ripples(b), MAX_SHIFT_MS / stepMs];
   const scores = Array.from({ length: 2 * most + 1 }, (_, i) => correlation(ripplesA, ripplesB, i - most));
@@ -94,10 +92,11 @@ export function generationShift(series: Series, reference: Series, timeZone: str
  * For each series, how far its whole days lie from local midnight, if another one's start at midnight; otherwise 0.
  * Downloads cover whole days, so a day from 00:15 to 00:15 shows a wrong stamp and one from 01:00 a wrong zone.
  */
-export function dayBoundaryShifts(all: readonly Series[], timeZone: string): number[] {
+export function dayBoundaryShifts(all: readonly { series: Series }[], timeZone: string): number[] {
   const fromMidnight = (utcMs: number) =>
     timeOfDay(utcMs + offsetMsAt(utcMs, timeZone) + DAY_MS / 2) - DAY_MS / 2;
-  const shifts = all.map(periodOf).map(({ startMs, endMs }) => {
+  const shifts = all.map(({ series }) => {
+    const { startMs, endMs } = periodOf(series);
     const shiftMs = fromMidnight(startMs);
     const isWholeDays = shiftMs === fromMidnight(endMs) && Math.abs(shiftMs) <= MAX_SHIFT_MS;
     // Some devices cut their downloads at midnight UTC.

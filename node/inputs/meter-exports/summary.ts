@@ -20,21 +20,16 @@ import { isPerKwp } from './units.ts';
 
 const isoPeriod = ({ startMs, endMs }: Period) => ({ start: isoTime(startMs), end: isoTime(endMs) });
 
-function excessWh(flow: Series | undefined, less: Series | undefined): number {
+function excessWh(flow?: Series, less?: Series): number {
   if (flow === undefined) return 0;
-  return totalWh(
-    less === undefined ? flow : combine([flow, less], ([a, b]) => Math.max(0, (a ?? 0) - (b ?? 0))),
-  );
+  return totalWh(less ? combine([flow, less], ([a, b]) => Math.max(0, (a ?? 0) - (b ?? 0))) : flow);
 }
 
 /** Metered flows; without any, the grid flows derived from load and PV. */
 function gridFlows({ channels }: Meter) {
-  if (channels.import || (channels.export && !(channels.load && channels.pv))) {
-    return {
-      importWh: excessWh(channels.import?.series, undefined),
-      exportWh: excessWh(channels.export?.series, undefined),
-    };
-  }
+  if (channels.import || (channels.export && !(channels.load && channels.pv)))
+    return { importWh: excessWh(channels.import?.series), exportWh: excessWh(channels.export?.series) };
+
   const [load, pv] = [channels.load?.series, isPerKwp(channels.pv?.unit) ? undefined : channels.pv?.series];
   return { importWh: excessWh(load, pv), exportWh: excessWh(pv, load) };
 }
@@ -81,14 +76,11 @@ export function summarizeMeters(meters: readonly Meter[]) {
         count: series.wh.length,
       })),
     ),
-    gaps: all.flatMap(({ meter, channel, series }) => [
-      ...joinPeriods([...gapsOf(series), ...listStandstills(series)]).map((gap) => ({
-        meter,
-        channel,
-        ...isoPeriod(gap),
-        isTotalKnown: false,
-      })),
-      ...series.interpolated.map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown: true })),
-    ]),
+    gaps: all.flatMap(({ meter, channel, series }) => {
+      const list = (gaps: readonly Period[], isTotalKnown: boolean) =>
+        gaps.map((gap) => ({ meter, channel, ...isoPeriod(gap), isTotalKnown }));
+      const missing = joinPeriods([...gapsOf(series), ...listStandstills(series)]);
+      return [...list(missing, false), ...list(series.interpolated, true)];
+    }),
   };
 }
