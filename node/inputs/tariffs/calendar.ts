@@ -39,8 +39,13 @@ export function buildCalendar(timeZone: string, startMs: number, rules: readonly
   const untilDay = daysFromCivil(year + YEARS_AHEAD + 1, 1, 1);
   const places = rules.flatMap((rule) => placeOfRule(rule) ?? []);
   const listed = publicHolidays({ places, fromYear: year - 1, untilYear: year + YEARS_AHEAD + 1 });
-  const tests = rules.flatMap((rule) => parseHolidayRule(rule) ?? []);
-  assert(places.length + tests.length === rules.length, `one of ${rules} is not a holiday rule`);
+  const tests = rules
+    .filter((rule) => placeOfRule(rule) === null)
+    .map((rule) => {
+      const test = parseHolidayRule(rule);
+      assert(test !== null, `${rule} is not a holiday rule`);
+      return test;
+    });
   const days = Array.from({ length: untilDay - fromDay }, (_, i) => fromDay + i);
   const holidays = days.filter((day) => listed.has(day) || tests.some((test) => test(day)));
   const { limit } = LocalTerms.fields.calendar.fields.holidays;
