@@ -23,12 +23,26 @@ export interface TimeCell {
 }
 
 const MAX_LENGTH = 100;
-/** The names of zones, by their hours east of UTC. */
-const ZONE_NAMES = [/^(?:Z|UTC|GMT|WET)$/, /^(?:WEST|BST|CET|MEZ)$/, /^(?:CEST|MESZ|EET)$/, /^EEST$/];
+const OFFSET_HOURS = new Map(
+  Object.entries({
+    Z: 0,
+    UTC: 0,
+    GMT: 0,
+    WET: 0,
+    WEST: 1,
+    BST: 1,
+    CET: 1,
+    MEZ: 1,
+    CEST: 2,
+    MESZ: 2,
+    EET: 2,
+    EEST: 3,
+  }),
+);
 const NUMERIC_DATE = /^(\d{4}|\d\d?)([-/._]) ?(\d\d?)\2 ?(\d{4}|\d\d?)(?!\d)/;
 /** Dates that read alike in every order: `20250617`, `2025 June 17`, `17 June 2025` and `June 17, 2025`. */
 const CLEAR_DATES = [
-  /^(?<year>(?:19|2\d)\d\d)(?<month>[01]\d)(?<day>[0-3]\d)(?=$|[T ]|\d{4}(?:00)?$)/,
+  /^(?<year>(?:19|2\d)\d\d)(?<digits>[01]\d)(?<day>[0-3]\d)(?=$|[T ]|\d{4}(?:00)?$)/,
   /^(?<year>\d{4})\.?[ /-](?<name>\p{L}{3,})\.?[ /-](?<day>\d\d?)(?![\d:])/u,
   /^(?<day>\d\d?)(?:\.|st|nd|rd|th)?[ /-]?(?<name>\p{L}{3,})\.?,?[ /-](?<year>\d{4}(?!\d)|\d\d(?![\d:]))/u,
   /^(?<name>\p{L}{3,})\.? (?<day>\d\d?)(?:st|nd|rd|th)?,?[ /-](?<year>\d{4}(?!\d)|\d\d(?![\d:]))/u,
@@ -67,20 +81,16 @@ function leadingDate(text: string): [DateReadings, number] | null {
 
   const match = CLEAR_DATES.map((pattern) => pattern.exec(text)).find(Boolean);
   if (!match) return null;
-  const { year, name, month = findMonth(name!), day } = match.groups!;
-  return month === 0 ? null : [inAnyOrder(midnightOf(year!, month, day!)), match[0].length];
-}
 
-/** NaN for an unknown name. */
-function findZoneOffsetMs(name: string): number {
-  const hours = ZONE_NAMES.findIndex((pattern) => pattern.test(name));
-  return hours < 0 ? Number.NaN : hours * HOUR_MS;
+  const { year, digits, name, day } = match.groups!;
+  const month = digits ?? findMonth(name!);
+  return month === 0 ? null : [inAnyOrder(midnightOf(year!, month, day!)), match[0].length];
 }
 
 function parseOffset(text: string): number {
   const label = text.replace(/[()]|\[.*\]$/g, '').toUpperCase();
   const match = /^(?:UTC|GMT)?([+-])([0-2]?\d)(?::?([0-5]\d))?$/.exec(label);
-  if (match === null) return findZoneOffsetMs(label);
+  if (match === null) return (OFFSET_HOURS.get(label) ?? Number.NaN) * HOUR_MS;
   return (match[1] === '-' ? -60_000 : 60_000) * (60 * Number(match[2]) + Number(match[3] ?? 0));
 }
 
@@ -146,7 +156,7 @@ function parseRange(text: string): TimeCell | null {
     return { start: { ...dated, timeMs: Number(from) * HOUR_MS }, end: { timeMs: Number(to) * HOUR_MS } };
 
   for (const { 0: separator, index } of text.matchAll(RANGE_SEPARATOR)) {
-    if (ZONE_NAMES.some((pattern) => pattern.test(separator.trim().toUpperCase()))) continue;
+    if (OFFSET_HOURS.has(separator.trim().toUpperCase())) continue;
     const start = parseTimestamp(text.slice(0, index));
     const end =
       start?.timeMs === undefined ? null : parseTimestamp(text.slice(index + separator.length).trim());
