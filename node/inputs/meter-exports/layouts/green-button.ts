@@ -43,8 +43,9 @@ function readingCells(reading: unknown, type: unknown) {
   if (!/^\d{1,10}$/.test(start) || !/^\d{1,8}$/.test(seconds) || !Number.isFinite(wh)) {
     throw new TableError(0, `the IntervalReading at "${start}" has an invalid time or value`, DOWNLOAD);
   }
-  const times = [0, Number(seconds)].map((elapsed) => isoTime(1000 * (Number(start) + elapsed)));
-  return [...times, value === '' ? '' : wh];
+  const startMs = 1000 * Number(start);
+  const endMs = startMs + 1000 * Number(seconds);
+  return [isoTime(startMs), isoTime(endMs), value === '' ? '' : wh];
 }
 
 /** Throws TableError. */
