@@ -49,7 +49,10 @@ function listRuns(positions: readonly number[]): { first: number; end: number }[
   return runs;
 }
 
-/** For each position, the register's nearest movement in one direction, and the sum of the values up to it. */
+/**
+ * For each position, the register's nearest movement in one direction, and the sum of the values up to it. A position
+ * that lacks a reading of the register may have no entry.
+ */
 function findMovements(values: Float64Array, bounds: Float64Array, step: 1 | -1) {
   const movements = new Array<Record<'at' | 'rise' | 'explained', number>>(values.length);
 
