@@ -21,16 +21,27 @@ afterAll(remove);
 /** Asks the nodes for their chains after every step of an incident. It reads no journal. */
 function createWitness(net) {
   const blocks = new Map();
-  /** By node: every block that it was seen with, its last chain by height, and its final height. */
-  const nodes = new Map(NODES.map((name) => [name, { held: new Set(), chain: [], finalHeight: 0 }]));
+  /** By node: every block that it was seen with, those that it left for a rival, its last chain and final height. */
+  const nodes = new Map(
+    NODES.map((name) => [name, { held: new Set(), left: new Set(), chain: [], finalHeight: 0 }]),
+  );
   const stopped = new Set();
 
-  async function look(name) {
+  async function look(name, isStart) {
     const { call } = net.node(name);
     const node = nodes.get(name);
     node.finalHeight = (await call('chain_getInfo')).finalHeight;
     const { items } = await call('chain_getHeaders', { limit: 500 });
+    const before = node.chain;
     node.chain = items.map(({ hash }) => hash).reverse();
+
+    // Damage can put a node back on a branch that it had dropped, and it may drop that again before this look.
+    const { reorgs: count } = await call('chain_getInfo');
+    const reorgs = await call('chain_getReorgs');
+    const relapse = reorgs.slice(0, count).find(({ oldHash }) => isStart && !before.includes(oldHash));
+    const rivalHeight = node.chain.findIndex((hash, height) => hash !== (before[height] ?? hash));
+    if (relapse !== undefined || rivalHeight >= 0)
+      for (const hash of before.slice(relapse ? relapse.forkHeight + 1 : rivalHeight)) node.left.add(hash);
 
     for (const { hash, height } of items.filter(({ height }) => height > 0)) {
       node.held.add(hash);
@@ -39,8 +50,8 @@ function createWitness(net) {
     }
   }
 
-  async function lookAtAll() {
-    for (const name of NODES) if (!stopped.has(name)) await look(name);
+  async function lookAtAll(started) {
+    for (const name of NODES) if (!stopped.has(name)) await look(name, name === started);
   }
   return { blocks, nodes, stopped, lookAtAll };
 }
@@ -73,7 +84,7 @@ async function runIncident(net, { nodes, stopped, lookAtAll }, rng) {
   async function start(name) {
     await net.start(name);
     stopped.delete(name);
-    await lookAtAll();
+    await lookAtAll(name);
   }
   async function disturb(name) {
     const how = ['kill', 'stop', 'corrupt'][draw(3)];
@@ -158,7 +169,7 @@ it(`tells the truth about every block and write of the incident with seed ${SEED
     ).toEqual({
       final: isOrphan ? [] : select(({ finalHeight }) => finalHeight >= height),
       took: holders,
-      dropped: isOrphan ? holders : [],
+      dropped: isOrphan ? holders : select(({ left }) => height > startHeight && left.has(hash)),
       notes: [],
     });
   }
