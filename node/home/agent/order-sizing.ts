@@ -47,17 +47,11 @@ export function createOrderSizing(given: {
     if (map.size > MAX_WAITING) map.delete(map.keys().next().value!);
   };
 
-  const expectedOf = (step: number, plan: { imbalanceWh: number; loadWh: number; pvWh: number }) => {
-    const { imbalanceWh, loadWh, pvWh } = plan;
-    const coming = { hour: hourOf(step), imbalanceWh, turnoverWh: loadWh + pvWh };
-    keep(expected, step, coming);
-    return coming;
-  };
-
   return {
     learn: sizing.learn,
-    order(step, plan, { view, limitMicroEurPerKwh }) {
-      const coming = expectedOf(step, plan);
+    order(step, { imbalanceWh, loadWh, pvWh }, { view, limitMicroEurPerKwh }) {
+      const coming = { hour: hourOf(step), imbalanceWh, turnoverWh: loadWh + pvWh };
+      keep(expected, step, coming);
 
       const wholesaleMicroEurPerKwh = referenceOf(view, step);
       const isNetted = view.isNetted(step);

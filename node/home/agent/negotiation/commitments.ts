@@ -1,5 +1,6 @@
 /** Tracks the energy a member has committed, so that it never commits more than its imbalance. */
 import { assert } from '../../../platform/util/errors.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { type ContractTerms, contractKey } from './messages.ts';
 
 export interface SignedContract {
@@ -51,13 +52,8 @@ export function createCommitments(given: {
   const sequences = new Set(given.signed?.map(({ sequence }) => sequence));
   let withheldWh = 0;
 
-  const sum = (values: Iterable<number>) => {
-    let total = 0;
-    for (const value of values) total += value;
-    return total;
-  };
-  const committedWh = () => sum([...signed.values()].map(({ terms }) => terms.energyWh));
-  const freeWh = () => given.quantityWh - withheldWh - committedWh() - sum(held.values());
+  const committedWh = () => sumBy([...signed.values()], ({ terms }) => terms.energyWh);
+  const freeWh = () => given.quantityWh - withheldWh - committedWh() - sum([...held.values()]);
   const sequenceOf = (terms: ContractTerms) =>
     terms.seller === given.account ? terms.sellerSequence : terms.buyerSequence;
 
@@ -65,7 +61,7 @@ export function createCommitments(given: {
     // The free energy can be negative after a restart, when forgotten contracts appear on the chain.
     freeWh: () => Math.max(0, freeWh()),
     committedWh,
-    heldWh: () => sum(held.values()),
+    heldWh: () => sum([...held.values()]),
     withhold(energyWh) {
       withheldWh = energyWh;
     },

@@ -14,6 +14,7 @@
 import { ASK } from '../../../chain/market/clearing/interface.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
+import type { NegotiationDecisionKind } from './decisions.ts';
 import type { Partner, ReceivedOffer, Response } from './interface.ts';
 import {
   type AcceptMessage,
@@ -44,20 +45,31 @@ const NEVER = BPS_ONE + 1;
 
 const keyOf = ({ opener, number }: { opener: number; number: number }) => `${opener}/${number}`;
 
-const dialogueFacts = ({ partner, key }: Dialogue) => ({ account: partner, dialogue: key });
+const offerFacts = ({ energyWh, priceMicroEurPerKwh }: OfferMessage) => ({ energyWh, priceMicroEurPerKwh });
 
-const offerFacts = (offer: OfferMessage) => ({
-  energyWh: offer.energyWh,
-  priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
-});
+function createDialogue(
+  { opener, number }: { opener: number; number: number },
+  partner: number,
+  offer: OfferMessage,
+): Dialogue {
+  const key = keyOf({ opener, number });
+  return { key, opener, number, partner, phase: 'ended', offer, sequence: null, deadlineMs: 0 };
+}
 
-function release(session: Session, dialogue: Dialogue): void {
-  session.commitments.release(dialogue.key);
+/** Logs a decision in a dialogue, with the terms of the offer that it is about. */
+function log(
+  session: Session,
+  { partner, key }: Dialogue,
+  kind: NegotiationDecisionKind,
+  reason: string,
+  offer?: OfferMessage,
+): void {
+  decide(session, { kind, account: partner, dialogue: key, reason, ...(offer && offerFacts(offer)) });
 }
 
 /** Ends a dialogue that this member has not signed, releasing its energy and sequence. */
 function end(session: Session, dialogue: Dialogue): void {
-  release(session, dialogue);
+  session.commitments.release(dialogue.key);
   dialogue.phase = 'ended';
   if (dialogue.sequence !== null) session.commitments.returnSequence(dialogue.sequence);
   dialogue.sequence = null;
@@ -65,10 +77,10 @@ function end(session: Session, dialogue: Dialogue): void {
 
 /** Handles a missing response: releases the energy but keeps the sequence, which a late accept refers to. */
 export function lapse(session: Session, dialogue: Dialogue, reason: string): void {
-  release(session, dialogue);
+  session.commitments.release(dialogue.key);
   dialogue.phase = 'lapsed';
   session.intents.leaveOut(dialogue.partner, NEVER, reason);
-  decide(session, { kind: 'lapsed', ...dialogueFacts(dialogue), reason, ...offerFacts(dialogue.offer) });
+  log(session, dialogue, 'lapsed', reason, dialogue.offer);
 }
 
 function reject(
@@ -120,18 +132,8 @@ export function propose(
   partner: Partner,
   terms: { energyWh: number; priceMicroEurPerKwh: number },
 ): string | null {
-  const { account: opener } = session.options;
-  const number = session.opened;
-  const dialogue: Dialogue = {
-    key: keyOf({ opener, number }),
-    opener,
-    number,
-    partner: partner.account,
-    phase: 'ended',
-    offer: {} as OfferMessage,
-    sequence: null,
-    deadlineMs: 0,
-  };
+  const id = { opener: session.options.account, number: session.opened };
+  const dialogue = createDialogue(id, partner.account, {} as OfferMessage);
 
   if (!makeOffer(session, dialogue, { round: 1, ...terms })) return null;
 
@@ -192,25 +194,12 @@ export function handlePropose(session: Session, from: number, offer: OfferMessag
 
   // If two members propose to each other at once, the lower account's proposal wins.
   if (crossing !== undefined && from < session.options.account) {
-    release(session, crossing);
+    session.commitments.release(crossing.key);
     crossing.phase = 'lapsed';
-    decide(session, {
-      kind: 'lapsed',
-      ...dialogueFacts(crossing),
-      reason: 'proposals crossed: the lower account leads',
-    });
+    log(session, crossing, 'lapsed', 'proposals crossed: the lower account leads');
   }
 
-  const dialogue: Dialogue = {
-    key: keyOf(offer),
-    opener: offer.opener,
-    number: offer.number,
-    partner: from,
-    phase: 'ended',
-    offer,
-    sequence: null,
-    deadlineMs: 0,
-  };
+  const dialogue = createDialogue(offer, from, offer);
   session.dialogues.set(dialogue.key, dialogue);
   answer(session, dialogue, offer);
 }
@@ -221,11 +210,7 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
 
   if (dialogue.phase === 'lapsed') {
     end(session, dialogue);
-    decide(session, {
-      kind: 'reject',
-      ...dialogueFacts(dialogue),
-      reason: 'the counter-offer came too late',
-    });
+    log(session, dialogue, 'reject', 'the counter-offer came too late');
     reject(session, from, offer, 'late');
     return;
   }
@@ -239,7 +224,7 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
     return;
   }
 
-  release(session, dialogue);
+  session.commitments.release(dialogue.key);
   dialogue.phase = 'ended';
   dialogue.offer = offer;
   answer(session, dialogue, offer);
@@ -251,7 +236,7 @@ function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void
 
   const refuse = (reason: RejectReason, why: string, kind: 'reject' | 'fault' = 'reject') => {
     end(session, dialogue);
-    decide(session, { kind, ...dialogueFacts(dialogue), ...offerFacts(offer), reason: why });
+    log(session, dialogue, kind, why, offer);
     reject(session, from, offer, reason);
   };
 
@@ -310,13 +295,7 @@ function respond(
   if (!makeOffer(session, dialogue, { round: offer.round + 1, energyWh, priceMicroEurPerKwh }))
     return refuse('no-agreement', 'trade quota exhausted');
 
-  decide(session, {
-    kind: 'counter',
-    ...dialogueFacts(dialogue),
-    energyWh,
-    priceMicroEurPerKwh,
-    reason: counter.reason,
-  });
+  log(session, dialogue, 'counter', counter.reason, dialogue.offer);
 }
 
 function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reason: string): void {
@@ -325,7 +304,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
 
   const decline = (kind: 'fault' | 'reject', why: string): void => {
     end(session, dialogue);
-    decide(session, { kind, ...dialogueFacts(dialogue), reason: why });
+    log(session, dialogue, kind, why);
     reject(session, dialogue.partner, offer, 'no-agreement');
   };
   if (dialogue.sequence === null) return decline('fault', 'trade quota exhausted');
@@ -337,7 +316,7 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
   commitments.sign(terms);
   dialogue.phase = 'signed';
   session.unavailable = 0;
-  decide(session, { kind: 'accept', ...dialogueFacts(dialogue), ...offerFacts(offer), reason });
+  log(session, dialogue, 'accept', reason, offer);
 
   send(session, dialogue.partner, {
     type: 'accept',
@@ -369,10 +348,10 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   if (!options.signer.verify(terms, from, message.signature)) return ignore('invalid signature');
 
   const wasOpen = dialogue.phase === 'open';
-  release(session, dialogue);
+  session.commitments.release(dialogue.key);
   const decline = (reason: RejectReason, why: string) => {
     end(session, dialogue);
-    decide(session, { kind: 'reject', ...dialogueFacts(dialogue), ...offerFacts(offer), reason: why });
+    log(session, dialogue, 'reject', why, offer);
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
 
@@ -393,12 +372,8 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
 
   const own = options.signer.sign(terms);
   const isSeller = terms.seller === options.account;
-  decide(session, {
-    kind: 'contract',
-    ...dialogueFacts(dialogue),
-    ...offerFacts(offer),
-    reason: wasOpen ? 'both have signed' : 'accepted late, the energy was still free',
-  });
+  const reason = wasOpen ? 'both have signed' : 'accepted late, the energy was still free';
+  log(session, dialogue, 'contract', reason, offer);
 
   session.effects.push({
     type: 'submit',
@@ -419,7 +394,7 @@ export function handleReject(session: Session, from: number, message: RejectMess
 
   if (dialogue.phase === 'signed') {
     const reason = `did not countersign: ${message.reason}; the energy stays reserved, as the signature is still valid`;
-    return decide(session, { kind: 'answer', ...dialogueFacts(dialogue), reason });
+    return log(session, dialogue, 'answer', reason);
   }
 
   if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)
@@ -429,10 +404,5 @@ export function handleReject(session: Session, from: number, message: RejectMess
   retryLater(session, from, message.reason);
   if (message.reason === 'filled') session.unavailable++;
 
-  decide(session, {
-    kind: 'answer',
-    ...dialogueFacts(dialogue),
-    ...offerFacts(dialogue.offer),
-    reason: `rejected: ${message.reason}`,
-  });
+  log(session, dialogue, 'answer', `rejected: ${message.reason}`, dialogue.offer);
 }
