@@ -8,6 +8,7 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ceilDiv, floorDiv, valueNanoEur } from '../../../chain/protocol/units.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 
 /** A member's net position of a step. */
 export interface BaselineMember {
@@ -198,6 +199,12 @@ function settleEnergy(step: BaselineStep, rowTrades: readonly RowTrade[]): Basel
   return outcomes;
 }
 
+/** What a member pays the grid, less what it gets from it. */
+function gridCostNanoEur(step: BaselineStep, { boughtGridWh, soldGridWh }: BaselineMemberOutcome): bigint {
+  const bought = valueNanoEur(boughtGridWh, step.gridBuyMicroEurPerKwh);
+  return bought - valueNanoEur(soldGridWh, step.gridSellMicroEurPerKwh);
+}
+
 function closeOutcome(
   step: BaselineStep,
   members: readonly BaselineMemberOutcome[],
@@ -205,13 +212,8 @@ function closeOutcome(
 ): BaselineOutcome {
   const networkFeesNanoEur = trades.reduce((sum, trade) => sum + trade.feeNanoEur, 0n);
 
-  let gridNanoEur = 0n;
-  let paidNanoEur = 0n;
-  for (const { boughtGridWh, soldGridWh, costNanoEur } of members) {
-    gridNanoEur += valueNanoEur(boughtGridWh, step.gridBuyMicroEurPerKwh);
-    gridNanoEur -= valueNanoEur(soldGridWh, step.gridSellMicroEurPerKwh);
-    paidNanoEur += costNanoEur;
-  }
+  const gridNanoEur = sumBigints(members, (member) => gridCostNanoEur(step, member));
+  const paidNanoEur = sumBigints(members, (member) => member.costNanoEur);
 
   const communityNanoEur = paidNanoEur - gridNanoEur - networkFeesNanoEur;
   assert(communityNanoEur >= 0n, 'rounding favours the community');
@@ -231,12 +233,16 @@ export function settlePricedTrades(step: BaselineStep, rowTrades: readonly RowTr
     members[buyerRow]!.costNanoEur += value + feeNanoEur;
   }
 
-  for (const outcome of members) {
-    outcome.costNanoEur += valueNanoEur(outcome.boughtGridWh, step.gridBuyMicroEurPerKwh);
-    outcome.costNanoEur -= valueNanoEur(outcome.soldGridWh, step.gridSellMicroEurPerKwh);
-  }
+  for (const outcome of members) outcome.costNanoEur += gridCostNanoEur(step, outcome);
 
   return closeOutcome(step, members, trades);
+}
+
+export function sumPositions({ members }: BaselineStep): { deficitWh: bigint; surplusWh: bigint } {
+  return {
+    deficitWh: sumBigints(members, ({ netWh }) => BigInt(Math.max(0, netWh))),
+    surplusWh: sumBigints(members, ({ netWh }) => BigInt(Math.max(0, -netWh))),
+  };
 }
 
 /** An exact amount of money, `dividend / divisor` nanoEUR; the divisor is above 0. */
@@ -260,15 +266,8 @@ export function settlePool(
   const fees = trades.reduce((sum, trade) => sum + trade.feeNanoEur, 0n);
   const { dividendNanoEur, divisor } = sellersGet;
 
-  let grid = 0n;
-  let deficitWh = 0n;
-  let surplusWh = 0n;
-  for (const [row, { netWh }] of step.members.entries()) {
-    grid += valueNanoEur(members[row]!.boughtGridWh, step.gridBuyMicroEurPerKwh);
-    grid -= valueNanoEur(members[row]!.soldGridWh, step.gridSellMicroEurPerKwh);
-    if (netWh > 0) deficitWh += BigInt(netWh);
-    else surplusWh -= BigInt(netWh);
-  }
+  const grid = sumBigints(members, (member) => gridCostNanoEur(step, member));
+  const { deficitWh, surplusWh } = sumPositions(step);
 
   // All amounts have twice the divisor as their denominator, so that half a fee is an integer.
   const sold = 2n * dividendNanoEur - fees * divisor;

@@ -2,12 +2,10 @@
  * Pools: one price per side, set by the community's total deficit and surplus. They ignore private values: all energy
  * that can be shared is shared, even if that reduces welfare.
  */
-import { createBook } from '../../../chain/market/clearing/book.ts';
-import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
-import { clearKda } from '../../../chain/market/clearing/kda.ts';
-import { pairFills } from '../../../chain/market/clearing/pairing.ts';
+
 import type { Baseline, BaselineStep, ExactAmount, RowTrade } from './baseline.ts';
-import { settlePool, tradersOf } from './baseline.ts';
+import { settlePool, sumPositions, tradersOf } from './baseline.ts';
+import { clearAuction } from './optimum.ts';
 
 /** Inputs of a pool's price, as bigint for exact products. */
 interface PoolTotals {
@@ -24,39 +22,24 @@ interface PoolTotals {
  */
 function shareEnergy(step: BaselineStep): RowTrade[] {
   const { buyers, sellers } = tradersOf(step);
-  const traders = [...buyers.map((t) => ({ ...t, side: BID })), ...sellers.map((t) => ({ ...t, side: ASK }))];
+
   // Without fees and with all bids above all asks, the auction's rationing at the margin is the pool's.
-  const book = createBook(
-    traders.map((trader) => ({
-      zone: trader.zone,
-      side: trader.side,
-      energyWh: trader.energyWh,
-      limitMicroEurPerKwh: trader.side === BID ? 1 : 0,
-      rank: trader.row,
-    })),
-  );
-  const clearing = clearKda(book, { feeMicroEurPerKwh: step.tariff.feeMicroEurPerKwh.map(() => 0) });
-  return pairFills(book, clearing).map(({ sellerIndex, buyerIndex, energyWh }) => ({
-    sellerRow: traders[sellerIndex]!.row,
-    buyerRow: traders[buyerIndex]!.row,
-    energyWh,
-    priceMicroEurPerKwh: null,
-  }));
+  const traders = {
+    buyers: buyers.map((buyer) => ({ ...buyer, limitMicroEurPerKwh: 1 })),
+    sellers: sellers.map((seller) => ({ ...seller, limitMicroEurPerKwh: 0 })),
+  };
+  const trades = clearAuction(traders, { feeMicroEurPerKwh: step.tariff.feeMicroEurPerKwh.map(() => 0) });
+
+  return trades.map((trade) => ({ ...trade, priceMicroEurPerKwh: null }));
 }
 
 function createPool(sellersGet: (totals: PoolTotals) => ExactAmount): Baseline {
   return (step) => {
     const trades = shareEnergy(step);
-    let deficitWh = 0n;
-    let surplusWh = 0n;
-    for (const { netWh } of step.members) {
-      if (netWh > 0) deficitWh += BigInt(netWh);
-      else surplusWh -= BigInt(netWh);
-    }
 
     const gridBuy = BigInt(step.gridBuyMicroEurPerKwh);
     const gridSell = BigInt(step.gridSellMicroEurPerKwh);
-    return settlePool(step, trades, sellersGet({ deficitWh, surplusWh, gridBuy, gridSell }));
+    return settlePool(step, trades, sellersGet({ ...sumPositions(step), gridBuy, gridSell }));
   };
 }
 
