@@ -1,6 +1,7 @@
 /** Compares two replays of one chain. */
 import { FIGURES } from '../../../chain/accounting/figures.ts';
-import { type KpiKey, type KpiTable, kpisOf } from '../kpi/kpi-table.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
+import { type KpiKey, kpisOf } from '../kpi/kpi-table.ts';
 import type { ChainReplay } from './replay.ts';
 import type { MemberTally, PolicySuspension, Tally } from './tally.ts';
 
@@ -73,26 +74,16 @@ function pairOf<S, T>(of: (given: S) => T, given: Pair<S>): Pair<T> {
 }
 
 function totalNanoEur(tally: Tally, field: 'bonusNanoEur' | 'penaltyNanoEur'): bigint {
-  let total = 0n;
-  for (const member of tally.members.values()) total += member[field];
-  return total;
+  return sumBigints([...tally.members.values()], (member) => member[field]);
 }
 
 function countMembers(tally: Tally, isMeant: (member: MemberTally) => boolean): number {
   return [...tally.members.values()].filter(isMeant).length;
 }
 
-function kpiPairs(tables: Pair<KpiTable>): KpiPair[] {
-  return POLICY_KPIS.map((key) => ({
-    key,
-    unit: FIGURES[key].unit,
-    actual: tables.actual[key],
-    simulated: tables.simulated[key],
-  }));
-}
-
 export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
   const tallies = pairOf((replay) => replay.tally(), replays);
+  const tables = pairOf((tally) => kpisOf(tally.steps), tallies);
   const members = [...tallies.actual.members.keys()].sort((a, b) => a - b);
   return {
     fundNanoEur: pairOf((replay) => replay.fundNanoEur(), replays),
@@ -101,7 +92,11 @@ export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
     penaltiesNanoEur: pairOf((tally) => totalNanoEur(tally, 'penaltyNanoEur'), tallies),
     rewarded: pairOf((tally) => countMembers(tally, ({ bonusBps }) => bonusBps > 10_000), tallies),
     penalised: pairOf((tally) => countMembers(tally, ({ penaltyBps }) => penaltyBps > 10_000), tallies),
-    kpis: kpiPairs(pairOf((tally) => kpisOf(tally.steps), tallies)),
+    kpis: POLICY_KPIS.map((key) => ({
+      key,
+      unit: FIGURES[key].unit,
+      ...pairOf((table) => table[key], tables),
+    })),
     members: members.flatMap((member) => {
       const [actual, simulated] = [tallies.actual.members.get(member), tallies.simulated.members.get(member)];
       return actual === undefined || simulated === undefined ? [] : [{ member, actual, simulated }];

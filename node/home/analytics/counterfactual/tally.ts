@@ -8,7 +8,7 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import type { Genesis, Policy } from '../../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
 import type { CommunityStep } from '../kpi/community-step.ts';
 import { billedPrices, communityStepOf } from '../kpi/settled-step.ts';
 
@@ -116,11 +116,8 @@ export function createTallyBook(
       }
       for (const trade of receipts.trades) if (isInside(trade.step)) openStep(trade.step).trades.push(trade);
 
-      const settled = new Map<number, SettlementLine[]>();
-      for (const line of receipts.settlements) {
-        if (isInside(line.step)) getOrInsert(settled, line.step, () => []).push(line);
-      }
-      for (const [step, lines] of settled) settle(step, lines, policy);
+      for (const [step, lines] of groupBy(receipts.settlements, (line) => line.step))
+        if (isInside(step)) settle(step, lines, policy);
 
       for (const { kind, member, fromStep: first, untilStep } of receipts.actions) {
         if (kind !== SUSPENDED || isSystemAccount(member) || !isInside(first)) continue;

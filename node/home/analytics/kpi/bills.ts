@@ -1,6 +1,7 @@
 /** Bills of members against the bills they would have had with the grid alone. Exact, in nanoEUR. */
 import { assert } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { CommunityStep, ExactSum, MemberStep } from './community-step.ts';
 import { createExactSum, ratioOf } from './community-step.ts';
 
@@ -98,12 +99,10 @@ export function createBillTotals() {
 
 /** The community's total cost: its members' bills minus the fund's gain. */
 export function communityCostNanoEur(steps: readonly CommunityStep[]): bigint {
-  let cost = 0n;
-  for (const step of steps) {
-    for (const line of step.members) cost += line.costNanoEur;
-    cost -= step.fundDeltaNanoEur;
-  }
-  return cost;
+  return sumBigints(
+    steps,
+    (step) => sumBigints(step.members, (line) => line.costNanoEur) - step.fundDeltaNanoEur,
+  );
 }
 
 /**

@@ -88,6 +88,7 @@ const ENERGIES = [
   'nettedSoldWh',
   'boughtGridWh',
   'soldGridWh',
+  'deviationWh',
 ] as const satisfies readonly (keyof MemberStep)[];
 
 function invalid(message: string, details: Record<string, unknown>): WattmeshError {
@@ -118,21 +119,9 @@ export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
       seen.add(member);
 
       for (const field of ENERGIES) {
-        if (Number.isSafeInteger(line[field]) && line[field] >= 0) continue;
-        throw invalid(`step ${step}, ${accountName(member)}: ${field} is ${line[field]}`, {
-          step,
-          member,
-          field,
-        });
-      }
-
-      if (!Number.isSafeInteger(line.deviationWh)) {
-        const field = 'deviationWh';
-        throw invalid(`step ${step}, ${accountName(member)}: ${field} is ${line.deviationWh}`, {
-          step,
-          member,
-          field,
-        });
+        const wh = line[field];
+        if (Number.isSafeInteger(wh) && (wh >= 0 || field === 'deviationWh')) continue;
+        throw invalid(`step ${step}, ${accountName(member)}: ${field} is ${wh}`, { step, member, field });
       }
     }
   }

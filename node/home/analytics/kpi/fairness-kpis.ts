@@ -1,4 +1,6 @@
 /** KPIs of fairness: how savings and prices are spread over the members. */
+
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { CommunityStep } from './community-step.ts';
 import { absolute, ratioOf } from './community-step.ts';
 
@@ -13,13 +15,9 @@ import { absolute, ratioOf } from './community-step.ts';
 export function gini(amounts: readonly bigint[]): number | null {
   const sorted = [...amounts].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
   const n = BigInt(sorted.length);
-  let weighted = 0n;
-  let magnitude = 0n;
-  for (const [i, amount] of sorted.entries()) {
-    weighted += (2n * BigInt(i) + 1n - n) * amount;
-    magnitude += absolute(amount);
-  }
-  return ratioOf(weighted, n * magnitude);
+  const weighted = sorted.reduce((sum, amount, i) => sum + (2n * BigInt(i) + 1n - n) * amount, 0n);
+
+  return ratioOf(weighted, n * sumBigints(sorted, absolute));
 }
 
 /**
@@ -37,12 +35,8 @@ export function equality(savingsNanoEur: readonly bigint[]): number | null {
  * 3994-4004. With amounts of both signs it can fall to 0.
  */
 export function jainIndex(amounts: readonly bigint[]): number | null {
-  let sum = 0n;
-  let squares = 0n;
-  for (const amount of amounts) {
-    sum += amount;
-    squares += amount * amount;
-  }
+  const sum = sumBigints(amounts, (amount) => amount);
+  const squares = sumBigints(amounts, (amount) => amount * amount);
   return ratioOf(sum * sum, BigInt(amounts.length) * squares);
 }
 

@@ -1,5 +1,6 @@
 /** The effects of a regulator's policy file, by step and by member. */
 import type { PolicyAmounts } from '../../../chain/accounting/member-step.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { Sanction } from './sanctions.ts';
 
 /** A step whose incentives were not announced, or will be reduced at settlement. */
@@ -37,7 +38,5 @@ export function addPolicyAmount(line: PolicyAmounts, changeNanoEur: bigint): voi
 }
 
 export function policyTotal(lines: readonly PolicyAmounts[], key: keyof PolicyAmounts): bigint {
-  let total = 0n;
-  for (const line of lines) if (line[key] !== undefined) total += line[key];
-  return total;
+  return sumBigints(lines, (line) => line[key] ?? 0n);
 }

@@ -80,18 +80,12 @@ export function storedAfter(
   const compared = all.filter((home) => home?.standAlone !== undefined);
   const homes = compared.length > 0 ? compared : all;
 
-  const total = (key: keyof KpiReferences, charges: (number | undefined)[]) =>
-    charges.every((wh) => wh !== undefined) ? { [key]: sum(charges) } : {};
+  const stored = homes.map((home) => home?.storedWh);
+  const standAlone = homes.map((home) => home?.standAlone?.storedWh);
+
   return {
-    ...total(
-      'storedWh',
-      homes.map((home) => home?.storedWh),
-    ),
-    ...(last &&
-      total(
-        'standAloneStoredWh',
-        homes.map((home) => home?.standAlone?.storedWh),
-      )),
+    ...(stored.every((wh) => wh !== undefined) && { storedWh: sum(stored) }),
+    ...(last && standAlone.every((wh) => wh !== undefined) && { standAloneStoredWh: sum(standAlone) }),
   };
 }
 

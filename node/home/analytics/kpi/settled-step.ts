@@ -20,6 +20,7 @@ import {
 import type { OrderEntry } from '../../../chain/protocol/state.ts';
 import type { Genesis, Policy } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { CommunityStep, MemberStep, OffChain } from './community-step.ts';
 import { policyTotal } from './policy.ts';
 import type { StandAloneFlow } from './stand-alone.ts';
@@ -104,17 +105,15 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
     };
   });
 
+  const penaltiesNanoEur =
+    sumBigints(trades, (trade) => trade.penaltyNanoEur) + policyTotal(lines, 'policyPenaltyNanoEur');
+
   return {
     step,
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     members,
-    fundDeltaNanoEur: trades.reduce(
-      (sum, trade) => sum + trade.penaltyNanoEur,
-      lines.reduce((sum, line) => sum + levyNanoEur(line), 0n) +
-        policyTotal(lines, 'policyPenaltyNanoEur') -
-        fundOutNanoEur,
-    ),
+    fundDeltaNanoEur: penaltiesNanoEur + sumBigints(lines, levyNanoEur) - fundOutNanoEur,
     fundOutNanoEur,
     deliveredWh,
     networkFeesNanoEur,
