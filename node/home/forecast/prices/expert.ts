@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { factor, solveFactored } from '../matrix.ts';
 import { FIRST_ROW, type Frame, frameOf, fromModel, toModel } from './features.ts';
 import type { Holidays } from './holidays.ts';
@@ -49,19 +50,13 @@ function solve(sums: Float64Array, size: number, days: number, hour: number): Fl
  * for each hour. It rarely overfits, and its errors complement those of the large models.
  */
 export function createExpert(table: PriceTable, holidays: Holidays, windows: readonly number[]): Expert {
-  const rows: Known[] = [];
-
-  const knownRow = (row: number): Known => {
-    let known = rows[row];
-    if (known === undefined) {
+  const rows = new Map<number, Known>();
+  const knownRow = (row: number): Known =>
+    getOrInsert(rows, row, () => {
       const frame = frameOf(table, row);
       const inputs = inputsOf(row, frame);
-      const outputs = inputs.map((_, hour) => toModel(frame, table.hourly[row * HOURS + hour]!));
-      known = { inputs, outputs };
-      rows[row] = known;
-    }
-    return known;
-  };
+      return { inputs, outputs: inputs.map((_, hour) => toModel(frame, table.hourly[row * HOURS + hour]!)) };
+    });
 
   const inputsOf = (row: number, frame: Frame): number[][] =>
     Array.from({ length: HOURS }, (_, hour) => shippedInputs({ table, holidays }, row, hour, frame));

@@ -1,5 +1,6 @@
 /** Online price forecasts for agents, with integer inputs and outputs. */
 import { centralEuropeanTime } from '../../../platform/util/calendar.ts';
+import { mean } from '../../../platform/util/statistics.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { ModelOptions } from './calibration.ts';
 import { type HolidayCalendar, holidaysOf } from './holidays.ts';
@@ -70,16 +71,8 @@ function isUsable({ startUtcMs, lengthMs, priceMicroEurPerKwh }: ObservedPrice):
 function knownHours(periods: readonly LocalPeriod[]): (number | null)[] {
   const slots = slotMeans(periods);
   return Array.from({ length: HOURS }, (_, hour) => {
-    let sum = 0;
-    let count = 0;
-
-    for (let slot = 4 * hour; slot < 4 * hour + 4; slot++) {
-      if (Number.isNaN(slots[slot])) continue;
-      sum += slots[slot]!;
-      count++;
-    }
-
-    return count === 0 ? null : sum / count;
+    const traded = [...slots.subarray(4 * hour, 4 * hour + 4)].filter((price) => !Number.isNaN(price));
+    return traded.length === 0 ? null : mean(traded);
   });
 }
 

@@ -71,15 +71,11 @@ export function createIntervals(): Intervals {
   let logWidth = 0;
 
   const sortedAround = (hour: number): number[] => {
-    let known = sorted[hour] ?? null;
-    if (known === null) {
-      known = ratios
-        .slice(Math.max(0, hour - NEIGHBOURS), hour + NEIGHBOURS + 1)
-        .flat()
-        .sort((a, b) => a - b);
-      sorted[hour] = known;
-    }
-    return known;
+    sorted[hour] ??= ratios
+      .slice(Math.max(0, hour - NEIGHBOURS), hour + NEIGHBOURS + 1)
+      .flat()
+      .sort((a, b) => a - b);
+    return sorted[hour];
   };
 
   const quantiles = (hour: number, point: number): number[] => {

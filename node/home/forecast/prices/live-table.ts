@@ -1,6 +1,7 @@
 import {
   fillRow,
   HOURS,
+  hourlyOf,
   type LocalClock,
   type LocalPeriod,
   localPeriod,
@@ -35,11 +36,6 @@ function grown<T extends Float64Array | Uint8Array>(old: T, length: number): T {
   return larger;
 }
 
-function meanHour(slots: Float64Array, row: number, hour: number): number {
-  const at = row * SLOTS + 4 * hour;
-  return (slots[at]! + slots[at + 1]! + slots[at + 2]! + slots[at + 3]!) / 4;
-}
-
 export function createLiveTable(clock: LocalClock): LiveTable {
   let finished = 0;
   const table: Grown = {
@@ -63,11 +59,6 @@ export function createLiveTable(clock: LocalClock): LiveTable {
     table.slots = grown(table.slots, capacity * SLOTS);
     table.isFine = grown(table.isFine, capacity);
     table.isFilled = grown(table.isFilled, capacity);
-  };
-
-  const setHours = (row: number): void => {
-    for (let hour = 0; hour < HOURS; hour++)
-      table.hourly[row * HOURS + hour] = meanHour(table.slots, row, hour);
   };
 
   return {
@@ -97,7 +88,10 @@ export function createLiveTable(clock: LocalClock): LiveTable {
         table.slots.set(slotMeans(periods), finished * SLOTS);
         table.isFine[finished] = periods.some(({ slots }) => slots < 4) ? 1 : 0;
         table.isFilled[finished] = fillRow(table.slots, finished).longest > 4 ? 1 : 0;
-        setHours(finished);
+        table.hourly.set(
+          hourlyOf(table.slots.subarray(finished * SLOTS, (finished + 1) * SLOTS)),
+          finished * HOURS,
+        );
       }
     },
     forget(days) {

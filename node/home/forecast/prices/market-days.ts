@@ -1,5 +1,6 @@
 /** Prices by local market day: days of 23, 24 and 25 hours, hours, half hours and quarter hours, gaps. */
 import { centralEuropeanTime, daysFromCivil } from '../../../platform/util/calendar.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 
 const SLOT_MS = 900_000;
@@ -77,9 +78,7 @@ function localPeriods({ periods, clock }: TableInput): Map<number, LocalPeriod[]
   const byDay = new Map<number, LocalPeriod[]>();
   for (const start of [...byStart.keys()].sort((a, b) => a - b)) {
     const { day, local } = localPeriod(byStart.get(start)!, clock);
-    const known = byDay.get(day);
-    if (known === undefined) byDay.set(day, [local]);
-    else known.push(local);
+    getOrInsert(byDay, day, () => []).push(local);
   }
   return byDay;
 }
@@ -122,7 +121,7 @@ export function fillRow(slots: Float64Array, row: number): { longest: number } {
   return { longest };
 }
 
-function hourlyOf(slots: Float64Array): Float64Array {
+export function hourlyOf(slots: Float64Array): Float64Array {
   const hourly = new Float64Array(slots.length / 4);
   for (let i = 0; i < hourly.length; i++) {
     hourly[i] = (slots[4 * i]! + slots[4 * i + 1]! + slots[4 * i + 2]! + slots[4 * i + 3]!) / 4;

@@ -1,4 +1,6 @@
 /** Price forecasts for one local day: all its hours from the day before, or each hour from the one before it. */
+
+import { meanBy } from '../../../platform/util/statistics.ts';
 import {
   advance,
   type Calibration,
@@ -237,13 +239,7 @@ export function createPriceModel(
   };
 
   const meanOf = (all: ReadonlyMap<string, readonly number[]> | null, count: number): number[] | null =>
-    all === null
-      ? null
-      : Array.from({ length: count }, (_, i) => {
-          let sum = 0;
-          for (const values of all.values()) sum += values[i]!;
-          return sum / all.size;
-        });
+    all && Array.from({ length: count }, (_, i) => meanBy([...all.values()], (values) => values[i]!));
 
   return {
     members: (row, hours = ALL_HOURS) => membersAhead(row, hours, 0),
