@@ -9,6 +9,7 @@ import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts
 import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
 import type { CommunityFlows, MemberPayments } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction, SuspendedTrade } from '../../home/analytics/kpi/sanctions.ts';
+import { countText } from '../../platform/util/text.ts';
 import {
   describeVerdict,
   type EffectSource,
@@ -167,10 +168,10 @@ function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport)
   if (netPayers === undefined) return [];
 
   const { members, withoutBattery, mostNanoEur, mostMember } = netPayers;
-  const who = members === 1 ? '1 member' : `${members} members`;
+
   const remedy = protectMembers === false ? ' --protect-members limits this, and the effect.' : '';
   return [
-    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${smallAmountText(mostNanoEur)} ${currency} (${mostMember}). They can still gain from sharing.${remedy}`,
+    `${countText(members, 'member')} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${smallAmountText(mostNanoEur)} ${currency} (${mostMember}). They can still gain from sharing.${remedy}`,
   ];
 }
 

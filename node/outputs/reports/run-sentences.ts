@@ -28,12 +28,8 @@ export function explainSeedLosses({ preset, outcome, regulator }: RunResult): st
 
   const rest = BigInt(outcome.savingsNanoEur) + BigInt(penaltiesNanoEur) - BigInt(bonusesNanoEur);
   const cause = "The Prosumers project's penalties on grid purchases";
-  const without = `without penalties and bonuses, members ${savedText(String(rest), outcome)}`;
+  const without = `without penalties and bonuses, members ${rest < 0n ? 'lost' : 'saved'} ${formatSize(String(rest), outcome)}`;
   return [`${cause} ${rest >= 0n ? 'cause' : 'add to'} the losses; ${without}.`];
-}
-
-function savedText(nanoEur: string, { locale }: RunOutcome): string {
-  return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${smallAmountText(nanoEur.replace('-', ''))} ${locale.currency}`;
 }
 
 /** Such as "24 steps from 2025-08-15, after 1 warm-up day". */
@@ -42,8 +38,8 @@ export function periodText({
   date,
   warmUpDays,
 }: Pick<Summary, 'steps' | 'date' | 'warmUpDays'>): string {
-  const warmUp = warmUpDays === 0 ? '' : `, after ${warmUpDays} warm-up day${warmUpDays === 1 ? '' : 's'}`;
-  return `${steps} step${steps === 1 ? '' : 's'}${date ? ` from ${date}` : ''}${warmUp}`;
+  const warmUp = warmUpDays === 0 ? '' : `, after ${countText(warmUpDays, 'warm-up day')}`;
+  return `${countText(steps, 'step')}${date ? ` from ${date}` : ''}${warmUp}`;
 }
 
 const formatKwh = (wh: number): string => kwhText(wh, { decimals: 1 });

@@ -37,19 +37,10 @@ function competesFor({ member, decrees = [] }: MinerPower, block: BlockSeen): bo
 
 const BETWEEN_MEMBERS = ['P2P', 'AUCTION'];
 
-function table(
-  columns: readonly string[],
-  rows: readonly Record<string, CsvCell | undefined>[],
-  header = true,
-): string {
-  return csvText(
-    columns,
-    rows.map((row) => columns.map((column) => row[column] ?? null)),
-    { header },
-  );
-}
+/** The keys must be in the order of the columns. */
+type Row = Record<(typeof BLOCKCHAIN_COLUMNS)[number], CsvCell>;
 
-export const BLOCKCHAIN_HEADER = table(BLOCKCHAIN_COLUMNS, []);
+export const BLOCKCHAIN_HEADER = csvText(BLOCKCHAIN_COLUMNS, []);
 
 /** One row per settled step: the block that settled it and the competing miners. */
 export function blockchainCsv(
@@ -72,7 +63,7 @@ export function blockchainParts(
     const settledAt = new Map(data.settlements.map((line) => [line.step, line.height]));
     const rows = [...settledAt]
       .sort(([a], [b]) => a - b)
-      .map(([step, height]) => {
+      .map(([step, height]): Row => {
         const block = blocks.get(height)!;
         const startMs = calendar.startMs + step * calendar.stepMs;
         const between = data.blocks.filter((entry) => entry.height > previous && entry.height <= height);
@@ -98,7 +89,7 @@ export function blockchainParts(
             .reduce((sum, trade) => sum + trade.energyWh, 0),
         };
       });
-    return table(BLOCKCHAIN_COLUMNS, rows, false);
+    return csvText(BLOCKCHAIN_COLUMNS, rows.map(Object.values), { header: false });
   };
 }
 

@@ -143,17 +143,16 @@ export function countClosedSteps({
   return Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
 }
 
-/** All members, page by page. */
-export async function listProsumers(call: RpcCall): Promise<Prosumer[]> {
-  const all: Prosumer[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await call('prosumer_list', cursor === undefined ? {} : { cursor });
-    all.push(...page.items);
-    cursor = page.nextCursor ?? undefined;
-  } while (cursor !== undefined);
-  return all;
+type ReadPage<T> = (cursor: string | undefined) => Promise<{ items: T[]; nextCursor: string | null }>;
+
+/** The items of every page of a list. */
+export async function readAllPages<T>(read: ReadPage<T>, cursor?: string): Promise<T[]> {
+  const { items, nextCursor } = await read(cursor);
+  return nextCursor == null ? items : items.concat(await readAllPages(read, nextCursor));
 }
+
+export const listProsumers = (call: RpcCall): Promise<Prosumer[]> =>
+  readAllPages((cursor) => call('prosumer_list', { cursor }));
 
 /** A node's RPC endpoint, over any transport. */
 export interface ChainSource {

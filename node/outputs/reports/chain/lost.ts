@@ -11,7 +11,7 @@ import type { Genesis, TransactionKind } from '../../../chain/protocol/types.ts'
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
 import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { listNames } from '../../../platform/util/list-names.ts';
 import { type Check, concludeCheck } from './check.ts';
 import type { BlockSeen } from './collect.ts';
@@ -108,8 +108,7 @@ export async function findMissing(
       ({ blockHash }) => blockHash !== null,
       (error: unknown) => {
         // A node that does not answer says nothing about the transaction.
-        if (error instanceof WattmeshError && ['TX_DROPPED', 'TX_NOT_FOUND'].includes(error.code))
-          return false;
+        if (hasCode(error, 'TX_DROPPED', 'TX_NOT_FOUND')) return false;
         throw error;
       },
     ),

@@ -1,27 +1,15 @@
 /** When miners got and lost their seats. */
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { MinerPower } from './blockchain-csv.ts';
-
-type Action = Result<'regulator_listActions'>['items'][number];
+import { readAllPages } from './collect.ts';
 
 const isNoKey = (key: unknown): boolean => /^0+$/.test(String(key));
 
-/** Oldest first. */
-async function listMinerChanges(call: RpcCall): Promise<Action[]> {
-  const actions: Action[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await call('regulator_listActions', { kind: 'miner-change', cursor });
-    actions.push(...page.items);
-    cursor = page.nextCursor ?? undefined;
-  } while (cursor !== undefined);
-  return actions.reverse();
-}
-
 /** Adds to each miner the decrees that gave or took its seat. */
 export async function askSeats(call: RpcCall, miners: readonly MinerPower[]): Promise<MinerPower[]> {
-  const actions = await listMinerChanges(call);
+  const actions = await readAllPages((cursor) =>
+    call('regulator_listActions', { kind: 'miner-change', cursor }),
+  );
   if (actions.length === 0) return [...miners];
 
   // A decree names the miner that it replaces only by its key, which is the account's unless a decree gave another.
@@ -29,7 +17,7 @@ export async function askSeats(call: RpcCall, miners: readonly MinerPower[]): Pr
   for (const { member } of miners) holders.set((await call('prosumer_get', { id: member })).key, member);
 
   const changes: { member: string | null | undefined; height: number; hasSeat: boolean }[] = [];
-  for (const { member, blockHeight: height, transaction } of actions) {
+  for (const { member, blockHeight: height, transaction } of actions.toReversed()) {
     const { transactions } = await call('chain_getBlock', { height, transactions: 'full' });
     const decree = transactions
       .filter((each) => typeof each !== 'string')

@@ -1,7 +1,7 @@
 /** Builds chart data from prosumer_stats.csv and blockchain_stats.csv. */
 import { parse } from 'csv-parse/sync';
 import { unescapeFormula } from '../../../platform/files/csv-output.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { mean } from '../../../platform/util/statistics.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
@@ -102,14 +102,17 @@ const numberOf = (text: string | undefined): number => (text === undefined ? 0 :
 const maybe = (text: string | undefined): number | null =>
   text === undefined || text === '' ? null : Number(text);
 
-/** Total energy of those trades of a member that `keep` selects. */
-function wattHours(trades: readonly CsvTrade[], keep: (trade: CsvTrade) => boolean): number {
-  return Math.round(sumBy(trades, (trade) => (keep(trade) ? trade.amount * 1000 : 0)));
-}
+const wattHours = (trades: readonly CsvTrade[]): number =>
+  Math.round(sumBy(trades, ({ amount }) => amount * 1000));
 
 interface Reading {
   row: Row;
   trades: CsvTrade[];
+}
+
+/** Every trade appears in both parties' rows, so only the buyer's counts. */
+function findPurchases({ row, trades }: Reading, types = BETWEEN_MEMBERS): CsvTrade[] {
+  return trades.filter(({ type, receiver }) => types.includes(type) && receiver === row.id);
 }
 
 function readingsOf({ path }: CsvFile, rows: readonly Row[]): Reading[] {
@@ -157,25 +160,18 @@ function ownUseWh({ row }: Reading): number {
 
 function stepOf(step: number, readings: readonly Reading[]): ChartStep {
   const sum = (of: (reading: Reading) => number) => sumBy(readings, of);
-  const bought = ({ row, trades }: Reading, kinds: readonly string[]) =>
-    wattHours(trades, ({ type, receiver }) => kinds.includes(type) && receiver === row.id);
+  const bought = (types: string[]) => sum((reading) => wattHours(findPurchases(reading, types)));
   const [first] = readings;
   return {
     step,
     startMs: Date.parse(first!.row.step_start_utc!),
-    localWh: sum((reading) => bought(reading, BETWEEN_MEMBERS)),
-    gridBoughtWh: sum((reading) => bought(reading, ['GRID_buy'])),
+    localWh: bought(BETWEEN_MEMBERS),
+    gridBoughtWh: bought(['GRID_buy']),
     gridSoldWh: sum(({ row, trades }) =>
-      wattHours(trades, ({ type, sender }) => type === 'GRID_sell' && sender === row.id),
+      wattHours(trades.filter(({ type, sender }) => type === 'GRID_sell' && sender === row.id)),
     ),
-    localValueNanoEur: sum(({ row, trades }) =>
-      trades.reduce(
-        (total, { type, receiver, amount, price_per_kWh }) =>
-          BETWEEN_MEMBERS.includes(type) && receiver === row.id
-            ? total + amount * price_per_kWh * 1e9
-            : total,
-        0,
-      ),
+    localValueNanoEur: sum((reading) =>
+      sumBy(findPurchases(reading), ({ amount, price_per_kWh }) => amount * price_per_kWh * 1e9),
     ),
     wholesaleMicroEurPerKwh: maybe(first!.row.market_price_micro_eur_per_kwh),
     gridBuyMicroEurPerKwh: maybe(first!.row.grid_buy_micro_eur_per_kwh) ?? gridPrice(readings, 'GRID_buy'),
@@ -185,7 +181,7 @@ function stepOf(step: number, readings: readonly Reading[]): ChartStep {
     refundNanoEur: sum(({ row }) => numberOf(row.refund_nano_eur)),
     nettedWh: sum(({ row }) => numberOf(row.netted_bought_wh)),
     poolMicroEurPerKwh: maybe(first!.row.pool_price_micro_eur_per_kwh),
-    tiers: { ownWh: sum(ownUseWh), p2pWh: sum((reading) => bought(reading, ['P2P'])) },
+    tiers: { ownWh: sum(ownUseWh), p2pWh: bought(['P2P']) },
     balance: balanceOf(readings.map(({ row }) => row)),
     storedWh: summariseColumn(readings, 'battery_level_wh', describeStores),
     capacityWh: sum(({ row }) => (row.battery_level_wh ? numberOf(row.battery_capacity_wh) : 0)),
@@ -216,12 +212,9 @@ function membersOf(readings: readonly Reading[]): ChartMember[] {
     const saving = maybe(row.saving_nano_eur);
     if (saving !== null) member.savingNanoEur = (member.savingNanoEur ?? 0) + saving;
     member.nettedBoughtWh = (member.nettedBoughtWh ?? 0) + numberOf(row.netted_bought_wh);
-    member.localBoughtWh += wattHours(
-      trades,
-      ({ type, receiver }) => BETWEEN_MEMBERS.includes(type) && receiver === id,
-    );
-    member.gridBoughtWh += wattHours(trades, ({ type }) => type === 'GRID_buy');
-    member.gridSoldWh += wattHours(trades, ({ type }) => type === 'GRID_sell');
+    member.localBoughtWh += wattHours(findPurchases({ row, trades }));
+    member.gridBoughtWh += wattHours(trades.filter(({ type }) => type === 'GRID_buy'));
+    member.gridSoldWh += wattHours(trades.filter(({ type }) => type === 'GRID_sell'));
   }
   return [...members.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
@@ -236,14 +229,11 @@ function between(readings: readonly Reading[], members: readonly ChartMember[], 
   return matrix;
 }
 
-/** Every trade appears in both parties' rows, so only the buyer's counts. */
-function listPurchases({ row, trades }: Reading): ChartLink[] {
-  return trades
-    .filter(({ type, receiver }) => BETWEEN_MEMBERS.includes(type) && receiver === row.id)
-    .map(({ sender, receiver, amount }) => ({
-      members: [sender, receiver],
-      energyWh: Math.round(1000 * amount),
-    }));
+function listPurchases(reading: Reading): ChartLink[] {
+  return findPurchases(reading).map(({ sender, receiver, amount }) => ({
+    members: [sender, receiver],
+    energyWh: Math.round(1000 * amount),
+  }));
 }
 
 function blockOf(path: string, row: Row): ChartBlock {
@@ -262,8 +252,7 @@ function blockOf(path: string, row: Row): ChartBlock {
 export function parseChartData(given: { title: string; prosumers: CsvFile; blocks: CsvFile }): ChartData {
   const { title, prosumers, blocks } = given;
   const readings = readingsOf(prosumers, checked(prosumers.path, parseCsv(prosumers, PROSUMER)));
-  const bySteps = new Map<number, Reading[]>();
-  for (const reading of readings) getOrInsert(bySteps, numberOf(reading.row.step), () => []).push(reading);
+  const bySteps = groupBy(readings, ({ row }) => numberOf(row.step));
 
   const steps = [...bySteps].sort(([a], [b]) => a - b).map(([step, held]) => stepOf(step, held));
   const members = membersOf(readings);
