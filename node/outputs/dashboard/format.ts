@@ -120,8 +120,8 @@ export function factor(bps: number, digits = 2): string {
   return `×${grouped(bps / 10_000, digits)}`;
 }
 
-export function count(value: number, digits = 0): string {
-  return grouped(value, digits);
+export function count(value: number | null, digits = 0): string {
+  return value === null ? '–' : grouped(value, digits);
 }
 
 export function temperature(centiC: number | null): string {
@@ -149,7 +149,8 @@ export function clockCell(atMs: number): string {
   return CLOCK.format(atMs);
 }
 
-export function duration(ms: number): string {
+export function duration(ms: number | null): string {
+  if (ms === null) return '–';
   if (ms < 1000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${grouped(ms / 1000, 1)} s`;
   return `${grouped(ms / 60_000, 1)} min`;

@@ -4,9 +4,7 @@ import { useState } from 'react';
 /** The value that a control displays: `value`, or a newer choice that has not been rendered yet. */
 export function useDraft<T>(value: T): [T, (next: T) => void] {
   const [draft, setDraft] = useState({ of: value, value });
-  if (draft.of !== value) {
-    setDraft({ of: value, value });
-    return [value, (next) => setDraft({ of: value, value: next })];
-  }
-  return [draft.value, (next) => setDraft({ of: value, value: next })];
+  const isOutdated = draft.of !== value;
+  if (isOutdated) setDraft({ of: value, value });
+  return [isOutdated ? value : draft.value, (next) => setDraft({ of: value, value: next })];
 }

@@ -15,7 +15,7 @@ import { Clock, usePacedTestnet } from './clock.tsx';
 import { FaultBanner } from './fault-banner.tsx';
 import { ForgetReadKey, RefusedLink } from './locked.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
-import { describeFailure } from './parts.tsx';
+import { NotRenewed } from './parts.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
 import { TokenInput } from './token.tsx';
@@ -127,11 +127,7 @@ function Warnings() {
   if (data === undefined) return null;
   return (
     <>
-      {error !== null && error.code !== 'NODE_UNREACHABLE' && (
-        <p className="notice bad" role="alert">
-          {messages.app.notRenewed} {describeFailure(error)}
-        </p>
-      )}
+      <NotRenewed error={error} />
       {data.safeMode !== null && (
         <p className="notice bad" role="alert">
           {messages.app.safeMode} {data.safeMode}

@@ -23,6 +23,23 @@ export function listOthers({ nodes, self }: Testnet): Testnet['nodes'] {
     .sort((a, b) => isLight(a) - isLight(b));
 }
 
+/** Links to one page on each of these nodes; nothing without any. */
+export function NodeLinks({ label, nodes, page }: { label: string; nodes: Testnet['nodes']; page: string }) {
+  if (nodes.length === 0) return null;
+
+  return (
+    <p>
+      {label}
+      {nodes.map(({ name, url }) => (
+        <span key={name}>
+          {' '}
+          <a href={`${url}/${page}`}>{name}</a>
+        </span>
+      ))}
+    </p>
+  );
+}
+
 /** The page stays mounted meanwhile, so that it keeps what was typed. */
 export function UnlessOutage({ page, children }: { page: string; children: ReactNode }) {
   const outage = useOutage();
@@ -38,17 +55,7 @@ export function UnlessOutage({ page, children }: { page: string; children: React
           <p>
             <strong>{text.title(testnet?.self, clock(outage.answeredMs))}</strong> {text.retries}
           </p>
-          {others.length > 0 && (
-            <p>
-              {text.others}
-              {others.map(({ name, url }) => (
-                <span key={name}>
-                  {' '}
-                  <a href={`${url}/${page}`}>{name}</a>
-                </span>
-              ))}
-            </p>
-          )}
+          <NodeLinks label={text.others} nodes={others} page={page} />
           {isHidden ? (
             <button type="button" onClick={() => setShownMs(outage.answeredMs)}>
               {text.show}

@@ -16,7 +16,7 @@ import { LightNote } from './light-note.tsx';
 import { nameOf, useHomes } from './names.ts';
 import { findPage, type PageChoice, type TablePage, usePageChoice } from './paging.ts';
 import { TokenNote } from './token.tsx';
-import { ledgerHref } from './urls.ts';
+import { ledgerHref, setQuery } from './urls.ts';
 
 /** A titled part of a page. */
 export function Panel({
@@ -74,6 +74,15 @@ export function Figure(given: {
   );
 }
 
+/** A message that screen readers announce; a bad one interrupts them. */
+export function Notice({ tone, children }: { tone?: 'good' | 'bad' | undefined; children: ReactNode }) {
+  return (
+    <p role={tone === 'bad' ? 'alert' : 'status'} className={tone ? `notice ${tone}` : 'notice'}>
+      {children}
+    </p>
+  );
+}
+
 /** The node's own words about parameters are for programs. */
 function explainFailure({ code, message, remedy }: RpcFailure): [cause: string, remedy: string] {
   if (code === 'RPC_INVALID_PARAMS') return [messages.app.badValue, messages.app.badValueRemedy];
@@ -87,11 +96,7 @@ export function Failure({ failure }: { failure: RpcFailure | null }) {
   if (failure === null) return null;
   if (failure.code === 'RPC_UNAUTHORISED') return <TokenNote isAlert />;
 
-  return (
-    <p role="alert" className="notice bad">
-      {describeFailure(failure)}
-    </p>
-  );
+  return <Notice tone="bad">{describeFailure(failure)}</Notice>;
 }
 
 /** Text for errors that are expected on a new chain. */
@@ -100,12 +105,12 @@ function notYetWords(code: string): string | undefined {
 }
 
 /** Explains why figures are stale. An unreachable node is reported once, above the page. */
-function NotRenewed({ error }: { error: RpcFailure | null }) {
+export function NotRenewed({ error }: { error: RpcFailure | null }) {
   if (error === null || error.code === 'NODE_UNREACHABLE') return null;
   return (
-    <p role="alert" className="notice bad">
+    <Notice tone="bad">
       {messages.app.notRenewed} {describeFailure(error)}
-    </p>
+    </Notice>
   );
 }
 
@@ -276,15 +281,16 @@ export function HashLink({ what, hash }: { what: 'block' | 'tx' | 'trade'; hash:
   );
 }
 
-/** Step selector; null selects the newest step. */
-export function StepChoice(given: { step: number; latest: number; onChange: (step: number | null) => void }) {
-  const { latest, onChange } = given;
+/** Selects the address's `step`. With `followsLatest`, "latest" removes it, so that the page follows a running chain. */
+export function StepChoice(given: { step: number; latest: number; followsLatest?: boolean }) {
+  const { latest, followsLatest = false } = given;
   const text = messages.app;
   const [step, setStep] = useDraft(given.step);
   const hasEnded = useEnding() !== undefined;
+  const choose = (next: string | null) => setQuery({ step: next }, 'replace');
   const go = (next: number) => {
     setStep(next);
-    onChange(next);
+    choose(String(next));
   };
   return (
     <div className="steps">
@@ -295,7 +301,10 @@ export function StepChoice(given: { step: number; latest: number; onChange: (ste
       <Button onClick={() => go(step + 1)} isAvailable={step < latest} aria-label={text.next}>
         ▶
       </Button>
-      <Button onClick={() => onChange(hasEnded ? latest : null)} isAvailable={step !== latest}>
+      <Button
+        onClick={() => choose(followsLatest && !hasEnded ? null : String(latest))}
+        isAvailable={step !== latest}
+      >
         {text.latest}
       </Button>
     </div>

@@ -1,4 +1,6 @@
 /** Follows the browser's history: when a new page opens, where each entry was left, and the range that pages share. */
+
+import { createListeners } from '../listeners.ts';
 import { readStored, store } from '../storage.ts';
 import { hasOnlyFilters, namePage, RANGE_PARAMETER, RANGE_PATHS } from './addresses.ts';
 import { type Place, readPlace, type Visit } from './arrival.ts';
@@ -14,14 +16,11 @@ let entry = '';
 let page = '';
 let range: string | null = null;
 let visit: Visit = { movesFocus: false };
-const listeners = new Set<() => void>();
+const listeners = createListeners();
 
 export const readVisit = (): Visit => visit;
 
-export function onVisit(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
+export const onVisit = listeners.subscribe;
 
 function rememberPlace(): void {
   places.delete(entry);
@@ -93,7 +92,7 @@ function onNavigation({ type }: Event): void {
   if (!isNewPage && place === undefined) return;
 
   visit = { place, movesFocus: isNewPage };
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 /** Call once, before the first render. */

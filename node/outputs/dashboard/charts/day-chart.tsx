@@ -4,6 +4,7 @@ import { calendar, timeOfDay } from '../format.ts';
 import { messages } from '../messages.ts';
 import { Chart } from './chart.tsx';
 import { DAY_VIEWS, type Day, type DaySeries, stackStep } from './day-series.ts';
+import { Legend } from './legend.tsx';
 import { useSize } from './size.ts';
 import { StepCursor } from './step-cursor.tsx';
 
@@ -27,14 +28,7 @@ export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS
       ]}
     >
       <Picture day={day} series={known} />
-      <p className="legend">
-        {known.map(({ name, colour }) => (
-          <span key={name}>
-            <i className="swatch" style={{ color: colour }} aria-hidden="true" />
-            {name}
-          </span>
-        ))}
-      </p>
+      <Legend entries={known} />
     </Chart>
   );
 }

@@ -1,8 +1,9 @@
 /** A line or scatter chart with its legend. ECharts is downloaded when the first one renders. */
 import { lazy, Suspense, useId } from 'react';
-import type { XyChart } from '../../charts/spec.ts';
+import type { Series, XyChart } from '../../charts/spec.ts';
 import { Boundary } from '../app/boundary.tsx';
 import { messages } from '../messages.ts';
+import { Legend } from './legend.tsx';
 
 const Plot = lazy(() => import('./plot.tsx'));
 
@@ -16,14 +17,16 @@ export function Lines({ label, ...chart }: { label: string } & Omit<XyChart, 'ki
           <Plot chart={{ kind: 'xy', ...chart }} />
         </Suspense>
       </div>
-      <p id={legend} className="legend">
-        {shown.map(({ name, colour, dashed }) => (
-          <span key={name}>
-            <i className={dashed ? 'swatch dashed' : 'swatch'} style={{ color: colour }} aria-hidden="true" />
-            {name}
-          </span>
-        ))}
-      </p>
+      <Legend id={legend} entries={shown.map((each) => ({ ...each, swatch: each.dashed ? 'dashed' : '' }))} />
     </Boundary>
   );
+}
+
+/** Returns a function that makes a series of one value per row. */
+export function traceRows<T>(rows: readonly T[], x: (row: T) => number) {
+  return (name: string, colour: string, y: (row: T) => number | null): Series => ({
+    name,
+    colour,
+    points: rows.map((row) => ({ x: x(row), y: y(row) })),
+  });
 }

@@ -1,6 +1,6 @@
 /** Two-column flow diagram of links. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
 import { Link } from 'wouter';
-import { type Size, useSize } from './size.ts';
+import { useSize } from './size.ts';
 
 export interface Flow {
   readonly from: string;
@@ -58,20 +58,7 @@ function ribbons(flows: readonly Flow[], unit: number, from: Map<string, Place>,
 /** Draws `flows` (any unit, values >= 0); `show` formats a total. */
 export function Sankey(given: { flows: readonly Flow[]; label: string; show: (value: number) => string }) {
   const { ref, size } = useSize<HTMLDivElement>();
-  return (
-    <div ref={ref}>
-      <Picture {...given} size={size} />
-    </div>
-  );
-}
-
-function Picture(given: {
-  flows: readonly Flow[];
-  label: string;
-  show: (value: number) => string;
-  size: Size;
-}) {
-  const { width, em } = given.size;
+  const { width, em } = size;
   const flows = given.flows.filter(({ value }) => value > 0);
   const total = flows.reduce((sum, { value }) => sum + value, 0);
   const unit = total === 0 ? 0 : (FLOWS * em) / total;
@@ -90,37 +77,39 @@ function Picture(given: {
   ] as const;
   const shift = { from: (height - left.end) / 2, to: (height - right.end) / 2 };
   return (
-    <svg className="sankey" width={width} height={height}>
-      <title>{given.label}</title>
-      {ribbons(flows, unit, left.places, right.places).map(({ flow, height: thick, y0, y1 }) => (
-        <Link key={`${flow.from}|${flow.to}|${flow.colour}`} href={flow.href} aria-label={flow.title}>
-          <path
-            className="flow"
-            stroke={flow.colour}
-            d={`M${x0},${y0 + shift.from} C${middle},${y0 + shift.from} ${middle},${y1 + shift.to} ${x1},${y1 + shift.to}`}
-            strokeWidth={Math.max(1, thick)}
-          >
-            <title>{flow.title}</title>
-          </path>
-        </Link>
-      ))}
-      {sides.map(({ key, places, bar, text }) =>
-        places.map((place) => (
-          <g key={`${key}|${place.name}`} transform={`translate(0 ${shift[key] + place.y})`}>
-            <rect className="node" x={bar} width={BAR * em} height={place.height} />
-            <text
-              x={text}
-              y={place.height / 2 + (wide ? 0.3 : -0.1) * em}
-              textAnchor={key === 'from' ? 'end' : 'start'}
+    <div ref={ref}>
+      <svg className="sankey" width={width} height={height}>
+        <title>{given.label}</title>
+        {ribbons(flows, unit, left.places, right.places).map(({ flow, height: thick, y0, y1 }) => (
+          <Link key={`${flow.from}|${flow.to}|${flow.colour}`} href={flow.href} aria-label={flow.title}>
+            <path
+              className="flow"
+              stroke={flow.colour}
+              d={`M${x0},${y0 + shift.from} C${middle},${y0 + shift.from} ${middle},${y1 + shift.to} ${x1},${y1 + shift.to}`}
+              strokeWidth={Math.max(1, thick)}
             >
-              {place.name}
-              <tspan className="quiet" {...(wide ? { dx: 0.5 * em } : { x: text, dy: 1.05 * em })}>
-                {given.show(place.total)}
-              </tspan>
-            </text>
-          </g>
-        )),
-      )}
-    </svg>
+              <title>{flow.title}</title>
+            </path>
+          </Link>
+        ))}
+        {sides.map(({ key, places, bar, text }) =>
+          places.map((place) => (
+            <g key={`${key}|${place.name}`} transform={`translate(0 ${shift[key] + place.y})`}>
+              <rect className="node" x={bar} width={BAR * em} height={place.height} />
+              <text
+                x={text}
+                y={place.height / 2 + (wide ? 0.3 : -0.1) * em}
+                textAnchor={key === 'from' ? 'end' : 'start'}
+              >
+                {place.name}
+                <tspan className="quiet" {...(wide ? { dx: 0.5 * em } : { x: text, dy: 1.05 * em })}>
+                  {given.show(place.total)}
+                </tspan>
+              </text>
+            </g>
+          )),
+        )}
+      </svg>
+    </div>
   );
 }

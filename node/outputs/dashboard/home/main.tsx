@@ -10,11 +10,8 @@ import '../styles/home.css';
 loadSecrets();
 watchHeldKeys();
 
-const root = document.getElementById('root');
-if (root !== null) {
-  createRoot(root).render(
-    <StrictMode>
-      <HomePage />
-    </StrictMode>,
-  );
-}
+createRoot(document.getElementById('root')!).render(
+  <StrictMode>
+    <HomePage />
+  </StrictMode>,
+);

@@ -1,6 +1,7 @@
 /** Runs the actions on a testnet, one at a time, and keeps the outcome of the last one. */
 import { useSyncExternalStore } from 'react';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { createListeners } from '../listeners.ts';
 import { messages } from '../messages.ts';
 import { call, isUnanswered, type RpcFailure } from './client.ts';
 import { onOutage, readOutage } from './outage.ts';
@@ -29,22 +30,18 @@ export type Action =
   | ({ readonly state: 'failed'; readonly failure: RpcFailure } & Unanswered);
 
 let action: Action | null = null;
-const listeners = new Set<() => void>();
+const listeners = createListeners();
 
 function setAction(next: Action | null): void {
   action = next;
-  for (const listener of listeners) listener();
-}
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
+  listeners.notify();
 }
 
 const readAction = (): Action | null => action;
 
 /** The running action, or the last one until it is dismissed. */
-export const useAction = (): Action | null => useSyncExternalStore(subscribe, readAction, readAction);
+export const useAction = (): Action | null =>
+  useSyncExternalStore(listeners.subscribe, readAction, readAction);
 
 /** Whether the running action takes this page's node away. A pause runs until the node is resumed. */
 export function useIsStoppingSelf(): boolean {

@@ -10,12 +10,7 @@ export async function findLastTradedStep(steps: number, listTrades: ListTrades):
   for (const kind of ['AUCTION', 'P2P'] as const) {
     let cursor: string | null | undefined;
     while (cursor !== null) {
-      const { items, nextCursor } = await listTrades({
-        kind,
-        limit: 100,
-        order: 'desc',
-        ...(cursor && { cursor }),
-      });
+      const { items, nextCursor } = await listTrades({ kind, limit: 100, order: 'desc', cursor });
       const traded = items.map(({ step }) => step).filter((step) => step < steps);
       if (traded.length > 0) return Math.max(...traded);
       cursor = nextCursor;

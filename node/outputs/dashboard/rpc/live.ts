@@ -3,6 +3,7 @@ import { useEffect, useSyncExternalStore } from 'react';
 import { KEY_PROTOCOL } from '../../../daemon/rpc/key-protocol.ts';
 import type { SubscriptionEvent, Topic, TopicData } from '../../../daemon/rpc/schema/rpc.ts';
 import { watchLine } from '../../../daemon/rpc/silence.ts';
+import { createListeners } from '../listeners.ts';
 import { call } from './client.ts';
 import { takeReading } from './meter.ts';
 import { refresh, useRpc } from './queries.ts';
@@ -27,7 +28,7 @@ const TOPICS: readonly Topic[] = ['newBlock', 'newStep', 'reorg', 'meter'];
 const PING = JSON.stringify({ jsonrpc: '2.0', id: 'ping', method: 'web3_clientVersion' });
 
 let live: Live = { state: 'connecting', heardAtMs: null, blocks: [] };
-const listeners = new Set<() => void>();
+const listeners = createListeners();
 /** Ends the present connection; null if there is none. */
 let disconnect: (() => void) | null = null;
 let retryMs = FIRST_RETRY_MS;
@@ -35,7 +36,7 @@ const due = new Set<'block' | 'step' | 'all'>();
 
 function update(change: Partial<Live>): void {
   live = { ...live, ...change };
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 function refreshSoon(what: 'block' | 'step' | 'all'): void {
@@ -163,11 +164,6 @@ export function readBlocks(items: readonly TopicData<'newBlock'>[]): void {
   update({ blocks: withRead(live.blocks, items) });
 }
 
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
-
 export function useLive(): Live {
-  return useSyncExternalStore(subscribe, () => live);
+  return useSyncExternalStore(listeners.subscribe, () => live);
 }

@@ -1,6 +1,7 @@
 /** Live readings of the node's meters, batched into one render per animation frame. */
 import { useSyncExternalStore } from 'react';
 import type { TopicData } from '../../../daemon/rpc/schema/rpc.ts';
+import { createListeners } from '../listeners.ts';
 
 export type Reading = TopicData<'meter'>;
 
@@ -9,7 +10,7 @@ export const KEPT = 240;
 
 let readings: ReadonlyMap<string, readonly Reading[]> = new Map();
 let arrived: Reading[] = [];
-const listeners = new Set<() => void>();
+const listeners = createListeners();
 
 function paint(): void {
   const next = new Map(readings);
@@ -18,7 +19,7 @@ function paint(): void {
   }
   arrived = [];
   readings = next;
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 /** Merges stored and live readings, without duplicates, oldest first. */
@@ -32,14 +33,9 @@ export function takeReading(reading: Reading): void {
   arrived.push(reading);
 }
 
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
-
 const NONE: readonly Reading[] = [];
 
 /** Oldest first; empty until the first one arrives. */
 export function useReadings(meterId: string): readonly Reading[] {
-  return useSyncExternalStore(subscribe, () => readings.get(meterId) ?? NONE);
+  return useSyncExternalStore(listeners.subscribe, () => readings.get(meterId) ?? NONE);
 }

@@ -1,14 +1,16 @@
 /** Whether the node still answers. The WebSocket cannot tell: a paused node keeps it open, and a proxy may lack it. */
 
+import { createListeners } from '../listeners.ts';
+
 let answeredMs: number | null = null;
 let outage: { readonly answeredMs: number } | null = null;
-const listeners = new Set<() => void>();
+const listeners = createListeners();
 
 function setOutage(next: typeof outage): void {
   if ((next === null) === (outage === null)) return;
 
   outage = next;
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 export function noteAnswer(): void {
@@ -27,7 +29,4 @@ export function readOutage(): typeof outage {
 }
 
 /** Returns a function that unsubscribes. */
-export function onOutage(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
+export const onOutage = listeners.subscribe;

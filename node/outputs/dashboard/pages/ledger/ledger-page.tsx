@@ -91,7 +91,7 @@ function Overview({ from }: { from: string | null }) {
 
 function Blocks({ from }: { from: string | null }) {
   const start = from === null ? undefined : (parseHeight(from) ?? 0);
-  const blocks = useRpc('chain_getBlocks', { limit: PAGE, ...(start === undefined ? {} : { from: start }) });
+  const blocks = useRpc('chain_getBlocks', { limit: PAGE, from: start });
   return (
     <Await query={blocks}>
       {({ items, nextFrom, asOf }) => (

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { AGGREGATOR, accountFromName, GRID_NAME } from '../../../../chain/protocol/accounts.ts';
 import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
-import { describeFailure, HashLink } from '../../app/parts.tsx';
+import { describeFailure, HashLink, Notice } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, RpcFailure } from '../../rpc/client.ts';
@@ -91,11 +91,7 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
         </button>
       </p>
       {state.at === 'working' && <p role="status">{text.verifying}</p>}
-      {state.at === 'failed' && (
-        <p role="alert" className="notice bad">
-          {state.why}
-        </p>
-      )}
+      {state.at === 'failed' && <Notice tone="bad">{state.why}</Notice>}
       {state.at === 'done' && <VerdictView verdict={state.verdict} />}
     </div>
   );

@@ -91,11 +91,7 @@ function Matches({ query, found: { items, more, limits } }: { query: string; fou
               </Link>
             ),
           },
-          {
-            title: messages.app.block,
-            numeric: true,
-            cell: ({ blockHeight }) => (blockHeight === null ? '–' : count(blockHeight)),
-          },
+          { title: messages.app.block, numeric: true, cell: ({ blockHeight }) => count(blockHeight) },
         ]}
       />
       <p className="quiet">{notes}</p>

@@ -8,6 +8,7 @@ import { useDisplayName } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
+import { Legend } from '../../charts/legend.tsx';
 import { Sankey } from '../../charts/sankey.tsx';
 import { calendar, energy, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -120,14 +121,7 @@ function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
           href: hrefOf(flow),
         }))}
       />
-      <p className="legend">
-        {kinds.map((kind) => (
-          <span key={kind}>
-            <i className="swatch" style={{ color: KIND_COLOURS[kind] }} aria-hidden="true" />
-            {messages.kinds[kind]}
-          </span>
-        ))}
-      </p>
+      <Legend entries={kinds.map((kind) => ({ name: messages.kinds[kind], colour: KIND_COLOURS[kind] }))} />
     </Chart>
   );
 }

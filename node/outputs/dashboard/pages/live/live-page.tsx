@@ -5,7 +5,7 @@ import { nameFigure } from '../../app/figures.ts';
 import { LeviedPrice } from '../../app/levied-price.tsx';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { RangeHeading } from '../../app/range.tsx';
-import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
+import { stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
@@ -56,11 +56,7 @@ export function LivePage() {
             <div className="grid">
               <WorseOffHomes />
               <Panel title={text.flows} wide>
-                <StepChoice
-                  step={step}
-                  latest={latest}
-                  onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
-                />
+                <StepChoice step={step} latest={latest} followsLatest />
                 <EnergyFlows step={step} />
               </Panel>
               {!ended && (

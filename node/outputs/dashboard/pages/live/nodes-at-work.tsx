@@ -4,6 +4,7 @@ import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { COLOURS } from '../../../charts/palette.ts';
 import { useDisplayName, useShortName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
+import { Legend } from '../../charts/legend.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
@@ -12,7 +13,7 @@ import { type Member, useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
 import { useTrades } from '../../rpc/trades.ts';
-import { chooseTone, Legend, readCondition } from '../network/marks.tsx';
+import { chooseTone, readCondition } from '../network/marks.tsx';
 
 const text = messages.live;
 const RADIUS = 100;
@@ -82,11 +83,14 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
   const local = trades.filter(({ seller, buyer }) => places.has(seller) && places.has(buyer));
 
   const groups = testnet?.groups ?? [];
-  const sides = groups.map((group, i) => [chooseTone(i), text.side(i + 1, count(group.length))] as const);
+  const sides = groups.map((group, i) => ({
+    swatch: chooseTone(i),
+    name: text.side(i + 1, count(group.length)),
+  }));
   const roles = [
-    ['round tone-1', text.miner],
-    ['round tone-5', text.home],
-  ] as const;
+    { swatch: 'round tone-1', name: text.miner },
+    { swatch: 'round tone-5', name: text.home },
+  ];
   const stopped = testnet?.faults.filter((fault) => !fault.startsWith('split')) ?? [];
 
   return (
@@ -117,8 +121,8 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
       <Legend
         entries={[
           ...(sides.length > 1 ? sides : roles),
-          ...stopped.map((fault) => ['dropped', fault] as const),
-          ['trades', text.tradesOf(count(step.step))],
+          ...stopped.map((fault) => ({ swatch: 'dropped', name: fault })),
+          { swatch: 'trades', name: text.tradesOf(count(step.step)) },
         ]}
       />
       <p className="legend">

@@ -1,4 +1,6 @@
 /** A step's energy flows between accounts, derived from its trades. */
+
+import { getOrInsert } from '../../../../platform/util/maps.ts';
 import type { Trade as TradeRow } from '../../rpc/trades.ts';
 
 type Trade = Pick<TradeRow, 'id' | 'seller' | 'buyer' | 'energyWh'> & { kind: TradeRow['kind'] | 'NETTING' };
@@ -51,10 +53,9 @@ export function flowsOfTrades(trades: readonly Trade[], most: number): StepFlow[
     const from = sellers.includes(seller) ? seller : null;
     const to = buyers.includes(buyer) ? buyer : null;
     const key = `${from}>${to}>${kind}`;
-    const flow = flows.get(key) ?? { kind, from, to, energyWh: 0, receipts: [] };
+    const flow = getOrInsert(flows, key, () => ({ kind, from, to, energyWh: 0, receipts: [] }));
     flow.energyWh += energyWh;
     flow.receipts.push(id);
-    flows.set(key, flow);
   }
   const rank = (order: readonly string[], account: string | null) =>
     account === null ? order.length : order.indexOf(account);

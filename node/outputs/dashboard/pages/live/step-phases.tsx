@@ -2,6 +2,7 @@
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Legend } from '../../charts/legend.tsx';
 import { calendar, count, duration } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { readOf } from '../../rpc/queries.ts';
@@ -9,6 +10,7 @@ import { readOf } from '../../rpc/queries.ts';
 const text = messages.live;
 const BEFORE = 2;
 const AFTER = 2;
+const WINDOWS = ['orders', 'delivery', 'readings'] as const;
 
 type Step = Result<'market_getStep'>;
 
@@ -34,14 +36,7 @@ export function StepPhases({ delivering, marketClockMs }: { delivering: number; 
           </li>
         ))}
       </ul>
-      <p className="legend">
-        {(['orders', 'delivery', 'readings'] as const).map((phase) => (
-          <span key={phase}>
-            <i className={`swatch ${phase}`} aria-hidden="true" />
-            {text.windows[phase]}
-          </span>
-        ))}
-      </p>
+      <Legend entries={WINDOWS.map((phase) => ({ name: text.windows[phase], swatch: phase }))} />
     </>
   );
 }

@@ -1,4 +1,6 @@
 /** Energy flows between neighbourhoods, derived from a step's trades. */
+
+import { getOrInsert } from '../../../../platform/util/maps.ts';
 import type { Trade as TradeRow } from '../../rpc/trades.ts';
 
 type Trade = Pick<TradeRow, 'kind' | 'seller' | 'buyer' | 'energyWh' | 'feeNanoEur'>;
@@ -6,8 +8,8 @@ type Trade = Pick<TradeRow, 'kind' | 'seller' | 'buyer' | 'energyWh' | 'feeNanoE
 export interface ZoneFlow {
   readonly from: number;
   readonly to: number;
-  readonly energyWh: number;
-  readonly feeNanoEur: bigint;
+  energyWh: number;
+  feeNanoEur: bigint;
 }
 
 /** Contracts and auction fills by the neighbourhoods of seller and buyer, most energy first. */
@@ -21,14 +23,9 @@ export function flowsOf(
     const from = zoneOf.get(seller);
     const to = zoneOf.get(buyer);
     if (from === undefined || to === undefined || (kind !== 'P2P' && kind !== 'AUCTION')) continue;
-    const key = `${from}>${to}`;
-    const known = flows.get(key) ?? { from, to, energyWh: 0, feeNanoEur: 0n };
-    flows.set(key, {
-      from,
-      to,
-      energyWh: known.energyWh + energyWh,
-      feeNanoEur: known.feeNanoEur + BigInt(feeNanoEur),
-    });
+    const flow = getOrInsert(flows, `${from}>${to}`, () => ({ from, to, energyWh: 0, feeNanoEur: 0n }));
+    flow.energyWh += energyWh;
+    flow.feeNanoEur += BigInt(feeNanoEur);
   }
   return [...flows.values()].sort((a, b) => b.energyWh - a.energyWh || a.from - b.from || a.to - b.to);
 }

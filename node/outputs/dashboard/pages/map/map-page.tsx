@@ -36,11 +36,7 @@ export default function MapPage() {
           const step = stepOf(query, latest) ?? opening ?? Math.min(latest, Math.max(...traded));
           return (
             <div data-rows={`/map?step=${step}`}>
-              <StepChoice
-                step={step}
-                latest={latest}
-                onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
-              />
+              <StepChoice step={step} latest={latest} followsLatest />
               <StepMap members={households} step={step} />
             </div>
           );

@@ -1,4 +1,7 @@
 /** Matches neighbourhoods, which the chain only numbers, to map outlines using their members' rounded locations. */
+
+import { groupBy } from '../../../../platform/util/maps.ts';
+import { meanBy } from '../../../../platform/util/statistics.ts';
 import { messages } from '../../messages.ts';
 import { AREAS, type Area } from './turin.ts';
 
@@ -21,24 +24,19 @@ const REACH = 15;
 
 /** [longitude, latitude] in milli-degrees. */
 export function middleOf({ outline }: Area): readonly [number, number] {
-  const sum = outline.reduce(([x, y], point) => [x + point[0], y + point[1]] as const, [0, 0] as const);
-  return [sum[0] / outline.length, sum[1] / outline.length];
+  return [meanBy(outline, ([x]) => x), meanBy(outline, ([, y]) => y)];
 }
 
 export function zonesOf(members: readonly Located[]): Map<number, Zone> {
-  const sums = new Map<number, { x: number; y: number; members: number }>();
-  for (const { neighbourhood, latitudeMicroDeg, longitudeMicroDeg } of members) {
-    const sum = sums.get(neighbourhood) ?? { x: 0, y: 0, members: 0 };
-    sum.x += longitudeMicroDeg / 1000;
-    sum.y += latitudeMicroDeg / 1000;
-    sum.members++;
-    sums.set(neighbourhood, sum);
-  }
+  const groups = groupBy(members, ({ neighbourhood }) => neighbourhood);
   const zones = new Map<number, Zone>();
-  for (const [zone, { x, y, members: count }] of [...sums].sort(([a], [b]) => a - b)) {
-    const centre = [x / count, y / count] as const;
+  for (const [zone, homes] of [...groups].sort(([a], [b]) => a - b)) {
+    const centre = [
+      meanBy(homes, (home) => home.longitudeMicroDeg / 1000),
+      meanBy(homes, (home) => home.latitudeMicroDeg / 1000),
+    ] as const;
     const area = nearest(centre);
-    zones.set(zone, { name: area?.name ?? messages.map.zone(zone), area, centre, members: count });
+    zones.set(zone, { name: area?.name ?? messages.map.zone(zone), area, centre, members: homes.length });
   }
   return zones;
 }

@@ -3,7 +3,7 @@
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Await, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
-import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
+import { stepOf, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
 import { useOpeningStep } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -47,11 +47,7 @@ function Heading({ step, latest }: { step: number; latest: number }) {
   return (
     <div className="heading">
       <h1>{text.title}</h1>
-      <StepChoice
-        step={step}
-        latest={latest}
-        onChange={(next) => setQuery({ step: String(next ?? latest) }, 'replace')}
-      />
+      <StepChoice step={step} latest={latest} />
     </div>
   );
 }
@@ -142,12 +138,7 @@ function FinishedMarket({ latest, hasRun }: { latest: number; hasRun: boolean })
 function Trades({ step }: { step: number }) {
   const query = usePageQuery();
   const kind = KINDS.find((name) => name === query.get('kind'));
-  const trades = useRpc('market_listTrades', {
-    step,
-    limit: 500,
-    order: 'asc',
-    ...(kind === undefined ? {} : { kind }),
-  });
+  const trades = useRpc('market_listTrades', { step, limit: 500, order: 'asc', kind });
   return (
     <>
       <p className="choices">

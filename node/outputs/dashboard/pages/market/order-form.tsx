@@ -3,6 +3,7 @@ import { useRef, useState } from 'react';
 import { Link } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
 import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
+import { Notice } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { setQuery } from '../../app/urls.ts';
 import { cents, communityFormats, money, price } from '../../format.ts';
@@ -14,7 +15,7 @@ import { messages } from '../../messages.ts';
 import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { chooseOrderStep, type OpenStep } from './open-steps.ts';
 import { OrderFailure } from './order-failure.tsx';
-import { Notice, nameStep, OrderResult } from './order-result.tsx';
+import { nameStep, OrderResult } from './order-result.tsx';
 import { hasTerms, isStepRefusal, listUnanswered, type Order, sendOrder, type Terms } from './submission.ts';
 
 const text = messages.market;

@@ -1,8 +1,8 @@
 /** What has become of the order that the form has sent. */
-import type { ReactNode } from 'react';
+
 import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { HashLink } from '../../app/parts.tsx';
+import { HashLink, Notice } from '../../app/parts.tsx';
 import { calendar, energy, money, price, toSentence } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -17,14 +17,6 @@ const STANDING: readonly Listed['state'][] = ['pending', 'sealed', 'open'];
 const LOST: readonly Listed['state'][] = ['expired', 'dropped'];
 
 export const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
-
-export function Notice({ children }: { children: ReactNode }) {
-  return (
-    <p role="status" className="notice">
-      {children}
-    </p>
-  );
-}
 
 function describeState({ state, filledWh, priceMicroEurPerKwh, note }: Listed): string {
   const fill = filledWh ? text.fill(energy(filledWh), price(priceMicroEurPerKwh!)) : '';
@@ -49,9 +41,9 @@ export function OrderResult({ order, answer }: { order: Order; answer: Result<'m
 
   if (LOST.includes(state)) {
     return (
-      <p role="alert" className="notice bad">
+      <Notice tone="bad">
         {text.lost(step, what)} {listed && describeState(listed)} {link}
-      </p>
+      </Notice>
     );
   }
 
@@ -60,9 +52,9 @@ export function OrderResult({ order, answer }: { order: Order; answer: Result<'m
   const describeOrder = answer.repeated ? text.sentBefore : isStanding ? text.sent : text.placed;
   return (
     <>
-      <p role="status" className={isStanding || listed?.filledWh ? 'notice good' : 'notice'}>
+      <Notice tone={isStanding || listed?.filledWh ? 'good' : undefined}>
         {describeOrder(step, what)} {listed && describeState(listed)} {link}
-      </p>
+      </Notice>
       {loss && canCancel && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
       {state === 'pending' &&
         answer.warnings?.map((warning) => <Notice key={warning}>{toSentence(warning)}</Notice>)}

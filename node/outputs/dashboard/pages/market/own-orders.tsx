@@ -2,7 +2,7 @@
 import { type ReactNode, useRef, useState } from 'react';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { Await, Failure, HashLink, Table } from '../../app/parts.tsx';
+import { Await, Failure, HashLink, Notice, Table } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
 import { calendar, toSentence } from '../../format.ts';
 import { OnceButton } from '../../forms/controls.tsx';
@@ -61,11 +61,7 @@ function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
         {({ items }) => <OrderTable orders={items} placedBy={placedBy} renderAction={renderAction} />}
       </Await>
       {!state?.startsWith('cancel') && <Failure failure={attempt?.failure ?? null} />}
-      {warnings.length > 0 && (
-        <p role="status" className="notice">
-          {warnings.map(toSentence).join(' ')}
-        </p>
-      )}
+      {warnings.length > 0 && <Notice>{warnings.map(toSentence).join(' ')}</Notice>}
     </div>
   );
 }

@@ -2,12 +2,11 @@
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { COLOURS } from '../../../charts/palette.ts';
-import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { type Range, useRange } from '../../app/range.tsx';
 import { ENERGY_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines } from '../../charts/lines.tsx';
+import { Lines, traceRows } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { describeReason, Negotiations, useDecisions } from './negotiations.tsx';
@@ -31,11 +30,7 @@ function Curves({ decided, range }: { decided: readonly StepDecision[]; range: R
   const { fromStep, toStep, latest } = range;
   const steps = decided.filter(({ step }) => step >= fromStep && (step <= toStep || toStep >= latest));
   if (steps.length === 0) return <p className="quiet">{messages.app.noData}</p>;
-  const curve = (name: string, colour: string, value: (step: StepDecision) => number): Series => ({
-    name,
-    colour,
-    points: steps.map((step) => ({ x: range.startOf(step.step), y: value(step) })),
-  });
+  const curve = traceRows(steps, ({ step }) => range.startOf(step));
   return (
     <Chart
       caption={text.planned}

@@ -4,7 +4,7 @@ import { COLOURS } from '../../../charts/palette.ts';
 import { Await, Figure } from '../../app/parts.tsx';
 import { POWER_AXIS, TIME_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines } from '../../charts/lines.tsx';
+import { Lines, traceRows } from '../../charts/lines.tsx';
 import { calendar, energy, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { joined, KEPT, type Reading, useReadings } from '../../rpc/meter.ts';
@@ -70,6 +70,8 @@ function Curve({ meterId, stored }: { meterId: string; stored: Reading | null })
 }
 
 const PowerCurve = memo(({ readings }: { readings: readonly Reading[] }) => {
+  const curve = traceRows(readings, ({ atMs }) => atMs);
+
   return (
     <Chart
       caption={text.powerCurve}
@@ -84,16 +86,8 @@ const PowerCurve = memo(({ readings }: { readings: readonly Reading[] }) => {
       <Lines
         label={text.powerCurve}
         series={[
-          {
-            name: text.powerNow,
-            colour: COLOURS.gridImport,
-            points: readings.map(({ atMs, powerW }) => ({ x: atMs, y: powerW })),
-          },
-          {
-            name: text.sun,
-            colour: COLOURS.solar,
-            points: readings.map(({ atMs, pvW }) => ({ x: atMs, y: pvW })),
-          },
+          curve(text.powerNow, COLOURS.gridImport, ({ powerW }) => powerW),
+          curve(text.sun, COLOURS.solar, ({ pvW }) => pvW),
         ]}
         x={TIME_AXIS}
         y={POWER_AXIS}

@@ -3,13 +3,12 @@
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { COLOURS } from '../../../charts/palette.ts';
-import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
 import { settlementHref } from '../../app/urls.ts';
 import { ENERGY_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines } from '../../charts/lines.tsx';
+import { Lines, traceRows } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useStatement } from './use-statement.ts';
@@ -35,11 +34,7 @@ export function Settled({ id }: { id: string }) {
 
 function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) {
   const range = useRange()!;
-  const curve = (name: string, colour: string, value: (reading: Reading) => number): Series => ({
-    name,
-    colour,
-    points: readings.map((reading) => ({ x: range.startOf(reading.step), y: value(reading) })),
-  });
+  const curve = traceRows(readings, ({ step }) => range.startOf(step));
   return (
     <Chart
       caption={text.settledCaption}

@@ -7,10 +7,11 @@ import { groupBy } from '../../../../platform/util/maps.ts';
 import { AccountLink, HashLink } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
+import { Legend, type LegendEntry } from '../../charts/legend.tsx';
 import { useSize } from '../../charts/size.ts';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { chooseTone, Legend } from './marks.tsx';
+import { chooseTone } from './marks.tsx';
 import { isParent, isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
 
 const text = messages.network;
@@ -55,12 +56,14 @@ function describeFollowers(branch: LabBranch, nodes: readonly LabNode[]): string
   return [...parts, ...(lower.length > 0 ? [text.lower(count(lower.length))] : [])].join(', ');
 }
 
-function describeLanes(lanes: readonly Lane[], nodes: readonly LabNode[]): [string, string][] {
-  return lanes.flatMap(({ branch }, i): [string, string][] => {
-    if (!branch.dropped) return [[chooseTone(i), describeFollowers(branch, nodes)]];
-    return branch.race
-      ? []
-      : [['dropped', text.droppedBy(count(countBlocks(branch)), listNames(branch.nodes, 2))]];
+function describeLanes(lanes: readonly Lane[], nodes: readonly LabNode[]): LegendEntry[] {
+  return lanes.flatMap(({ branch }, i) => {
+    if (!branch.dropped) return { swatch: chooseTone(i), name: describeFollowers(branch, nodes) };
+    if (branch.race) return [];
+    return {
+      swatch: 'dropped',
+      name: text.droppedBy(count(countBlocks(branch)), listNames(branch.nodes, 2)),
+    };
   });
 }
 

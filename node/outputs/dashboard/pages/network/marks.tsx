@@ -12,17 +12,3 @@ export type Condition = keyof typeof messages.network.states;
 
 export const readCondition = ({ state, paused }: Pick<LabNode, 'state' | 'paused'>): Condition =>
   paused ? 'paused' : state;
-
-export function Legend({ entries }: { entries: readonly (readonly [swatch: string, label: string])[] }) {
-  return (
-    <p className="legend">
-      {entries.map(([swatch, label], place) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: two branches can have the same description
-        <span key={place}>
-          <i className={`swatch ${swatch}`} aria-hidden="true" />
-          {label}
-        </span>
-      ))}
-    </p>
-  );
-}

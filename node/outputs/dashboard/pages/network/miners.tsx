@@ -8,13 +8,6 @@ import { DETAILS_PACE } from './details-pace.ts';
 
 const text = messages.network;
 
-interface Row {
-  readonly member: string;
-  readonly blocks: number;
-  readonly hashesPerSecond: number | null;
-  readonly omitted: number | null;
-}
-
 export function Miners() {
   const kpis = useRpc('community_getKpis', {}, DETAILS_PACE);
   const lab = useTestnet();
@@ -24,7 +17,7 @@ export function Miners() {
       {({ blocksPerMiner }) => {
         const power = new Map(lab.data?.nodes.map((node) => [node.member, node.hashesPerSecond]));
         const omitted = new Map(omissions.data?.authors.map((row) => [row.author, row.omittedTransactions]));
-        const rows: Row[] = blocksPerMiner.map(({ member, blocks }) => ({
+        const rows = blocksPerMiner.map(({ member, blocks }) => ({
           member,
           blocks,
           hashesPerSecond: power.get(member) ?? null,
@@ -32,7 +25,8 @@ export function Miners() {
         }));
         const allBlocks = rows.reduce((sum, { blocks }) => sum + blocks, 0);
         const allHashes = rows.reduce((sum, { hashesPerSecond }) => sum + (hashesPerSecond ?? 0), 0);
-        const part = (value: number, whole: number) => (whole === 0 ? '–' : share((10_000 * value) / whole));
+        const part = (value: number | null, whole: number) =>
+          value === null || whole === 0 ? '–' : share((10_000 * value) / whole);
         return (
           <>
             <Table
@@ -55,22 +49,13 @@ export function Miners() {
                     />
                   ),
                 },
-                {
-                  title: text.hashes,
-                  numeric: true,
-                  cell: ({ hashesPerSecond }) => (hashesPerSecond === null ? '–' : count(hashesPerSecond)),
-                },
+                { title: text.hashes, numeric: true, cell: (row) => count(row.hashesPerSecond) },
                 {
                   title: text.shareOfHashes,
                   numeric: true,
-                  cell: ({ hashesPerSecond }) =>
-                    hashesPerSecond === null ? '–' : part(hashesPerSecond, allHashes),
+                  cell: (row) => part(row.hashesPerSecond, allHashes),
                 },
-                {
-                  title: text.omitted,
-                  numeric: true,
-                  cell: (row) => (row.omitted === null ? '–' : count(row.omitted)),
-                },
+                { title: text.omitted, numeric: true, cell: (row) => count(row.omitted) },
               ]}
             />
             {allHashes > 0 && <p className="quiet">{text.minersHint}</p>}

@@ -133,7 +133,7 @@ function ChainFigures() {
             hint={text.finalHint(count(data.finality.quorum), count(data.finality.depth))}
             href={`/ledger?block=${data.finalHash}`}
           />
-          <Figure label={text.spacing} value={data.meanBlockMs === null ? '–' : duration(data.meanBlockMs)} />
+          <Figure label={text.spacing} value={duration(data.meanBlockMs)} />
           <Losses info={data} />
         </Figures>
       )}
@@ -170,11 +170,7 @@ function Peers() {
             { title: text.direction, cell: ({ direction }) => text.directions[direction] },
             { title: `${text.since} (UTC)`, cell: ({ connectedAtMs }) => clockCell(connectedAtMs) },
             { title: text.mesh, cell: ({ meshTopics }) => meshTopics.join(', ') },
-            {
-              title: text.roundTrip,
-              numeric: true,
-              cell: ({ rttMs }) => (rttMs === null ? '–' : duration(rttMs)),
-            },
+            { title: text.roundTrip, numeric: true, cell: ({ rttMs }) => duration(rttMs) },
             {
               title: text.measured,
               numeric: true,

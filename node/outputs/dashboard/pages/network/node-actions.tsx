@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { LabNode } from '../../../../daemon/rpc/schema/lab.ts';
 import { shellWord } from '../../../../platform/util/shell-word.ts';
 import { ActionButton } from '../../app/action.tsx';
-import { listOthers } from '../../app/outage.tsx';
+import { listOthers, NodeLinks } from '../../app/outage.tsx';
 import { useHasToken } from '../../app/token.tsx';
 import { Confirm } from '../../forms/controls.tsx';
 import { nodes as text } from '../../messages/nodes.ts';
@@ -145,17 +145,7 @@ function OwnNodeWarning({ verb, undo, testnet, targets, onClose }: WarningProps)
     >
       <p>{words[verb]}</p>
       {undo !== undefined && <pre>{undo}</pre>}
-      {others.length > 0 && (
-        <p>
-          {words.others}
-          {others.slice(0, MAX_OTHERS).map(({ name, url }) => (
-            <span key={name}>
-              {' '}
-              <a href={`${url}/network`}>{name}</a>
-            </span>
-          ))}
-        </p>
-      )}
+      <NodeLinks label={words.others} nodes={others.slice(0, MAX_OTHERS)} page="network" />
     </Confirm>
   );
 }

@@ -80,11 +80,7 @@ export function PeerGraph({ graph, note, selection }: { graph: Graph; note: stri
             numeric: true,
             cell: ({ name }) => groups.findIndex((group) => group.includes(name)) + 1 || '–',
           },
-          {
-            title: text.height,
-            numeric: true,
-            cell: (node) => (node.height === null ? '–' : count(node.height)),
-          },
+          { title: text.height, numeric: true, cell: (node) => count(node.height) },
           { title: text.links, numeric: true, cell: ({ name }) => count(countLinks(name)) },
         ]}
       >

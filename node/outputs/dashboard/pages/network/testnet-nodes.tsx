@@ -60,18 +60,14 @@ export function NodeTable({ testnet, onChoose }: { testnet: Testnet; onChoose: (
           cell: ({ member }) => (member === null ? '–' : <AccountLink account={member} />),
         },
         { title: text.roles, cell: ({ roles }) => roles.join(', ') },
-        { title: text.height, numeric: true, cell: ({ height }) => (height === null ? '–' : count(height)) },
+        { title: text.height, numeric: true, cell: ({ height }) => count(height) },
         {
           title: text.tip,
           cell: (node) => <TipLink testnet={testnet} node={node} />,
         },
-        {
-          title: text.final,
-          numeric: true,
-          cell: ({ finalHeight }) => (finalHeight === null ? '–' : count(finalHeight)),
-        },
+        { title: text.final, numeric: true, cell: ({ finalHeight }) => count(finalHeight) },
         { title: text.peersShort, numeric: true, cell: ({ peers }) => count(peers.length) },
-        { title: text.reorgs, numeric: true, cell: ({ reorgs }) => (reorgs === null ? '–' : count(reorgs)) },
+        { title: text.reorgs, numeric: true, cell: ({ reorgs }) => count(reorgs) },
       ]}
     />
   );

@@ -1,12 +1,10 @@
 /** Measured errors per horizon, beside two naive predictions on the same steps. */
 
-import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { COLOURS } from '../../../charts/palette.ts';
-import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import { countAxis, PRICE_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines } from '../../charts/lines.tsx';
+import { Lines, traceRows } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -14,21 +12,15 @@ import type { Whose } from './subject.ts';
 
 const text = messages.prices;
 
-type Horizon = Result<'price_getAccuracy'>['horizons'][number];
-
 export function Accuracy({ member }: { member: Whose }) {
-  const accuracy = useRpc('price_getAccuracy', member === undefined ? {} : { member }, { fresh: 'step' });
+  const accuracy = useRpc('price_getAccuracy', { member }, { fresh: 'step' });
   return (
     <Await query={accuracy}>
       {({ horizons, fromStep, toStep }) => {
         const compared = horizons.filter(({ predictions }) => predictions > 0);
         if (compared.length === 0 || fromStep === null)
           return <p className="quiet">{text.nothingCompared}</p>;
-        const curve = (name: string, colour: string, of: (row: Horizon) => number | null): Series => ({
-          name,
-          colour,
-          points: compared.map((row) => ({ x: row.horizon, y: of(row) })),
-        });
+        const curve = traceRows(compared, ({ horizon }) => horizon);
         return (
           <Chart
             caption={text.accuracyCaption(String(fromStep), String(toStep))}

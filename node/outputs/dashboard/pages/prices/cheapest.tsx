@@ -16,9 +16,8 @@ const ROWS = 5;
 type Point = Result<'price_getForecast'>['points'][number];
 
 export function Cheapest({ member }: { member: Whose }) {
-  const asked = member === undefined ? {} : { member };
-  const now = useRpc('price_getCurrent', asked, { fresh: 'step' }).data?.now;
-  const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
+  const now = useRpc('price_getCurrent', { member }, { fresh: 'step' }).data?.now;
+  const forecast = useRpc('price_getForecast', { member }, { fresh: 'step' });
   const announced = useRpc('regulator_listIncentives', {});
 
   return (

@@ -35,10 +35,7 @@ export function Explanation({ member }: { member: Whose }) {
   const step = query.get('explain');
   const explained = useRpc(
     'price_explain',
-    {
-      ...(member === undefined ? {} : { member }),
-      ...(step === null ? {} : { step: Number(step) || 0 }),
-    },
+    { member, step: step === null ? undefined : Number(step) || 0 },
     { fresh: 'step' },
   );
   const levies = useLevies(explained.data && { toStep: explained.data.step, steps: 1 });

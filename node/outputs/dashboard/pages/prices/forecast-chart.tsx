@@ -6,7 +6,7 @@ import { Await } from '../../app/parts.tsx';
 import type { Range } from '../../app/range.tsx';
 import { PRICE_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
-import { Lines } from '../../charts/lines.tsx';
+import { Lines, traceRows } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { type Levies, readExportLevy, readImportLevy, useLevies } from '../../rpc/levies.ts';
@@ -28,9 +28,9 @@ interface Row {
 
 export function ForecastChart({ member, range }: { member: Whose; range: Range }) {
   const { fromStep, toStep, length, latest } = range;
-  const asked = member === undefined ? {} : { member };
-  const history = useRpc('price_getHistory', { ...asked, toStep, limit: length }, { fresh: 'step' });
-  const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
+
+  const history = useRpc('price_getHistory', { member, toStep, limit: length }, { fresh: 'step' });
+  const forecast = useRpc('price_getForecast', { member }, { fresh: 'step' });
   const levies = useLevies({ toStep, steps: length });
   const settled = history.data?.items[0]?.step;
   const first = forecast.data?.points[0]?.step;
@@ -40,7 +40,7 @@ export function ForecastChart({ member, range }: { member: Whose; range: Range }
     !hasForecast || settled === undefined || first === undefined ? 0 : Math.max(0, first - settled - 1);
   const open = useQueries({
     queries: Array.from({ length: Math.min(between, MOST_OPEN) }, (_, i) =>
-      readOf('price_explain', { ...asked, step: first! - between + i }, { fresh: 'step' }),
+      readOf('price_explain', { member, step: first! - between + i }, { fresh: 'step' }),
     ),
   });
   return (
@@ -88,21 +88,13 @@ function Picture(given: {
   const { past, next, range, levies, issuedStep } = given;
   const rows = [...past, ...next.filter(({ step }) => past.every((row) => row.step !== step))];
   if (rows.length === 0) return <p className="quiet">{messages.notYet.PREDICTION_NOT_FOUND}</p>;
-  const curve = (of: readonly Row[], value: (row: Row) => number | null): Series['points'] =>
-    of.map((row) => ({ x: row.calendarMs, y: value(row) }));
+  const findX = ({ calendarMs }: Row): number => calendarMs;
+  const pastCurve = traceRows(past, findX);
+  const nextCurve = traceRows(next.length > 0 ? [...past.slice(-1), ...next] : [], findX);
   const series: Series[] = [
-    { name: text.paid, colour: COLOURS.shared, points: curve(past, ({ paid }) => paid) },
-    {
-      name: text.wasPredicted,
-      colour: COLOURS.forecast,
-      dashed: true,
-      points: curve(past, ({ predicted }) => predicted),
-    },
-    {
-      name: text.predicted,
-      colour: COLOURS.forecast,
-      points: curve(next.length > 0 ? [...past.slice(-1), ...next] : [], ({ predicted }) => predicted),
-    },
+    pastCurve(text.paid, COLOURS.shared, ({ paid }) => paid),
+    { ...pastCurve(text.wasPredicted, COLOURS.forecast, ({ predicted }) => predicted), dashed: true },
+    nextCurve(text.predicted, COLOURS.forecast, ({ predicted }) => predicted),
   ];
 
   const hasLevy = rows.some(({ step }) => readImportLevy(levies, step) > 0);
@@ -110,8 +102,8 @@ function Picture(given: {
     series.unshift({ name: text.withLevy, colour: COLOURS.netting, points: traceLevies(rows, levies) });
 
   if (rows.some(({ step }) => readExportLevy(levies, step) > 0)) {
-    const points = curve(rows, ({ step }) => readExportLevy(levies, step));
-    series.push({ name: text.exportLevy, colour: COLOURS.solar, points });
+    const wholeCurve = traceRows(rows, findX);
+    series.push(wholeCurve(text.exportLevy, COLOURS.solar, ({ step }) => readExportLevy(levies, step)));
   }
 
   const bands: Band[] = [{ name: text.errorBand, colour: COLOURS.forecast, points: next.map(bandOf) }];

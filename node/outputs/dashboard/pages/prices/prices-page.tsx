@@ -55,8 +55,7 @@ export default function PricesPage() {
 }
 
 function Now({ member }: { member: Whose }) {
-  const asked = member === undefined ? {} : { member };
-  const current = useRpc('price_getCurrent', asked, { fresh: 'step' });
+  const current = useRpc('price_getCurrent', { member }, { fresh: 'step' });
   const levies = useLevies(current.data && { toStep: current.data.settled.step, steps: 1 });
   return (
     <Await query={current}>

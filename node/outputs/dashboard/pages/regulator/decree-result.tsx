@@ -1,6 +1,6 @@
 /** What the node has signed for the regulator, and what the chain has made of it. */
 import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { Failure, HashLink } from '../../app/parts.tsx';
+import { Failure, HashLink, Notice } from '../../app/parts.tsx';
 import { type Attempt, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
 import { call } from '../../rpc/client.ts';
@@ -39,33 +39,33 @@ function Submitted({ proposal, decree, id }: { proposal: Proposal; decree: Decre
   // The form sent the id of an earlier request whose answer was lost.
   if (fate?.state === 'over') {
     return (
-      <p role="status" className="notice">
+      <Notice>
         {text.repeated(proposal.name)} {link}
-      </p>
+      </Notice>
     );
   }
 
   if (fate && 'entry' in fate) {
     return (
-      <p role="status" className="notice good">
+      <Notice tone="good">
         {text.signed(proposal.name)} {text.fates[fate.state](fate.fromStep)} {link}
-      </p>
+      </Notice>
     );
   }
 
   if (transaction.error?.code === 'TX_NOT_FOUND') {
     return (
-      <p role="alert" className="notice bad">
+      <Notice tone="bad">
         {text.dropped(proposal.name)} {link}
-      </p>
+      </Notice>
     );
   }
 
   const isWaiting = (transaction.data?.status ?? 'pending') === 'pending';
   return (
-    <p role="status" className="notice good">
+    <Notice tone="good">
       {text.signed(proposal.name)} {isWaiting && `${text.waiting} ${describeStart(decree)}`} {link}
-    </p>
+    </Notice>
   );
 }
 
@@ -81,9 +81,9 @@ export function DecreeResult({ attempt }: { attempt: Attempt<Proposal, Decree> |
     return <Submitted key={decree.id} proposal={proposal} decree={decree} id={decree.id} />;
 
   return (
-    <p role="status" className="notice">
+    <Notice>
       {text.signed(proposal.name)} {text.needs(decree.missing, decree.step)} {describeStart(decree)}{' '}
       {text.cosign} <code className="hash">wattmesh regulator cosign {decree.transaction}</code>
-    </p>
+    </Notice>
   );
 }
