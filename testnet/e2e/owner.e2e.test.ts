@@ -189,5 +189,5 @@ it("an agent subtracts its owner's open order, and signs nothing against one tha
 
   expect(await listOrders(cut, step)).toMatchObject([{ side: 'sell' }]);
   const { energyWh } = await readDecision(same, 2);
-  expect(await listOrders(same, 2)).toMatchObject([{ energyWh: 20 }, { energyWh: energyWh - 20 }]);
+  expect(await listOrders(same, 2)).toMatchObject([{ energyWh: energyWh - 20 }, { energyWh: 20 }]);
 });
