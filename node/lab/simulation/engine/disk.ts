@@ -73,6 +73,13 @@ interface Content {
   firstPending: number;
 }
 
+/** What a disk shares with its open store, besides the content. */
+interface Device {
+  session: Session | null;
+  isFull: boolean;
+  operations: number;
+}
+
 export interface DiskOptions {
   sync: (done: () => void) => void;
   /** Callers never mutate bytes written or read, so all nodes can share records and payloads. */
@@ -85,38 +92,17 @@ export interface DiskOptions {
  */
 export function createSimDisk(options: DiskOptions): SimDisk {
   const content: Content = { durable: new Map(), volatile: orderedRecords([]), pending: [], firstPending: 0 };
-  let session: Session | null = null;
-  let isFull = false;
-  let operations = 0;
+  const device: Device = { session: null, isFull: false, operations: 0 };
 
   return {
     open() {
-      assert(session === null, 'one process at a time opens a disk');
-
-      const opened: Session = {
-        alive: true,
-        closing: null,
-        failure: null,
-        syncs: [],
-        lastSync: Promise.resolve(),
-      };
-      session = opened;
-
-      return createStore(content, opened, {
-        sync: options.sync,
-        isFull: () => isFull,
-        frames: options.sharesBytes === true ? sharedFrames : freshFrames,
-        count: () => {
-          operations += 1;
-        },
-        released: () => {
-          session = null;
-        },
-      });
+      assert(device.session === null, 'one process at a time opens a disk');
+      device.session = { alive: true, closing: null, failure: null, syncs: [], lastSync: Promise.resolve() };
+      return createStore(content, device, device.session, options);
     },
     crash(mode, rng) {
-      if (session !== null) session.alive = false;
-      session = null;
+      if (device.session !== null) device.session.alive = false;
+      device.session = null;
 
       for (const batch of survivors(content.pending, mode, rng)) applyTo(content.durable, batch);
       settle(content, content.durable);
@@ -136,14 +122,14 @@ export function createSimDisk(options: DiskOptions): SimDisk {
       return keyOf(hex);
     },
     setFull(full) {
-      isFull = full;
+      device.isFull = full;
     },
-    isFull: () => isFull,
-    operations: () => operations,
+    isFull: () => device.isFull,
+    operations: () => device.operations,
     stored: (key) => content.durable.get(hexOf(key)),
     image: () => new Map(content.durable),
     restore(image) {
-      assert(session === null, 'a disk in use is not replaced');
+      assert(device.session === null, 'a disk in use is not replaced');
       settle(content, new Map(image));
     },
   };
@@ -165,20 +151,16 @@ function survivors(pending: readonly Batch[], mode: CrashMode, rng: Rng): Batch[
   return [...pending.slice(0, kept), torn.filter((_, i) => i !== missing && rng.below(2) === 0)];
 }
 
-function createStore(
-  content: Content,
-  session: Session,
-  disk: {
-    sync: (done: () => void) => void;
-    isFull: () => boolean;
-    frames: Frames;
-    count: () => void;
-    released: () => void;
-  },
-): Store {
+function createStore(content: Content, device: Device, session: Session, options: DiskOptions): Store {
+  const frames = options.sharesBytes === true ? sharedFrames : freshFrames;
+
   function begin(): void {
     if (!session.alive || session.closing !== null) throw closedError();
-    disk.count();
+    device.operations++;
+  }
+
+  function release(): void {
+    device.session = null;
   }
 
   async function* entries(from: string, to: string, limit: number): AsyncGenerator<StoreEntry> {
@@ -186,7 +168,7 @@ function createStore(
     for (const [hex, stored] of content.volatile.between(from, to, limit)) {
       if (!session.alive || session.closing !== null) throw closedError();
       const key = keys.get(stored!) ?? keyOf(hex);
-      const value = disk.frames.payloadOf(key, stored!);
+      const value = frames.payloadOf(key, stored!);
       yield value === null ? { key, damaged: true } : { key, value };
     }
   }
@@ -196,7 +178,7 @@ function createStore(
     const stored = content.volatile.byKey.get(hexOf(key));
     if (stored === undefined) return null;
 
-    const payload = disk.frames.payloadOf(key, stored);
+    const payload = frames.payloadOf(key, stored);
     if (payload === null) throw recordDamagedError(key);
     return payload;
   }
@@ -204,13 +186,13 @@ function createStore(
   return {
     async write(ops, { sync }) {
       begin();
-      const batch = toBatch(ops, disk.frames);
+      const batch = ops.map(frames.changeOf);
 
       // As in the real store, one failed write stops all later ones until the store is reopened.
       if (session.failure !== null) throw writesStoppedError(NAME, session.failure);
       if (batch.length === 0) return;
 
-      if (disk.isFull()) {
+      if (device.isFull) {
         session.failure = storeError(noSpace(), NAME);
         throw session.failure;
       }
@@ -219,7 +201,7 @@ function createStore(
       content.pending.push(batch);
       if (!sync) return;
 
-      session.lastSync = syncNow(content, session, disk.sync);
+      session.lastSync = syncNow(content, session, options.sync);
       await session.lastSync;
     },
 
@@ -231,9 +213,7 @@ function createStore(
     },
 
     close() {
-      session.closing ??= session.alive
-        ? session.lastSync.then(disk.released)
-        : Promise.reject(closedError());
+      session.closing ??= session.alive ? session.lastSync.then(release) : Promise.reject(closedError());
       return session.closing;
     },
   };
@@ -269,10 +249,6 @@ function keyOf(hex: string): Uint8Array {
   return Uint8Array.from(Buffer.from(hex, 'hex'));
 }
 
-function toBatch(ops: readonly StoreOp[], frames: Frames): Batch {
-  return ops.map(frames.changeOf);
-}
-
 function toChange(op: StoreOp, recordOf: typeof encodeRecord): Change {
   assert(op.key.length > 0, 'a key is not empty');
   return [hexOf(op.key), op.type === 'put' ? recordOf(op.key, op.value) : null];
@@ -290,14 +266,7 @@ const freshFrames: Frames = {
 };
 
 const sharedFrames: Frames = {
-  changeOf(op) {
-    let change = changes.get(op);
-    if (change === undefined) {
-      change = toChange(op, recordOf);
-      changes.set(op, change);
-    }
-    return change;
-  },
+  changeOf: (op) => getOrInsert(changes, op, () => toChange(op, recordOf)),
   payloadOf,
 };
 
@@ -325,13 +294,11 @@ function recordOf(key: Uint8Array, value: Uint8Array): Uint8Array {
 const keys = new WeakMap<Uint8Array, Uint8Array>();
 
 function payloadOf(key: Uint8Array, record: Uint8Array): Uint8Array | null {
-  let payload = payloads.get(record);
-  if (payload === undefined) {
-    payload = decodeRecord(key, record.slice());
+  return getOrInsert(payloads, record, () => {
+    const payload = decodeRecord(key, record.slice());
     if (payload !== null) shareDecoded(payload);
-    payloads.set(record, payload);
-  }
-  return payload;
+    return payload;
+  });
 }
 
 function applyTo(records: Map<string, Uint8Array>, batch: Batch): void {

@@ -5,6 +5,7 @@ import type { ExecuteBlock } from '../../../chain/core/execution.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { assert } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
 
 /** Maximum number of cached results. */
@@ -35,18 +36,8 @@ export function createSharedExecutions(repeatOneIn: number, rng: Rng): SharedExe
   const texts = new WeakMap<Uint8Array, string>();
 
   const keyOf = (parentState: StateStore, id: Uint8Array): string => {
-    let root = roots.get(parentState);
-    if (root === undefined) {
-      root = toHex(parentState.root());
-      roots.set(parentState, root);
-    }
-
-    let text = texts.get(id);
-    if (text === undefined) {
-      text = toHex(id);
-      texts.set(id, text);
-    }
-    return root + text;
+    const root = getOrInsert(roots, parentState, () => toHex(parentState.root()));
+    return root + getOrInsert(texts, id, () => toHex(id));
   };
 
   const keep = (key: string, result: Result, node: number): void => {

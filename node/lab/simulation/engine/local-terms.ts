@@ -1,7 +1,7 @@
 /** Random calendars and wholesale indices for simulated communities. */
 import { asciiBytes } from '../../../chain/protocol/locale.ts';
 import type { Policy } from '../../../chain/protocol/types.ts';
-import type { Rng } from '../../../platform/util/rng.ts';
+import { pick, type Rng } from '../../../platform/util/rng.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 
 /** Differs from every other band, so that a holiday changes the price at any hour. */
@@ -11,7 +11,6 @@ const SUNDAY_BAND = { weekdays: 64, fromMinute: 0, untilMinute: 1440, energyMicr
 export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number): Policy {
   if (policy.tariff.sharing === undefined || rng.below(4) === 0) return policy;
 
-  const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;
   const today = Math.floor(startMs / DAY_MS);
   const local = {
     currency: asciiBytes('CHF'),
@@ -19,14 +18,14 @@ export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number):
       timeZone: asciiBytes('UTC'),
       offsets: [1, 2, 6, 12, 24].map((hours) => ({
         fromMs: startMs + hours * HOUR_MS,
-        offsetMinutes: pick([-480, -210, 0, 345, 780]),
+        offsetMinutes: pick(rng, [-480, -210, 0, 345, 780]),
       })),
       holidays: [0, 1, 3, 4, 5].filter(() => rng.below(2) === 0).map((days) => today + days),
       untilDay: today + 6,
     },
-    buyIndexBps: pick([0, 3333, 10_001]),
-    feedInIndexBps: pick([0, 3333, 10_000]),
-    feedInFeeMicroEurPerKwh: pick([0, 15_001]),
+    buyIndexBps: pick(rng, [0, 3333, 10_001]),
+    feedInIndexBps: pick(rng, [0, 3333, 10_000]),
+    feedInFeeMicroEurPerKwh: pick(rng, [0, 15_001]),
   };
 
   const bands = policy.tariff.bands.length === 0 ? [] : [SUNDAY_BAND, ...policy.tariff.bands];

@@ -91,12 +91,7 @@ interface Net {
 }
 
 export function createSimNetwork(
-  given: {
-    links: readonly (readonly number[])[];
-    scheduler: Scheduler;
-    rng: Rng;
-    conditions: LinkConditions;
-  },
+  given: Pick<Net, 'links' | 'scheduler' | 'rng' | 'conditions'>,
   handlers: Handlers,
 ): SimNetwork {
   const size = given.links.length;
@@ -119,10 +114,10 @@ export function createSimNetwork(
     send: (from, to, bytes, deliver) => send(net, { from, to, bytes }, deliver),
     publish(from, topic, messageId, bytes) {
       remember(net, { topic, messageId, bytes }, from);
-      spread(net, from, messageId, net.links[from]!);
+      spread(net, from, messageId);
     },
     forward(node, messageId) {
-      if (net.messages.has(messageId)) spread(net, node, messageId, net.links[node]!);
+      if (net.messages.has(messageId)) spread(net, node, messageId);
     },
     cut(from, to) {
       for (const a of from) for (const b of to) if (a !== b) net.isCut[a * size + b] = 1;
@@ -210,9 +205,9 @@ function see(net: Net, node: number, messageId: string): void {
   if (known.size > SEEN_MAX) known.delete(known.values().next().value!);
 }
 
-function spread(net: Net, node: number, messageId: string, targets: readonly number[]): void {
+function spread(net: Net, node: number, messageId: string): void {
   const message = net.messages.get(messageId)!;
-  for (const to of targets) {
+  for (const to of net.links[node]!) {
     if (net.seen[to]!.has(messageId) && net.conditions.duplication === 0) continue;
     send(net, { from: node, to, bytes: message.bytes.length }, () => {
       if (net.seen[to]!.has(messageId)) return;
