@@ -45,32 +45,32 @@ export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
 export interface SimulateMetersArguments {
   /** Broker URL, such as mqtt://127.0.0.1:1883. */
   broker: string;
-  username: string | undefined;
+  username?: string | undefined;
   /** Read from files, because command-line arguments are visible to all local users. */
-  passwordFile: string | undefined;
-  secretFile: string | undefined;
+  passwordFile?: string | undefined;
+  secretFile?: string | undefined;
   confirm: 'puback' | 'stored';
   preset: string;
-  config: string | undefined;
-  meters: number | undefined;
+  config?: string | undefined;
+  meters?: number | undefined;
   seed: string;
   /** Such as 2s. */
   interval: string;
   /** Simulated seconds per real second; 0: as fast as possible. */
   speed: number;
   /** Simulated instant of the first reading, ISO 8601; undefined: now. */
-  from: string | undefined;
+  from?: string | undefined;
   /** Simulated duration, such as 24h; undefined: until interrupted. */
-  for: string | undefined;
+  for?: string | undefined;
   /** Percentage of homes with a car. */
   cars: number;
   /** State folder, from which the meters resume after a restart. */
-  state: string | undefined;
+  state?: string | undefined;
   stdout: boolean;
   /** Testnet folder: simulates its homes, each on its own node's broker, following the chain's calendar. */
-  testnet: string | undefined;
+  testnet?: string | undefined;
   /** A node's data folder: simulates its home and publishes to `broker`, following the chain's calendar. */
-  dataDir: string | undefined;
+  dataDir?: string | undefined;
   /** With `testnet`: stop after this many steps. */
   steps?: number | undefined;
   dieWithParent: boolean;
@@ -79,22 +79,12 @@ export interface SimulateMetersArguments {
 /** What applies where an option is not given. */
 export const METER_DEFAULTS = {
   broker: 'mqtt://127.0.0.1:1883',
-  username: undefined,
-  passwordFile: undefined,
-  secretFile: undefined,
   confirm: 'puback',
   preset: 'demo',
-  config: undefined,
-  meters: undefined,
   seed: '42',
   interval: '2s',
   speed: 1,
-  from: undefined,
-  for: undefined,
   cars: 0,
-  state: undefined,
   stdout: false,
-  testnet: undefined,
-  dataDir: undefined,
   dieWithParent: false,
 } as const satisfies SimulateMetersArguments;

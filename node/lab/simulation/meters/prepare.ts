@@ -93,15 +93,18 @@ function prepareNodes(
   return { meters, feeder, clock, intervalMs, firstMs, untilMs, save, refresh };
 }
 
-interface Prepared {
+export interface Prepared {
   readonly meters: readonly (SimulatedMeter & Partial<NodeHome>)[];
   readonly feeder: HomeBroker | null;
   readonly clock: Clock;
   readonly intervalMs: number;
+  /** Simulated times of the first and the last reading. */
   readonly firstMs: number;
   readonly untilMs: number;
   readonly save: (nextMs: number) => void;
+  /** Adopts the readings that a test has set; absent outside a testnet. */
   readonly refresh?: NodeHomes['refresh'];
+  /** Records the homes' flows for the steps that end by `untilMs`; absent if not needed. */
   readonly noteSteps?: (untilMs: number) => void;
 }
 

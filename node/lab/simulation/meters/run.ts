@@ -9,15 +9,18 @@ import { isLackOfSpace } from '../../../platform/files/no-space.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
-import { type Clock, prepare } from './prepare.ts';
+import { type Prepared, prepare } from './prepare.ts';
 
-export interface MetersSummary {
-  readonly meters: number;
-  readonly readings: number;
+interface Progress {
+  readings: number;
   /** Readings skipped because the simulator fell behind; their energy is in the next registers. */
-  readonly skipped: number;
+  skipped: number;
   /** Simulated instant of the last reading; null: there was none. */
-  readonly lastMs: number | null;
+  lastMs: number | null;
+}
+
+export interface MetersSummary extends Readonly<Progress> {
+  readonly meters: number;
   /** Sum over all meters. */
   readonly importWh: number;
   readonly exportWh: number;
@@ -61,28 +64,12 @@ function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigure
   };
 }
 
-interface Fleet {
+interface Fleet extends Omit<Prepared, 'meters'> {
   readonly meters: readonly (SimulatedMeter & { readonly port: MeterPort })[];
   /** The feeder meter, and the main meter at each node that follows it. */
   readonly shared: readonly MeterPort[];
-  readonly clock: Clock;
-  readonly intervalMs: number;
-  /** Simulated times of the first and the last reading. */
-  readonly firstMs: number;
-  readonly untilMs: number;
-  save(nextMs: number): void;
-  /** Adopts the readings that a test has set; absent outside a testnet. */
-  readonly refresh?: (() => void) | undefined;
-  /** Records the homes' flows for the steps that end by `untilMs`; absent if not needed. */
-  noteSteps?(untilMs: number): void;
   /** Whether any home received a new command since the last call. */
   takeBoundsChanged(): boolean;
-}
-
-interface Progress {
-  readings: number;
-  skipped: number;
-  lastMs: number | null;
 }
 
 function saveFleet(fleet: Fleet, nextMs: number): void {
