@@ -198,22 +198,14 @@ function start(context: FaultContext, fault: Fault): void | Promise<void> {
     case 'clock':
       return machines[fault.node]!.clock.set(fault.offsetMs);
     case 'power':
-      for (const node of fault.nodes) simulation.setHashRate(node, fault.factor * honestRate(context, node));
+      for (const node of fault.nodes) simulation.setHashRate(node, fault.factor * hashRate(plan, node));
       return;
   }
 }
 
-function after(
-  { simulation, ...context }: FaultContext,
-  forMs: number,
-  action: () => void | Promise<void>,
-): void {
+function after({ simulation, plan }: FaultContext, forMs: number, action: () => void | Promise<void>): void {
   const endMs = simulation.nowMs() + forMs;
-  if (endMs < context.plan.safetyMs) simulation.at(endMs, action);
-}
-
-function honestRate({ plan }: FaultContext, node: number): number {
-  return hashRate(plan, node);
+  if (endMs < plan.safetyMs) simulation.at(endMs, action);
 }
 
 export function hashRate(plan: Plan, node: number): number {

@@ -22,9 +22,8 @@ interface Search {
 export async function minimise(
   plan: Plan,
   checker: string,
-  options: { maxRuns?: number; run?: (plan: Plan) => Promise<Pick<RunResult, 'violations'>> } = {},
+  { maxRuns = 120, run = runPlan }: Partial<Pick<Search, 'maxRuns' | 'run'>> = {},
 ): Promise<Minimised> {
-  const { maxRuns = 120, run = runPlan } = options;
   const search: Search = { checker, maxRuns, run, plan, runs: 0 };
 
   await dropFaults(search);

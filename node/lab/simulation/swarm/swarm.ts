@@ -1,6 +1,7 @@
 /** Runs many seeds in sequence and summarises the results. */
 
 import { upperRankQuantile } from '../../../platform/util/statistics.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import type { Violation } from './checker-types.ts';
 import { type Coverage, noCoverage, SITUATIONS } from './coverage.ts';
 import { type DrawOptions, drawPlan } from './draw-plan.ts';
@@ -46,23 +47,8 @@ export interface SwarmReport {
 const REPEAT_ONE_IN = 100n;
 
 export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
-  const report: SwarmReport = {
-    seeds: 0,
-    nodeHours: 0,
-    nodeHoursPerCpuMinute: 0,
-    blocks: 0,
-    transactions: 0,
-    deepestReorganisation: 0,
-    faults: noFaults(),
-    coverage: noCoverage(),
-    missing: [],
-    overdue: [],
-    healingSpacings: null,
-    violations: [],
-  };
-
-  const healings: number[] = [];
-  const planned = noFaults();
+  const results: RunResult[] = [];
+  const [planned, faults, coverage] = [noFaults(), noFaults(), noCoverage()];
   const startMs = options.cpuMs();
 
   for (let seed = options.from; seed <= options.to; seed++) {
@@ -70,30 +56,30 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
     const result = await runSeed(plan, options.signal);
     if (result === null) break;
 
-    const { violations } = result;
-    report.seeds++;
-    report.nodeHours += result.nodeHours;
-    report.blocks += result.blocks;
-    report.transactions += result.transactions;
-    report.deepestReorganisation = Math.max(report.deepestReorganisation, result.deepestReorganisation);
-    if (result.healingSpacings !== null) healings.push(result.healingSpacings);
-
-    for (const name of FAULT_CLASSES) report.faults[name] += result.faults[name];
-    for (const name of SITUATIONS) report.coverage[name] += result.coverage[name];
+    results.push(result);
+    for (const name of FAULT_CLASSES) faults[name] += result.faults[name];
+    for (const name of SITUATIONS) coverage[name] += result.coverage[name];
     for (const name of plannedClasses(plan)) planned[name]++;
-
-    report.violations.push(...violations.map((violation) => ({ seed: plan.seed, ...violation })));
-    options.onSeed?.({ plan, nodeHours: result.nodeHours, violations });
+    options.onSeed?.({ plan, nodeHours: result.nodeHours, violations: result.violations });
   }
 
   const cpuMinutes = (options.cpuMs() - startMs) / 60_000;
-  report.nodeHoursPerCpuMinute = cpuMinutes > 0 ? Math.round(report.nodeHours / cpuMinutes) : 0;
-  report.nodeHours = Math.round(report.nodeHours * 10) / 10;
-  report.missing = FAULT_CLASSES.filter((name) => report.faults[name] === 0);
-  report.overdue = overdueClasses(planned, report.faults);
-  report.healingSpacings = spread(healings);
+  const nodeHours = sumBy(results, (result) => result.nodeHours);
 
-  return report;
+  return {
+    seeds: results.length,
+    nodeHours: Math.round(nodeHours * 10) / 10,
+    nodeHoursPerCpuMinute: cpuMinutes > 0 ? Math.round(nodeHours / cpuMinutes) : 0,
+    blocks: sumBy(results, (result) => result.blocks),
+    transactions: sumBy(results, (result) => result.transactions),
+    deepestReorganisation: results.reduce((most, result) => Math.max(most, result.deepestReorganisation), 0),
+    faults,
+    coverage,
+    missing: FAULT_CLASSES.filter((name) => faults[name] === 0),
+    overdue: overdueClasses(planned, faults),
+    healingSpacings: spread(results.flatMap((result) => result.healingSpacings ?? [])),
+    violations: results.flatMap(({ seed, violations }) => violations.map((each) => ({ seed, ...each }))),
+  };
 }
 
 function spread(values: number[]): SwarmReport['healingSpacings'] {
