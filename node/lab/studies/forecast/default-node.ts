@@ -7,6 +7,7 @@ import { cloudlessHours, createPvForecaster } from '../../../home/forecast/pv/fo
 import type { Place } from '../../../home/forecast/solar.ts';
 import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
+import type { Period } from './period.ts';
 
 /** A price in EUR/MWh, or a roof's output in kW per kW peak. */
 export interface Sample {
@@ -29,10 +30,7 @@ export interface Series {
   startNode(): Forecaster;
 }
 
-/** The scored days, both included. */
-interface Period {
-  readonly firstDay: number;
-  readonly lastDay: number;
+interface Scoring extends Period {
   readonly horizon: 1 | 24;
 }
 
@@ -86,7 +84,7 @@ export function preparePvForecaster(place: Place): () => Forecaster {
 }
 
 /** The forecasts within the period of a node that runs from `fromDay` until before `untilDay`. */
-function runNode(series: Series, period: Period, fromDay: number, untilDay: number): PointScored[] {
+function runNode(series: Series, period: Scoring, fromDay: number, untilDay: number): PointScored[] {
   const forecaster = series.startNode();
   const scored: PointScored[] = [];
 
@@ -108,7 +106,7 @@ function runNode(series: Series, period: Period, fromDay: number, untilDay: numb
   return scored;
 }
 
-export function scoreDefaultNode(all: readonly Series[], period: Period): NodeScores {
+export function scoreDefaultNode(all: readonly Series[], period: Scoring): NodeScores {
   const { firstDay, lastDay } = period;
   const starts = Array.from({ length: lastDay - firstDay + WEEK_DAYS }, (_, i) => lastDay - i);
   const score = (run: (series: Series) => PointScored[]): PointMetrics | null => {

@@ -19,11 +19,10 @@ import {
 import { priceBack } from '../../../home/forecast/prices/naive.ts';
 import { loadEpfFile, loadWholesaleFile } from '../../../inputs/feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
-import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { centralEuropeanTime } from '../../../platform/util/calendar.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
-import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 import { type NodeScores, type Series, scoreDefaultNode, startPriceForecaster } from './default-node.ts';
+import { emptyPeriodError, findPeriod } from './period.ts';
 
 export interface EvaluatePricesOptions extends PriceReadOptions {
   readonly market: 'pun' | 'epf';
@@ -58,33 +57,6 @@ async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): 
   return tableOf({ periods, clock: regularClock, exogenous });
 }
 
-const dateOf = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
-
-/** Rows of the period; throws DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT. */
-function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions): [number, number] {
-  const [fromRow, toRow] = [from, to].map(
-    (date) => localDayStartUtcMs(date, 'UTC') / DAY_MS - table.firstDay,
-  ) as [number, number];
-  const [first, last] = [dateOf(table.firstDay), dateOf(table.firstDay + table.days - 1)];
-  if (fromRow > toRow || fromRow < 0 || toRow >= table.days) {
-    throw new WattmeshError({
-      code: 'FORECAST_PERIOD',
-      message: `${from} to ${to} is not a period within ${prices}, which runs from ${first} to ${last}`,
-      remedy: 'choose --from and --to, in this order, within the file',
-      details: { from, to, first, last },
-    });
-  }
-  if (fromRow < FIRST_FORECAST_ROW) {
-    throw new WattmeshError({
-      code: 'FORECAST_HISTORY_SHORT',
-      message: `insufficient training history: ${fromRow} days before ${from}`,
-      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or use a file that begins earlier`,
-      details: { from, days: fromRow, needed: FIRST_FORECAST_ROW },
-    });
-  }
-  return [fromRow, toRow];
-}
-
 /** The prices as a node learns them. It keeps Central European time, which an epf file's local hours are taken for. */
 function toSeries(table: PriceTable, market: 'pun' | 'epf', fromRow: number): Series {
   const toUtcMs = (ms: number): number =>
@@ -107,7 +79,13 @@ function toSeries(table: PriceTable, market: 'pun' | 'epf', fromRow: number): Se
  */
 export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Evaluation & NodeScores> {
   const table = await tableFor(options);
-  const [fromRow, toRow] = rowsOf(table, options);
+  const span = {
+    path: options.prices,
+    startDay: table.firstDay,
+    days: table.days,
+    needed: FIRST_FORECAST_ROW,
+  };
+  const { firstDay: fromRow, lastDay: toRow } = findPeriod(options, span);
 
   const holidays = holidaysOf(options.market === 'pun' ? 'italy' : 'europe');
   const dayAhead = table.exogenous.length > 0 ? EXOGENOUS_OPTIONS : DAY_AHEAD_OPTIONS;
@@ -125,15 +103,8 @@ export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Ev
     },
   });
 
-  if (evaluation !== null) {
-    const period = { firstDay: fromRow, lastDay: toRow, horizon: options.horizon };
-    return { ...evaluation, ...scoreDefaultNode([toSeries(table, options.market, fromRow)], period) };
-  }
+  if (evaluation === null) throw emptyPeriodError(options, options.prices, 'prices');
 
-  throw new WattmeshError({
-    code: 'FORECAST_PERIOD',
-    message: `${options.prices} has no prices from ${options.from} to ${options.to}`,
-    remedy: 'choose a period for which the file has prices',
-    details: { from: options.from, to: options.to },
-  });
+  const period = { firstDay: fromRow, lastDay: toRow, horizon: options.horizon };
+  return { ...evaluation, ...scoreDefaultNode([toSeries(table, options.market, fromRow)], period) };
 }

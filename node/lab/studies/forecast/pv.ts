@@ -10,11 +10,11 @@ import { DEFAULT_PLACE } from '../../../home/forecast/pv/site.ts';
 import type { Place } from '../../../home/forecast/solar.ts';
 import { readWeatherFile } from '../../../inputs/feeds/weather/file.ts';
 import type { WeatherHour } from '../../../inputs/feeds/weather/open-meteo.ts';
-import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { HOUR_MS } from '../../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { type NodeScores, preparePvForecaster, type Series, scoreDefaultNode } from './default-node.ts';
+import { emptyPeriodError, findPeriod, type Period } from './period.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';
 
 export interface EvaluatePvOptions {
@@ -107,43 +107,6 @@ function checkOptions({ latitude, longitude, weather, horizon }: EvaluatePvOptio
   );
 }
 
-interface Period {
-  readonly firstDay: number;
-  readonly lastDay: number;
-}
-
-/** The period in days of the file; throws DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT. */
-function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Period {
-  const dayOf = (date: string) =>
-    Math.floor((localDayStartUtcMs(date, 'UTC') - history.startMs) / (DAY_HOURS * HOUR_MS));
-  const dateOf = (day: number) =>
-    new Date(history.startMs + day * DAY_HOURS * HOUR_MS).toISOString().slice(0, 10);
-
-  const days = history.roofs[0]!.length / DAY_HOURS;
-  const period = { firstDay: dayOf(from), lastDay: dayOf(to) };
-  const span = `${dateOf(0)} to ${dateOf(days - 1)}`;
-
-  if (period.firstDay > period.lastDay || period.firstDay < 0 || period.lastDay >= days) {
-    throw new WattmeshError({
-      code: 'FORECAST_PERIOD',
-      message: `${from} to ${to} is not a period within ${pv}, which runs from ${span} (UTC)`,
-      remedy: 'choose --from and --to, in this order, within the file',
-      details: { from, to, first: dateOf(0), last: dateOf(days - 1) },
-    });
-  }
-
-  if (period.firstDay < MIN_HISTORY_DAYS) {
-    throw new WattmeshError({
-      code: 'FORECAST_HISTORY_SHORT',
-      message: `insufficient training history: ${period.firstDay} days before ${from}`,
-      remedy: `choose --from ${dateOf(MIN_HISTORY_DAYS)} or later, or use a file that begins earlier`,
-      details: { from, days: period.firstDay, needed: MIN_HISTORY_DAYS },
-    });
-  }
-
-  return period;
-}
-
 /** Uses the first roof's weather for all roofs. Throws WEATHER_PERIOD if the file has no data for the period. */
 function weatherOf(
   options: EvaluatePvOptions,
@@ -229,7 +192,13 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
   checkOptions(options);
   const file = readPvFile(options.pv, options.timeFormat);
   const { history, names } = file;
-  const period = periodOf(options, file);
+  const period = findPeriod(options, {
+    path: options.pv,
+    startDay: history.startMs / DAY_MS,
+    days: history.roofs[0]!.length / DAY_HOURS,
+    needed: MIN_HISTORY_DAYS,
+    isUtc: true,
+  });
 
   const nowMs = options.nowMs ?? (() => performance.now());
   let [began, spentMs] = [0, 0];
@@ -250,14 +219,7 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
     const value = history.roofs[roof]![index]!;
     return Number.isNaN(value) ? [] : [{ value, forecast, daylight: clear > 0, quantiles, roof, index }];
   });
-  if (hours.length === 0) {
-    throw new WattmeshError({
-      code: 'FORECAST_PERIOD',
-      message: `${options.pv} has no values from ${options.from} to ${options.to}`,
-      remedy: 'choose a period for which the file has values',
-      details: { from: options.from, to: options.to },
-    });
-  }
+  if (hours.length === 0) throw emptyPeriodError(options, options.pv, 'values');
 
   const tableEnd = period.firstDay * DAY_HOURS;
   const naive = names.map((_, roof) =>
