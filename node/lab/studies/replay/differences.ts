@@ -1,8 +1,8 @@
 /** Finds the differences between a replayed hour and the published one. */
 import { accountName } from '../../../chain/protocol/accounts.ts';
-import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import type { Difference, ReplayHour, ReplayMember, ReplaySettlement } from './interface.ts';
 import type { PublishedSettlement, ReplayTrade, RunHour, RunOrder } from './run-file.ts';
+import { publishStanding } from './standing.ts';
 
 /** The published run settled floats, the replay whole Wh and a market price in whole microEUR/kWh. */
 const ENERGY_TOLERANCE_WH = 5;
@@ -70,12 +70,7 @@ function standingDifferences(orders: readonly RunOrder[], members: readonly Repl
   const replayed = new Map(members.map((line) => [line.member, line]));
   return orders.flatMap(({ member, after }) => {
     const ours = replayed.get(member)!;
-    const published = {
-      p2pHoursAfter: after.p2pHours,
-      gridBuyHoursAfter: after.gridBuyHours,
-      bonusAfter: after.bonusBps / BPS_ONE,
-      penaltyAfter: after.penaltyBps / BPS_ONE,
-    };
+    const published = publishStanding(after);
     return (Object.keys(published) as (keyof typeof published)[])
       .filter((field) => published[field] !== ours[field])
       .map((field) => ({

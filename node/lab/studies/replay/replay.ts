@@ -5,7 +5,7 @@ import { differencesOf } from './differences.ts';
 import type { Difference, Replay, ReplayHour, ReplayMember, ReplaySettlement } from './interface.ts';
 import { matchPairwise } from './pairwise.ts';
 import type { GridKind, ParsedRun, ReplayTrade, RunHour, Standing } from './run-file.ts';
-import { nextStanding, openingStanding, type ReplayRules, standingOf } from './standing.ts';
+import { nextStanding, openingStanding, publishStanding, type ReplayRules, standingOf } from './standing.ts';
 
 /**
  * The aggregator's price: market x (1 + fee) x penalty, or market x (1 - fee). Rounds to nearest, halves down, instead
@@ -74,13 +74,7 @@ function regulateHour(
 function membersAfter(standings: ReadonlyMap<number, Standing>): ReplayMember[] {
   return [...standings]
     .sort(([a], [b]) => a - b)
-    .map(([member, { p2pHours, gridBuyHours, bonusBps, penaltyBps }]) => ({
-      member,
-      p2pHoursAfter: p2pHours,
-      gridBuyHoursAfter: gridBuyHours,
-      bonusAfter: bonusBps / BPS_ONE,
-      penaltyAfter: penaltyBps / BPS_ONE,
-    }));
+    .map(([member, standing]) => ({ member, ...publishStanding(standing) }));
 }
 
 /** Whether the run starts on the community's first day: at hour 0, with no earlier activity for most members. */

@@ -2,6 +2,8 @@
 
 import { tierFactorBps } from '../../../chain/market/policies/tiers.ts';
 import type { Policy } from '../../../chain/protocol/types.ts';
+import { BPS_ONE } from '../../../chain/protocol/units.ts';
+import type { ReplayMember } from './interface.ts';
 import type { RunHour, RunOrder, Standing } from './run-file.ts';
 
 /** The policy fields that the replay uses. */
@@ -16,6 +18,14 @@ export function standingOf(p2pHours: number, gridBuyHours: number, rules: Replay
     penaltyBps: tierFactorBps(rules.penaltyTiers, gridBuyHours),
   };
 }
+
+/** Under the names and in the form of the published file. */
+export const publishStanding = (standing: Standing): Omit<ReplayMember, 'member'> => ({
+  p2pHoursAfter: standing.p2pHours,
+  gridBuyHoursAfter: standing.gridBuyHours,
+  bonusAfter: standing.bonusBps / BPS_ONE,
+  penaltyAfter: standing.penaltyBps / BPS_ONE,
+});
 
 /** A member's activity in an hour that affects its counters. */
 interface Activity {
