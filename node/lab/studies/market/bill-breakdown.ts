@@ -7,25 +7,27 @@ import { isBetweenMembers } from '../../../home/analytics/kpi/settled-step.ts';
 import type { SettledStep } from './run.ts';
 
 /** savings = marketGain - forecastLoss + bonus - penalty + nettingGain - charges + lossProtection + refund - batteryCost + offChainGain */
-export interface SavingParts {
+const emptyParts = () => ({
   /** Gain of trades between members over the aggregator's prices, net of network fees. */
-  marketGainNanoEur: bigint;
+  marketGainNanoEur: 0n,
   /** The aggregator's spread on energy that was agreed but not needed or not delivered; never negative. */
-  forecastLossNanoEur: bigint;
-  bonusNanoEur: bigint;
+  forecastLossNanoEur: 0n,
+  bonusNanoEur: 0n,
   /** The regulator's surcharge on purchases from the aggregator, and a policy file's penalties. */
-  penaltyNanoEur: bigint;
+  penaltyNanoEur: 0n,
   /** Netted energy at the pool price instead of the aggregator's. */
-  nettingGainNanoEur: bigint;
-  chargesNanoEur: bigint;
+  nettingGainNanoEur: 0n,
+  chargesNanoEur: 0n,
   /** Received minus paid. */
-  lossProtectionNanoEur: bigint;
-  refundNanoEur: bigint;
+  lossProtectionNanoEur: 0n,
+  refundNanoEur: 0n,
   /** Grid-only cost minus stand-alone cost: the effect of running the devices differently. */
-  batteryCostNanoEur: bigint;
+  batteryCostNanoEur: 0n,
   /** A public scheme's incentive, and the effect of the member's own tariff. */
-  offChainGainNanoEur: bigint;
-}
+  offChainGainNanoEur: 0n,
+});
+
+export type SavingParts = ReturnType<typeof emptyParts>;
 
 export interface SavingsTracker {
   add(settled: SettledStep): void;
@@ -34,21 +36,7 @@ export interface SavingsTracker {
 }
 
 export function createSavingsTracker(members: number): SavingsTracker {
-  const parts = Array.from(
-    { length: members },
-    (): SavingParts => ({
-      marketGainNanoEur: 0n,
-      forecastLossNanoEur: 0n,
-      bonusNanoEur: 0n,
-      penaltyNanoEur: 0n,
-      nettingGainNanoEur: 0n,
-      chargesNanoEur: 0n,
-      lossProtectionNanoEur: 0n,
-      refundNanoEur: 0n,
-      batteryCostNanoEur: 0n,
-      offChainGainNanoEur: 0n,
-    }),
-  );
+  const parts = Array.from({ length: members }, emptyParts);
 
   return {
     parts: () => parts,

@@ -145,33 +145,12 @@ function broken(name: string, { invariant, detail }: BrokenInvariant): WattmeshE
   });
 }
 
-function copyOf(book: Book): Book {
-  const { count, zone, side, energyWh, limitMicroEurPerKwh, rank } = book;
-  return {
-    count,
-    zone: zone.slice(),
-    side: side.slice(),
-    energyWh: energyWh.slice(),
-    limitMicroEurPerKwh: limitMicroEurPerKwh.slice(),
-    rank: rank.slice(),
-  };
-}
-
-function termsCopy(terms: AuctionTerms): AuctionTerms {
-  const { tariff, owner, ...prices } = terms;
-  return {
-    ...prices,
-    tariff: { feeMicroEurPerKwh: [...tariff.feeMicroEurPerKwh] },
-    ...(owner === undefined ? {} : { owner: owner.slice() }),
-  };
-}
-
 /** Wraps a custom rule so that every result is validated. Throws RULE_INVARIANT, RULE_FAILED (the rule threw). */
 export function checkedRule(name: string, rule: (book: Book, terms: AuctionTerms) => unknown): FillRule {
   const call = (book: Book, terms: AuctionTerms): unknown => {
     try {
       // The rule gets copies, so that it cannot change the book against which its fills are checked.
-      return rule(copyOf(book), termsCopy(terms));
+      return rule(structuredClone(book), structuredClone(terms));
     } catch (cause) {
       throw new WattmeshError({
         code: 'RULE_FAILED',

@@ -2,7 +2,7 @@
 
 import type { Axis, Band, Series } from '../../../outputs/charts/spec.ts';
 import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
-import { getOrInsert } from '../../../platform/util/maps.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import { formatSetting, listVaried, SETTINGS, type SettingName } from './text.ts';
 import type { NetworkEstimate, NetworkRow } from './types.ts';
 
@@ -83,11 +83,8 @@ function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
   const readX = (row: NetworkRow): number =>
     isNamed ? categories.indexOf(formatSetting(row, along)) : row[along];
 
-  const groups = new Map<string, NetworkRow[]>();
-  for (const row of rows.toSorted((a, b) => readX(a) - readX(b)))
-    getOrInsert(groups, others.map((name) => `${SETTINGS[name].describe(row)}, `).join(''), () => []).push(
-      row,
-    );
+  const sorted = rows.toSorted((a, b) => readX(a) - readX(b));
+  const groups = groupBy(sorted, (row) => others.map((name) => `${SETTINGS[name].describe(row)}, `).join(''));
 
   const series: Series[] = [];
   const bands: Band[] = [];

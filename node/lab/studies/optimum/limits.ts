@@ -5,26 +5,28 @@ import { type FlexibleCalendar, flexibleLimits } from '../../../home/household/f
 import type { OptimumMember } from './members.ts';
 import type { Pool } from './pools.ts';
 
-export interface PoolLimits {
+const emptyLimits = (pool: Pool) => ({
   /** Energy sources for the devices: PV that the export limit would curtail, exported PV, and the grid. */
-  spill: number;
-  lessExport: number;
-  moreImport: number;
+  spill: 0,
+  lessExport: 0,
+  moreImport: 0,
   /** Uses of the battery's energy; `internal` goes to cars and heaters behind the same meter. */
-  lessImport: number;
-  moreExport: number;
-  internal: number;
+  lessImport: 0,
+  moreExport: 0,
+  internal: 0,
   /** The battery's limit in either direction. */
-  power: number;
+  power: 0,
   /** PV that may be curtailed besides `spill`. */
-  curtail: number;
+  curtail: 0,
   /** Imports with idle devices. */
-  imports: number;
+  imports: 0,
   /** Whether a connection may leave cars and heaters short. */
-  isCapped: boolean;
+  isCapped: false,
   /** In the order of the pool's kinds. */
-  readonly stores: { need: number; max: number; slack: number }[];
-}
+  stores: pool.kinds.map(() => ({ need: 0, max: 0, slack: 0 })),
+});
+
+export type PoolLimits = ReturnType<typeof emptyLimits>;
 
 export interface LimitContext {
   readonly members: readonly OptimumMember[];
@@ -117,19 +119,7 @@ function addMember(limits: PoolLimits, pool: Pool, member: number, context: Limi
 }
 
 export function limitsOf(pool: Pool, context: LimitContext, step: LimitStep): PoolLimits {
-  const limits = {
-    spill: 0,
-    lessExport: 0,
-    moreImport: 0,
-    lessImport: 0,
-    moreExport: 0,
-    internal: 0,
-    power: 0,
-    curtail: 0,
-    imports: 0,
-    isCapped: false,
-    stores: pool.kinds.map(() => ({ need: 0, max: 0, slack: 0 })),
-  };
+  const limits = emptyLimits(pool);
   for (const member of pool.members) addMember(limits, pool, member, context, step);
   return limits;
 }

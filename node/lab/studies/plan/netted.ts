@@ -9,6 +9,7 @@ import { isInverted } from '../../../chain/market/tariff.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { createIncentiveTally, type Incentive } from '../../../inputs/tariffs/italy.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
+import { groupBy } from '../../../platform/util/maps.ts';
 import type { PlanPeriod, PricedSupplier } from './prices.ts';
 
 export interface NettedMember {
@@ -32,11 +33,7 @@ function stepsByPrices(steps: number, suppliers: readonly PricedSupplier[]): num
   let groups = [Array.from({ length: steps }, (_, step) => step)];
   for (const { prices, isConstant } of suppliers) {
     if (isConstant) continue;
-    groups = groups.flatMap((group) => {
-      const parts = new Map<unknown, number[]>();
-      for (const step of group) parts.get(prices[step])?.push(step) ?? parts.set(prices[step], [step]);
-      return [...parts.values()];
-    });
+    groups = groups.flatMap((group) => [...groupBy(group, (step) => prices[step]).values()]);
   }
   return groups;
 }

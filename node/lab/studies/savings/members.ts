@@ -7,6 +7,7 @@ import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierTermsOf } from '../../../inputs/tariffs/supplier.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { Equipment, SupplierPrices } from './first-page-types.ts';
 import type { MemberSavings } from './types.ts';
 
@@ -80,9 +81,7 @@ export function createSupplierPrices(genesis: Genesis, models: readonly HomeMode
 
 /** Decimal. Stores count, or selling a battery's charge would look like a gain. */
 export function sumCostNanoEur(members: readonly MemberSavings[]): string {
-  const costs = members.map(
-    (row) =>
-      BigInt(row.costNanoEur) - BigInt(row.incentiveNanoEur ?? 0) - BigInt(row.storedDifferenceNanoEur),
-  );
-  return String(costs.reduce((sum, cost) => sum + cost, 0n));
+  const costOf = (row: MemberSavings): bigint =>
+    BigInt(row.costNanoEur) - BigInt(row.incentiveNanoEur ?? 0) - BigInt(row.storedDifferenceNanoEur);
+  return String(sumBigints(members, costOf));
 }
