@@ -1,7 +1,7 @@
 /** The results of every run, on nodes or market-only: it takes the settled steps one at a time, and keeps none. */
 
 import type { RunFigures } from '../../chain/accounting/figures.ts';
-import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
+import { noPayments } from '../../chain/accounting/payments.ts';
 import { calendarMs } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { CommunityStep } from '../../home/analytics/kpi/community-step.ts';
@@ -26,6 +26,7 @@ import { type Regulation, regulatorReportOf } from '../../outputs/reports/regula
 import { countStores } from '../../outputs/reports/run-sentences.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { createFeederEvaluation } from './feeder/evaluate.ts';
+import { formatAmounts } from './market/files.ts';
 import { createSavingsReporter, type SavingsOptions } from './savings/reporter.ts';
 
 export interface ResultOptions extends SavingsOptions {
@@ -54,11 +55,6 @@ const listEnergies = (kpis: KpiTable) => ({
   boughtGridWh: Number(kpis.boughtGridWh),
   soldGridWh: Number(kpis.soldGridWh),
 });
-
-function listPayments(payments: Payments) {
-  const entries = Object.entries(payments).map(([key, amount]) => [key, String(amount)]);
-  return Object.fromEntries(entries) as Record<keyof Payments, string>;
-}
 
 /** Follows each battery's level from the run's start to its home's last settled step. */
 function createLevelTally({ batteries }: ResultOptions) {
@@ -152,7 +148,7 @@ export async function createResultTally(options: ResultOptions) {
         ...metered.figures(market.totals.bills(), Number(kpis.sharedWh), expelledWh),
         gridImportWh: sumBy(market.totals.exchangeWh, (wh) => Math.max(0, wh)) + expelledWh,
         ...listEnergies(kpis),
-        ...listPayments(payments),
+        ...formatAmounts(payments),
       };
 
       const gridExportWh = sumBy(market.totals.exchangeWh, (wh) => Math.max(0, -wh));

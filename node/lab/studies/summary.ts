@@ -3,14 +3,12 @@
 import type { RunFigures } from '../../chain/accounting/figures.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
-import type { SizingName } from '../../home/agent/sizing.ts';
 import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
 import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import { createFlowTally } from '../../home/analytics/kpi/regulation.ts';
 import { recordSanctions, type Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import type { TradeQuality } from '../../home/analytics/kpi/settled-step.ts';
-import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
@@ -21,11 +19,14 @@ import type { PolicyReport } from '../../outputs/reports/policy.ts';
 import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
 import { withController } from './controller.ts';
 import {
-  type DispatcherName,
+  describeAssumptions,
   knowledgeOf,
   pricingOf,
   RULE_NAMES,
   type StudiedCommunity,
+  type StudyAssumptions,
+  type StudyKnowledge,
+  savingsOptionsOf,
 } from './market/community.ts';
 import { jsonText, type WriteResult } from './market/files.ts';
 import { createPredictionTracker, type HorizonAccuracy } from './market/prediction-accuracy.ts';
@@ -39,18 +40,14 @@ import { createResultTally } from './results.ts';
 import { savingsFiles } from './savings/text.ts';
 import type { SavingsReport, StudyProgress } from './savings/types.ts';
 
-export interface MarketOnlyOptions {
-  /** Undefined: the preset's study default. */
-  forecast?: 'own' | 'perfect' | undefined;
-  sizing?: SizingName | undefined;
-  battery?: DispatcherName | undefined;
+export interface MarketOnlyOptions extends StudyKnowledge {
   replay?: boolean | undefined;
   /** Default: true. */
   optimum?: boolean | undefined;
 }
 
 /** The contents of summary.json; money is decimal nanoEUR. */
-export interface MarketOnlySummary {
+export interface MarketOnlySummary extends StudyAssumptions {
   kind: 'market-only';
   figures?: RunFigures;
   overview?: RunOverview;
@@ -68,12 +65,6 @@ export interface MarketOnlySummary {
   date: string;
   /** Present with `--prices`. */
   priceSource?: PriceReplay['source'];
-  forecast: 'own' | 'perfect';
-  sizing: SizingName;
-  battery: DispatcherName;
-  /** The study's label if its assumptions differ from real nodes. */
-  study: string | null;
-  pricing: string;
   rule: string;
   policy: string;
   /** Present with a policy file. */
@@ -116,8 +107,7 @@ async function measureStudy(
   options: StudyRun & Pick<StudyOptions, 'regulator' | 'findController'>,
   signal: AbortSignal,
 ) {
-  const { genesis, preset, models, source, exogenous, nodePolicy } = community;
-  const knowledge = knowledgeOf(community, options);
+  const { genesis, models, source, exogenous, nodePolicy } = community;
   const sanctions: Sanction[] = [];
   const { steps, heldSteps } = exogenous;
 
@@ -129,13 +119,8 @@ async function measureStudy(
   const files = options.write && createResultFiles(community, options.write, sanctions);
 
   const results = await createResultTally({
+    ...savingsOptionsOf(community, options),
     feeder: source?.feeder,
-    name: preset.name,
-    genesis,
-    batteries: homeBatteries(genesis, knowledge.battery, models),
-    community: source,
-    models,
-    steps: exogenous.steps,
     optimum: options.optimum,
   });
 
@@ -143,7 +128,7 @@ async function measureStudy(
     {
       ...options,
       ...community,
-      ...knowledge,
+      ...knowledgeOf(community, options),
       pricing: pricingOf(community, null),
       standAlone,
       onReceipts(receipts) {
@@ -191,7 +176,6 @@ export async function summariseStudy(
 
   const { genesis, preset, seed, exogenous, nodePolicy, protectMembers, models } = community;
   const { steps } = exogenous;
-  const { forecast, sizing, battery, label } = knowledgeOf(community, options);
   const { result: controlled, customPolicy } = await withPolicyFile(
     options.policyFile,
     { genesis, seed, steps, nodePolicy, protectMembers, models },
@@ -214,11 +198,7 @@ export async function summariseStudy(
     members: genesis.members.length,
     date: formatStartDate(genesis),
     warmUpDays: community.warmUpDays,
-    forecast,
-    sizing,
-    battery: battery.dispatcher,
-    study: label,
-    pricing: pricingOf(community, null).name,
+    ...describeAssumptions(community, options, null),
     rule: RULE_NAMES[genesis.params.clearingRule]!,
     policy: finished.summary.regulator.policy,
     ...(customPolicy && { customPolicy }),

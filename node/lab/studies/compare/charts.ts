@@ -44,22 +44,10 @@ function quantile({ measures }: SchemeTable, key: string): number | null {
 function drawSpread(document: CompareDocument): ReportChart {
   const title = 'Distribution of member savings';
   const rows = document.schemes.map((scheme): IntervalRow => {
-    const [low, quarter, middle, threeQuarters, high] = [
-      'savingP05NanoEur',
-      'savingP25NanoEur',
-      'savingP50NanoEur',
-      'savingP75NanoEur',
-      'savingP95NanoEur',
-    ].map((key) => quantile(scheme, key));
-    const inner =
-      quarter == null || threeQuarters == null ? {} : { inner: { low: quarter, high: threeQuarters } };
-    return {
-      name: labelScheme(scheme),
-      low: low ?? null,
-      middle: middle ?? null,
-      high: high ?? null,
-      ...inner,
-    };
+    const at = (percent: string) => quantile(scheme, `savingP${percent}NanoEur`);
+    const [low, high] = [at('25'), at('75')];
+    const inner = low === null || high === null ? {} : { inner: { low, high } };
+    return { name: labelScheme(scheme), low: at('05'), middle: at('50'), high: at('95'), ...inner };
   });
   const caption = `Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median. ${REUSED_FLOWS_NOTE}`;
   return drawChart('compare-savings-spread', title, caption, {

@@ -44,11 +44,20 @@ function readFigure(figure: PairedFigure, result: SchemeResult): number | null {
     : readMeasure(figure, result.regulation!.flows);
 }
 
-function pairFigure(figure: PairedFigure, before: SchemeResult[], after: SchemeResult[]): PairedRow {
-  const pairs = after.flatMap((result, seed) => {
-    const [a, b] = [readFigure(figure, before[seed]!), readFigure(figure, result)];
+/** By seed; a seed that lacks either value is left out. */
+export function pairValues(
+  before: readonly SchemeResult[],
+  after: readonly SchemeResult[],
+  read: (result: SchemeResult) => number | null,
+): { a: number; b: number }[] {
+  return after.flatMap((result, seed) => {
+    const [a, b] = [before[seed] ? read(before[seed]) : null, read(result)];
     return a === null || b === null ? [] : [{ a, b }];
   });
+}
+
+function pairFigure(figure: PairedFigure, before: SchemeResult[], after: SchemeResult[]): PairedRow {
+  const pairs = pairValues(before, after, (result) => readFigure(figure, result));
   return { figure, before: summarise(pairs.map(({ a }) => a)).mean, difference: summarisePairs(pairs) };
 }
 

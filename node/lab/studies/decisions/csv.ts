@@ -5,24 +5,24 @@ import type { RecordedPlan, RecordedTalk, StepRecord } from '../../../daemon/rol
 import { SUSPENDED } from '../../../home/agent/reasons.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import type { StepCalendar } from '../../../outputs/reports/chain/csv.ts';
-import { csvText } from '../../../platform/files/csv-output.ts';
+import { defineCsvTable } from '../csv-table.ts';
 
-const COLUMNS = [
-  'step',
-  'step_start_utc',
-  'time_utc',
-  'home',
-  'partner',
-  'event',
-  'energy_wh',
-  'price_micro_eur_per_kwh',
-  'reason',
-  'trade_id',
-  'home_name',
-  'partner_name',
-] as const;
+const DECISIONS = defineCsvTable<{ entry: Entry; step: number; startUtc: string; names: readonly string[] }>({
+  step: ({ step }) => step,
+  step_start_utc: ({ startUtc }) => startUtc,
+  time_utc: ({ entry }) => (entry.atMs === undefined ? null : new Date(entry.atMs).toISOString()),
+  home: ({ entry }) => entry.home,
+  partner: ({ entry }) => entry.partner,
+  event: ({ entry }) => entry.kind,
+  energy_wh: ({ entry }) => entry.energyWh,
+  price_micro_eur_per_kwh: ({ entry }) => entry.priceMicroEurPerKwh,
+  reason: ({ entry }) => entry.reason,
+  trade_id: ({ entry }) => entry.tradeId,
+  home_name: ({ entry, names }) => names[accountFromName(entry.home)!],
+  partner_name: ({ entry, names }) => entry.partner && names[accountFromName(entry.partner)!],
+});
 
-export const DECISIONS_HEADER = csvText(COLUMNS, []);
+export const DECISIONS_HEADER = DECISIONS.header;
 
 const PLAN_EVENTS = { bid: 'plan-buy', ask: 'plan-sell', none: 'plan-none' } as const;
 const MISSING_REASON =
@@ -84,21 +84,5 @@ export function formatStepDecisions(
 ): string {
   const startUtc = new Date(calendar.startMs + step * calendar.stepMs).toISOString();
   const entries = homes.flatMap(listEntries).sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
-  const findName = (member: string | null | undefined) => member && names[accountFromName(member)!];
-
-  const rows = entries.map((entry) => [
-    step,
-    startUtc,
-    entry.atMs === undefined ? null : new Date(entry.atMs).toISOString(),
-    entry.home,
-    entry.partner,
-    entry.kind,
-    entry.energyWh,
-    entry.priceMicroEurPerKwh,
-    entry.reason,
-    entry.tradeId,
-    findName(entry.home),
-    findName(entry.partner),
-  ]);
-  return csvText(COLUMNS, rows, { header: false });
+  return DECISIONS.formatRows(entries.map((entry) => ({ entry, step, startUtc, names })));
 }

@@ -7,21 +7,25 @@ import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { CommunityFeeder } from '../../../inputs/feeder/network.ts';
 import { timeText } from '../../../outputs/charts/text.ts';
 import type { FeederReport, FeederViolation } from '../../../outputs/reports/feeder.ts';
-import { csvText } from '../../../platform/files/csv-output.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
+import { defineCsvTable } from '../csv-table.ts';
 import { describeBuses, type FeederDrawing, thinSeries } from './drawing-data.ts';
 import { listViolations, rateSeverity, roundFigure, type StepFigures, sumTotals } from './limits.ts';
 import { createPowerFlow, type PowerFlow } from './power-flow.ts';
 
-const COLUMNS = [
-  'step',
-  'loss_wh',
-  'lowest_voltage_pu',
-  'highest_voltage_pu',
-  'highest_line_loading',
-  'transformer_loading',
-  'iron_loss_wh',
-];
+const toWh = (watts: number | null | undefined, hours: number): number | null =>
+  watts == null ? null : roundFigure(watts * hours);
+
+/** The row of a step without a solution has only its number. */
+const STEPS = defineCsvTable<StepFigures & { hours: number }>({
+  step: ({ step }) => step,
+  loss_wh: ({ figures, hours }) => toWh(figures?.lossW, hours),
+  lowest_voltage_pu: ({ figures }) => figures && roundFigure(figures.lowestVoltagePu),
+  highest_voltage_pu: ({ figures }) => figures && roundFigure(figures.highestVoltagePu),
+  highest_line_loading: ({ figures }) => figures && roundFigure(figures.highestLineLoading),
+  transformer_loading: ({ figures }) => figures && roundFigure(figures.transformerLoading),
+  iron_loss_wh: ({ figures, hours }) => toWh(figures?.ironLossW, hours),
+});
 
 export interface FeederResults {
   readonly feeder: FeederReport;
@@ -33,16 +37,6 @@ export interface FeederEvaluation {
   add(settled: SettledStep): void;
   /** Call after the last step. */
   finish(): FeederResults;
-}
-
-/** The row of a step without a solution has only its number. */
-function listCells({ step, figures }: StepFigures, hours: number): (number | null)[] {
-  if (figures === null) return [step, ...COLUMNS.slice(1).map(() => null)];
-
-  const { lossW, lowestVoltagePu, highestVoltagePu, highestLineLoading, transformerLoading } = figures;
-  const values = [lossW * hours, lowestVoltagePu, highestVoltagePu, highestLineLoading, transformerLoading];
-  const ironLossWh = figures.ironLossW === null ? null : figures.ironLossW * hours;
-  return [step, ...[...values, ironLossWh].map(roundFigure)];
 }
 
 function formatTime(genesis: Genesis, step: number): string {
@@ -158,9 +152,8 @@ export function createFeederEvaluation(genesis: Genesis, community: CommunityFee
     finish: () => ({
       feeder: summarise(evaluation),
       files: {
-        'feeder.csv': csvText(
-          COLUMNS,
-          evaluation.metered.map((step) => listCells(step, evaluation.hours)),
+        'feeder.csv': STEPS.formatFile(
+          evaluation.metered.map((step) => ({ ...step, hours: evaluation.hours })),
         ),
         'feeder.json': `${JSON.stringify(collectDrawing(evaluation))}\n`,
       },

@@ -8,6 +8,7 @@ import { pastStepsOf } from '../../../daemon/roles/member/household-history.ts';
 import { homeOf } from '../../../daemon/roles/metering/household-meter.ts';
 import { PRICING, type PricingStrategy } from '../../../home/agent/pricing.ts';
 import { SIZINGS, type SizingName } from '../../../home/agent/sizing.ts';
+import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
 import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
 import { householdPeakW } from '../../../home/household/home/thermal.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -18,6 +19,7 @@ import { findNodePolicy, type NodePolicy } from '../../../inputs/config/node-pol
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
+import type { SavingsOptions } from '../savings/reporter.ts';
 import { type CommunityOptions, drawCommunity } from './drawn-community.ts';
 import {
   createHomes,
@@ -217,6 +219,37 @@ export function knowledgeOf(
       isPowerLimited: preset.study?.isBatteryPowerLimited ?? NODE_BATTERY.isPowerLimited,
     },
     label: preset.study?.label ?? null,
+  };
+}
+
+export function savingsOptionsOf(community: StudiedCommunity, asked: StudyKnowledge): SavingsOptions {
+  const { preset, genesis, models, source, exogenous } = community;
+  const batteries = homeBatteries(genesis, knowledgeOf(community, asked).battery, models);
+  return { name: preset.name, genesis, batteries, community: source, models, steps: exogenous.steps };
+}
+
+/** What a study's result states about its assumptions. */
+export interface StudyAssumptions {
+  forecast: 'own' | 'perfect';
+  sizing: SizingName;
+  battery: DispatcherName;
+  /** The preset's study label if its assumptions differ from real nodes; otherwise null. */
+  study: string | null;
+  pricing: string;
+}
+
+export function describeAssumptions(
+  community: StudiedCommunity,
+  asked: StudyKnowledge,
+  pricing: PricingName | null,
+): StudyAssumptions {
+  const { forecast, sizing, battery, label } = knowledgeOf(community, asked);
+  return {
+    forecast,
+    sizing,
+    battery: battery.dispatcher,
+    study: label,
+    pricing: pricingOf(community, pricing).name,
   };
 }
 

@@ -14,108 +14,57 @@ import { createProsumerRows, PROSUMER_HEADER } from '../../../outputs/reports/ch
 import { formatStepTrades, TRADES_HEADER } from '../../../outputs/reports/chain/trades-csv.ts';
 import type { ChartMember, ChartStep } from '../../../outputs/reports/html/data.ts';
 import { listForecasts } from '../../../outputs/reports/html/data.ts';
-import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import { defineCsvTable } from '../csv-table.ts';
 import { createSavingsTracker, type SavingParts } from './bill-breakdown.ts';
 import { createChartCollector } from './chart-data.ts';
 import type { StudiedCommunity } from './community.ts';
 import type { WriteResult } from './files.ts';
 import type { SettledStep } from './run.ts';
 
-const MEMBER_COLUMNS = [
-  'member',
-  'neighbourhood',
-  'pv_wp',
-  'battery_wh',
-  'cost_nano_eur',
-  'grid_only_nano_eur',
-  'savings_nano_eur',
-  'without_battery_nano_eur',
-  'market_gain_nano_eur',
-  'forecast_loss_nano_eur',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'bought_from_members_wh',
-  'bought_from_aggregator_wh',
-  'sold_to_aggregator_wh',
-  'stand_alone_cost_nano_eur',
-  'netting_gain_nano_eur',
-  'sharing_charges_nano_eur',
-  'loss_protection_nano_eur',
-  'refund_nano_eur',
-  'battery_cost_nano_eur',
-  'name',
-  'off_chain_gain_nano_eur',
-  'own_devices_gain_nano_eur',
-] as const;
+const MEMBERS = defineCsvTable<{ bill: MemberBill; home: ChartMember; part: SavingParts; name: string }>({
+  member: ({ bill }) => accountName(bill.member),
+  neighbourhood: ({ home }) => home.neighbourhood,
+  pv_wp: ({ home }) => home.pvWp,
+  battery_wh: ({ home }) => home.batteryWh,
+  cost_nano_eur: ({ bill }) => bill.costNanoEur,
+  grid_only_nano_eur: ({ bill }) => bill.gridOnlyNanoEur,
+  savings_nano_eur: ({ bill }) => bill.savingsNanoEur,
+  without_battery_nano_eur: ({ bill }) => bill.withoutBatteryNanoEur,
+  market_gain_nano_eur: ({ part }) => part.marketGainNanoEur,
+  forecast_loss_nano_eur: ({ part }) => part.forecastLossNanoEur,
+  bonus_nano_eur: ({ part }) => part.bonusNanoEur,
+  penalty_nano_eur: ({ part }) => part.penaltyNanoEur,
+  bought_from_members_wh: ({ home }) => home.localBoughtWh,
+  bought_from_aggregator_wh: ({ home }) => home.gridBoughtWh,
+  sold_to_aggregator_wh: ({ home }) => home.gridSoldWh,
+  stand_alone_cost_nano_eur: ({ bill }) => bill.standAloneNanoEur,
+  netting_gain_nano_eur: ({ part }) => part.nettingGainNanoEur,
+  sharing_charges_nano_eur: ({ part }) => part.chargesNanoEur,
+  loss_protection_nano_eur: ({ part }) => part.lossProtectionNanoEur,
+  refund_nano_eur: ({ part }) => part.refundNanoEur,
+  battery_cost_nano_eur: ({ part }) => part.batteryCostNanoEur,
+  name: ({ name }) => name,
+  off_chain_gain_nano_eur: ({ part }) => part.offChainGainNanoEur,
+  own_devices_gain_nano_eur: ({ bill }) => bill.uncontrolledNanoEur - bill.standAloneNanoEur,
+});
 
-const STEP_COLUMNS = [
-  'step',
-  'step_start_utc',
-  'local_wh',
-  'grid_bought_wh',
-  'grid_sold_wh',
-  'wholesale_micro_eur_per_kwh',
-  'grid_buy_micro_eur_per_kwh',
-  'grid_sell_micro_eur_per_kwh',
-  'bonus_nano_eur',
-  'penalty_nano_eur',
-  'mean_stored_wh',
-  'mean_pv_wh',
-  'mean_load_wh',
-  'netted_wh',
-  'shared_wh',
-] as const;
-
-function memberRow(bill: MemberBill, member: ChartMember, part: SavingParts): CsvCell[] {
-  const { neighbourhood, pvWp, batteryWh, localBoughtWh, gridBoughtWh, gridSoldWh } = member;
-  const { costNanoEur, gridOnlyNanoEur, savingsNanoEur, withoutBatteryNanoEur } = bill;
-  const { marketGainNanoEur, forecastLossNanoEur, bonusNanoEur, penaltyNanoEur } = part;
-  const money = [
-    costNanoEur,
-    gridOnlyNanoEur,
-    savingsNanoEur,
-    withoutBatteryNanoEur,
-    marketGainNanoEur,
-    forecastLossNanoEur,
-    bonusNanoEur,
-    penaltyNanoEur,
-  ];
-  const home = [accountName(bill.member), neighbourhood, pvWp, batteryWh];
-
-  return [
-    ...home,
-    ...money,
-    localBoughtWh,
-    gridBoughtWh,
-    gridSoldWh,
-    bill.standAloneNanoEur,
-    part.nettingGainNanoEur,
-    part.chargesNanoEur,
-    part.lossProtectionNanoEur,
-    part.refundNanoEur,
-    part.batteryCostNanoEur,
-  ];
-}
-
-function stepRow(at: ChartStep): CsvCell[] {
-  return [
-    at.step,
-    new Date(at.startMs).toISOString(),
-    at.localWh,
-    at.gridBoughtWh,
-    at.gridSoldWh,
-    at.wholesaleMicroEurPerKwh,
-    at.gridBuyMicroEurPerKwh,
-    at.gridSellMicroEurPerKwh,
-    at.bonusNanoEur,
-    at.penaltyNanoEur,
-    Math.round(at.storedWh?.mean ?? 0),
-    Math.round(at.pvMeanWh ?? 0),
-    Math.round(at.loadMeanWh ?? 0),
-    at.nettedWh ?? null,
-    at.balance?.sharedWh ?? null,
-  ];
-}
+const STEPS = defineCsvTable<ChartStep>({
+  step: (at) => at.step,
+  step_start_utc: (at) => new Date(at.startMs).toISOString(),
+  local_wh: (at) => at.localWh,
+  grid_bought_wh: (at) => at.gridBoughtWh,
+  grid_sold_wh: (at) => at.gridSoldWh,
+  wholesale_micro_eur_per_kwh: (at) => at.wholesaleMicroEurPerKwh,
+  grid_buy_micro_eur_per_kwh: (at) => at.gridBuyMicroEurPerKwh,
+  grid_sell_micro_eur_per_kwh: (at) => at.gridSellMicroEurPerKwh,
+  bonus_nano_eur: (at) => at.bonusNanoEur,
+  penalty_nano_eur: (at) => at.penaltyNanoEur,
+  mean_stored_wh: (at) => Math.round(at.storedWh?.mean ?? 0),
+  mean_pv_wh: (at) => Math.round(at.pvMeanWh ?? 0),
+  mean_load_wh: (at) => Math.round(at.loadMeanWh ?? 0),
+  netted_wh: (at) => at.nettedWh,
+  shared_wh: (at) => at.balance?.sharedWh,
+});
 
 /** The study keeps `sanctions` up to date. */
 export function createResultFiles(
@@ -142,7 +91,7 @@ export function createResultFiles(
   });
 
   write('prosumer_stats.csv', PROSUMER_HEADER);
-  write('steps.csv', csvText(STEP_COLUMNS, []));
+  write('steps.csv', STEPS.header);
   write('trades.csv', TRADES_HEADER);
   write('figures.json', '{"steps":[');
 
@@ -158,7 +107,7 @@ export function createResultFiles(
 
       write('prosumer_stats.csv', rowsOf(settled, sanctions));
       bidReferences.delete(settled.step);
-      write('steps.csv', csvText(STEP_COLUMNS, [stepRow(chartStep)], { header: false }));
+      write('steps.csv', STEPS.formatRows([chartStep]));
       write('trades.csv', formatStepTrades(settled.step, settled.trades, tradeLabels));
       write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(chartStep)}`);
     },
@@ -166,13 +115,13 @@ export function createResultFiles(
       const data = collector.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`);
       write('figures.json', `\n],${JSON.stringify({ ...data, forecasts: listForecasts(pairs) }).slice(1)}\n`);
 
-      const rows = bills.map((bill) => [
-        ...memberRow(bill, data.members[bill.member]!, breakdown.parts()[bill.member]!),
-        names[bill.member] ?? accountName(bill.member),
-        breakdown.parts()[bill.member]!.offChainGainNanoEur,
-        bill.uncontrolledNanoEur - bill.standAloneNanoEur,
-      ]);
-      write('members.csv', csvText(MEMBER_COLUMNS, rows));
+      const rows = bills.map((bill) => ({
+        bill,
+        home: data.members[bill.member]!,
+        part: breakdown.parts()[bill.member]!,
+        name: names[bill.member] ?? accountName(bill.member),
+      }));
+      write('members.csv', MEMBERS.formatFile(rows));
     },
   };
 }

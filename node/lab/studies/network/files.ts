@@ -3,7 +3,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findFinalMs, type MinedBlock, SETTLING_BLOCKS } from '../../../outputs/reports/chain/consensus.ts';
-import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import type { CsvCell } from '../../../platform/files/csv-output.ts';
+import { formatRecords } from '../csv-table.ts';
 import { writeOutFiles } from '../market/files.ts';
 import { chartHtml, tableHtml } from '../report/elements.ts';
 import { list, paragraphs, reportDocument } from '../report/first-page/html.ts';
@@ -34,9 +35,6 @@ const toRuleCells = (setting: NetworkSetting): Cells => ({
   author_spacing: setting.authorSpacing,
   finality_depth: setting.finalityDepth,
 });
-
-const formatRecords = (records: Cells[]): string =>
-  csvText(Object.keys(records[0]!), records.map(Object.values));
 
 function formatRows({ rows, blocks, seeds }: NetworkReport): string {
   const records = rows.map(({ timeToFinality, largestMiner, ...row }: NetworkRow) => ({

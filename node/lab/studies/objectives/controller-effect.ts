@@ -1,10 +1,9 @@
 /** Measures what a controller changes, by running the same homes and seed without it. */
 import { accountFromName } from '../../../chain/protocol/accounts.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
-import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
 import { type ControllerChoice, isControlled } from '../../../inputs/community/controller-choice.ts';
 import type { ControllerCosts, ControllerEffect } from '../../../outputs/reports/controller.ts';
-import { knowledgeOf, type StudiedCommunity } from '../market/community.ts';
+import { type StudiedCommunity, savingsOptionsOf } from '../market/community.ts';
 import { sumCostNanoEur } from '../savings/members.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import type { MemberSavings, SavingsReport } from '../savings/types.ts';
@@ -36,21 +35,7 @@ async function studySavings(
   terms: PolicyTerms,
   signal: AbortSignal,
 ): Promise<SavingsReport> {
-  const { preset, genesis, models, source, exogenous } = community;
-  const { battery } = knowledgeOf(community, {
-    forecast: undefined,
-    sizing: undefined,
-    battery: terms.battery,
-  });
-  const reporter = await createSavingsReporter({
-    name: preset.name,
-    genesis,
-    batteries: homeBatteries(genesis, battery, models),
-    community: source,
-    models,
-    steps: exogenous.steps,
-    optimum: false,
-  });
+  const reporter = await createSavingsReporter({ ...savingsOptionsOf(community, terms), optimum: false });
 
   await runUnderPolicy(
     community,

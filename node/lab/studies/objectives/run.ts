@@ -23,28 +23,30 @@ import { runStudy, type StudyOptions, type StudyResult } from '../market/run.ts'
 import { withPolicyFile } from '../policy.ts';
 
 /** Figures of one run, from metered flows. */
-export interface ObjectiveRun {
-  sharedWh: number;
-  tradedWh: number;
-  gridImportWh: number;
-  rushHoursWh: number;
-  membersSavingsNanoEur: number;
+export const RUN_FIGURES = [
   /** Bought from members / all bought. */
-  localShare: number;
-  /** Shared energy over the members' net imports. */
-  meteredLocalShare: number;
+  'localShare',
   /** PV used inside the community / PV generated; what is still stored at the end does not count. */
-  selfConsumptionShare: number;
+  'selfConsumptionShare',
   /** See `CommunityFlows.costNanoEur`. */
-  communityCostNanoEur: number;
-  participationShare: number;
-  peakWh: number;
-  suspensions: number;
-  bonusesNanoEur: number;
-  penaltiesNanoEur: number;
-  leviesNanoEur: number;
-  rewardsNanoEur: number;
-}
+  'communityCostNanoEur',
+  'participationShare',
+  'peakWh',
+  'suspensions',
+  'bonusesNanoEur',
+  'penaltiesNanoEur',
+  'sharedWh',
+  'membersSavingsNanoEur',
+  'gridImportWh',
+  'leviesNanoEur',
+  'rewardsNanoEur',
+  'tradedWh',
+  /** Shared energy over the members' net imports. */
+  'meteredLocalShare',
+  'rushHoursWh',
+] as const;
+
+export type ObjectiveRun = Record<(typeof RUN_FIGURES)[number], number>;
 
 /** Without an objective, the community's own applies. */
 export type PolicyTerms = PolicyChoice & Partial<StudyKnowledge> & { readonly pricing?: PricingName | null };

@@ -1,6 +1,7 @@
 /** A plan as tables and sentences, for the terminal and the report's appendix. */
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { sum } from '../../../platform/util/sums.ts';
+import { tableOf } from '../text-table.ts';
 import { annuityFactor, cents, roundTo, YEAR_DAYS } from './finance.ts';
 import { IDLE_BATTERY_NOTE } from './notes.ts';
 import { byCase } from './summary.ts';
@@ -32,16 +33,6 @@ function both<T>(cases: PlanCases<T> | null, text: (value: T) => string): string
   if (cases === null) return '-';
   const [netted, optimum] = [text(cases.netted), text(cases.optimum)];
   return netted === optimum ? netted : `${netted} to ${optimum}`;
-}
-
-type Column<Row> = readonly [title: string, cell: (row: Row) => string, isShown?: boolean];
-
-function tableOf<Row>(rows: readonly Row[], all: readonly Column<Row>[]): Table {
-  const columns = all.filter(([, , isShown = true]) => isShown);
-  return {
-    columns: columns.map(([title]) => title),
-    rows: rows.map((row) => columns.map(([, cell]) => cell(row))),
-  };
 }
 
 export const RANGE_NOTE =

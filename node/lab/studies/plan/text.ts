@@ -1,7 +1,6 @@
 /** A plan for the terminal. */
-import type { Table } from '../../../outputs/charts/spec.ts';
-import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { firstPageView } from '../report/first-page/view.ts';
+import { alignTable } from '../text-table.ts';
 import { buildFirstPage } from './page.ts';
 import type { Plan } from './plan.ts';
 import {
@@ -20,12 +19,6 @@ import {
 
 const MAX_LISTED_MEMBERS = 30;
 
-const lines = ({ columns, rows }: Table): string[] =>
-  tableLines(
-    columns.map((title, i) => (i === 0 ? title : `>${title}`)),
-    rows,
-  );
-
 export function planLines(plan: Plan): string[] {
   const { report } = plan;
   const { headline, assumptions } = firstPageView(buildFirstPage(plan), 'en');
@@ -40,16 +33,16 @@ export function planLines(plan: Plan): string[] {
       ? []
       : [
           `Against today${seasonal}:`,
-          ...lines(variantsTable(report)),
+          ...alignTable(variantsTable(report)),
           ...compared.flatMap((variant) => loserSentences(variant).map((text) => `${variant.name}: ${text}`)),
         ],
     sweep === null
       ? []
-      : [`Sizes${seasonal}:`, ...lines(sweepTable(sweep, today)), ...sweepSentences(sweep, currency)],
+      : [`Sizes${seasonal}:`, ...alignTable(sweepTable(sweep, today)), ...sweepSentences(sweep, currency)],
     [...(plan.options.length > 0 ? ['Today:'] : []), savingSentence(report, today), ...loserSentences(today)],
-    today.members.length > MAX_LISTED_MEMBERS ? [] : lines(membersTable(today)),
-    [...lines(costsTable(report)), ...costNotes(report)],
-    lines(energyTable(report)),
+    today.members.length > MAX_LISTED_MEMBERS ? [] : alignTable(membersTable(today)),
+    [...alignTable(costsTable(report)), ...costNotes(report)],
+    alignTable(energyTable(report)),
     ['Assumptions:', ...assumptions.items.map((item) => `  ${item}`)],
     [
       RANGE_NOTE,

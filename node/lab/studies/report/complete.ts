@@ -11,7 +11,7 @@ import { type ChartData, sumFlows } from '../../../outputs/reports/html/data.ts'
 import type { RunOutcome } from '../../../outputs/reports/outcome.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 import type { CompareDocument } from '../compare/table.ts';
-import type { ShownSavings } from '../savings/shown.ts';
+import { LATER_FIGURES, type ShownSavings } from '../savings/shown.ts';
 import type { KpiRow, KpiSaving, RunSummary, StudySummary } from './input.ts';
 
 /** The stored fields, and these values for the absent ones. */
@@ -65,13 +65,7 @@ function completeOutcome(stored: RunOutcome): RunOutcome {
 }
 
 function completeSavings(stored: ShownSavings): ShownSavings {
-  const row = markUnknown(
-    'ownDevicesGainNanoEur',
-    'storedDifferenceWh',
-    'storedDifferenceNanoEur',
-    'storedUncertaintyNanoEur',
-    'curtailedWh',
-  );
+  const row = markUnknown(...LATER_FIGURES);
 
   return {
     ...fill(stored, markUnknown('days', 'energy', 'nettedCostNanoEur')),

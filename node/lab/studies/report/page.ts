@@ -48,7 +48,7 @@ import { firstPageOf } from '../savings/first-page.ts';
 import type { ShownSavings } from '../savings/shown.ts';
 import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements.ts';
-import { paragraphs, reportDocument } from './first-page/html.ts';
+import { list, paragraphs, reportDocument } from './first-page/html.ts';
 import type { ReportInput } from './input.ts';
 import { keyFiguresHtml } from './key-figures.ts';
 import { createNamer, type NameOf, withNames } from './names.ts';
@@ -179,8 +179,7 @@ function compareTable(document: CompareDocument, data: ChartData): string {
     labelKpi(key, unit, data),
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
-  const notes = emptyNotes(document).map((note) => `<li>${escapeMarkup(note)}</li>`);
-  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>${REUSED_FLOWS_NOTE}</p><p>${GRID_ONLY_NOTE}</p><p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
+  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>${REUSED_FLOWS_NOTE}</p><p>${GRID_ONLY_NOTE}</p><p>Not available for some schemes:</p>${list(emptyNotes(document))}`;
 }
 
 function checksTable(input: ReportInput): string {

@@ -3,12 +3,15 @@ import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
 
 type WithUnknown<T, K extends keyof T> = Omit<T, K> & { [Key in K]: T[Key] | null };
 
-type LaterFigure =
-  | 'ownDevicesGainNanoEur'
-  | 'storedDifferenceWh'
-  | 'storedDifferenceNanoEur'
-  | 'storedUncertaintyNanoEur'
-  | 'curtailedWh';
+export const LATER_FIGURES = [
+  'ownDevicesGainNanoEur',
+  'storedDifferenceWh',
+  'storedDifferenceNanoEur',
+  'storedUncertaintyNanoEur',
+  'curtailedWh',
+] as const;
+
+type LaterFigure = (typeof LATER_FIGURES)[number];
 
 export type ShownRow = WithUnknown<SavingsRow, LaterFigure>;
 export type ShownMember = WithUnknown<MemberSavings, LaterFigure | 'nettedCostNanoEur'>;

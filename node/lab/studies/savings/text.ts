@@ -4,8 +4,9 @@ import { isWorseOff } from '../../../home/analytics/kpi/stores.ts';
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { eurText } from '../../../outputs/reports/chain/csv.ts';
 import { formatMoney, kwhText } from '../../../outputs/reports/format.ts';
-import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
+import { defineCsvTable } from '../csv-table.ts';
+import { alignTable, tableOf } from '../text-table.ts';
 import type { ShownMember, ShownRow, ShownSavings } from './shown.ts';
 import type { MemberSavings, SavingsReport } from './types.ts';
 
@@ -28,34 +29,23 @@ export function savingsTable({ members, total, currency }: ShownSavings): Table 
   const hasStores = isCent(total.storedDifferenceNanoEur);
   const saving = FIGURES.savingsWithStoresNanoEur.name;
 
-  const cells: Record<string, (row: ShownRow) => string> = {
-    [`stand-alone ${currency}`]: (row) => money(row.standAloneCostNanoEur),
-    [`community ${currency}`]: (row) => money(row.costNanoEur),
-    ...(total.incentiveNanoEur !== null && {
-      [`incentive ${currency}`]: (row: ShownRow) => money(row.incentiveNanoEur!),
-    }),
-    [`${hasStores ? FIGURES.membersSavingsNanoEur.name : saving} ${currency}`]: (row) =>
-      formatSaving(row.savingNanoEur),
-    ...(hasStores && {
-      [`${saving} ${currency}`]: (row: ShownRow) => formatSaving(String(sumWithStores(row))),
-    }),
-    ...(members.some((member) => isCent(member.ownDevicesGainNanoEur)) && {
-      [`own devices ${currency}`]: (row: ShownRow) => money(row.ownDevicesGainNanoEur!),
-    }),
-    'self-sufficiency': (row) => percent(row.selfSufficiency, row),
-    'received kWh': (row) => kwhText(row.receivedWh, { decimals: 1 }),
-    'supplied kWh': (row) => kwhText(row.suppliedWh, { decimals: 1 }),
-    ...(Boolean(total.curtailedWh) && {
-      'curtailed kWh': (row: ShownRow) => kwhText(row.curtailedWh!, { decimals: 1 }),
-    }),
-  };
-  return {
-    columns: ['member', ...Object.keys(cells)],
-    rows: [...members, { ...total, name: 'Total' }].map((row) => [
-      row.name,
-      ...Object.values(cells).map((cell) => cell(row)),
-    ]),
-  };
+  const hasOwnGain = members.some((member) => isCent(member.ownDevicesGainNanoEur));
+  const billSaving = hasStores ? FIGURES.membersSavingsNanoEur.name : saving;
+  const rows = [...members, { ...total, name: 'Total' }];
+
+  return tableOf(rows, [
+    ['member', (row) => row.name],
+    [`stand-alone ${currency}`, (row) => money(row.standAloneCostNanoEur)],
+    [`community ${currency}`, (row) => money(row.costNanoEur)],
+    [`incentive ${currency}`, (row) => money(row.incentiveNanoEur!), total.incentiveNanoEur !== null],
+    [`${billSaving} ${currency}`, (row) => formatSaving(row.savingNanoEur)],
+    [`${saving} ${currency}`, (row) => formatSaving(String(sumWithStores(row))), hasStores],
+    [`own devices ${currency}`, (row) => money(row.ownDevicesGainNanoEur!), hasOwnGain],
+    ['self-sufficiency', (row) => percent(row.selfSufficiency, row)],
+    ['received kWh', (row) => kwhText(row.receivedWh, { decimals: 1 })],
+    ['supplied kWh', (row) => kwhText(row.suppliedWh, { decimals: 1 })],
+    ['curtailed kWh', (row) => kwhText(row.curtailedWh!, { decimals: 1 }), Boolean(total.curtailedWh)],
+  ]);
 }
 
 /** The largest losses first; those that the energy left in a battery makes up for are named apart. */
@@ -206,41 +196,13 @@ const UNLISTED_LOSERS = 5;
 
 export function savingsLines(report: SavingsReport, { listMembers }: { listMembers: boolean }): string[] {
   const { columns, rows } = savingsTable(report);
-  const titles = columns.map((column, i) => (i === 0 ? column : `>${column}`));
   const cells = rows.map((row) => row.map(printable));
   const lines = [
-    ...tableLines(titles, listMembers ? cells : cells.slice(-1)),
+    ...alignTable({ columns, rows: listMembers ? cells : cells.slice(-1) }),
     ...savingsSentences(report, listMembers ? Infinity : UNLISTED_LOSERS).map(printable),
   ];
   return [savingsTitle(report), ...lines.map((line) => `  ${line}`)];
 }
-
-const SAVINGS_COLUMNS = [
-  'member',
-  'name',
-  'currency',
-  'stand_alone_cost',
-  'community_cost',
-  'saving',
-  'incentive',
-  'self_sufficiency',
-  'stand_alone_self_sufficiency',
-  'load_known',
-  'load_kwh',
-  'pv_kwh',
-  'received_kwh',
-  'supplied_kwh',
-  'uncontrolled_cost',
-  'own_devices_gain',
-  'stored_difference_kwh',
-  'curtailed_kwh',
-  'stored_difference_value',
-  'netted_cost',
-  'gain_over_netted',
-  'saving_with_stores',
-  'stored_value_uncertainty',
-  'loss',
-];
 
 /** The summary counts only the clear losses: an uncertain one is within the doubt about the stored energy's value. */
 function classifyLoss(row: MemberSavings): 'clear' | 'uncertain' | 'none' {
@@ -248,35 +210,43 @@ function classifyLoss(row: MemberSavings): 'clear' | 'uncertain' | 'none' {
   return sumWithStores(row) < 0n ? 'uncertain' : 'none';
 }
 
+const formatExact = (nanoEur: string | bigint | null): string | null =>
+  nanoEur === null ? null : eurText(BigInt(nanoEur));
+
+const SAVINGS = defineCsvTable<MemberSavings & { currency: string }>({
+  member: (row) => row.id,
+  name: (row) => row.name,
+  currency: (row) => row.currency,
+  stand_alone_cost: (row) => formatExact(row.standAloneCostNanoEur),
+  community_cost: (row) => formatExact(row.costNanoEur),
+  saving: (row) => formatExact(row.savingNanoEur),
+  incentive: (row) => formatExact(row.incentiveNanoEur),
+  self_sufficiency: (row) => row.selfSufficiency?.toFixed(4),
+  stand_alone_self_sufficiency: (row) => row.standAloneSelfSufficiency?.toFixed(4),
+  load_known: (row) => row.isLoadKnown,
+  load_kwh: (row) => (row.hasUnknownFlows ? null : kwhText(row.loadWh)),
+  pv_kwh: (row) => (row.hasUnknownFlows ? null : kwhText(row.pvWh)),
+  received_kwh: (row) => kwhText(row.receivedWh),
+  supplied_kwh: (row) => kwhText(row.suppliedWh),
+  uncontrolled_cost: (row) => formatExact(row.uncontrolledCostNanoEur),
+  own_devices_gain: (row) => formatExact(row.ownDevicesGainNanoEur),
+  stored_difference_kwh: (row) => kwhText(row.storedDifferenceWh),
+  curtailed_kwh: (row) => kwhText(row.curtailedWh),
+  stored_difference_value: (row) => formatExact(row.storedDifferenceNanoEur),
+  netted_cost: (row) => formatExact(row.nettedCostNanoEur),
+  gain_over_netted: (row) => formatExact(computeGainOverNetted(row)),
+  saving_with_stores: (row) => formatExact(sumWithStores(row)),
+  stored_value_uncertainty: (row) => formatExact(row.storedUncertaintyNanoEur),
+  loss: classifyLoss,
+});
+
 /** Contents by file name. */
 export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport): Record<string, string> {
-  const rows = members.map((row) => [
-    row.id,
-    row.name,
-    currency,
-    ...[row.standAloneCostNanoEur, row.costNanoEur, row.savingNanoEur, row.incentiveNanoEur].map((amount) =>
-      amount === null ? null : eurText(BigInt(amount)),
-    ),
-    ...[row.selfSufficiency, row.standAloneSelfSufficiency].map((share) => share?.toFixed(4) ?? null),
-    row.isLoadKnown,
-    ...[row.loadWh, row.pvWh].map((wh) => (row.hasUnknownFlows ? null : kwhText(wh))),
-    ...[row.receivedWh, row.suppliedWh].map((wh) => kwhText(wh)),
-    ...[row.uncontrolledCostNanoEur, row.ownDevicesGainNanoEur].map((amount) => eurText(BigInt(amount))),
-    kwhText(row.storedDifferenceWh),
-    kwhText(row.curtailedWh),
-    eurText(BigInt(row.storedDifferenceNanoEur)),
-    ...[row.nettedCostNanoEur, computeGainOverNetted(row)].map((amount) =>
-      amount === null ? null : eurText(BigInt(amount)),
-    ),
-    eurText(sumWithStores(row)),
-    eurText(BigInt(row.storedUncertaintyNanoEur)),
-    classifyLoss(row),
-  ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
     byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),
   );
   return {
-    'savings.csv': csvText(SAVINGS_COLUMNS, rows),
+    'savings.csv': SAVINGS.formatFile(members.map((member) => ({ ...member, currency }))),
     'shared_energy.csv': csvText(['month', 'hour', 'shared_kwh'], shared),
   };
 }
