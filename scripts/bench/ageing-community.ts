@@ -45,17 +45,26 @@ export function foundCommunity(members: number): Founding {
     tariff: { buyPerKwh: 0.3, feedInPerKwh: 0.1 },
     members: Array.from({ length: members }, (_, member) => ({ name: `Home ${member}` })),
   });
+  return foundFromFile(file, seedsOf, { timeMs: START_MS - HOUR_MS, calendarStartMs: START_MS });
+}
+
+/** Founds a community as `genesis build` does by default. Its first members mine, and hold the authorities' keys. */
+export function foundFromFile(
+  file: CommunityFile,
+  deriveSeeds: (member: number) => Parameters<typeof signRequest>[1],
+  times: { timeMs: number; calendarStartMs: number },
+): Founding {
   const terms = Terms.parse(file);
   const requests = file.members.map(({ name }, member) =>
     signRequest(
       { name, terms, home: founderHome(file, member), mines: member < MINERS, address: null },
-      seedsOf(member),
+      deriveSeeds(member),
     ),
   );
+
   return deriveFounding(requests, {
     protocol: PROTOCOL_VERSION,
-    timeMs: START_MS - HOUR_MS,
-    calendarStartMs: START_MS,
+    ...times,
     rehearsal: null,
     sealedOrders: false,
     regulators: [0, 1, 2],

@@ -1,9 +1,10 @@
 /** Node processes on a generated chain. They belong to members, but neither trade nor mine. */
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
-import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { NodeConfig, type NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedsOf } from './ageing-community.ts';
@@ -34,19 +35,23 @@ export interface Settings {
   chain?: object;
 }
 
+/** Writes the folder of a node. By default it has a random peer key, and no other keys. */
+export function writeFolder(
+  root: string,
+  genesis: string,
+  settings: object,
+  given: Partial<NodeKeys> = {},
+): void {
+  const defaults = { roles: [], rpc: { port: 0 }, mining: {}, feeds: {}, log: {} };
+  const peer = randomBytes(32).toString('hex');
+  const keys = { peer, account: null, meter: null, oracle: null, regulator: null, ...given };
+  writeNodeFolder(root, { genesis, config: NodeConfig.parse({ ...defaults, ...settings }), keys });
+}
+
 export function createFolder(root: string, genesis: string, { seeds = [], ...settings }: Settings): void {
-  const config = NodeConfig.parse({
-    name: `home-${settings.member}`,
-    roles: [],
-    p2p: { port: 0, seeds },
-    rpc: { port: 0 },
-    mining: { enabled: false },
-    feeds: {},
-    log: {},
-    ...settings,
-  });
-  const keys = { ...seedsOf(settings.member), meter: null, oracle: null, regulator: null };
-  writeNodeFolder(root, { genesis, config, keys });
+  const { peer, account } = seedsOf(settings.member);
+  const idle = { name: `home-${settings.member}`, p2p: { port: 0, seeds }, mining: { enabled: false } };
+  writeFolder(root, genesis, { ...idle, ...settings }, { peer, account });
 }
 
 async function hasReached(client: Running['client'], height: number): Promise<boolean> {

@@ -1,13 +1,10 @@
 /** Real nodes on a chain of N blocks against one of 10,000. Generated chains are kept for later runs. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { BLOCKS_PER_DAY, STEPS_PER_DAY } from './ageing-community.ts';
 import { createFolder, type Running, type Settings, type Target, withNode } from './ageing-node.ts';
 import { bytesIn } from './catch-up.ts';
-import { type Benchmark, median, round } from './interface.ts';
+import { type Benchmark, compare, median, withScratch } from './interface.ts';
 import { rssMbOf } from './process.ts';
 
 const MEMBERS = 30;
@@ -59,14 +56,11 @@ async function prepare(node: string, dist: string, height: number): Promise<Subj
 }
 
 /** Runs a new node whose only peer is the subject's node. */
-async function withFollower(subject: Subject, settings: Settings, use: (target: Target) => Promise<number>) {
-  const root = mkdtempSync(join(tmpdir(), 'wattmesh-bench-ageing-'));
-  try {
+function withFollower(subject: Subject, settings: Settings, use: (target: Target) => Promise<number>) {
+  return withScratch((root) => {
     createFolder(root, subject.genesis, settings);
-    return await use({ ...subject, root });
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+    return use({ ...subject, root });
+  });
 }
 
 /** Measured after a restart, as for the full node: a long sync leaves garbage unrelated to the chain's age. */
@@ -131,11 +125,7 @@ export async function benchAgeing(options: {
   return rows.map((name) => {
     const of = ({ samples }: Subject) =>
       median(samples.filter(({ row }) => row === name).map(({ value }) => value));
-    const yardstick = {
-      name: `a chain of ${YOUNG_BLOCKS} blocks`,
-      value: round(of(young)),
-      unit: UNITS[name],
-    };
-    return { name, value: round(of(old)), unit: UNITS[name], yardstick, ratio: round(of(old) / of(young)) };
+    const yardstick = { name: `a chain of ${YOUNG_BLOCKS} blocks`, value: of(young), unit: UNITS[name] };
+    return compare({ name, value: of(old), unit: UNITS[name], yardstick });
   });
 }

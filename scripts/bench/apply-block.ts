@@ -7,7 +7,7 @@ import { PROTOCOL_VERSION, type Transaction, Transactions } from '../../node/cha
 import { createSimCommunity } from '../../node/lab/simulation/engine/community.ts';
 import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { assert } from '../../node/platform/util/errors.ts';
-import { type Benchmark, collectGarbage, cpuTimeMs, median, round } from './interface.ts';
+import { type Benchmark, collectGarbage, compare, cpuTimeMs, median, round } from './interface.ts';
 
 const ACCOUNTS = 1000;
 const TRANSACTIONS = 500;
@@ -92,17 +92,12 @@ export function benchApplyBlock(): Benchmark[] {
   // Compare per round: the machine's speed drifts, but adjacent measurements drift together.
   const extraRatio = median(extra.map((ms, i) => ms / verifications[i]!));
   return [
-    {
+    compare({
       name: 'apply-block-known',
-      value: round(median(known)),
+      value: median(known),
       unit: `CPU ms per block of ${TRANSACTIONS}, ${ACCOUNTS} accounts`,
-      yardstick: {
-        name: 'hashing the ids of its transactions',
-        value: round(median(hashes)),
-        unit: 'CPU ms',
-      },
-      ratio: round(median(known) / median(hashes)),
-    },
+      yardstick: { name: 'hashing the ids of its transactions', value: median(hashes), unit: 'CPU ms' },
+    }),
     {
       name: 'apply-block-unknown',
       value: round(median(extra)),

@@ -1,11 +1,10 @@
 /** Closing a month of 200 members at 15-minute steps, PDFs included, compared with parsing its input files. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProfileReader } from '../../node/inputs/meter-exports/reader.ts';
 import { assert } from '../../node/platform/util/errors.ts';
 import { QUARTER_MS } from '../../node/platform/util/time.ts';
-import { type Benchmark, cpuTimeMs, round } from './interface.ts';
+import { type Benchmark, compare, cpuTimeMs, withScratch } from './interface.ts';
 import { usageOf } from './usage.ts';
 
 const MEMBERS = 200;
@@ -58,9 +57,8 @@ function readingSeconds(folder: string): number {
   return (cpuTimeMs() - startMs) / 1000;
 }
 
-export function benchBilling(wattmesh: string): Benchmark[] {
-  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-billing-'));
-  try {
+export function benchBilling(wattmesh: string): Promise<Benchmark[]> {
+  return withScratch((dir) => {
     const [community, downloads] = [writeCommunity(dir), join(dir, 'downloads')];
     const reading = readingSeconds(downloads);
     const close = [
@@ -77,22 +75,18 @@ export function benchBilling(wattmesh: string): Benchmark[] {
     const pdfs = readdirSync(join(dir, 'billing/2025-05')).filter((name) => name.endsWith('.pdf'));
     assert(pdfs.length === MEMBERS, 'every member must get a PDF');
     return [
-      {
+      compare({
         name: 'billing-close',
-        value: round(seconds),
+        value: seconds,
         unit: `CPU s for a month of ${MEMBERS} members at 15 minutes`,
-        yardstick: { name: 'reading its files', value: round(reading), unit: 'CPU s' },
-        ratio: round(seconds / reading),
-      },
-      {
+        yardstick: { name: 'reading its files', value: reading, unit: 'CPU s' },
+      }),
+      compare({
         name: 'billing-memory',
-        value: round(peakMb),
+        value: peakMb,
         unit: 'MB peak RSS',
         yardstick: { name: 'limit', value: 500, unit: 'MB' },
-        ratio: round(peakMb / 500),
-      },
+      }),
     ];
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  });
 }

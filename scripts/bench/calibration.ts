@@ -11,16 +11,19 @@ export interface Calibration {
   library: string;
 }
 
-export function calibrate(): Calibration {
-  const { name: library, verifier } = loadVerifier();
+/** Times the verification of one valid signature, as the mean of `count` checks. */
+export function timeSignatureCheck(count: number, messageBytes = 32): { wallMs: number; cpuMs: number } {
+  const { verifier } = loadVerifier();
   const signer = signerFromSeed(new Uint8Array(32).fill(1));
-  const message = new Uint8Array(32);
+  const message = new Uint8Array(messageBytes);
   const signature = signer.sign(message);
 
-  const rates = Array.from({ length: ROUNDS }, () => {
-    const startMs = cpuTimeMs();
-    for (let i = 0; i < CHECKS_PER_ROUND; i++) verifier.verify(signer.publicKey, message, signature);
-    return (1000 * CHECKS_PER_ROUND) / (cpuTimeMs() - startMs);
-  });
-  return { signatureChecksPerSecond: Math.round(median(rates)), library };
+  const from = { wallMs: performance.now(), cpuMs: cpuTimeMs() };
+  for (let i = 0; i < count; i++) verifier.verify(signer.publicKey, message, signature);
+  return { wallMs: (performance.now() - from.wallMs) / count, cpuMs: (cpuTimeMs() - from.cpuMs) / count };
+}
+
+export function calibrate(): Calibration {
+  const rates = Array.from({ length: ROUNDS }, () => 1000 / timeSignatureCheck(CHECKS_PER_ROUND).cpuMs);
+  return { signatureChecksPerSecond: Math.round(median(rates)), library: loadVerifier().name };
 }

@@ -1,21 +1,17 @@
 /** Measures a real node's initial sync of a long chain, and its restart afterwards. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
-import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
-import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { compactRange, openDb } from '../../node/platform/storage/level-walk.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { BLOCKS_PER_DAY, createSigners, MINERS } from './ageing-community.ts';
-import { createFolder } from './ageing-node.ts';
-import { type Benchmark, cpuTimeMs, round } from './interface.ts';
+import { createFolder, writeFolder } from './ageing-node.ts';
+import { timeSignatureCheck } from './calibration.ts';
+import { type Benchmark, compare, round, withScratch } from './interface.ts';
 import { type LongChain, longChain } from './long-chain.ts';
 import { type Peers, startPeers } from './peers.ts';
 import { cpuMsOf } from './process.ts';
@@ -39,20 +35,9 @@ function prepare(
   root: string,
   given: { genesis: string; seeds: readonly string[]; start: 'genesis' | 'snapshot' },
 ): void {
-  const config = NodeConfig.parse({
-    name: 'new',
-    roles: [],
-    member: null,
-    p2p: { port: 0, seeds: given.seeds, targetPeers: Math.max(1, given.seeds.length) },
-    rpc: { port: 0 },
-    mining: {},
-    chain: { start: given.start, keepBlocks: null },
-    feeds: {},
-    log: {},
-  });
-  const keys = { peer: toHex(crypto.getRandomValues(new Uint8Array(32))) };
-  const none = { account: null, meter: null, oracle: null, regulator: null };
-  writeNodeFolder(root, { genesis: readFileSync(given.genesis, 'utf8'), config, keys: { ...keys, ...none } });
+  const p2p = { port: 0, seeds: given.seeds, targetPeers: Math.max(1, given.seeds.length) };
+  const chain = { start: given.start, keepBlocks: null };
+  writeFolder(root, readFileSync(given.genesis, 'utf8'), { name: 'new', member: null, p2p, chain });
 }
 
 /** Runs the node until it reaches the height. Returns the time spent since process start. */
@@ -106,19 +91,11 @@ async function compactStore(folder: string): Promise<void> {
 async function timeSignatures(peers: Peers): Promise<{ name: string; spent: Spent }> {
   const count = await peers.signatures();
 
-  const signer = signerFromSeed(new Uint8Array(32).fill(1));
-  const message = new Uint8Array(32).fill(2);
-  const signature = signer.sign(message);
-  const { verifier } = loadVerifier();
-  const sample = 5000;
-  const from = { wallMs: performance.now(), cpuMs: cpuTimeMs() };
-  for (let i = 0; i < sample; i++) verifier.verify(signer.publicKey, message, signature);
-
-  const spent = {
-    wallMs: ((performance.now() - from.wallMs) / sample) * count,
-    cpuMs: ((cpuTimeMs() - from.cpuMs) / sample) * count,
+  const { wallMs, cpuMs } = timeSignatureCheck(5000);
+  return {
+    name: `verifying its ${count} signatures`,
+    spent: { wallMs: wallMs * count, cpuMs: cpuMs * count },
   };
-  return { name: `verifying its ${count} signatures`, spent };
 }
 
 export async function benchCatchUp(
@@ -142,15 +119,11 @@ export async function benchCatchUp(
 }
 
 /** Serves a chain from ten peers while `use` runs. */
-async function withPeers<T>(node: string, long: LongChain, use: (setup: Setup) => Promise<T>): Promise<T> {
-  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-sync-'));
-  const peers = await startPeers(long, dir);
-  try {
-    return await use({ node, dir, genesis: long.genesis, peers });
-  } finally {
-    await peers.stop();
-    rmSync(dir, { recursive: true, force: true });
-  }
+function withPeers<T>(node: string, long: LongChain, use: (setup: Setup) => Promise<T>): Promise<T> {
+  return withScratch(async (dir) => {
+    const peers = await startPeers(long, dir);
+    return use({ node, dir, genesis: long.genesis, peers }).finally(peers.stop);
+  });
 }
 
 interface Setup {
@@ -246,15 +219,10 @@ function timed(
   yardstick: { name: string; spent: Spent },
 ): Benchmark {
   const unit = ({ cpuMs }: Spent) => `s with ${round(cpuMs / 1000)} s of CPU time`;
-  return {
+  return compare({
     name,
-    value: round(spent.wallMs / 1000),
+    value: spent.wallMs / 1000,
     unit: `${unit(spent)}: ${what}`,
-    yardstick: {
-      name: yardstick.name,
-      value: round(yardstick.spent.wallMs / 1000),
-      unit: unit(yardstick.spent),
-    },
-    ratio: round(spent.wallMs / yardstick.spent.wallMs),
-  };
+    yardstick: { name: yardstick.name, value: yardstick.spent.wallMs / 1000, unit: unit(yardstick.spent) },
+  });
 }

@@ -2,7 +2,7 @@ import { limitKey } from '../../node/chain/market/clearing/curves.ts';
 import type { Book, ZoneTariff } from '../../node/chain/market/clearing/interface.ts';
 import { clearKda } from '../../node/chain/market/clearing/kda.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
-import type { Benchmark } from './interface.ts';
+import { type Benchmark, median } from './interface.ts';
 
 const ORDERS = 100_000;
 const ZONES = 8;
@@ -38,9 +38,7 @@ function ordersPerCpuSecond(run: () => void, cpuTimeMs: () => number): number {
     run();
     if (round >= WARM_UP_ROUNDS) spentMs.push(cpuTimeMs() - before);
   }
-  spentMs.sort((a, b) => a - b);
-  const medianMs = spentMs[Math.floor(ROUNDS / 2)]!;
-  return Math.round((ORDERS * 1_000) / medianMs);
+  return Math.round((ORDERS * 1_000) / median(spentMs));
 }
 
 /** Clears a seeded book of 100 000 orders in 8 zones; the clock gives CPU milliseconds of this process. */

@@ -2,10 +2,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
-import { type Benchmark, round } from './interface.ts';
-import { type BenchNode, withTestnet } from './testnet.ts';
+import { type Benchmark, compare, round } from './interface.ts';
+import type { BenchNode } from './testnet.ts';
 
 const MEASURE_MS = 40_000;
 const POLL_MS = 100;
@@ -17,8 +18,7 @@ function propagation(nodes: readonly BenchNode[], fromMs: number): number[] {
     for (const line of createLineReader(dataFolder(dataDir).log).read()) {
       const { timeMs, fields } = parseLogLine(name, line);
       if (fields.event !== 'tip' || timeMs < fromMs) continue;
-      const hash = String(fields.hash);
-      seen.set(hash, [...(seen.get(hash) ?? []), timeMs]);
+      getOrInsert(seen, String(fields.hash), () => []).push(timeMs);
     }
   }
   return [...seen.values()].flatMap((times) => {
@@ -48,46 +48,30 @@ async function waits(url: string): Promise<number[]> {
   return times;
 }
 
-async function meanSpacingMs(url: string): Promise<number> {
-  return (await clientOf({ url, timeoutMs: 60_000 }).call('chain_getInfo')).meanBlockMs ?? Number.NaN;
-}
-
 /** Measures block and transaction propagation across the nodes. */
-async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> {
+export async function measureTravel(nodes: readonly BenchNode[]): Promise<Benchmark[]> {
   const fromMs = Date.now();
   const waited = await waits(nodes[0]!.rpc);
   const delays = propagation(nodes, fromMs);
-  const spacing = {
-    name: 'mean time between blocks',
-    value: round(await meanSpacingMs(nodes[0]!.rpc)),
-    unit: 'ms',
-  };
+  const { meanBlockMs } = await clientOf({ url: nodes[0]!.rpc, timeoutMs: 60_000 }).call('chain_getInfo');
+  const spacing = { name: 'mean time between blocks', value: round(meanBlockMs ?? Number.NaN), unit: 'ms' };
   const [p50, p99, wait] = [
     nearestRankQuantile(delays, 0.5),
     nearestRankQuantile(delays, 0.99),
     nearestRankQuantile(waited, 0.5),
   ];
   return [
-    {
+    compare({
       name: `propagation-${nodes.length}`,
-      value: round(p99),
+      value: p99,
       unit: `ms block propagation, p99 of ${delays.length}; p50 ${round(p50)}`,
       yardstick: spacing,
-      ratio: round(p99 / spacing.value),
-    },
-    {
+    }),
+    compare({
       name: `inclusion-${nodes.length}`,
-      value: round(wait),
+      value: wait,
       unit: `ms from a node's mempool into a block, p50 of ${waited.length}; p99 ${round(nearestRankQuantile(waited, 0.99))}`,
       yardstick: spacing,
-      ratio: round(wait / spacing.value),
-    },
+    }),
   ];
-}
-
-export async function benchCommunity(
-  wattmesh: string,
-  wanted: (...names: string[]) => boolean,
-): Promise<Benchmark[]> {
-  return wanted('propagation-12', 'inclusion-12') ? withTestnet(wattmesh, measureTravel) : [];
 }

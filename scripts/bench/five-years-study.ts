@@ -6,11 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StateStore } from '../../node/chain/protocol/state-interface.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
-import { PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
-import { Terms } from '../../node/daemon/setup/founding/documents.ts';
-import { deriveFounding } from '../../node/daemon/setup/founding/genesis.ts';
-import { founderHome } from '../../node/daemon/setup/founding/request.ts';
-import { signRequest } from '../../node/daemon/setup/founding/signatures.ts';
 import { loadCommunity } from '../../node/inputs/community/file/load.ts';
 import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
 import { readCommunityFile } from '../../node/inputs/community/file/read.ts';
@@ -20,10 +15,10 @@ import { runStudy } from '../../node/lab/studies/market/run.ts';
 import { BLOCKS_BEFORE } from '../../node/lab/studies/market/runner.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
+import { foundFromFile } from './ageing-community.ts';
 import { createLedgerWatch, moneyProblems, type Period } from './five-years-ledger.ts';
 import { createOperator, stepOfDay } from './five-years-operator.ts';
 
-const MINERS = 10;
 const SEED = '42';
 
 export interface YearsOptions {
@@ -71,29 +66,17 @@ function withStudyWindows(genesis: Genesis): Genesis {
 
 /** The genesis that `genesis build` creates from the file with default options. */
 function foundedGenesis({ plan: { file, startMs } }: LoadedCommunity): Genesis {
-  const terms = Terms.parse(file);
-  const requests = file.members.map(({ name }, member) => {
+  const deriveSeeds = (member: number) => {
+    const { name } = file.members[member]!;
     const seed = (purpose: string) => createHash('sha256').update(`${name} ${purpose}`).digest('hex');
-    return signRequest(
-      { name, terms, home: founderHome(file, member), mines: member < MINERS, address: null },
-      {
-        account: seed('account'),
-        meter: seed('meter'),
-        oracle: seed('oracle'),
-        regulator: seed('regulator'),
-      },
-    );
-  });
-  return deriveFounding(requests, {
-    protocol: PROTOCOL_VERSION,
-    timeMs: startMs - DAY_MS,
-    calendarStartMs: startMs,
-    rehearsal: null,
-    sealedOrders: false,
-    regulators: [0, 1, 2],
-    regulatorThreshold: 2,
-    oracles: [3, 4, 5],
-  }).genesis;
+    return {
+      account: seed('account'),
+      meter: seed('meter'),
+      oracle: seed('oracle'),
+      regulator: seed('regulator'),
+    };
+  };
+  return foundFromFile(file, deriveSeeds, { timeMs: startMs - DAY_MS, calendarStartMs: startMs }).genesis;
 }
 
 /** Refusals, substituted readings and full lists. */

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
@@ -30,4 +33,20 @@ export function median(values: readonly number[]): number {
 
 export function round(value: number, digits = 3): number {
   return Number(value.toPrecision(digits + 1));
+}
+
+/** Rounds a measurement and its baseline, and adds their ratio. */
+export function compare({ name, value, unit, yardstick }: Omit<Benchmark, 'ratio'>): Benchmark {
+  const rounded = { ...yardstick, value: round(yardstick.value) };
+  return { name, value: round(value), unit, yardstick: rounded, ratio: round(value / yardstick.value) };
+}
+
+/** Runs `use` in a temporary folder, and then deletes the folder. */
+export async function withScratch<T>(use: (dir: string) => T | Promise<T>): Promise<T> {
+  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-'));
+  try {
+    return await use(dir);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
 }

@@ -9,15 +9,16 @@ import { benchBilling } from './billing.ts';
 import { calibrate } from './calibration.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
-import { benchCommunity } from './community.ts';
+import { measureTravel } from './community.ts';
 import { benchFiveYears } from './five-years.ts';
 import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
-import { benchMetering } from './metering.ts';
+import { benchGateway, benchLatency } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
 import { benchRpc } from './rpc.ts';
 import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
+import { withTestnet } from './testnet.ts';
 import { benchThroughput } from './throughput.ts';
 import { benchYear } from './year.ts';
 
@@ -91,19 +92,18 @@ export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist
   };
   const hasher = await installHasher();
   if (options.only === 'five-years') return benchFiveYears({ ...options, ...options.years });
-  if (wanted('miner-hash-rate')) {
-    const { name, value, unit, yardstick, ratio } = await benchHashRate();
-    report({ name, value: round(value), unit, yardstick, ratio: round(ratio) });
-  }
+  if (wanted('miner-hash-rate')) report(await benchHashRate());
   if (wanted('clearing-100k')) report(benchClearing(cpuTimeMs));
   if (wanted('apply-block-known', 'apply-block-unknown')) report(...benchApplyBlock());
-  report(...(await benchMetering(options.gateway, wanted)));
+  if (wanted('metering-throughput')) report(await benchGateway(options.gateway));
+  if (wanted('metering-latency')) report(await benchLatency());
   report(...(await benchCatchUp(options, wanted)));
-  if (wanted('market-year', 'study-memory')) report(...benchYear(options.wattmesh));
-  if (wanted('billing-close', 'billing-memory')) report(...benchBilling(options.wattmesh));
+  if (wanted('market-year', 'study-memory')) report(...(await benchYear(options.wattmesh)));
+  if (wanted('billing-close', 'billing-memory')) report(...(await benchBilling(options.wattmesh)));
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));
-  report(...(await benchCommunity(options.wattmesh, wanted)));
+  if (wanted('propagation-12', 'inclusion-12'))
+    report(...(await withTestnet(options.wattmesh, measureTravel)));
   report(...(await benchRpc(options, wanted)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));

@@ -18,7 +18,7 @@ import { createGateway } from '../../node/home/metering/gateway.ts';
 import { createMeterPublisher } from '../../node/home/metering/publisher.ts';
 import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/home/metering/testing/helpers.ts';
 import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
-import { type Benchmark, round } from './interface.ts';
+import { type Benchmark, compare, round } from './interface.ts';
 
 const LOAD_METERS = 8;
 const WARM_UP_MS = 3000;
@@ -97,7 +97,8 @@ async function singleWritesPerSecond(dir: string): Promise<number> {
   return SINGLE_WRITES / seconds;
 }
 
-async function benchThroughput(gateway: string): Promise<Benchmark> {
+/** `gateway`: the bundle of node/home/metering/testing/gateway-child.ts. */
+export async function benchGateway(gateway: string): Promise<Benchmark> {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-metering-'));
   const meters = namesOf(LOAD_METERS);
   const port = 20_000 + Math.floor(Math.random() * 20_000);
@@ -175,7 +176,7 @@ async function startServer(dir: string, meters: readonly string[]) {
   };
 }
 
-async function benchLatency(): Promise<Benchmark> {
+export async function benchLatency(): Promise<Benchmark> {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-metering-'));
   const meters = namesOf(LATENCY_METERS);
   const node = await startServer(dir, meters);
@@ -213,29 +214,16 @@ async function benchLatency(): Promise<Benchmark> {
     if (latencies.length !== total) throw new Error(`${total - latencies.length} readings did not arrive`);
     const p99 = nearestRankQuantile(latencies, 0.99);
     const syncP99 = nearestRankQuantile(node.store.syncMs(), 0.99);
-    return {
+    return compare({
       name: 'metering-latency',
-      value: round(p99),
+      value: p99,
       unit: `ms from meter to RPC subscriber, p99 of ${total} at ${PER_SECOND}/s (median ${round(nearestRankQuantile(latencies, 0.5))}, longest ${round(Math.max(...latencies))})`,
-      yardstick: {
-        name: "p99 of the disk's syncs in this run + 30 ms",
-        value: round(syncP99 + 30),
-        unit: 'ms',
-      },
-      ratio: round(p99 / (syncP99 + 30)),
-    };
+      yardstick: { name: "p99 of the disk's syncs in this run + 30 ms", value: syncP99 + 30, unit: 'ms' },
+    });
   } finally {
     for (const publisher of publishers) await publisher.close();
     client.close();
     await node.stop();
     rmSync(dir, { recursive: true, force: true });
   }
-}
-
-/** `gateway`: the bundle of node/home/metering/testing/gateway-child.ts. */
-export async function benchMetering(gateway: string, wants: (name: string) => boolean): Promise<Benchmark[]> {
-  const found: Benchmark[] = [];
-  if (wants('metering-throughput')) found.push(await benchThroughput(gateway));
-  if (wants('metering-latency')) found.push(await benchLatency());
-  return found;
 }

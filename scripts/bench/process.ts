@@ -1,10 +1,10 @@
 /** Measures a node process: startup CPU time, memory, and the CPU share of a demo testnet. */
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Benchmark, median, round } from './interface.ts';
+import { type Benchmark, compare, median, withScratch } from './interface.ts';
 import { withTestnet } from './testnet.ts';
 
 const STARTS = 5;
@@ -25,12 +25,13 @@ export function rssMbOf(pid: number): number {
   return Number(/VmRSS:\s+(\d+) kB/.exec(status)![1]) / 1024;
 }
 
-async function cpuToListening(root: string, args: readonly string[], isUp: () => boolean): Promise<number> {
+/** CPU ms that a new process uses until it writes the file `mark`. */
+async function cpuToListening(args: readonly string[], mark: string): Promise<number> {
   const child = spawn(process.execPath, [...args], { stdio: 'ignore' });
   const ended = new Promise((resolve) => child.once('exit', resolve));
   try {
     const limit = performance.now() + START_LIMIT_MS;
-    while (!isUp()) {
+    while (!existsSync(mark)) {
       if (performance.now() > limit || child.exitCode !== null) throw new Error('the process did not start');
       await delay(2);
     }
@@ -38,41 +39,36 @@ async function cpuToListening(root: string, args: readonly string[], isUp: () =>
   } finally {
     child.kill('SIGTERM');
     await ended;
-    rmSync(root, { recursive: true, force: true });
   }
 }
 
-async function startOnce(wattmesh: string, node: string): Promise<number> {
-  const root = mkdtempSync(join(tmpdir(), 'wattmesh-bench-'));
+async function startOnce(wattmesh: string, node: string, root: string): Promise<number> {
   execFileSync(process.execPath, [wattmesh, 'init', '--preset', 'demo', '--data-dir', root], {
     stdio: 'ignore',
   });
-  const running = join(root, 'running.json');
-  return cpuToListening(root, [node, 'start', '--data-dir', root], () => existsSync(running));
+  return cpuToListening([node, 'start', '--data-dir', root], join(root, 'running.json'));
 }
 
 /** Baseline: an empty Node.js process that listens on a port. */
-async function startEmpty(): Promise<number> {
-  const root = mkdtempSync(join(tmpdir(), 'wattmesh-bench-'));
+async function startEmpty(root: string): Promise<number> {
   const mark = join(root, 'up');
   const program = `require('http').createServer().listen(0,'127.0.0.1',()=>require('fs').writeFileSync(${JSON.stringify(mark)},''))`;
-  return cpuToListening(root, ['-e', program], () => existsSync(mark));
+  return cpuToListening(['-e', program], mark);
 }
 
 export async function benchProcessStart(wattmesh: string, node: string): Promise<Benchmark> {
   const starts: number[] = [];
   const empty: number[] = [];
   for (let i = 0; i < STARTS; i++) {
-    starts.push(await startOnce(wattmesh, node));
-    empty.push(await startEmpty());
+    starts.push(await withScratch((root) => startOnce(wattmesh, node, root)));
+    empty.push(await withScratch(startEmpty));
   }
-  return {
+  return compare({
     name: 'process-start',
-    value: round(median(starts)),
+    value: median(starts),
     unit: `CPU ms to listening, median of ${STARTS}, Node ${process.versions.node}`,
-    yardstick: { name: 'an empty process that listens', value: round(median(empty)), unit: 'CPU ms' },
-    ratio: round(median(starts) / median(empty)),
-  };
+    yardstick: { name: 'an empty process that listens', value: median(empty), unit: 'CPU ms' },
+  });
 }
 
 /** A demo testnet of real processes: memory of its largest node, and its share of two cores. */
@@ -84,24 +80,22 @@ export async function benchDemo(wattmesh: string): Promise<Benchmark[]> {
     const coresBusy = (cpu() - from.cpuMs) / (performance.now() - from.wallMs);
     const largest = Math.max(...nodes.map(({ pid }) => rssMbOf(pid)));
     return [
-      {
+      compare({
         name: 'process-rss',
-        value: round(largest),
+        value: largest,
         unit: `MB, the largest of ${nodes.length} nodes`,
-        yardstick: { name: 'this empty Node process at its start', value: round(emptyRssMb()), unit: 'MB' },
-        ratio: round(largest / emptyRssMb()),
-      },
-      {
+        yardstick: { name: 'this empty Node process at its start', value: emptyRssMb(), unit: 'MB' },
+      }),
+      compare({
         name: 'demo-cpu',
-        value: round((100 * coresBusy) / 2),
+        value: (100 * coresBusy) / 2,
         unit: `% of two cores, ${nodes.length} nodes once up`,
         yardstick: {
           name: 'all cores of this machine',
           value: 50 * availableParallelism(),
           unit: '% of two cores',
         },
-        ratio: round(coresBusy / availableParallelism()),
-      },
+      }),
     ];
   });
 }

@@ -6,7 +6,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { BLOCKS_PER_DAY, STEPS_PER_DAY } from './ageing-community.ts';
 import { withNode } from './ageing-node.ts';
-import { type Benchmark, round } from './interface.ts';
+import { type Benchmark, compare } from './interface.ts';
 import { sendLoad } from './load.ts';
 import { cpuMsOf } from './process.ts';
 
@@ -147,13 +147,12 @@ async function measureWorkload(node: Node, workload: Workload): Promise<Benchmar
   );
 
   const unit = 'calls per CPU second';
-  return {
+  return compare({
     name: workload.name,
-    value: round(rate!),
+    value: rate!,
     unit: `${unit}: ${workload.description}; responses of ${Buffer.byteLength(answer)} bytes`,
-    yardstick: { name: 'a bare Node.js HTTP server with the same answer', value: round(bareRate!), unit },
-    ratio: round(rate! / bareRate!),
-  };
+    yardstick: { name: 'a bare Node.js HTTP server with the same answer', value: bareRate!, unit },
+  });
 }
 
 export async function benchRpc(

@@ -9,9 +9,7 @@ import {
 import { AGGREGATOR } from '../../node/chain/protocol/accounts.ts';
 import { METERINGS } from '../../node/chain/protocol/receipts.ts';
 import type { SettledStep } from '../../node/home/analytics/kpi/settled-step.ts';
-
-export const sumBy = <T>(items: readonly T[], value: (item: T) => number): number =>
-  items.reduce((sum, item) => sum + value(item), 0);
+import { sumBy } from '../../node/platform/util/sums.ts';
 
 export type Tally = ReturnType<typeof createTally>;
 

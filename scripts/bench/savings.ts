@@ -22,7 +22,8 @@ import { pricedSteps } from '../../node/outputs/reports/chain/kpis.ts';
 import { installHasher } from '../../node/platform/crypto/hasher.ts';
 import { assert } from '../../node/platform/util/errors.ts';
 import { deriveSeed } from '../../node/platform/util/rng.ts';
-import { createTally, sumBy, type Tally } from './savings-tally.ts';
+import { sumBy } from '../../node/platform/util/sums.ts';
+import { createTally, type Tally } from './savings-tally.ts';
 
 const DAYS = 30;
 

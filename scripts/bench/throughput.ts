@@ -17,12 +17,12 @@ import {
 import type { RpcClient } from '../../node/daemon/rpc/client.ts';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
-import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { createSimCommunity } from '../../node/lab/simulation/engine/community.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
+import { writeFolder } from './ageing-node.ts';
 import { type Benchmark, round } from './interface.ts';
 import { cpuMsOf } from './process.ts';
 
@@ -63,7 +63,6 @@ function createCommunity(): Community {
 }
 
 interface MinerNode {
-  root: string;
   client: RpcClient;
   address: string;
   /** CPU time so far, ms. */
@@ -77,23 +76,15 @@ async function startMiner(
   given: { community: Community; genesis: string; member: number; seeds: readonly string[] },
 ): Promise<MinerNode> {
   const { community, genesis, member, seeds } = given;
-  const config = NodeConfig.parse({
+  const settings = {
     name: `m${member}`,
     roles: ['miner'],
     member,
     p2p: { port: 0, seeds },
-    rpc: { port: 0 },
-    mining: {},
-    feeds: {},
     log: { level: 'warn' },
-  });
+  };
   const account = toHex(community.seeds.get(toHex(community.accounts[member]!.publicKey))!);
-  const peer = toHex(crypto.getRandomValues(new Uint8Array(32)));
-  writeNodeFolder(root, {
-    genesis,
-    config,
-    keys: { peer, account, meter: null, oracle: null, regulator: null },
-  });
+  writeFolder(root, genesis, settings, { account });
   const child = spawn(process.execPath, [script, 'start', '--data-dir', root], { stdio: 'ignore' });
   const ended = new Promise((resolve) => child.once('exit', resolve));
   const stop = async (): Promise<void> => {
@@ -105,7 +96,7 @@ async function startMiner(
     const running = readRunningFile(root);
     if (running !== null) {
       const client = clientOf({ url: running.url, token: readToken(root), timeoutMs: 60_000 });
-      return { root, client, address: running.p2p[0]!, cpuMs: () => cpuMsOf(child.pid!), stop };
+      return { client, address: running.p2p[0]!, cpuMs: () => cpuMsOf(child.pid!), stop };
     }
     if (child.exitCode !== null || performance.now() > endMs)
       throw new Error(`miner ${member} did not start`);
