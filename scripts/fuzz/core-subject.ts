@@ -54,14 +54,13 @@ export function createSubject(world: World): Subject {
     limits: LIMITS,
   });
   const clock = { wallMs: timestampMs, monoMs: 0 };
-  const [requests, batches, job]: [Request[], number[], null] = [[], [], null];
   return {
     core,
     clock,
     connected: new Set(),
-    requests,
-    batches,
-    job,
+    requests: [],
+    batches: [],
+    job: null,
     signedOn: new Set(),
     outcomes: new Set(),
   };

@@ -1,4 +1,6 @@
 /** Types for fuzz targets and findings. */
+import type { ErrorCode } from '../../node/platform/util/error-codes/registry.ts';
+import { hasCode } from '../../node/platform/util/errors.ts';
 
 /** A property over valid values, checked by fast-check, which also shrinks counterexamples. */
 export interface ValueProperty {
@@ -68,6 +70,22 @@ export class InvariantViolation extends Error {
 /** Asserts an invariant; throws `InvariantViolation`. */
 export function invariant(holds: boolean, what: string): asserts holds {
   if (!holds) throw new InvariantViolation(what);
+}
+
+/** Gives the outcome `refused` if `run` throws an error of this class, or with this code. */
+export function orRefused(
+  expected: ErrorCode | (new (...args: never[]) => Error),
+  run: (input: Uint8Array) => string,
+): OpenTarget['run'] {
+  return (input) => {
+    try {
+      return run(input);
+    } catch (error) {
+      const isExpected = typeof expected === 'string' ? hasCode(error, expected) : error instanceof expected;
+      if (isExpected) return 'refused';
+      throw error;
+    }
+  };
 }
 
 const encoder = new TextEncoder();

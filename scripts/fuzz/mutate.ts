@@ -1,6 +1,6 @@
 /** Seeded input mutations: the same seed gives the same bytes. */
 import { concatBytes } from '../../node/platform/util/bytes.ts';
-import type { Rng } from '../../node/platform/util/rng.ts';
+import { pick, type Rng } from '../../node/platform/util/rng.ts';
 
 /** Boundary values for lengths, counts and times. */
 const EDGES = [
@@ -42,10 +42,6 @@ export interface MutationSources {
 }
 
 type Step = (rng: Rng, bytes: Uint8Array, sources: MutationSources) => Uint8Array;
-
-function pick<T>(rng: Rng, list: readonly T[]): T {
-  return list[rng.below(list.length)]!;
-}
 
 function replaced(bytes: Uint8Array, from: number, until: number, by: Uint8Array): Uint8Array {
   return concatBytes(bytes.subarray(0, from), by, bytes.subarray(until));

@@ -2,6 +2,7 @@
  * An independent SSZ check, written from the specification: are these bytes the canonical encoding of a value of the
  * type? Only the types' shapes (fields, limits, lengths) are read from the library's objects.
  */
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 
 /** The shape information in the library's type objects. */
 export interface Shape {
@@ -17,7 +18,6 @@ export interface Shape {
   limitBytes?: number;
   length?: number;
   typeName?: string;
-  isList?: boolean;
 }
 
 /** The largest value of an unsigned integer type, where its class narrows it. */
@@ -59,22 +59,14 @@ function kindOfShape(shape: Shape): Kind {
 const kinds = new WeakMap<Shape, Kind>();
 
 export function kindOf(shape: Shape): Kind {
-  const known = kinds.get(shape);
-  if (known !== undefined) return known;
-  const kind = kindOfShape(shape);
-  kinds.set(shape, kind);
-  return kind;
+  return getOrInsert(kinds, shape, () => kindOfShape(shape));
 }
 
-const sizes = new WeakMap<Shape, { size: number | null }>();
+const sizes = new WeakMap<Shape, number | null>();
 
 /** The type's encoded size in bytes; null if it is variable. */
 export function fixedSize(shape: Shape): number | null {
-  const known = sizes.get(shape);
-  if (known !== undefined) return known.size;
-  const size = computeSize(kindOf(shape));
-  sizes.set(shape, { size });
-  return size;
+  return getOrInsert(sizes, shape, () => computeSize(kindOf(shape)));
 }
 
 function computeSize(kind: Kind): number | null {

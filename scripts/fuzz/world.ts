@@ -98,11 +98,7 @@ async function makeWorld(version: number): Promise<World> {
   for (let i = 0; i < HEIGHT; i++) {
     const candidates = bodiesAt(rules, marketClockMs(parent))
       .filter((body) => !included.has(slotKey(body)))
-      .map((body) => {
-        const known = signed.get(slotKey(body)) ?? signTransaction(rules, body);
-        signed.set(slotKey(body), known);
-        return known;
-      });
+      .map((body) => getOrInsert(signed, slotKey(body), () => signTransaction(rules, body)));
     if (version === 6 && i === 0)
       candidates.push(signTransaction(rules, upgradeFileBody({ version, fromStep: 1 })));
     const timestampMs = Math.max(

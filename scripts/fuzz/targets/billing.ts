@@ -14,7 +14,7 @@ import {
 } from '../../../node/outputs/billing/final/member-check.ts';
 import { parsePayments, parseRegister } from '../../../node/outputs/billing/lists.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { bytesOfTexts, invariant, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, orRefused, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
   'member,name,meter,amount,reference\np-0001,"A, B",1+2,12.50,x\n2,C,,-3,y\n',
@@ -23,19 +23,14 @@ const TEXTS = [
 ];
 
 function run(input: Uint8Array): string {
-  try {
-    const grid = csvGrid(new TextDecoder().decode(input), 'UTF-8');
-    for (const id of parseRegister(grid).keys()) invariant(/^p-\d+$/.test(id), 'a name has no member');
+  const grid = csvGrid(new TextDecoder().decode(input), 'UTF-8');
+  for (const id of parseRegister(grid).keys()) invariant(/^p-\d+$/.test(id), 'a name has no member');
 
-    const checkWarning = (text: string) => invariant(/^line \d+ /.test(text), 'a warning names no line');
-    for (const { amountNanoEur } of parsePayments(grid, 'EUR', checkWarning).entries) {
-      invariant(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
-    }
-    return 'read';
-  } catch (error) {
-    if (error instanceof TableError) return 'refused';
-    throw error;
+  const checkWarning = (text: string) => invariant(/^line \d+ /.test(text), 'a warning names no line');
+  for (const { amountNanoEur } of parsePayments(grid, 'EUR', checkWarning).entries) {
+    invariant(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
   }
+  return 'read';
 }
 
 const CAMT =
@@ -57,17 +52,12 @@ function statementTarget(
   words: string[],
 ): Target {
   const check = (input: Uint8Array): string => {
-    try {
-      for (const { date, cents, originalCents = cents, feeCents = 0 } of parse(textOf(input)).transactions) {
-        invariant(feeCents >= 0 && originalCents - feeCents === cents, 'a fee does not add up');
-        invariant(Number.isSafeInteger(cents), 'an amount is not a number of cents');
-        invariant(new Date(date).toISOString().startsWith(date), 'a date does not exist');
-      }
-      return 'read';
-    } catch (error) {
-      if (error instanceof TableError) return 'refused';
-      throw error;
+    for (const { date, cents, originalCents = cents, feeCents = 0 } of parse(textOf(input)).transactions) {
+      invariant(feeCents >= 0 && originalCents - feeCents === cents, 'a fee does not add up');
+      invariant(Number.isSafeInteger(cents), 'an amount is not a number of cents');
+      invariant(new Date(date).toISOString().startsWith(date), 'a date does not exist');
     }
+    return 'read';
   };
   return {
     name,
@@ -75,7 +65,11 @@ function statementTarget(
     maxBytes: 2048,
     briefRuns: 300,
     mustReach: ['read', 'refused'],
-    open: () => ({ seeds: bytesOfTexts(seeds), words: bytesOfTexts(words), run: check }),
+    open: () => ({
+      seeds: bytesOfTexts(seeds),
+      words: bytesOfTexts(words),
+      run: orRefused(TableError, check),
+    }),
   };
 }
 
@@ -168,6 +162,10 @@ export const billingTargets: readonly Target[] = [
     maxBytes: 2048,
     briefRuns: 300,
     mustReach: ['read', 'refused'],
-    open: () => ({ seeds: bytesOfTexts(TEXTS), words: bytesOfTexts(['-', ',', '"', 'e9', 'deposit']), run }),
+    open: () => ({
+      seeds: bytesOfTexts(TEXTS),
+      words: bytesOfTexts(['-', ',', '"', 'e9', 'deposit']),
+      run: orRefused(TableError, run),
+    }),
   },
 ];

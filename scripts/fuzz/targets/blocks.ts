@@ -193,23 +193,21 @@ function openBlocks(world: World): OpenTarget {
   };
 }
 
-export const blockTargets: readonly Target[] = [
-  {
-    name: 'block-validator',
-    about:
-      'addHeader, addBody and advance on changed blocks with true work: honest ones are taken, no other moves the tip',
-    maxBytes: 1024,
-    briefRuns: 120,
-    mustReach: [
-      'tip',
-      'block_body',
-      'block_work',
-      'block_signature',
-      'block_author',
-      'block_state_root',
-      'v6-tip',
-      'v6-block_state_root',
-    ],
-    open: () => onBothVersions(openBlocks),
-  },
-];
+export const blockTarget: Target = {
+  name: 'block-validator',
+  about:
+    'addHeader, addBody and advance on changed blocks with true work: honest ones are taken, no other moves the tip',
+  maxBytes: 1024,
+  briefRuns: 120,
+  mustReach: [
+    'tip',
+    'block_body',
+    'block_work',
+    'block_signature',
+    'block_author',
+    'block_state_root',
+    'v6-tip',
+    'v6-block_state_root',
+  ],
+  open: () => onBothVersions(openBlocks),
+};

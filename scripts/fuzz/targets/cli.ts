@@ -122,13 +122,11 @@ function openParser(): OpenTarget {
   };
 }
 
-export const cliTargets: readonly Target[] = [
-  {
-    name: 'cli-parser',
-    about: 'arguments of wattmesh: a command, help, or an error of usage with a remedy',
-    maxBytes: 1024,
-    briefRuns: 250,
-    mustReach: ['usage', 'printed', 'status', 'order', 'run', 'logs'],
-    open: openParser,
-  },
-];
+export const cliTarget: Target = {
+  name: 'cli-parser',
+  about: 'arguments of wattmesh: a command, help, or an error of usage with a remedy',
+  maxBytes: 1024,
+  briefRuns: 250,
+  mustReach: ['usage', 'printed', 'status', 'order', 'run', 'logs'],
+  open: openParser,
+};

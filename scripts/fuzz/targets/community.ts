@@ -1,6 +1,5 @@
 /** A community file is either rejected with a line number or yields a valid genesis. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { registeredHome } from '../../../node/inputs/community/file/homes.ts';
 import { readCommunityFile } from '../../../node/inputs/community/file/read.ts';
@@ -8,14 +7,14 @@ import { packOpenDocument, writeOpenContent } from '../../../node/inputs/tables/
 import { drawCommunity } from '../../../node/lab/studies/market/drawn-community.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
+import { fileIn } from '../scratch.ts';
 
 const SEED = `{name: 'c', timeZone: 'UTC', stepMinutes: 30, location: {latitude: 45, longitude: 7}, grant: 5,
 tariff: {buyPerKwh: 0.3}, members: [{name: 'a', load: {file: 'a.csv', unit: 'kWh'}, connectionKw: 3}, // comment
 {name: 'b', pv: {kwp: 4}, battery: {kwh: 5}, home: {areaM2: 90}, neighbourhood: 'n'}]}`;
 
 function open(): OpenTarget {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
-  const path = join(folder, 'community.json5');
+  const { path, remove } = fileIn('community.json5');
   return {
     seeds: bytesOfTexts([SEED]),
     words: bytesOfTexts(['null', 'NaN', '1e9', '-', '999', '[]', '{}', '__proto__: 1,', '\n']),
@@ -38,7 +37,7 @@ function open(): OpenTarget {
         return 'refused';
       }
     },
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close: remove,
   };
 }
 
@@ -56,8 +55,7 @@ const SHEET = `Member no.;Name;Meters;Address;Mandate;Mandate signed;Left;VAT %;
 1;Flat;17;;M-1;15.01.2026;2026-05-31`;
 
 function openSheet(seeds: string[], words: string[], pack = (input: Uint8Array) => input): OpenTarget {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
-  const path = join(folder, 'community.json5');
+  const { path, folder, remove } = fileIn('community.json5');
   writeFileSync(path, "{name: 'c', timeZone: 'UTC', tariff: {buyPerKwh: 0.3}, members: 'members.csv'}");
 
   return {
@@ -77,7 +75,7 @@ function openSheet(seeds: string[], words: string[], pack = (input: Uint8Array) 
         return 'refused';
       }
     },
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close: remove,
   };
 }
 

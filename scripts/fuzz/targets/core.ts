@@ -46,18 +46,9 @@ function bytesFor(
   return mutate(createRng(BigInt(reader.uint32())), sample, sources);
 }
 
-const ANSWERS = {
-  status: 'status',
-  headers: 'headers-answer',
-  blocks: 'blocks-answer',
-  snapshot: 'snapshot-answer',
-} as const;
-const REQUESTS = {
-  status: 'status',
-  headers: 'headers-request',
-  blocks: 'blocks-request',
-  snapshot: 'snapshot-request',
-} as const;
+/** Names the samples of a protocol's requests or answers. A status is both. */
+const nameSamples = (protocol: Protocol, kind: 'request' | 'answer'): string =>
+  protocol === 'status' ? protocol : `${protocol}-${kind}`;
 
 /** The response of an honest peer that has the whole trunk. */
 function honestAnswer(world: World, protocol: Protocol, bytes: Uint8Array): Uint8Array | null {
@@ -149,7 +140,7 @@ function answerFrom({ reader, world, samples, subject }: Parts): CoreEvent {
   const honest = reader.below(3) < 2;
   const bytes = honest
     ? honestAnswer(world, protocol, request.bytes)
-    : bytesFor(reader, samples, ANSWERS[protocol]);
+    : bytesFor(reader, samples, nameSamples(protocol, 'answer'));
   return { type: 'answer', requestId, bytes };
 }
 
@@ -186,7 +177,7 @@ function eventFrom(parts: Parts, count: number): CoreEvent {
       return gossipFrom(parts, `m${count}`);
     case 4: {
       const protocol = reader.pick(PROTOCOLS);
-      const bytes = bytesFor(reader, samples, REQUESTS[protocol]);
+      const bytes = bytesFor(reader, samples, nameSamples(protocol, 'request'));
       return { type: 'request', requestId: count, from: reader.pick(PEERS), protocol, bytes };
     }
     case 5:
@@ -278,26 +269,24 @@ async function openCore(): Promise<OpenTarget> {
   };
 }
 
-export const coreTargets: readonly Target[] = [
-  {
-    name: 'core-step',
-    about:
-      'core.step on any gossip, requests and answers: right effects, bounded memory, then recovery with one honest peer; no hostile peer or client makes a full or light core or its outbox throw',
-    maxBytes: 2048,
-    briefRuns: 80,
-    mustReach: [
-      'accept',
-      'ignore',
-      'reject',
-      'grew',
-      'peer_malformed',
-      'request-refused',
-      'request-answered',
-      'published',
-      ...['full', 'light'].flatMap((kind) =>
-        ['tip', 'penalised', 'offered', 'acknowledged', 'refused'].map((outcome) => `${kind}-${outcome}`),
-      ),
-    ],
-    open: openCore,
-  },
-];
+export const coreTarget: Target = {
+  name: 'core-step',
+  about:
+    'core.step on any gossip, requests and answers: right effects, bounded memory, then recovery with one honest peer; no hostile peer or client makes a full or light core or its outbox throw',
+  maxBytes: 2048,
+  briefRuns: 80,
+  mustReach: [
+    'accept',
+    'ignore',
+    'reject',
+    'grew',
+    'peer_malformed',
+    'request-refused',
+    'request-answered',
+    'published',
+    ...['full', 'light'].flatMap((kind) =>
+      ['tip', 'penalised', 'offered', 'acknowledged', 'refused'].map((outcome) => `${kind}-${outcome}`),
+    ),
+  ],
+  open: openCore,
+};

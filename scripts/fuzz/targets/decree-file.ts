@@ -9,7 +9,7 @@ import {
 } from '../../../node/daemon/api/regulator/decree-file.ts';
 import { fromHex, toHex } from '../../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { invariant, type Target } from '../interface.ts';
+import { invariant, orRefused, type Target } from '../interface.ts';
 
 function seeds(): Uint8Array[] {
   const payload = { policy: createTestGenesis().policy, fromStep: 9 };
@@ -22,13 +22,8 @@ function seeds(): Uint8Array[] {
 }
 
 function run(input: Uint8Array): string {
-  try {
-    invariant(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
-    return 'read';
-  } catch (error) {
-    if (error instanceof WattmeshError) return 'refused';
-    throw error;
-  }
+  invariant(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
+  return 'read';
 }
 
 export const decreeFileTarget: Target = {
@@ -37,5 +32,5 @@ export const decreeFileTarget: Target = {
   maxBytes: 2048,
   briefRuns: 200,
   mustReach: ['read', 'refused'],
-  open: () => ({ seeds: seeds(), words: [], run }),
+  open: () => ({ seeds: seeds(), words: [], run: orRefused(WattmeshError, run) }),
 };

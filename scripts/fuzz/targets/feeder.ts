@@ -2,30 +2,24 @@
 import { parsePandapower } from '../../../node/inputs/feeder/pandapower.ts';
 import { STREET_TABLES, writePandapower } from '../../../node/inputs/feeder/testing/pandapower.ts';
 import { createPowerFlow } from '../../../node/lab/studies/feeder/power-flow.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
-import { bytesOfTexts, invariant, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, orRefused, type Target } from '../interface.ts';
 
 function run(input: Uint8Array): string {
-  try {
-    const { feeder, loads } = parsePandapower(new TextDecoder().decode(input), 'net.json');
-    invariant(feeder.tree.length === feeder.buses.length - 1, 'the feeder is not a tree');
+  const { feeder, loads } = parsePandapower(new TextDecoder().decode(input), 'net.json');
+  invariant(feeder.tree.length === feeder.buses.length - 1, 'the feeder is not a tree');
 
-    const flow = createPowerFlow(
-      feeder,
-      loads.map(({ bus }) => bus),
-    );
-    const figures = flow.solve(loads.map(({ watts }) => watts));
-    if (figures === null) return 'unsolved';
+  const flow = createPowerFlow(
+    feeder,
+    loads.map(({ bus }) => bus),
+  );
+  const figures = flow.solve(loads.map(({ watts }) => watts));
+  if (figures === null) return 'unsolved';
 
-    invariant(
-      Object.values(figures).every((value) => value === null || (Number.isFinite(value) && value >= 0)),
-      'a figure is negative or not finite',
-    );
-    return 'read';
-  } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'FEEDER_FILE') return 'refused';
-    throw error;
-  }
+  invariant(
+    Object.values(figures).every((value) => value === null || (Number.isFinite(value) && value >= 0)),
+    'a figure is negative or not finite',
+  );
+  return 'read';
 }
 
 export const feederTarget: Target = {
@@ -37,6 +31,6 @@ export const feederTarget: Target = {
   open: () => ({
     seeds: bytesOfTexts([writePandapower(STREET_TABLES)]),
     words: bytesOfTexts(['null', 'NaN', 'false', '1e99', '-', '0', '[]', '{}']),
-    run,
+    run: orRefused('FEEDER_FILE', run),
   }),
 };

@@ -1,8 +1,6 @@
 /** Files that users or other programs may have edited. Each must be parsed or rejected with a coded error. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { checkGenesis, createGenesisState } from '../../../node/chain/consensus/genesis.ts';
 import { totalBalanceNanoEur } from '../../../node/chain/market/ledger.ts';
@@ -26,6 +24,7 @@ import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { createLineReader, formatLogLine, parseLogLine } from '../../../testnet/launcher/log-lines.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 import { genesisV6 } from '../samples.ts';
+import { fileIn } from '../scratch.ts';
 import { theWorld } from '../world.ts';
 
 const JSON_WORDS = [
@@ -41,12 +40,6 @@ const JSON_WORDS = [
   '"__proto__":',
   '"constructor":{}',
 ];
-
-/** Creates a temporary folder for one file. */
-function fileIn(name: string): { path: string; folder: string; remove: () => void } {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
-  return { path: join(folder, name), folder, remove: () => rmSync(folder, { recursive: true, force: true }) };
-}
 
 /** Returns the code of an expected error; any other error violates an invariant. */
 function refusal(error: unknown, codes: RegExp): string {

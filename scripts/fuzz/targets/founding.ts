@@ -42,13 +42,11 @@ function open(): OpenTarget {
   };
 }
 
-export const foundingTargets: readonly Target[] = [
-  {
-    name: 'founding-request',
-    about: 'founding requests: refused with a reason, or exactly what the founder signed',
-    maxBytes: 8192,
-    briefRuns: 300,
-    mustReach: ['accepted', 'malformed', 'changed'],
-    open,
-  },
-];
+export const foundingTarget: Target = {
+  name: 'founding-request',
+  about: 'founding requests: refused with a reason, or exactly what the founder signed',
+  maxBytes: 8192,
+  briefRuns: 300,
+  mustReach: ['accepted', 'malformed', 'changed'],
+  open,
+};

@@ -1,12 +1,12 @@
 /** The records of what happened. Damage may cost events, but never a start or a command. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openReorgLog } from '../../../node/daemon/store/chain/reorg-record.ts';
 import { createManifest } from '../../../node/inputs/community/manifest.ts';
 import { readHistory } from '../../../testnet/launcher/history/history.ts';
 import { formatEvents } from '../../../testnet/launcher/history/text.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
+import { fileIn } from '../scratch.ts';
 
 const HASH = 'ab'.repeat(32);
 const WORDS = bytesOfTexts(['null', '[]', '{}', '""', '-1', '1e99', '\n']);
@@ -16,7 +16,7 @@ const formatLines = (lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 
 function openHistory(): OpenTarget {
-  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
+  const { path: actionsPath, folder: dir, remove } = fileIn('actions.jsonl');
   const manifest = createManifest({
     preset: 'demo',
     seed: '7',
@@ -46,7 +46,7 @@ function openHistory(): OpenTarget {
     run(input) {
       const [first, second = ''] = textOf(input).split('|');
       writeFileSync(join(dir, 'nodes', 'n01', 'journal.jsonl'), first!);
-      writeFileSync(join(dir, 'actions.jsonl'), second);
+      writeFileSync(actionsPath, second);
 
       const { events, notes } = readHistory({ dir, manifest }, { all: true });
       invariant(formatEvents(events).length >= events.length, 'an event has no line');
@@ -56,13 +56,12 @@ function openHistory(): OpenTarget {
       );
       return notes.length > 0 ? 'noted' : 'whole';
     },
-    close: () => rmSync(dir, { recursive: true, force: true }),
+    close: remove,
   };
 }
 
 function openReorgs(): OpenTarget {
-  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
-  const path = join(dir, 'reorgs.jsonl');
+  const { path, remove } = fileIn('reorgs.jsonl');
   const position = { height: 2, hash: HASH };
   const reorg = {
     atMs: 5,
@@ -88,7 +87,7 @@ function openReorgs(): OpenTarget {
       invariant(warnings === before, 'the file is still damaged');
       return before > 0 ? 'damaged' : 'read';
     },
-    close: () => rmSync(dir, { recursive: true, force: true }),
+    close: remove,
   };
 }
 

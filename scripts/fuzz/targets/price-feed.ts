@@ -1,7 +1,7 @@
 /** Replies of the Energy-Charts price service. */
 import { energyChartsPrices } from '../../../node/inputs/feeds/wholesale/energy-charts.ts';
 import { TableError } from '../../../node/inputs/tables/table.ts';
-import { bytesOfTexts, invariant, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, orRefused, type Target } from '../interface.ts';
 
 const TEXTS = [
   '{"unix_seconds":[1800000000,1800003600,1800004500],"price":[81.5,null,-3],"unit":"EUR / MWh"}',
@@ -9,27 +9,24 @@ const TEXTS = [
 ];
 
 function run(input: Uint8Array): string {
-  try {
-    let endMs = 0;
-    for (const price of energyChartsPrices(new TextDecoder().decode(input)).prices) {
-      invariant(Number.isSafeInteger(price.priceMicroEurPerKwh), 'a price is not an integer');
-      invariant(price.startUtcMs >= endMs, 'periods overlap');
-      endMs = price.startUtcMs + price.lengthMs;
-    }
-    return 'read';
-  } catch (error) {
-    if (error instanceof TableError) return 'refused';
-    throw error;
+  let endMs = 0;
+  for (const price of energyChartsPrices(new TextDecoder().decode(input)).prices) {
+    invariant(Number.isSafeInteger(price.priceMicroEurPerKwh), 'a price is not an integer');
+    invariant(price.startUtcMs >= endMs, 'periods overlap');
+    endMs = price.startUtcMs + price.lengthMs;
   }
+  return 'read';
 }
 
-export const priceFeedTargets: readonly Target[] = [
-  {
-    name: 'energy-charts',
-    about: 'price replies: refused, or read as integer prices without overlaps',
-    maxBytes: 2048,
-    briefRuns: 300,
-    mustReach: ['read', 'refused'],
-    open: () => ({ seeds: bytesOfTexts(TEXTS), words: bytesOfTexts(['null', '1e99', '-', '900']), run }),
-  },
-];
+export const priceFeedTarget: Target = {
+  name: 'energy-charts',
+  about: 'price replies: refused, or read as integer prices without overlaps',
+  maxBytes: 2048,
+  briefRuns: 300,
+  mustReach: ['read', 'refused'],
+  open: () => ({
+    seeds: bytesOfTexts(TEXTS),
+    words: bytesOfTexts(['null', '1e99', '-', '900']),
+    run: orRefused(TableError, run),
+  }),
+};

@@ -104,19 +104,17 @@ async function openProof(): Promise<OpenTarget> {
   };
 }
 
-export const proofTargets: readonly Target[] = [
-  {
-    name: 'proof',
-    about: 'verifyBranch: never throws, agrees with the command line, verifies no changed proof',
-    maxBytes: 2048,
-    briefRuns: 1500,
-    mustReach: [
-      'refused-trade',
-      'refused-transaction',
-      'refused-nothing',
-      'verified-trade',
-      'verified-transaction',
-    ],
-    open: openProof,
-  },
-];
+export const proofTarget: Target = {
+  name: 'proof',
+  about: 'verifyBranch: never throws, agrees with the command line, verifies no changed proof',
+  maxBytes: 2048,
+  briefRuns: 1500,
+  mustReach: [
+    'refused-trade',
+    'refused-transaction',
+    'refused-nothing',
+    'verified-trade',
+    'verified-transaction',
+  ],
+  open: openProof,
+};

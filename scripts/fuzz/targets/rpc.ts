@@ -1,7 +1,5 @@
 /** Fuzzes JSON-RPC: request bodies against a node's handlers, WebSocket messages, and raw bytes on the port. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { encode, transactionId } from '../../../node/chain/protocol/codec.ts';
@@ -21,6 +19,7 @@ import { concatBytes, toHex } from '../../../node/platform/util/bytes.ts';
 import { createAccess } from '../access.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
+import { fileIn } from '../scratch.ts';
 import { theWorld } from '../world.ts';
 
 const LIMITS = {
@@ -313,12 +312,12 @@ const clientFrame = (opcode: number, text: string): Uint8Array =>
   concatBytes(Uint8Array.of(0x80 | opcode, 0x80 | text.length, 0, 0, 0, 0), ...bytesOfTexts([text]));
 
 async function openHttp(): Promise<OpenTarget> {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
+  const { path: tokenPath, folder, remove } = fileIn('token');
   const errors: string[] = [];
   const server = createRpcServer({
     host: '127.0.0.1',
     port: 0,
-    tokenPath: join(folder, 'token'),
+    tokenPath,
     readKeyPath: join(folder, 'read-key'),
     privateReads: 'none',
     handlers: exampleHandlers(),
@@ -363,7 +362,7 @@ async function openHttp(): Promise<OpenTarget> {
     },
     async close() {
       await server.stop();
-      rmSync(folder, { recursive: true, force: true });
+      remove();
     },
   };
 }

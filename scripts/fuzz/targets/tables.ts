@@ -1,7 +1,5 @@
 /** Price, PV and meter files in every format: each is read or refused with a named error. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { readPriceFile } from '../../../node/inputs/feeds/wholesale/load.ts';
 import { fileChoiceSchema } from '../../../node/inputs/meter-exports/choices.ts';
 import { checkPlausibility } from '../../../node/inputs/meter-exports/plausibility.ts';
@@ -15,6 +13,7 @@ import { readPvFile } from '../../../node/lab/studies/forecast/pv-file.ts';
 import { readPaymentFile } from '../../../node/outputs/billing/bank/read.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
+import { fileIn } from '../scratch.ts';
 
 const TEXTS = [
   'Title\nutc,roof\n2024-08-15T00:10Z,0.5\n2024-08-15T01:10Z,\nTotal,0.5',
@@ -95,8 +94,7 @@ function checkProfile(file: string, timeFormat?: string): void {
 }
 
 function open(check: (path: string) => void, code: string, texts = TEXTS): OpenTarget {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
-  const path = join(folder, 'table');
+  const { path, remove } = fileIn('table');
   const sheet = [
     ['utc', 'value'],
     ['2025-01-15 00:00', 1.5],
@@ -116,7 +114,7 @@ function open(check: (path: string) => void, code: string, texts = TEXTS): OpenT
         return 'refused';
       }
     },
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close: remove,
   };
 }
 

@@ -31,13 +31,11 @@ function run(input: Uint8Array): string {
   }
 }
 
-export const tariffTargets: readonly Target[] = [
-  {
-    name: 'tariff',
-    about: 'days, times and holiday rules: refused, or converted to a valid tariff',
-    maxBytes: 2048,
-    briefRuns: 300,
-    mustReach: ['read', 'refused'],
-    open: () => ({ seeds: bytesOfTexts(TEXTS), words: bytesOfTexts(['24:00', '-', ',', 'sun', '99']), run }),
-  },
-];
+export const tariffTarget: Target = {
+  name: 'tariff',
+  about: 'days, times and holiday rules: refused, or converted to a valid tariff',
+  maxBytes: 2048,
+  briefRuns: 300,
+  mustReach: ['read', 'refused'],
+  open: () => ({ seeds: bytesOfTexts(TEXTS), words: bytesOfTexts(['24:00', '-', ',', 'sun', '99']), run }),
+};

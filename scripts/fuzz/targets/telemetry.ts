@@ -5,10 +5,9 @@ import { DEFAULT_MAX_POWER_W } from '../../../node/home/metering/counter.ts';
 import type { PayloadMap } from '../../../node/home/metering/devices.ts';
 import { isPower, mappingOf, readMessage } from '../../../node/home/metering/mappings.ts';
 import { openRegisters, updateRegisters } from '../../../node/home/metering/registers.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { PAYLOAD_MAPS } from '../../../node/platform/util/payload-maps.ts';
 import { COMMUNITY_TIME_ZONE } from '../../../node/platform/util/time.ts';
-import type { Target } from '../interface.ts';
+import { orRefused, type Target } from '../interface.ts';
 
 const ZONE = COMMUNITY_TIME_ZONE;
 const LIMITS = { maxPowerW: DEFAULT_MAX_POWER_W, burstMs: 1000 };
@@ -56,22 +55,15 @@ function outcomesOf(map: PayloadMap, messages: readonly CapturedMessage[]): stri
 }
 
 function run(input: Uint8Array): string {
-  try {
-    const messages = parseCapture(Buffer.from(input).toString(), ZONE);
-    return [...new Set(['read', ...PAYLOAD_MAPS.flatMap((map) => outcomesOf(map, messages))])].join(' ');
-  } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'TELEMETRY_FILE') return 'refused';
-    throw error;
-  }
+  const messages = parseCapture(Buffer.from(input).toString(), ZONE);
+  return [...new Set(['read', ...PAYLOAD_MAPS.flatMap((map) => outcomesOf(map, messages))])].join(' ');
 }
 
-export const telemetryTargets: readonly Target[] = [
-  {
-    name: 'meter-telemetry',
-    about: 'captures and device payloads: refused with a reason, or counted as whole, non-negative Wh',
-    maxBytes: 8192,
-    briefRuns: 300,
-    mustReach: ['refused', 'counted', 'restarted', 'implausible', 'backwards'],
-    open: () => ({ seeds: seeds(), run }),
-  },
-];
+export const telemetryTarget: Target = {
+  name: 'meter-telemetry',
+  about: 'captures and device payloads: refused with a reason, or counted as whole, non-negative Wh',
+  maxBytes: 8192,
+  briefRuns: 300,
+  mustReach: ['refused', 'counted', 'restarted', 'implausible', 'backwards'],
+  open: () => ({ seeds: seeds(), run: orRefused('TELEMETRY_FILE', run) }),
+};

@@ -128,28 +128,26 @@ function openTransactions(world: World): OpenTarget {
   };
 }
 
-export const transactionTargets: readonly Target[] = [
-  {
-    name: 'transaction-validator',
-    about:
-      'mempool and market rules on a live state: what is built is accepted, money and energy are conserved',
-    maxBytes: 512,
-    briefRuns: 150,
-    mustReach: [
-      'added',
-      'known',
-      'tx_signature',
-      'tx_window_closed',
-      'tx_duplicate',
-      'tx_over_quota',
-      'order_energy',
-      'reading_implausible',
-      'trade-1',
-      'trade-2',
-      'tx_version',
-      'v6-added',
-      'v6-netted',
-    ],
-    open: () => onBothVersions(openTransactions),
-  },
-];
+export const transactionTarget: Target = {
+  name: 'transaction-validator',
+  about:
+    'mempool and market rules on a live state: what is built is accepted, money and energy are conserved',
+  maxBytes: 512,
+  briefRuns: 150,
+  mustReach: [
+    'added',
+    'known',
+    'tx_signature',
+    'tx_window_closed',
+    'tx_duplicate',
+    'tx_over_quota',
+    'order_energy',
+    'reading_implausible',
+    'trade-1',
+    'trade-2',
+    'tx_version',
+    'v6-added',
+    'v6-netted',
+  ],
+  open: () => onBothVersions(openTransactions),
+};
