@@ -6,7 +6,8 @@ export interface Panel {
   text: string;
   /** PromQL by legend. Every metric in it is limited to the chosen job when the file is written. */
   queries: readonly (readonly [legend: string, expression: string])[];
-  unit: string;
+  /** Default: none. */
+  unit?: string;
   /** Width in grid columns, out of 24. */
   width: number;
   kind?: 'stat';
@@ -18,7 +19,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Nodes up',
     text: 'Nodes that responded to the last scrape',
-    unit: 'none',
     width: 4,
     kind: 'stat',
     queries: [['up', 'sum(up)']],
@@ -26,7 +26,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Height',
     text: 'Highest chain tip',
-    unit: 'none',
     width: 4,
     kind: 'stat',
     queries: [['height', 'max(wattmesh_chain_height)']],
@@ -34,7 +33,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Not final yet',
     text: 'Blocks above the highest final one',
-    unit: 'none',
     width: 4,
     kind: 'stat',
     queries: [['blocks', 'max(wattmesh_chain_height) - max(wattmesh_chain_final_height)']],
@@ -42,7 +40,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Step to settle',
     text: 'First step that is not settled',
-    unit: 'none',
     width: 4,
     kind: 'stat',
     queries: [['step', 'max(wattmesh_market_next_step_to_settle)']],
@@ -58,7 +55,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Corrupt records',
     text: 'Records awaiting repair; normally 0',
-    unit: 'none',
     width: 4,
     kind: 'stat',
     queries: [['records', 'sum(wattmesh_chain_damaged_records)']],
@@ -66,7 +62,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Warnings',
     text: 'Active warnings by node; wattmesh doctor gives the remedies there',
-    unit: 'none',
     width: 12,
     queries: [
       ['all', 'sum(wattmesh_warning)'],
@@ -76,7 +71,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Members that need attention',
     text: "Needs a regulator's node in the job. A problem of most homes shows only in the total",
-    unit: 'none',
     width: 12,
     queries: [
       ['all', 'max(wattmesh_attention_members)'],
@@ -86,21 +80,18 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Height by node',
     text: 'Lines overlap when all nodes agree',
-    unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'wattmesh_chain_height']],
   },
   {
     title: 'Behind the best header',
     text: 'Known blocks not yet executed',
-    unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'wattmesh_chain_best_header_height - wattmesh_chain_height']],
   },
   {
     title: 'Blocks per minute by miner',
     text: 'Expected to be proportional to hash power',
-    unit: 'none',
     width: 12,
     queries: [[BY_NODE, 'rate(wattmesh_blocks_mined_total[5m]) * 60']],
   },
@@ -116,7 +107,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Reorganisations',
     text: 'Count per five minutes, and maximum depth since startup',
-    unit: 'none',
     width: 12,
     queries: [
       ['all nodes', 'sum(increase(wattmesh_chain_reorganisations_total[5m]))'],
@@ -126,7 +116,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Hash rate',
     text: 'Measured rate and declared limit',
-    unit: 'none',
     width: 12,
     queries: [
       ['measured', 'sum(wattmesh_miner_hashes_per_second)'],
@@ -136,7 +125,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Peers',
     text: 'Connected peers and block mesh peers',
-    unit: 'none',
     width: 12,
     queries: [
       ['fewest', 'min(wattmesh_peers)'],
@@ -146,7 +134,6 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Pending transactions',
     text: 'The largest mempool',
-    unit: 'none',
     width: 6,
     queries: [['transactions', 'max(wattmesh_mempool_transactions)']],
   },
@@ -160,14 +147,12 @@ export const PANELS: readonly Panel[] = [
   {
     title: 'Omissions by miner',
     text: 'Known, valid transactions that would have fitted',
-    unit: 'none',
     width: 12,
     queries: [['{{author}}', 'max by (author) (wattmesh_miner_omitted_transactions_total)']],
   },
   {
     title: 'Market',
     text: 'First step not cleared, and not settled',
-    unit: 'none',
     width: 12,
     queries: [
       ['to clear', 'max(wattmesh_market_next_step_to_clear)'],
@@ -222,7 +207,7 @@ const selectJob = (expression: string): string =>
 /** Lays out panels from left to right, starting a new row when one does not fit. */
 function placed(): object[] {
   let [x, y, rowHeight] = [0, 0, 0];
-  return PANELS.map(({ title, text, queries, unit, width, kind }, id) => {
+  return PANELS.map(({ title, text, queries, unit = 'none', width, kind }, id) => {
     const h = kind === 'stat' ? HEIGHT.stat : HEIGHT.graph;
     if (x + width > COLUMNS) {
       y += rowHeight;

@@ -2,7 +2,7 @@
 import { communityJsonSchema } from '../../node/inputs/community/file/schema.ts';
 import '../../node/platform/util/polyfill.ts';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { cliPage } from './cli.ts';
 import { renderCommunityKeys } from './community.ts';
@@ -45,19 +45,13 @@ export async function stalePages(root: string, pages?: Map<string, string>): Pro
   const stale: string[] = [];
   const expected = pages ?? (await referencePages(root));
   for (const [path, content] of expected) {
-    let is: string | null = null;
-    try {
-      is = readFileSync(join(root, path), 'utf8');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    }
-    if (is !== content) stale.push(path);
+    const file = join(root, path);
+    if (!existsSync(file) || readFileSync(file, 'utf8') !== content) stale.push(path);
   }
   const folder = join(root, 'docs', 'reference');
-  const known = new Set(expected.keys());
   for (const name of readdirSync(folder)) {
     const path = relative(root, join(folder, name)).split(sep).join('/');
-    if (!known.has(path) && !isWrittenPage(path, readFileSync(join(root, path), 'utf8'))) stale.push(path);
+    if (!expected.has(path) && !isWrittenPage(path, readFileSync(join(root, path), 'utf8'))) stale.push(path);
   }
   return stale;
 }
