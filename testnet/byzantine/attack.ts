@@ -98,6 +98,9 @@ export interface Attack {
   run(arena: Arena): Promise<AttackResult>;
 }
 
+/** What most attacks must end in. */
+export const PROMPT_BAN = { allows: ['banned'], outWithinMs: 10_000 } as const;
+
 /** Maximum bad messages before the sender is disconnected, for attacks that set `outWithinMs`. */
 export const OUT_WITHIN_MESSAGES = 100;
 /** Maximum growth of the target's resident memory in one attack. */

@@ -4,11 +4,10 @@ import { blockId, transactionsRoot } from '../../node/chain/protocol/codec.ts';
 import type { HeaderBody, SignedHeader, Transaction } from '../../node/chain/protocol/types.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
-import type { Arena, Attack, AttackResult } from './attack.ts';
+import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
-const OUT_WITHIN_MS = 10_000;
 /** Tries to have one valid block adopted in a race against the honest miners. */
 const RACES = 6;
 
@@ -127,16 +126,14 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     name: 'block-undecodable',
     threat: 'invalid gossip',
     description: 'undecodable bytes on the block topic',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) => gossipUntilOut(arena, 'block', { most: 50 }, () => randomBytes(arena.rng, 400)),
   },
   {
     name: 'block-bad-work',
     threat: 'invalid block',
     description: 'a block whose hash is above its target',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) =>
       header(
         arena,
@@ -148,16 +145,14 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     name: 'block-wrong-target',
     threat: 'invalid block',
     description: 'a block declaring an easier target',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) => header(arena, ({ target }) => ({ target: 2n * target + 1n })),
   },
   {
     name: 'block-too-old',
     threat: 'invalid block',
     description: 'a timestamp before the parent’s',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) => header(arena, () => ({ timestampMs: arena.forge.tip().node.timestampMs - 1 })),
   },
   {
@@ -172,8 +167,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     name: 'block-wrong-height',
     threat: 'invalid block',
     description: 'a height that is not one above the parent’s',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) => header(arena, ({ height }) => ({ height: height + 1 })),
   },
   {
@@ -194,8 +188,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     name: 'block-unregistered-author',
     threat: 'invalid block',
     description: 'valid proof of work from a non-miner',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) =>
       header(
         arena,
@@ -207,8 +200,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     name: 'block-bad-signature',
     threat: 'forged identity',
     description: 'valid proof of work attributed to a miner but signed by another key',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) =>
       header(
         arena,
@@ -221,8 +213,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     threat: 'invalid block',
     description: 'valid headers with mismatched bodies; another peer sends the correct body',
     needsMiner: true,
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: wrongBody,
   },
   {

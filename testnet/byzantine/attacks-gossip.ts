@@ -6,12 +6,11 @@ import { TransactionBatch } from '../../node/chain/protocol/wire.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { hashMessage } from '../../node/platform/p2p/gossip/gossip.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
-import type { Arena, Attack, AttackResult } from './attack.ts';
+import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
-import { encodeBlock, gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
+import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
-const OUT_WITHIN_MS = 10_000;
 const FLOOD_PER_SECOND = 1000;
 const FLOOD_SECONDS = 5;
 /** Above the message size limit, below the frame size limit. */
@@ -25,7 +24,8 @@ const OFFERED_WITHIN_MS = 20_000;
 const RACES = 6;
 
 /** Sends one transaction per message until the sender is disconnected. */
-function transactions(arena: Arena, make: (i: number) => Transaction): Promise<AttackResult> {
+async function transactions(arena: Arena, make: (i: number) => Transaction): Promise<AttackResult> {
+  await arena.refresh();
   return gossipUntilOut(arena, 'tx', { most: 50 }, (i) => encode(TransactionBatch, [make(i)]));
 }
 
@@ -46,9 +46,7 @@ async function flood(arena: Arena): Promise<AttackResult> {
   const frames = Array.from({ length: most }, (_, i) => {
     const { forge } = arena;
     const order = forge.signed(forge.order(i % members), signer);
-    return gossipFrame({
-      messages: [{ topic: arena.names.id('tx'), data: encode(TransactionBatch, [order]) }],
-    });
+    return messageFrame(arena, 'tx', encode(TransactionBatch, [order]));
   });
 
   const culprit = await arena.meet();
@@ -148,29 +146,22 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     name: 'tx-undecodable',
     threat: 'invalid gossip',
     description: 'undecodable bytes on the transaction topic',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) => gossipUntilOut(arena, 'tx', { most: 50 }, () => randomBytes(arena.rng, 200)),
   },
   {
     name: 'tx-bad-signature',
     threat: 'forged identity',
     description: 'member orders signed with the wrong keys',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
-    async run(arena) {
-      await arena.refresh();
-      return transactions(arena, (i) => forged(arena, i));
-    },
+    ...PROMPT_BAN,
+    run: (arena) => transactions(arena, (i) => forged(arena, i)),
   },
   {
     name: 'tx-unknown-account',
     threat: 'invalid gossip',
     description: 'orders of accounts that do not exist',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
-    async run(arena) {
-      await arena.refresh();
+    ...PROMPT_BAN,
+    run(arena) {
       const { forge } = arena;
       const signer = signerFromSeed(randomBytes(arena.rng, 32));
       return transactions(arena, (i) => forge.signed(forge.order(60_000 + i), signer));
@@ -181,10 +172,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     threat: 'invalid gossip',
     description: 'validly signed orders exceeding the per-step quota',
     needsMiner: true,
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
-    async run(arena) {
-      await arena.refresh();
+    ...PROMPT_BAN,
+    run(arena) {
       const { forge } = arena;
       const { member, signer } = forge.miner!;
       const quota = forge.rules.genesis.params.orderQuota;
@@ -196,10 +185,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     threat: 'forged identity',
     description: 'orders that their member signed for another chain',
     needsMiner: true,
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
-    async run(arena) {
-      await arena.refresh();
+    ...PROMPT_BAN,
+    run(arena) {
       const { forge } = arena;
       const { member, signer } = forge.miner!;
       const root = randomBytes(arena.rng, 32);
@@ -210,16 +197,14 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
     name: 'tx-flood',
     threat: 'invalid gossip',
     description: 'a thousand forged orders a second for five seconds',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: flood,
   },
   {
     name: 'gossip-oversize',
     threat: 'invalid gossip',
     description: 'messages of 400 kB',
-    allows: ['banned'],
-    outWithinMs: OUT_WITHIN_MS,
+    ...PROMPT_BAN,
     run: (arena) =>
       gossipUntilOut(arena, 'block', { most: 20 }, () => randomBytes(arena.rng, OVERSIZE_BYTES)),
   },

@@ -8,7 +8,7 @@ import {
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { createNames } from '../../node/platform/p2p/names.ts';
 import { type PortRange, reservePorts } from '../setup/ports.ts';
-import type { Arena, Attack, AttackResult } from './attack.ts';
+import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { NOTHING, statusBytes } from './attacks-sync.ts';
 import type { Answer, HostilePeer } from './peer.ts';
 import { randomBytes } from './tools.ts';
@@ -142,8 +142,7 @@ export const IDENTITY_ATTACKS: readonly Attack[] = [
     name: 'wrong-genesis',
     threat: 'forged identity',
     description: 'a peer with the same chain name but a different genesis',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     async run(arena) {
       let sent = 0;
       const genesisId = randomBytes(arena.rng, 32);

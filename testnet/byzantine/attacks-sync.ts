@@ -4,7 +4,7 @@ import { type HeaderNode, linkHeader } from '../../node/chain/consensus/header-c
 import { encode } from '../../node/chain/protocol/codec.ts';
 import type { SignedHeader } from '../../node/chain/protocol/types.ts';
 import { BlocksAnswer, HeadersAnswer, Status } from '../../node/chain/protocol/wire.ts';
-import type { Arena, Attack, AttackResult } from './attack.ts';
+import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { requestFrame } from './frames.ts';
 import type { Answer } from './peer.ts';
 import { encodeBlock, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
@@ -55,16 +55,22 @@ export async function play(arena: Arena, script: Script): Promise<AttackResult> 
   return { sent, sinceMs, culprit, fault };
 }
 
+/** Claims a huge amount of work, and gives `answer` to every other request. */
+function claimHugeWork(
+  arena: Arena,
+  rounds: number,
+  answer: (protocol: string) => Answer,
+): Promise<AttackResult> {
+  const answers = (protocol: string): Answer =>
+    protocol === 'status' ? inflatedStatus(arena) : answer(protocol);
+  return play(arena, { counts: 'headers', rounds, answers });
+}
+
 /** Claims a huge amount of work and responds with these headers. */
-function playHeaders(arena: Arena, headers: readonly SignedHeader[]): ReturnType<typeof play> {
-  return play(arena, {
-    counts: 'headers',
-    rounds: 2,
-    answers(protocol) {
-      if (protocol === 'status') return inflatedStatus(arena);
-      return protocol === 'headers' ? encode(HeadersAnswer, [...headers]) : NOTHING;
-    },
-  });
+function playHeaders(arena: Arena, headers: SignedHeader[]): Promise<AttackResult> {
+  return claimHugeWork(arena, 2, (protocol) =>
+    protocol === 'headers' ? encode(HeadersAnswer, headers) : NOTHING,
+  );
 }
 
 /** An empty list of anything. */
@@ -157,24 +163,14 @@ export const SYNC_ATTACKS: readonly Attack[] = [
     threat: 'stalled sync',
     description: 'claims maximum work but serves no headers',
     allows: ['ignored', 'penalised', 'banned'],
-    run: (arena) =>
-      play(arena, {
-        counts: 'headers',
-        rounds: 1,
-        answers: (protocol) => (protocol === 'status' ? inflatedStatus(arena) : NOTHING),
-      }),
+    run: (arena) => claimHugeWork(arena, 1, () => NOTHING),
   },
   {
     name: 'headers-stall',
     threat: 'stalled sync',
     description: 'claims maximum work but never responds',
     allows: ['ignored', 'penalised', 'banned'],
-    run: (arena) =>
-      play(arena, {
-        counts: 'headers',
-        rounds: 1,
-        answers: (protocol) => (protocol === 'status' ? inflatedStatus(arena) : 'silence'),
-      }),
+    run: (arena) => claimHugeWork(arena, 1, () => 'silence'),
   },
   {
     name: 'headers-unlinked',
@@ -182,23 +178,17 @@ export const SYNC_ATTACKS: readonly Attack[] = [
     description: 'headers unrelated to the request',
     allows: ['penalised', 'banned'],
     run: (arena) =>
-      play(arena, {
-        counts: 'headers',
-        rounds: 1,
-        answers(protocol) {
-          if (protocol === 'status') return inflatedStatus(arena);
-          const { forge } = arena;
-          const orphan = forge.headerOn(forge.tip().node, { parent: randomBytes(arena.rng, 32) });
-          return protocol === 'headers' ? encode(HeadersAnswer, [forge.unsealed(orphan)]) : NOTHING;
-        },
+      claimHugeWork(arena, 1, (protocol) => {
+        const { forge } = arena;
+        const orphan = forge.headerOn(forge.tip().node, { parent: randomBytes(arena.rng, 32) });
+        return protocol === 'headers' ? encode(HeadersAnswer, [forge.unsealed(orphan)]) : NOTHING;
       }),
   },
   {
     name: 'headers-bad-work',
     threat: 'header spam',
     description: 'five hundred headers without work on the tip',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     async run(arena) {
       await arena.refresh();
       const { forge } = arena;
@@ -212,10 +202,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
     description: 'a single-miner fork from genesis at minimum difficulty',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
-    async run(arena) {
-      const headers = await lowWorkBranch(arena);
-      return playHeaders(arena, headers);
-    },
+    run: async (arena) => playHeaders(arena, await lowWorkBranch(arena)),
   },
   {
     name: 'header-siblings',

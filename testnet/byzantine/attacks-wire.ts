@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { encode } from '../../node/chain/protocol/codec.ts';
 import { BlocksRequest } from '../../node/chain/protocol/wire.ts';
 import { concatBytes } from '../../node/platform/util/bytes.ts';
-import type { Arena, Attack, AttackResult } from './attack.ts';
+import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { multistreamLine, prefixed, requestFrame, rpcBytes, varint } from './frames.ts';
 import { randomBytes, sendUntilOut, writeStream } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -148,8 +148,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
     name: 'request-4gib',
     threat: 'malformed bytes',
     description: 'requests declaring a length of 4 GiB',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     run: (arena) =>
       streamsUntilOut(arena, { protocol: 'headers', most: 50 }, () =>
         requestFrame(new Uint8Array(1024), 0xffff_ffff),
@@ -159,8 +158,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
     name: 'request-truncated',
     threat: 'malformed bytes',
     description: 'truncated requests',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     run: (arena) =>
       streamsUntilOut(arena, { protocol: 'headers', most: 50 }, () => requestFrame(new Uint8Array(50), 100)),
   },
@@ -168,8 +166,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
     name: 'request-truncated-ssz',
     threat: 'malformed bytes',
     description: 'complete frames with truncated SSZ',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     run: (arena) => {
       const whole = encode(BlocksRequest, [randomBytes(arena.rng, 32), randomBytes(arena.rng, 32)]);
       return streamsUntilOut(arena, { protocol: 'blocks', most: 100 }, () =>
@@ -181,8 +178,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
     name: 'request-oversized',
     threat: 'malformed bytes',
     description: 'requests of 64 KiB, four times what is allowed',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     run: (arena) =>
       streamsUntilOut(arena, { protocol: 'blocks', most: 50 }, () => requestFrame(new Uint8Array(65_536))),
   },
@@ -217,8 +213,7 @@ export const WIRE_ATTACKS: readonly Attack[] = [
     name: 'gossip-truncated-protobuf',
     threat: 'malformed bytes',
     description: 'gossip frames with truncated protobuf',
-    allows: ['banned'],
-    outWithinMs: 10_000,
+    ...PROMPT_BAN,
     run: async (arena) =>
       sendUntilOut(arena, await arena.meet(), { most: 100, pauseMs: 5 }, () => TRUNCATED_RPC),
   },

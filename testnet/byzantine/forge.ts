@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import {
   buildBody,
   type Execution,
+  type ExecutionInput,
   executeBody,
   isViolation,
 } from '../../node/chain/consensus/apply-block.ts';
@@ -48,13 +49,15 @@ export interface Tip {
   state: StateStore;
 }
 
+type SendRequest = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array>;
+
 export interface Forge {
   readonly rules: ChainRules;
   readonly genesisTip: Tip;
   /** The admitted miner whose key is held; null: none. */
   readonly miner: { member: number; signer: Signer } | null;
   /** Follows the target's chain to its tip. */
-  follow(request: (protocol: string, bytes: Uint8Array) => Promise<Uint8Array>): Promise<void>;
+  follow(request: SendRequest): Promise<void>;
   tip(): Tip;
   /** The block at a height of the followed chain. */
   at(height: number): Tip;
@@ -109,6 +112,10 @@ function findMiner(options: ForgeOptions): Forge['miner'] {
   return { member: miner.member, signer };
 }
 
+function buildInput({ node, state }: Tip, author: number): ExecutionInput {
+  return { parentState: state, clockMs: marketClockMs(node), height: node.height + 1, author };
+}
+
 export function createForge(options: ForgeOptions): Forge {
   const { genesis, nonce } = options.document;
   const { spacingMs } = genesis.params;
@@ -119,6 +126,7 @@ export function createForge(options: ForgeOptions): Forge {
   const first = createGenesisBlock(genesis, state, nonce);
   const main: Tip[] = [{ node: linkHeader(null, first.signedHeader), block: first, state }];
   const miner = findMiner(options);
+  const author = miner?.member ?? genesis.miners[0]!.member;
   const tip = () => main[main.length - 1]!;
 
   const headerOn: Forge['headerOn'] = (parent, change = {}) => ({
@@ -129,20 +137,11 @@ export function createForge(options: ForgeOptions): Forge {
     minersRoot: parent.signed.header.body.minersRoot,
     timestampMs: Math.max(earliestTimestampMs(parent, spacingMs), options.now()),
     target: targetAfter(parent, spacingMs),
-    author: miner?.member ?? genesis.miners[0]!.member,
+    author,
     ...change,
   });
 
-  const emptyOn = (parent: Tip): Execution => {
-    const author = miner?.member ?? genesis.miners[0]!.member;
-    const input = {
-      parentState: parent.state,
-      clockMs: marketClockMs(parent.node),
-      height: parent.node.height + 1,
-      author,
-    };
-    return buildBody(rules, input, []).execution;
-  };
+  const emptyOn = (parent: Tip): Execution => buildBody(rules, buildInput(parent, author), []).execution;
 
   const rightBody: Forge['rightBody'] = (parent) => {
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = emptyOn(parent);
@@ -197,11 +196,7 @@ export function createForge(options: ForgeOptions): Forge {
 }
 
 /** Fetches the headers after the last common block, then executes their bodies; drops an abandoned branch. */
-async function follow(
-  rules: ChainRules,
-  main: Tip[],
-  request: (protocol: string, bytes: Uint8Array) => Promise<Uint8Array>,
-): Promise<void> {
+async function follow(rules: ChainRules, main: Tip[], request: SendRequest): Promise<void> {
   for (let round = 0; ; round++) {
     assert(round < MAX_ROUNDS, 'the target gives the chain that it tells of');
     const locator = main
@@ -233,7 +228,7 @@ async function fetchBodies(
   rules: ChainRules,
   main: Tip[],
   headers: readonly SignedHeader[],
-  request: (protocol: string, bytes: Uint8Array) => Promise<Uint8Array>,
+  request: SendRequest,
 ): Promise<void> {
   let node = main[main.length - 1]!.node;
   const wanted = headers.map((signed) => {
@@ -246,13 +241,7 @@ async function fetchBodies(
   assert(blocks !== null, 'the target answers with blocks');
 
   for (const [i, block] of blocks.entries()) {
-    const parent = main[main.length - 1]!;
-    const input = {
-      parentState: parent.state,
-      clockMs: marketClockMs(parent.node),
-      height: parent.node.height + 1,
-      author: wanted[i]!.author,
-    };
+    const input = buildInput(main.at(-1)!, wanted[i]!.author);
 
     const body = { transactions: block.transactions, isKnown: () => true };
     const execution = executeBody(rules, input, body);

@@ -55,8 +55,7 @@ export async function waitUntilClear(
   findProblem: () => Promise<string | null>,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const endMs = performance.now() + limitMs;
-  const wait = { signal, pollMs: POLL_MS, givesUp: () => performance.now() > endMs };
+  const wait = { signal, pollMs: POLL_MS, limitMs };
   return (await waitUntil(async () => ({ awaited: await findProblem() }), wait)).awaited;
 }
 
