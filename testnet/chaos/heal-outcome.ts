@@ -4,6 +4,7 @@ import { formatTerm } from '../../node/chain/protocol/display-terms.ts';
 import { displayName, type HomeNames } from '../../node/chain/protocol/home-names.ts';
 import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
+import { countText } from '../../node/platform/util/text.ts';
 import type { TestnetEvent } from '../launcher/history/events.ts';
 
 /** Blocks keep coming, so a node this far below the tip has caught up. */
@@ -110,8 +111,6 @@ export function findLosses(events: readonly TestnetEvent[]): TestnetEvent[] {
   return begun < 0 ? [] : events.slice(begun).filter(({ type, reorg }) => type === 'loss' || reorg?.wasLost);
 }
 
-const countOf = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 function describeSide(
   { nodes, won, keptHeight, droppedBlocks }: Side,
   losses: readonly TestnetEvent[],
@@ -123,7 +122,7 @@ function describeSide(
   }
 
   const heights = droppedBlocks === 1 ? keptHeight + 1 : `${keptHeight + 1} to ${keptHeight + droppedBlocks}`;
-  return `Lost: ${listNames(nodes)} dropped ${countOf(droppedBlocks, 'block')} (${heights})`;
+  return `Lost: ${listNames(nodes)} dropped ${countText(droppedBlocks, 'block')} (${heights})`;
 }
 
 function describeFate(
@@ -161,7 +160,8 @@ export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[
     );
   for (const { nodes, text } of losses) lines.push(`${listNames(nodes)} ${text}`);
 
-  if (droppedBlocks > 0) lines.push(`The dropped blocks held ${countOf(transactions.length, 'transaction')}`);
+  if (droppedBlocks > 0)
+    lines.push(`The dropped blocks held ${countText(transactions.length, 'transaction')}`);
   for (const fate of ['mined again', 'expired', 'pending', 'unknown']) {
     const alike = transactions.filter((transaction) => transaction.fate === fate);
     if (alike.length > 0) lines.push(...describeFate(fate, alike, homes));
@@ -169,7 +169,7 @@ export function describeOutcome(outcome: HealOutcome, homes: readonly HomeNames[
 
   if (unreadBlocks > 0)
     lines.push(
-      `Not counted: the transactions of ${countOf(unreadBlocks, 'block')} that the nodes had already deleted`,
+      `Not counted: the transactions of ${countText(unreadBlocks, 'block')} that the nodes had already deleted`,
     );
   if (faults.length > 0) lines.push(`Faults that remain: ${faults.join(' | ')}`);
   return lines;

@@ -4,6 +4,7 @@ import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { ignoreFailure } from '../checks/patient-call.ts';
 import { readHistory } from '../launcher/history/history.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { createTimeSource, type TimeSource } from '../network/clock/manual-clock.ts';
@@ -54,21 +55,17 @@ async function readBodies(network: LabNetwork, bodies: Bodies): Promise<void> {
 
     const floor = dropped ? holder.finalHeight : Math.min(...forks);
     for (const { hash } of blocks.filter((block) => block.height > floor && !bodies.has(block.hash))) {
-      try {
-        const { transactions } = await callOf({ url: holder.url })('chain_getBlock', {
-          hash,
-          transactions: 'full',
-        });
+      const block = await callOf(holder)('chain_getBlock', { hash, transactions: 'full' }).catch(
+        ignoreFailure,
+      );
+      // The outcome counts the dropped blocks that were never read.
+      if (block === null) continue;
 
-        const full = transactions.filter((transaction) => typeof transaction !== 'string');
-        bodies.set(
-          hash,
-          full.map(({ id, kind, account, step }) => ({ id, kind, account, step })),
-        );
-      } catch (error) {
-        // The outcome counts the dropped blocks that were never read.
-        if (!(error instanceof WattmeshError)) throw error;
-      }
+      const full = block.transactions.filter((transaction) => typeof transaction !== 'string');
+      bodies.set(
+        hash,
+        full.map(({ id, kind, account, step }) => ({ id, kind, account, step })),
+      );
     }
   }
 }

@@ -2,7 +2,7 @@
 import pRetry, { type RetryContext } from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
-import { hasCode, type WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { raceSignal } from '../setup/wait.ts';
 
 export interface Patience {
@@ -29,6 +29,12 @@ export function ignoreCodes(...codes: WattmeshError['code'][]): (error: unknown)
 
 /** Gives null for a node that did not answer. */
 export const ignoreSilence = ignoreCodes('NODE_UNREACHABLE', 'RPC_TIMEOUT');
+
+/** Gives null for any failure of a node or of the call to it. Bugs are thrown. */
+export function ignoreFailure(error: unknown): null {
+  if (error instanceof WattmeshError) return null;
+  throw error;
+}
 
 /**
  * Returns the call function for a URL. The time to retry runs from the first failure at any URL, so that many dead nodes

@@ -1,6 +1,6 @@
 /** Stored state of a testnet's processes. */
 
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { processFolder } from '../../node/inputs/community/folder.ts';
@@ -16,7 +16,7 @@ import {
 } from '../../node/platform/files/folder-watch.ts';
 import type { ErrorCode } from '../../node/platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { locateTestnet } from './locate.ts';
+import { listFolder, locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
 export { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
@@ -167,7 +167,7 @@ export function requestStart(dir: string, name: string): void {
 /** The names whose start was requested; consumes the requests. */
 export function takeStartRequests(dir: string): string[] {
   const folder = requestsFolder(dir);
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const names = listFolder(folder);
 
   for (const name of names) rmSync(join(folder, name));
   return names;

@@ -3,7 +3,7 @@
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode } from '../../node/platform/util/errors.ts';
 import { type ProcessRecord, type StopResult, stopProcesses, waitForExit } from './processes.ts';
 
 /** Asks the node of a data folder to shut down, over RPC; false if it is not running. */
@@ -15,10 +15,9 @@ export async function requestShutdown(root: string, { pid }: ProcessRecord): Pro
     await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
     return true;
   } catch (error) {
-    if (!(error instanceof WattmeshError)) throw error;
-    if (error.code === 'NODE_UNREACHABLE' || error.code === 'RPC_UNAUTHORISED') return false;
+    if (hasCode(error, 'NODE_UNREACHABLE', 'RPC_UNAUTHORISED')) return false;
     // A paused node accepts the connection but does not respond; the caller reports it as still running.
-    if (error.code === 'RPC_TIMEOUT') return true;
+    if (hasCode(error, 'RPC_TIMEOUT')) return true;
     throw error;
   }
 }

@@ -1,11 +1,11 @@
 /** Corrupts the database of a stopped node. */
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
-import { requireNode } from '../launcher/locate.ts';
+import { listFolder, requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
 
 /** Each flip reads and writes a file. */
@@ -72,15 +72,7 @@ export function corruptFiles(
 }
 
 function listDatabaseFiles(folder: string): { name: string; bytes: number }[] {
-  let names: string[];
-  try {
-    names = readdirSync(folder);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
-
-  return names
+  return listFolder(folder)
     .filter((name) => /\.(?:ldb|log)$/.test(name))
     .sort()
     .map((name) => ({ name, bytes: readFileSync(join(folder, name)).length }));

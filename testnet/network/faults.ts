@@ -18,7 +18,7 @@ import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { ANY_PEER, EXCEPT, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
 import { requireNode } from '../launcher/locate.ts';
@@ -81,13 +81,10 @@ export async function imposeEverywhere(testnet: Testnet, only?: readonly string[
   return names.filter((name, i) => {
     const outcome = outcomes[i]!;
     if (outcome.status === 'fulfilled') return paused.includes(name);
-    if (outcome.reason instanceof WattmeshError && isSilence(outcome.reason.code)) return true;
+    if (hasCode(outcome.reason, 'RPC_TIMEOUT', 'NODE_UNREACHABLE', 'NODE_NOT_RUNNING')) return true;
     throw outcome.reason;
   });
 }
-
-const isSilence = (code: string): boolean =>
-  code === 'RPC_TIMEOUT' || code === 'NODE_UNREACHABLE' || code === 'NODE_NOT_RUNNING';
 
 const untouched = { drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
 

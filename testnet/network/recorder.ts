@@ -7,8 +7,10 @@ import { readRealMs } from '../../node/daemon/testnet-support/journal.ts';
 import { readPacedMark, refuseSaved } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listSeats } from '../../node/daemon/testnet-support/seats.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { ignoreFailure } from '../checks/patient-call.ts';
 import { type Action, appendAction } from '../launcher/history/record.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
+import type { FaultEvent } from './injector.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { listSides } from './sides.ts';
 
@@ -35,13 +37,7 @@ const RESULTS: Readonly<Record<string, string>> = {
   'stop mining on': 'mining stopped',
 };
 
-export function describeFault(event: {
-  fault: string | null;
-  text: string;
-  node?: string;
-  action?: string;
-}): Deed {
-  const { fault, text, node, action = '' } = event;
+export function describeFault({ fault, text, node, action = '' }: FaultEvent): Deed {
   const end = action === 'start' ? 'start' : 'end';
   const kind = fault === null || fault === 'mining-on' ? end : fault;
 
@@ -59,13 +55,8 @@ async function readChainMs({ testnet, clock }: Actor): Promise<number | null> {
   const [node] = readPacedMark(testnet.dir) === null ? [] : listRunning(testnet);
   if (node === undefined) return null;
 
-  try {
-    const { pacedClock } = await callOf({ url: node.url, timeoutMs: ANSWER_LIMIT_MS })('node_info', {});
-    return pacedClock?.nowMs ?? null;
-  } catch (error) {
-    if (error instanceof WattmeshError) return null;
-    throw error;
-  }
+  const call = callOf({ url: node.url, timeoutMs: ANSWER_LIMIT_MS });
+  return (await call('node_info', {}).catch(ignoreFailure))?.pacedClock?.nowMs ?? null;
 }
 
 function listMinorities(testnet: Testnet): Action['minorities'] {

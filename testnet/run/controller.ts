@@ -4,9 +4,8 @@ import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { isControlled } from '../../node/inputs/community/controller-choice.ts';
 import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
 import type { ControllerReport } from '../../node/outputs/reports/controller.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { sumBy } from '../../node/platform/util/sums.ts';
-import { mapNodes } from '../checks/patient-call.ts';
+import { ignoreFailure, mapNodes } from '../checks/patient-call.ts';
 import type { Watch } from './watch.ts';
 
 interface ControlledRun extends Pick<Watch, 'testnet' | 'addresses' | 'measureController'> {
@@ -26,14 +25,9 @@ export async function askControllerReport(run: ControlledRun): Promise<Controlle
   );
   const asked = run.addresses.filter(({ name }) => homes.some((home) => home.name === name));
   const answers = await mapNodes(asked, async ({ name, url }) => {
-    try {
-      const call = callOf({ url, token: run.readToken?.(name) ?? null, timeoutMs: ANSWER_LIMIT_MS });
-      return (await call('prosumer_getDecisions', { kind: 'step', limit: 1 })).controller;
-    } catch (error) {
-      // The report names such a node: it has stopped, or answers only its member.
-      if (error instanceof WattmeshError) return undefined;
-      throw error;
-    }
+    const call = callOf({ url, token: run.readToken?.(name) ?? null, timeoutMs: ANSWER_LIMIT_MS });
+    // The report names a node that fails: it has stopped, or answers only its member.
+    return (await call('prosumer_getDecisions', { kind: 'step', limit: 1 }).catch(ignoreFailure))?.controller;
   });
 
   const tallies = answers.filter((tally) => tally !== undefined);

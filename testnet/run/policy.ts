@@ -8,7 +8,7 @@ import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { hashPolicyFile } from '../../node/inputs/community/testnet-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { type PolicyReport, policyReportOf } from '../../node/outputs/reports/policy.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { ignoreFailure } from '../checks/patient-call.ts';
 
 interface Regulated {
   testnet: { manifest: Manifest };
@@ -20,10 +20,7 @@ interface Regulated {
 function askResults({ testnet, addresses, steps }: Regulated, callAt: (url: string) => RpcCall) {
   const regulator = testnet.manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
   const { url } = addresses.find(({ name }) => name === regulator.name)!;
-  return callAt(url)('lab_getPolicyResults', { steps }).catch((error: unknown) => {
-    if (error instanceof WattmeshError) return null;
-    throw error;
-  });
+  return callAt(url)('lab_getPolicyResults', { steps }).catch(ignoreFailure);
 }
 
 export async function askPolicyComplete(run: Regulated): Promise<boolean> {

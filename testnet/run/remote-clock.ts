@@ -2,7 +2,7 @@
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { ignoreFailure } from '../checks/patient-call.ts';
 
 const POLL_MS = 1000;
 
@@ -16,16 +16,11 @@ export interface RemoteClock {
   readonly testnet?: { dir: string; manualClock: boolean } | undefined;
 }
 
-/** Turns a node's failure into null. Another node can tell the time, and the checks report one that fails. */
-function ignoreFailure(error: unknown): null {
-  if (error instanceof WattmeshError) return null;
-  throw error;
-}
-
 async function askClock(
   addresses: readonly Pick<NodeAddress, 'url'>[],
 ): Promise<Result<'node_info'>['pacedClock']> {
   for (const { url } of addresses) {
+    // Another node can tell the time, and the checks report one that fails.
     const info = await callOf({ url })('node_info', {}).catch(ignoreFailure);
     if (info !== null) return info.pacedClock;
   }

@@ -1,5 +1,4 @@
 /** Scenarios that kill and restart processes. */
-import type { ScenarioNet } from '../../kit/interface.ts';
 import { quantile } from '../calibrate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { countMiners, countSpareMiners, TWO_FULL_NODES, TWO_MINERS } from '../sizes.ts';
@@ -9,20 +8,17 @@ const BACK_P95_MS = 15_000;
 const BACK_MAX_MS = 60_000;
 const MAX_DOWN = 3;
 
-/** Kills nodes together, starts them at once, and waits for each at the tip; the time counts from the kill. */
-async function killAndReturn(
-  net: ScenarioNet,
+/** Waits for restarted nodes at the tip, and records their times since `startMs`. Returns the times of the wait alone. */
+async function timeReturn(
   context: ChaosContext,
   names: readonly string[],
-): Promise<void> {
-  const { figures } = context;
-  const startMs = performance.now();
-  for (const name of names) await net.kill(name);
-  await Promise.all(names.map((name) => net.start(name)));
-  const deadMs = performance.now() - startMs;
-
-  const times = await context.waitOneTip({ names, limitMs: 2 * BACK_MAX_MS });
-  for (const ms of times.values()) figures.backAtTipMs.push(deadMs + ms);
+  startMs: number,
+  limitMs = 2 * BACK_MAX_MS,
+): Promise<number[]> {
+  const downMs = performance.now() - startMs;
+  const times = [...(await context.waitOneTip({ names, limitMs })).values()];
+  context.figures.backAtTipMs.push(...times.map((ms) => downMs + ms));
+  return times;
 }
 
 function killTargets({ bar, figures }: ChaosContext): void {
@@ -42,7 +38,11 @@ export const killMinority: Scenario = {
     const minority = Math.min(MAX_DOWN, Math.max(1, countSpareMiners(context.miners.length)));
     for (let left = context.kills; left > 0; ) {
       const victims = draw(rng, names, 1 + rng.below(Math.min(minority, left)));
-      await killAndReturn(net, context, victims);
+      const startMs = performance.now();
+      for (const name of victims) await net.kill(name);
+      await Promise.all(victims.map((name) => net.start(name)));
+      await timeReturn(context, victims, startMs);
+
       left -= victims.length;
       if (!context.quick) await net.advance({ seconds: rng.below(2000) / 1000 });
     }
@@ -68,14 +68,10 @@ export const killNineOfTen: Scenario = {
     for (let i = 0; i < victims.length; i += 2) {
       await Promise.all(victims.slice(i, i + 2).map((name) => net.start(name)));
     }
-    const startedMs = performance.now() - startMs;
-
-    const times = await context.waitOneTip({ names: victims, limitMs: 2 * BACK_MAX_MS });
-    for (const ms of times.values()) context.figures.backAtTipMs.push(startedMs + ms);
-
+    const times = await timeReturn(context, victims, startMs);
     context.bar({
       name: 'convergence after the restarts',
-      valueMs: quantile([...times.values()], 1),
+      valueMs: quantile(times, 1),
       limitMs: BACK_MAX_MS,
     });
   },
@@ -90,10 +86,7 @@ export const rollingRestart: Scenario = {
       const startMs = performance.now();
       await net.stop(name);
       await net.start(name);
-      const downMs = performance.now() - startMs;
-
-      const times = await context.waitOneTip({ names: [name], limitMs: BACK_MAX_MS });
-      for (const ms of times.values()) context.figures.backAtTipMs.push(downMs + ms);
+      await timeReturn(context, [name], startMs, BACK_MAX_MS);
     }
     killTargets(context);
   },
