@@ -12,10 +12,23 @@ type CamelCase<Name> = Name extends `${infer Head}-${infer Rest}`
 export type ArgumentsOf<Declare extends (y: never) => unknown> =
   ReturnType<Declare> extends Argv<infer T> ? { [Name in keyof T as CamelCase<Name>]: T[Name] } : never;
 
-export const JSON_OPTION = { type: 'boolean', default: false, describe: 'Print JSON' } as const;
+/** A flag that is off unless it is given. */
+export const switchOption = (describe: string) => ({ type: 'boolean', default: false, describe }) as const;
 
-export const waitOption = (until: string) =>
-  ({ type: 'boolean', default: false, describe: `Wait until ${until}` }) as const;
+/** An option or a positional argument that must be given. */
+export const requiredString = (describe: string) =>
+  ({ type: 'string', demandOption: true, describe }) as const;
+
+/** Each occurrence takes one value. */
+export const repeatableString = (describe: string) =>
+  ({ type: 'string', array: true, nargs: 1, describe }) as const;
+
+export const seedOption = (seed: string, describe: string) =>
+  ({ type: 'string', default: seed, coerce: checkSeed, describe }) as const;
+
+export const JSON_OPTION = switchOption('Print JSON');
+
+export const waitOption = (until: string) => switchOption(`Wait until ${until}`);
 
 export const LIMIT_OPTION = { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' } as const;
 
@@ -29,11 +42,7 @@ export const TESTNET_DIR_OPTION = {
   describe: 'Testnet directory (default: most recently started)',
 } as const;
 
-export const VERBOSE_OPTION = {
-  type: 'boolean',
-  default: false,
-  describe: 'Print every figure, check and file instead of the short summary',
-} as const;
+export const VERBOSE_OPTION = switchOption('Print every figure, check and file instead of the short summary');
 
 export interface NodeOptions {
   rpc: string | undefined;

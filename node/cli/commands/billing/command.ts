@@ -10,7 +10,7 @@ import { refuseRepeats } from '../../profile-options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
 import { remindCommand, writeOffCommand } from './debt-commands.ts';
-import { cosignCommand, reconcileCommand, verifyCommand } from './final-commands.ts';
+import { cosignCommand, REGISTER, reconcileCommand, verifyCommand } from './final-commands.ts';
 import {
   exportCommand,
   REVISE,
@@ -21,10 +21,6 @@ import {
 import { findBillingNode, noteFiles } from './source.ts';
 
 const MONTH = { type: 'string', describe: 'Local calendar month, as YYYY-MM' } as const;
-const REGISTER = {
-  type: 'string',
-  describe: 'Table of members and names (default: register.csv in the data directory)',
-} as const;
 
 const REPLACE_ORDERS = {
   type: 'boolean',

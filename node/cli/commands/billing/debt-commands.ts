@@ -1,16 +1,11 @@
 /** The options of `wattmesh billing remind|write-off`. */
 import type { Argv } from 'yargs';
-import { JSON_OPTION } from '../../options.ts';
+import { JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 import { moneyOption } from '../../quantity-options.ts';
+import { BOOKS, COMMUNITY } from './invoice-options.ts';
 
 const withBooks = (y: Argv) =>
-  y
-    .option('community', { type: 'string', demandOption: true, describe: 'Community file' })
-    .option('books', {
-      type: 'string',
-      describe: 'Folder of the invoices and their journal (default: billing beside the community file)',
-    })
-    .option('json', JSON_OPTION);
+  y.option('community', COMMUNITY).option('books', BOOKS).option('json', JSON_OPTION);
 
 export function remindCommand(y: Argv): Argv {
   return y.command(
@@ -19,7 +14,7 @@ export function remindCommand(y: Argv): Argv {
     (options) =>
       withBooks(options)
         .option('member', { type: 'string', requiresArg: true, describe: 'Only this member, by name or id' })
-        .option('confirm', { type: 'boolean', default: false, describe: 'Send without asking' })
+        .option('confirm', switchOption('Send without asking'))
         .option('again', { type: 'boolean', describe: "Remind before the last reminder's deadline is over" })
         .example('$0 billing remind --community community.json5', 'List the reminders, then ask'),
     async (args) => (await import('./debts.ts')).remind(args),
@@ -32,8 +27,8 @@ export function writeOffCommand(y: Argv): Argv {
     "Give up a member's open balance (from files)",
     (options) =>
       withBooks(options)
-        .option('member', { type: 'string', demandOption: true, describe: 'Name, or id such as p-0003' })
-        .option('reason', { type: 'string', demandOption: true, describe: 'Why, for the books' })
+        .option('member', requiredString('Name, or id such as p-0003'))
+        .option('reason', requiredString('Why, for the books'))
         .option('amount', moneyOption('amount', 'Part of the balance, such as 6.79 (default: all of it)'))
         .example(
           '$0 billing write-off --community community.json5 --member p-0003 --reason "moved abroad"',

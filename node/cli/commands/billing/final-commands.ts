@@ -1,15 +1,20 @@
 /** `wattmesh billing reconcile|cosign|verify`: final settlement on a chain. */
 import type { Argv } from 'yargs';
 import { METER_FILE_FLAGS, NODE_FLAGS, PRICE_FILE_FLAGS, withGroups } from '../../option-groups.ts';
-import { withNodeOptions, withSigningOptions } from '../../options.ts';
+import { requiredString, switchOption, withNodeOptions, withSigningOptions } from '../../options.ts';
 import { withPriceReadOptions } from '../../price-options.ts';
 import { withProfileReadOptions } from '../../profile-options.ts';
-import { withDecreeOptions } from '../regulator/transactions.ts';
+import { NEXT_SIGNER_FILE, withDecreeOptions } from '../regulator/transactions.ts';
 
 const BOOKS = {
   type: 'string',
   describe:
     'Directory that keeps the official data of settled months (default: billing in the data directory)',
+} as const;
+
+export const REGISTER = {
+  type: 'string',
+  describe: 'Table of members and names (default: register.csv in the data directory)',
 } as const;
 
 /** Options for reading a month's official data. */
@@ -19,10 +24,7 @@ function withOfficialOptions<T>(y: Argv<T>, signingFlags: string[]) {
       type: 'string',
       describe: "Use only this member's data; the owner of a single unlisted meter",
     })
-    .option('register', {
-      type: 'string',
-      describe: 'Table of members and names (default: register.csv in the data directory)',
-    })
+    .option('register', REGISTER)
     .option('community', {
       type: 'string',
       describe: "Community file with the members' meter ids and the billing terms",
@@ -37,16 +39,13 @@ function withOfficialOptions<T>(y: Argv<T>, signingFlags: string[]) {
       describe: "Published wholesale prices, in place of the oracles' reports",
     })
     .option('books', BOOKS)
-    .option('recalculate', {
-      type: 'boolean',
-      default: false,
-      describe: "Correct a settled month with this release's calculation and the earlier months' latest data",
-    })
-    .option('supersede', {
-      type: 'boolean',
-      default: false,
-      describe: 'Book although this node lacks the data of an earlier settlement',
-    });
+    .option(
+      'recalculate',
+      switchOption(
+        "Correct a settled month with this release's calculation and the earlier months' latest data",
+      ),
+    )
+    .option('supersede', switchOption('Book although this node lacks the data of an earlier settlement'));
 
   return withGroups(withPriceReadOptions(options, { implies: 'prices' }), {
     Settlement: ['month', 'community', 'register', 'books', 'recalculate', 'supersede'],
@@ -69,11 +68,7 @@ export function reconcileCommand(y: Argv): Argv {
           describe: 'Local calendar month, as YYYY-MM',
           defaultDescription: 'the months of the export',
         })
-        .option('book', {
-          type: 'boolean',
-          default: false,
-          describe: 'Approve and sign the differences (regulator)',
-        })
+        .option('book', switchOption('Approve and sign the differences (regulator)'))
         .example('$0 billing reconcile march.xlsx', 'Show the differences')
         .example('$0 billing reconcile march.xlsx --prices prices.csv --book --out march.tx', 'Book them'),
     async (args) => (await import('./reconcile.ts')).runReconcile(args),
@@ -86,11 +81,7 @@ export function cosignCommand(y: Argv): Argv {
     "Recompute another regulator's settlement or clearing, and sign it if it is the same (from a node)",
     (options) =>
       withOfficialOptions(withSigningOptions(options), ['out', 'update', 'request-id'])
-        .positional('transaction', {
-          type: 'string',
-          demandOption: true,
-          describe: 'File or hex transaction',
-        })
+        .positional('transaction', requiredString('File or hex transaction'))
         .positional('files', { type: 'string', array: true, describe: 'Your own copy of the meter exports' })
         .option('month', { type: 'string', describe: 'As given to the command that wrote the transaction' })
         .option('update', {
@@ -99,10 +90,7 @@ export function cosignCommand(y: Argv): Argv {
           requiresArg: true,
           describe: 'Names of the members given to "billing close --update"',
         })
-        .option('out', {
-          type: 'string',
-          describe: 'File for the next signer, if more signatures are needed',
-        })
+        .option('out', NEXT_SIGNER_FILE)
         .example('$0 billing cosign march.tx march.xlsx', 'A settlement from "billing reconcile"')
         .example(
           '$0 billing cosign clearing.tx --community community.json',
@@ -118,7 +106,7 @@ export function verifyCommand(y: Argv): Argv {
     "Check a member's share in a month's final settlement (from its file, and a node if one is named)",
     (options) =>
       withNodeOptions(options)
-        .positional('file', { type: 'string', demandOption: true, describe: "The member's check file" })
+        .positional('file', requiredString("The member's check file"))
         .option('root', { type: 'string', describe: 'The settlement id printed on the invoice' })
         .example('$0 billing verify p-0003.json --root 5c1f...', 'Without a node')
         .example(

@@ -1,15 +1,15 @@
 /** The options of billing with a community file, and `wattmesh billing send`. */
 import type { Argv } from 'yargs';
 import { DATE_ORDERS } from '../../../inputs/tables/timestamps.ts';
-import { JSON_OPTION } from '../../options.ts';
+import { JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 import { withBankOptions } from './bank-options.ts';
 
-const BOOKS = {
+export const BOOKS = {
   type: 'string',
   describe: 'Folder of the invoices and their journal (default: billing beside the community file)',
 } as const;
 
-const needsCommunity = <T extends object>(option: T) => ({ ...option, implies: 'community' }) as const;
+export const COMMUNITY = requiredString('Community file');
 
 function withBooksOptions<T>(y: Argv<T>) {
   return y
@@ -17,7 +17,7 @@ function withBooksOptions<T>(y: Argv<T>) {
       type: 'string',
       describe: 'Community file; selects invoices and their books instead of the ledger',
     })
-    .option('books', needsCommunity(BOOKS));
+    .option('books', { ...BOOKS, implies: 'community' });
 }
 
 export function withMonthOptions<T>(y: Argv<T>) {
@@ -36,87 +36,69 @@ export function withMonthOptions<T>(y: Argv<T>) {
       describe:
         'Of the meters whose files state no direction, those that feed in, or none; the answer is saved',
     })
-    .option(
-      'readings',
-      needsCommunity({
-        type: 'string',
-        describe: "Folder of meter downloads, matched by the members' meter ids",
-      } as const),
-    )
-    .option(
-      'estimate',
-      needsCommunity({
-        choices: ['similar-days', 'zero', 'chain'],
-        describe: 'Accept missing data and fill them this way',
-      } as const),
-    )
-    .option(
-      'from',
-      needsCommunity({
-        type: 'string',
-        describe: 'First billed day of the first month, as YYYY-MM-DD',
-      } as const),
-    )
-    .option(
-      'reprice',
-      needsCommunity({
-        type: 'boolean',
-        describe:
-          "Revise at the community file's prices and VAT for that month, not those it was closed with",
-      } as const),
-    )
-    .option(
-      'update',
-      needsCommunity({
-        type: 'string',
-        array: true,
-        requiresArg: true,
-        describe: "Revise with these members' VAT and meters from the community file",
-      } as const),
-    )
-    .option(
-      'recalculate',
-      needsCommunity({
-        type: 'boolean',
-        describe: 'Revise a month by the latest version of the calculation',
-      } as const),
-    );
+    .option('readings', {
+      type: 'string',
+      describe: "Folder of meter downloads, matched by the members' meter ids",
+      implies: 'community',
+    })
+    .option('estimate', {
+      choices: ['similar-days', 'zero', 'chain'] as const,
+      describe: 'Accept missing data and fill them this way',
+      implies: 'community',
+    })
+    .option('from', {
+      type: 'string',
+      describe: 'First billed day of the first month, as YYYY-MM-DD',
+      implies: 'community',
+    })
+    .option('reprice', {
+      type: 'boolean',
+      describe: "Revise at the community file's prices and VAT for that month, not those it was closed with",
+      implies: 'community',
+    })
+    .option('update', {
+      type: 'string',
+      array: true,
+      requiresArg: true,
+      describe: "Revise with these members' VAT and meters from the community file",
+      implies: 'community',
+    })
+    .option('recalculate', {
+      type: 'boolean',
+      describe: 'Revise a month by the latest version of the calculation',
+      implies: 'community',
+    });
 }
 
-export const REVISE = needsCommunity({
+export const REVISE = {
   type: 'boolean',
   describe: 'Issue corrections for a closed month',
-} as const);
+  implies: 'community',
+} as const;
 
 const textOption = (describe: string) =>
-  needsCommunity({ type: 'string', requiresArg: true, describe } as const);
+  ({ type: 'string', requiresArg: true, describe, implies: 'community' }) as const;
 
 /** The options that bring new payments. */
 const INPUT = ['file', 'reference', 'kind'];
 
 export function withPaymentOptions<T>(y: Argv<T>) {
   return withBankOptions(withBooksOptions(y))
-    .option(
-      'date',
-      needsCommunity({
-        type: 'string',
-        describe: 'Day of a payment booked by hand (default: today)',
-      } as const),
-    )
-    .option(
-      'time-format',
-      needsCommunity({
-        type: 'string',
-        describe: 'Format of the dates in a CSV statement, such as DDMMYYYY',
-      } as const),
-    )
-    .option(
-      'date-order',
-      needsCommunity({
-        choices: DATE_ORDERS,
-        describe: 'Order of day, month and year in a CSV statement',
-      } as const),
-    )
+    .option('date', {
+      type: 'string',
+      describe: 'Day of a payment booked by hand (default: today)',
+      implies: 'community',
+    })
+    .option('time-format', {
+      type: 'string',
+      describe: 'Format of the dates in a CSV statement, such as DDMMYYYY',
+      implies: 'community',
+    })
+    .option('date-order', {
+      choices: DATE_ORDERS,
+      describe: 'Order of day, month and year in a CSV statement',
+      implies: 'community',
+    })
     .options({
       'not-executed': textOption('Invoice or SEPA file whose orders the bank never executed'),
       assign: textOption('Listed bank entry to assign, with --member, --order or --same-as'),
@@ -124,11 +106,12 @@ export function withPaymentOptions<T>(y: Argv<T>) {
       'same-as': textOption('Id of the booking whose money the entry shows'),
       ignore: textOption('Listed bank entries that concern no member, separated by commas'),
       undo: textOption('Id of a booking or an ignored entry to undo'),
-      list: needsCommunity({
+      list: {
         type: 'boolean',
         describe: 'Show bookings, open orders and open items',
-      } as const),
-      'dry-run': needsCommunity({ type: 'boolean', describe: 'Show the result without booking it' } as const),
+        implies: 'community',
+      },
+      'dry-run': { type: 'boolean', describe: 'Show the result without booking it', implies: 'community' },
     })
     .implies({ order: 'assign', 'same-as': 'assign' })
     .conflicts({
@@ -148,10 +131,10 @@ export function sendCommand(y: Argv): Argv {
     "Mail a month's invoices; a dry run until you confirm (from files)",
     (options) =>
       options
-        .option('community', { type: 'string', demandOption: true, describe: 'Community file' })
-        .option('month', { type: 'string', demandOption: true, describe: 'Closed month, as YYYY-MM' })
+        .option('community', COMMUNITY)
+        .option('month', requiredString('Closed month, as YYYY-MM'))
         .option('books', { ...BOOKS, alias: 'out' })
-        .option('confirm', { type: 'boolean', default: false, describe: 'Send without asking' })
+        .option('confirm', switchOption('Send without asking'))
         .option('again', {
           type: 'string',
           describe: 'Send only this invoice number, even if it was sent before',
@@ -168,13 +151,9 @@ export function exportCommand(y: Argv): Argv {
     "Write a year's books as CSV files and an hledger journal; needs no node",
     (options) =>
       options
-        .option('community', { type: 'string', demandOption: true, describe: 'Community file' })
-        .option('year', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Year of issue and payment, such as 2027',
-        })
-        .option('out', { type: 'string', demandOption: true, describe: 'Folder for the exported files' })
+        .option('community', COMMUNITY)
+        .option('year', requiredString('Year of issue and payment, such as 2027'))
+        .option('out', requiredString('Folder for the exported files'))
         .option('books', BOOKS)
         .option('json', JSON_OPTION)
         .example(

@@ -12,7 +12,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { connectToHolder, withId } from '../../lookup.ts';
-import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, switchOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { loadFormats } from './transactions.ts';
 
@@ -77,11 +77,7 @@ export function blockCommand(y: Argv): Argv {
           default: 'latest',
           describe: 'Block height, hash or its first digits, "latest" or "final"',
         })
-        .option('full', {
-          type: 'boolean',
-          default: false,
-          describe: 'With --json, include full transactions instead of IDs',
-        })
+        .option('full', switchOption('With --json, include full transactions instead of IDs'))
         .example('$0 chain block 12', 'Show block 12')
         .example('$0 chain block final', 'Show the newest irreversible block')
         .example('$0 chain block 12 --full --json', 'Include full transactions'),

@@ -8,7 +8,7 @@ import { listNames } from '../../../platform/util/list-names.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { countText } from '../../../platform/util/text.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
-import { checkCount, LIMIT_OPTION, withNodeOptions } from '../../options.ts';
+import { checkCount, LIMIT_OPTION, switchOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 type Reorg = Result<'chain_getReorgs'>[number];
@@ -48,11 +48,7 @@ export function reorgsCommand(y: Argv): Argv {
       withNodeOptions(options)
         .option('limit', LIMIT_OPTION)
         .option('min-depth', { type: 'number', default: 1, describe: 'Fewest dropped blocks' })
-        .option('full', {
-          type: 'boolean',
-          default: false,
-          describe: 'Show each orphaned block with the IDs of its transactions',
-        })
+        .option('full', switchOption('Show each orphaned block with the IDs of its transactions'))
         .example('$0 chain reorgs --node n03', 'See which blocks n03 has dropped')
         .example('$0 chain reorgs --min-depth 2 --full', 'Leave out the races of one block'),
     async (args) => {

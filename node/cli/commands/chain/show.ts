@@ -7,7 +7,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
-import { type NodeOptions, withNodeOptions } from '../../options.ts';
+import { type NodeOptions, requiredString, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { describeBlock } from './blocks.ts';
 import { loadFormats, timelineLines } from './transactions.ts';
@@ -135,11 +135,7 @@ export function showCommand(y: Argv): Argv {
     'Find and show a block, transaction, trade or member',
     (options) =>
       withNodeOptions(options)
-        .positional('query', {
-          type: 'string',
-          demandOption: true,
-          describe: "A height, a member's name, or any ID or its first digits",
-        })
+        .positional('query', requiredString("A height, a member's name, or any ID or its first digits"))
         .example('$0 chain show 12', 'Show block 12')
         .example('$0 chain show n03', 'Show a member and its balance')
         .example('$0 chain show 7b02ce41', 'Find an item by the first digits of its ID'),

@@ -6,7 +6,7 @@ import { connectToNode } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
-import { JSON_OPTION, withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, requiredString, switchOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { DIRECTION_OPTION, withProfileReadOptions } from '../../profile-options.ts';
 import { INVOICE_OPTIONS, INVOICE_QUESTIONS } from './init-questions.ts';
@@ -53,11 +53,7 @@ function initCommand(y: Argv): Argv {
             requiresArg: true,
             describe: 'Network charges and levies per shared kWh, with VAT; 0 if none',
           })
-          .option('time-zone', {
-            type: 'string',
-            demandOption: true,
-            describe: 'IANA zone, such as Europe/Rome',
-          })
+          .option('time-zone', requiredString('IANA zone, such as Europe/Rome'))
           .option('direction', DIRECTION_OPTION)
           .option('export-meters', {
             type: 'string',
@@ -71,7 +67,7 @@ function initCommand(y: Argv): Argv {
           })
           .option('currency', { type: 'string', default: 'EUR', describe: 'ISO 4217 code' })
           .option('out', { type: 'string', default: 'community.json5', describe: 'File to write' })
-          .option('force', { type: 'boolean', default: false, describe: 'Replace an existing file' })
+          .option('force', switchOption('Replace an existing file'))
           .option('json', JSON_OPTION),
       )
         .example('$0 community init --from docs/examples/meters --time-zone Europe/Rome', 'Use the example')
@@ -89,11 +85,7 @@ function planCommand(y: Argv): Argv {
     'Compute what sharing saves, and what the variants of a community file bring (offline)',
     (options) =>
       options
-        .positional('file', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Community file (see docs/guides/planning.md)',
-        })
+        .positional('file', requiredString('Community file (see docs/guides/planning.md)'))
         .option('out', {
           type: 'string',
           demandOption: true,

@@ -1,16 +1,11 @@
 /** `wattmesh config`. */
 import type { Argv } from 'yargs';
-import { dataDirOption, JSON_OPTION } from '../../options.ts';
+import { dataDirOption, JSON_OPTION, repeatableString, switchOption } from '../../options.ts';
 
 function withConfigOptions<T>(y: Argv<T>) {
   return y
     .option('data-dir', dataDirOption())
-    .option('set', {
-      type: 'string',
-      array: true,
-      nargs: 1,
-      describe: 'Override a setting (NAME=VALUE), as for start',
-    })
+    .option('set', repeatableString('Override a setting (NAME=VALUE), as for start'))
     .option('json', JSON_OPTION);
 }
 
@@ -22,7 +17,7 @@ export function configCommand(y: Argv): Argv {
         'Show the effective settings',
         (options) =>
           withConfigOptions(options)
-            .option('origin', { type: 'boolean', default: false, describe: 'Show the source of each value' })
+            .option('origin', switchOption('Show the source of each value'))
             .example(
               '$0 config show --origin --data-dir ./node1',
               'Include the file and line, variable or flag',

@@ -1,6 +1,6 @@
 /** `wattmesh data`: manages a node's locally stored data, for data subjects and operators. */
 import type { Argv } from 'yargs';
-import { dataDirOption, JSON_OPTION } from '../../options.ts';
+import { dataDirOption, JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 
 function withFolder<T>(y: Argv<T>) {
   return y.option('data-dir', dataDirOption()).option('json', JSON_OPTION);
@@ -21,7 +21,7 @@ function ownDataCommands(y: Argv): Argv {
       'Export household settings, state, readings and solar output as JSON (node must be stopped)',
       (options) =>
         withFolder(options)
-          .option('out', { type: 'string', demandOption: true, describe: 'Output file (must not exist)' })
+          .option('out', requiredString('Output file (must not exist)'))
           .example(
             '$0 data export --out mine.json',
             'For bills and trades, use: wattmesh prosumer statement',
@@ -38,7 +38,7 @@ function ownDataCommands(y: Argv): Argv {
             demandOption: true,
             describe: 'Data to delete; "everything" is the whole directory, including keys',
           })
-          .option('yes', { type: 'boolean', default: false, describe: 'Confirm the deletion' })
+          .option('yes', switchOption('Confirm the deletion'))
           .example('$0 data delete readings --yes', 'Delete readings; settlement data stays on the chain'),
       async (args) => (await load()).deleteData(args),
     );
@@ -52,11 +52,7 @@ export function dataCommand(y: Argv): Argv {
         'Back up genesis, settings, keys, the register and closed months to one file',
         (options) =>
           withFolder(options)
-            .option('out', {
-              type: 'string',
-              demandOption: true,
-              describe: 'Output file (must not exist; readable only by you)',
-            })
+            .option('out', requiredString('Output file (must not exist; readable only by you)'))
             .option('billing', {
               type: 'boolean',
               default: true,
@@ -70,7 +66,7 @@ export function dataCommand(y: Argv): Argv {
         'Restore a data directory from a backup; never start the old node again',
         (options) =>
           withFolder(options)
-            .positional('file', { type: 'string', demandOption: true, describe: 'File from "data backup"' })
+            .positional('file', requiredString('File from "data backup"'))
             .example(
               '$0 data restore member.json --data-dir ./node',
               'Restore a node; it syncs the chain from peers',

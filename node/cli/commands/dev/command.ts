@@ -1,5 +1,6 @@
 /** `wattmesh dev`. */
 import type { Argv } from 'yargs';
+import { switchOption } from '../../options.ts';
 
 export function devCommand(y: Argv): Argv {
   return y.command(
@@ -22,7 +23,7 @@ export function devCommand(y: Argv): Argv {
           describe: 'Dashboard port (default: 8645, or any free port)',
         })
         .option('for', { type: 'number', describe: 'Run time in seconds (default: until Ctrl-C)' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print the URL and directory as JSON' })
+        .option('json', switchOption('Print the URL and directory as JSON'))
         .example('$0 dev', 'Start a node and print its dashboard URL')
         .example('$0 dev --prosumers 4', 'Add four neighbours'),
     async (args) => (await import('./actions.ts')).dev(args),

@@ -5,7 +5,7 @@ import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { heightOption } from '../../height-option.ts';
-import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, requiredString, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
 /** A page of blocks takes longer than other requests, so `--timeout` can only raise this. */
@@ -47,7 +47,7 @@ function chainCommand(y: Argv): Argv {
     'Export genesis, blocks and receipts as JSON lines of hex SSZ (see docs/guides/proofs.md)',
     (options) =>
       options
-        .option('out', { type: 'string', demandOption: true, describe: 'Output file' })
+        .option('out', requiredString('Output file'))
         .option('to', heightOption('to', 'Last height, "latest" (default) or "final"'))
         .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
         .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })

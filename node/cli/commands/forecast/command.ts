@@ -4,7 +4,7 @@ import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
-import { JSON_OPTION } from '../../options.ts';
+import { JSON_OPTION, requiredString } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 
@@ -149,12 +149,8 @@ function evaluateCommand(y: Argv): Argv {
           describe: 'Latitude in degrees north, for pv (default: Turin)',
         })
         .option('longitude', { type: 'number', describe: 'Longitude in degrees east, for pv' })
-        .option('from', {
-          type: 'string',
-          demandOption: true,
-          describe: 'First day, YYYY-MM-DD (local; pv: UTC)',
-        })
-        .option('to', { type: 'string', demandOption: true, describe: 'Last day, inclusive' })
+        .option('from', requiredString('First day, YYYY-MM-DD (local; pv: UTC)'))
+        .option('to', requiredString('Last day, inclusive'))
         .option('horizon', {
           choices: [1, 24] as const,
           default: 24 as const,

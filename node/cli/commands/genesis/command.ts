@@ -3,12 +3,10 @@ import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { withDetailGroups } from '../../option-groups.ts';
+import { JSON_OPTION, repeatableString, requiredString, switchOption } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 const load = () => import('./actions.ts');
-
-const json = { type: 'boolean', default: false, describe: 'Print JSON' } as const;
-const repeatable = (describe: string) => ({ type: 'string', array: true, nargs: 1, describe }) as const;
 
 /** yargs would turn a repeated option into a list. */
 function single(describe: string) {
@@ -39,7 +37,7 @@ function requestCommand(y: Argv): Argv {
           out: single('New file for the request (default: founding-request.json in the data directory)'),
           'data-dir': dataDir(),
           'password-file': single('Password of encrypted keys from an earlier request (default: prompt)'),
-          json,
+          json: JSON_OPTION,
         })
         .example(
           '$0 genesis request --community community.json --member "No. 4" --out no4.json',
@@ -75,20 +73,18 @@ function buildCommand(y: Argv): Argv {
           start: single(
             'Local start of billing, YYYY-MM-DD[THH:MM] (default: the first midnight after 24 hours)',
           ),
-          regulator: repeatable('Founder with a regulator key; repeatable (default: the first three)'),
+          regulator: repeatableString('Founder with a regulator key; repeatable (default: the first three)'),
           threshold: {
             type: 'number',
             describe: 'Signatures per regulator decision (default: a majority, at most 4)',
           },
-          oracle: repeatable('Founder who reports prices; repeatable (default: the fourth to sixth)'),
-          'without-node': repeatable(
+          oracle: repeatableString('Founder who reports prices; repeatable (default: the fourth to sixth)'),
+          'without-node': repeatableString(
             "Member that runs no node and is billed from the grid operator's files; repeatable",
           ),
-          'sealed-orders': {
-            type: 'boolean',
-            default: false,
-            describe: 'Hide orders until they are revealed; an offline node forfeits its deposits',
-          },
+          'sealed-orders': switchOption(
+            'Hide orders until they are revealed; an offline node forfeits its deposits',
+          ),
           rehearsal: {
             type: 'boolean',
             describe: 'Use an accelerated calendar from any date; not for real bills',
@@ -96,7 +92,7 @@ function buildCommand(y: Argv): Argv {
           'step-seconds': forRehearsal('Duration of a step (default: 15 blocks)'),
           'block-seconds': forRehearsal('Block spacing (default: 2)'),
           'start-in': forRehearsal('Seconds until the first step (default: 300)'),
-          json,
+          json: JSON_OPTION,
         })
         .example(
           '$0 genesis build requests/ --community community.json',
@@ -112,17 +108,13 @@ function acceptCommand(y: Argv): Argv {
     'Verify the founding file, show its terms and hash, and set up this node',
     (options) =>
       options
-        .positional('file', { type: 'string', demandOption: true, describe: 'File from "genesis build"' })
+        .positional('file', requiredString('File from "genesis build"'))
         .options({
           hash: single('Refuse the file unless it has this genesis hash'),
-          'dry-run': {
-            type: 'boolean',
-            default: false,
-            describe: 'Verify and show the terms, but write nothing',
-          },
-          set: repeatable('Write a setting (NAME=VALUE) to node.json; repeatable'),
+          'dry-run': switchOption('Verify and show the terms, but write nothing'),
+          set: repeatableString('Write a setting (NAME=VALUE) to node.json; repeatable'),
           'data-dir': dataDir(),
-          json,
+          json: JSON_OPTION,
         })
         .example('$0 genesis accept founding.json', 'Compare the hash, then: wattmesh start'),
     async (args) => (await load()).accept(args),

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { PAYLOAD_MAPS } from '../../../platform/util/payload-maps.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { METER_FORMAT_FLAGS, PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
-import { JSON_OPTION } from '../../options.ts';
+import { JSON_OPTION, requiredString } from '../../options.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 import { DIRECTION_OPTION, profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
 
@@ -13,11 +13,7 @@ function feederCommand(y: Argv): Argv {
     "Show how a feeder is read, and solve a pandapower file's own loads",
     (options) =>
       options
-        .positional('file', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Community file or pandapower JSON file',
-        })
+        .positional('file', requiredString('Community file or pandapower JSON file'))
         .option('json', JSON_OPTION)
         .example('$0 inspect feeder net.json', 'Check a network before a study'),
     async (args) => {
@@ -35,7 +31,7 @@ function pricesCommand(y: Argv): Argv {
       withPriceReadOptions(withDetailGroups(options, { 'File format': PRICE_FORMAT_FLAGS }))
         .alias('price-time-zone', 'time-zone')
         .alias('price-time-format', 'time-format')
-        .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
+        .positional('file', requiredString('CSV, workbook or XML file'))
         .option('json', JSON_OPTION)
         .example('$0 inspect prices prices.csv --zone NORD', 'Select one zone of a multi-zone file'),
     async (args) => {
@@ -51,7 +47,7 @@ function profileCommand(y: Argv): Argv {
     'Show how a meter export is read: its columns, meters, energy and gaps',
     (options) =>
       withProfileReadOptions(withDetailGroups(options, { 'File format': METER_FORMAT_FLAGS }))
-        .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
+        .positional('file', requiredString('CSV, workbook or XML file'))
         .option('time-zone', { type: 'string', describe: 'IANA zone of timestamps without an offset' })
         .option('meter', { type: 'string', describe: 'Meter to read (default: all)' })
         .option('direction', DIRECTION_OPTION)
@@ -71,11 +67,7 @@ function telemetryCommand(y: Argv): Argv {
     'Show the energy computed from captured MQTT messages',
     (options) =>
       options
-        .positional('file', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Capture file with one JSON message per line',
-        })
+        .positional('file', requiredString('Capture file with one JSON message per line'))
         .option('payload', {
           type: 'string',
           choices: PAYLOAD_MAPS,

@@ -1,7 +1,7 @@
 /** `wattmesh key`: the keys of a data folder. Passwords come from files, descriptors or the terminal, never from arguments. */
 import type { Argv } from 'yargs';
 import { KDFS } from '../../../inputs/config/keystore.ts';
-import { dataDirOption, JSON_OPTION } from '../../options.ts';
+import { dataDirOption, JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 
 const NAMES = ['peer', 'account', 'meter', 'oracle', 'regulator', 'feeder'] as const;
 
@@ -29,7 +29,7 @@ const KEY_PASSWORD = {
   describe: 'Password file for FILE (default: prompt)',
 } as const;
 const NAME = { choices: NAMES, demandOption: true, describe: 'Key name' } as const;
-const OUT = { type: 'string', demandOption: true, describe: 'Output file (must not exist)' } as const;
+const OUT = requiredString('Output file (must not exist)');
 
 function fileCommands(y: Argv): Argv {
   return y
@@ -69,13 +69,9 @@ function fileCommands(y: Argv): Argv {
       (options) =>
         withFolder(options)
           .positional('name', NAME)
-          .positional('file', {
-            type: 'string',
-            demandOption: true,
-            describe: 'File from "key new" or "key export"',
-          })
+          .positional('file', requiredString('File from "key new" or "key export"'))
           .option('key-password-file', KEY_PASSWORD)
-          .option('replace', { type: 'boolean', default: false, describe: 'Replace the existing key' })
+          .option('replace', switchOption('Replace the existing key'))
           .example('$0 key import regulator regulator.json', 'Let the node sign decrees'),
       async (args) => (await import('./actions.ts')).importKey(args),
     );
@@ -128,11 +124,7 @@ export function keyCommand(y: Argv): Argv {
         (options) =>
           options
             .option('data-dir', dataDirOption())
-            .option('replace', {
-              type: 'boolean',
-              default: false,
-              describe: 'Draw a new key, and revoke the old one',
-            })
+            .option('replace', switchOption('Draw a new key, and revoke the old one'))
             .option('json', JSON_OPTION)
             .example('$0 key read-key --replace', 'Takes effect at once, without a restart'),
         async (args) => (await import('./read-key.ts')).showReadKey(args),

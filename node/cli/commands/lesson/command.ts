@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { priceText } from '../../../outputs/reports/format.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, requiredString, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 interface LessonOptions {
@@ -71,7 +71,7 @@ async function runTamper(args: LessonOptions): Promise<void> {
 }
 
 function labCommands(y: Argv): Argv {
-  const name = { type: 'string', demandOption: true, describe: 'Lab name from "lesson list"' } as const;
+  const name = requiredString('Lab name from "lesson list"');
   return y
     .command(
       'list',

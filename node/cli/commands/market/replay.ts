@@ -7,7 +7,7 @@ import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { JSON_OPTION } from '../../options.ts';
+import { JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 import { printLine, printResult } from '../../output.ts';
 
 const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, consecutive hours starting at any hour of the day.
@@ -48,12 +48,8 @@ export function marketReplayCommand(y: Argv): Argv {
     'Replay a published run with pairwise matching and report differences',
     (options) =>
       options
-        .positional('file', {
-          type: 'string',
-          demandOption: true,
-          describe: 'JSON file of hourly orders and results',
-        })
-        .option('strict', { type: 'boolean', default: false, describe: 'Exit with code 7 on any difference' })
+        .positional('file', requiredString('JSON file of hourly orders and results'))
+        .option('strict', switchOption('Exit with code 7 on any difference'))
         .option('json', JSON_OPTION)
         .epilogue(SHAPE)
         .example('$0 market replay hours.json', 'Compare hour by hour')

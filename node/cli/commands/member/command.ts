@@ -12,6 +12,8 @@ import {
   dataDirOption,
   JSON_OPTION,
   type NodeOptions,
+  requiredString,
+  switchOption,
   waitOption,
   withNodeOptions,
   withSigningOptions,
@@ -149,7 +151,7 @@ function phoneCommand(y: Argv): Argv {
       options
         .option('data-dir', dataDirOption())
         .option('port', { type: 'number', describe: 'TCP port (default: the present one, or 8646)' })
-        .option('off', { type: 'boolean', default: false, describe: 'Turn it off and delete the password' })
+        .option('off', switchOption('Turn it off and delete the password'))
         .option('json', JSON_OPTION)
         .example('$0 member phone --data-dir ./home', 'Then restart the node'),
     async (args) => (await import('./phone.ts')).setUpPhone(args.dataDir ?? defaultDataDir(), args),
@@ -162,16 +164,8 @@ function appealCommand(y: Argv): Argv {
     'Appeal a regulator action on-chain; postpones a pending expulsion once',
     (options) =>
       withSigningOptions(options)
-        .positional('action', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Action ID from "wattmesh regulator actions"',
-        })
-        .option('evidence', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Hash of the transaction or block supporting the appeal',
-        })
+        .positional('action', requiredString('Action ID from "wattmesh regulator actions"'))
+        .option('evidence', requiredString('Hash of the transaction or block supporting the appeal'))
         .example('$0 member appeal 5e7d... --evidence 00a1...', 'Both values are 64 hex digits'),
     async (args) => {
       const { client } = await connectToNode(args);
@@ -196,11 +190,7 @@ function reportCommand(y: Argv): Argv {
     'Submit the evidence that a miner signed two blocks on one parent',
     (options) =>
       withSigningOptions(options)
-        .positional('miner', {
-          type: 'string',
-          demandOption: true,
-          describe: 'The miner that the warning MINER_SIGNED_TWICE names',
-        })
+        .positional('miner', requiredString('The miner that the warning MINER_SIGNED_TWICE names'))
         .example('$0 member report p-0002', 'Put the two signed headers on the chain'),
     async (args) => {
       const { client } = await connectToNode(args);

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { withKwh } from '../../../outputs/reports/format.ts';
 import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
-import { withSigningOptions } from '../../options.ts';
+import { switchOption, withSigningOptions } from '../../options.ts';
 import { kwhOption } from '../../quantity-options.ts';
 
 const CHECK = 'It applies within two steps. Check the result: wattmesh member status';
@@ -72,11 +72,7 @@ export function replaceMeterCommand(y: Argv): Argv {
           type: 'string',
           describe: 'Public key of a new meter that signs (64 hex digits)',
         })
-        .option('correct', {
-          type: 'boolean',
-          default: false,
-          describe: 'Correct the figures of the last replacement',
-        })
+        .option('correct', switchOption('Correct the figures of the last replacement'))
         .example(
           '$0 member replace-meter --closing-import-kwh 4210.5 --closing-export-kwh 980 --opening-import-kwh 0 --opening-export-kwh 0',
           "Take the figures from the installer's report",

@@ -9,7 +9,13 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
-import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
+import {
+  JSON_OPTION,
+  requiredString,
+  switchOption,
+  TESTNET_DIR_OPTION,
+  withNodeOptions,
+} from '../../options.ts';
 import { printNote, printResult, printVerbatim } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
 import { withSimulateMetersOptions } from './simulate-options.ts';
@@ -133,12 +139,12 @@ function passwordCommand(y: Argv): Argv {
     "Show the built-in broker's password for a meter or the reader user",
     (options) =>
       options
-        .positional('meter', { type: 'string', demandOption: true, describe: 'Meter ID, or "reader"' })
+        .positional('meter', requiredString('Meter ID, or "reader"'))
         .option('data-dir', { type: 'string', describe: 'Node data directory' })
         .option('node', { type: 'string', describe: 'Testnet node: its name (n03), member id or peer id' })
         .option('dir', TESTNET_DIR_OPTION)
         .option('password-file', { type: 'string', describe: 'Password file for keys.json' })
-        .option('short', { type: 'boolean', default: false, describe: 'Print 16 characters instead of 64' })
+        .option('short', switchOption('Print 16 characters instead of 64'))
         .option('json', JSON_OPTION)
         .example('$0 meters password p-0003', 'Get the password to configure on the meter')
         .example('$0 meters password reader', 'Get the read-only password for Home Assistant'),

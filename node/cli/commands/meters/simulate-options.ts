@@ -1,7 +1,7 @@
 /** Options of `wattmesh meters simulate`, kept separate so that declaring the command does not load its code. */
 import type { Argv } from 'yargs';
 import { METER_DEFAULTS, type SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
-import { checkSeed } from '../../options.ts';
+import { seedOption, switchOption } from '../../options.ts';
 
 export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMetersArguments> {
   return y
@@ -36,12 +36,13 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
       describe: 'Load homes from a Prosumers project config file (see docs/reference/seed-config.md)',
     })
     .option('meters', { type: 'number', describe: 'Number of homes (default: from the preset)' })
-    .option('seed', {
-      type: 'string',
-      default: METER_DEFAULTS.seed,
-      coerce: checkSeed,
-      describe: 'Random seed for homes and weather; matches a testnet with the same seed',
-    })
+    .option(
+      'seed',
+      seedOption(
+        METER_DEFAULTS.seed,
+        'Random seed for homes and weather; matches a testnet with the same seed',
+      ),
+    )
     .option('interval', {
       type: 'string',
       default: METER_DEFAULTS.interval,
@@ -62,11 +63,7 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
       type: 'string',
       describe: 'Directory that persists registers and undelivered readings across restarts',
     })
-    .option('stdout', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the readings as JSON lines instead of sending them',
-    })
+    .option('stdout', switchOption('Print the readings as JSON lines instead of sending them'))
     .option('testnet', {
       type: 'string',
       describe:

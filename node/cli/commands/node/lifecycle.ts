@@ -10,7 +10,14 @@ import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
-import { type ArgumentsOf, checkAddress, dataDirOption, JSON_OPTION } from '../../options.ts';
+import {
+  type ArgumentsOf,
+  checkAddress,
+  dataDirOption,
+  JSON_OPTION,
+  repeatableString,
+  switchOption,
+} from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { warnOfRoot } from '../../root-warning.ts';
@@ -178,12 +185,10 @@ function withStartOptions<T>(options: Argv<T>) {
       type: 'string',
       describe: 'Custom negotiation strategy file (see docs/guides/strategies.md)',
     })
-    .option('set', {
-      type: 'string',
-      array: true,
-      nargs: 1,
-      describe: 'Override a setting (NAME=VALUE) from the environment or node.json; repeatable',
-    })
+    .option(
+      'set',
+      repeatableString('Override a setting (NAME=VALUE) from the environment or node.json; repeatable'),
+    )
     .option('keep-blocks', {
       type: 'number',
       describe: 'Prune older blocks, keeping at least this many below the tip (chain.keepBlocks)',
@@ -193,11 +198,12 @@ function withStartOptions<T>(options: Argv<T>) {
       describe:
         'Start at the HEIGHT:HASH of "chain checkpoint": for a new node, or one whose peers have pruned the blocks that it needs (chain.checkpoint)',
     })
-    .option('from-snapshot', {
-      type: 'boolean',
-      default: false,
-      describe: 'Bootstrap a new node from a finalised peer snapshot, skipping earlier blocks (chain.start)',
-    })
+    .option(
+      'from-snapshot',
+      switchOption(
+        'Bootstrap a new node from a finalised peer snapshot, skipping earlier blocks (chain.start)',
+      ),
+    )
     .option('password-file', {
       type: 'string',
       describe: 'Password file for keys.json, or a descriptor such as /dev/fd/3 (default: prompt)',

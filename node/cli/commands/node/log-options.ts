@@ -1,6 +1,7 @@
 /** The options of `wattmesh logs` and `wattmesh testnet logs`. */
 import type { Argv } from 'yargs';
 import { LOG_LEVELS, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
+import { switchOption } from '../../options.ts';
 
 export function withLogOptions<T>(y: Argv<T>, level: LogLevel = 'trace') {
   return y
@@ -8,5 +9,5 @@ export function withLogOptions<T>(y: Argv<T>, level: LogLevel = 'trace') {
     .option('grep', { type: 'string', describe: 'Filter lines by regular expression' })
     .option('tail', { type: 'number', default: 100, describe: 'Number of existing lines (-1: all)' })
     .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'Follow new log output' })
-    .option('json', { type: 'boolean', default: false, describe: 'Print one JSON object per line' });
+    .option('json', switchOption('Print one JSON object per line'));
 }

@@ -9,7 +9,7 @@ import { durationMs } from '../../../platform/util/duration-option.ts';
 import { spanText } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
-import { type NodeOptions, withNodeOptions } from '../../options.ts';
+import { type NodeOptions, requiredString, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 /** Each row starts with a peer id. On a testnet, the peer's name comes before it. */
@@ -55,11 +55,7 @@ async function listPeers(args: NodeOptions & { banned: boolean }): Promise<void>
 const connectToOwnNode = (args: NodeOptions) => connectToNode(args, { ownByDefault: true });
 
 function withPeer(y: Argv) {
-  return withNodeOptions(y).positional('peer', {
-    type: 'string',
-    demandOption: true,
-    describe: "Peer id, or a testnet node's name",
-  });
+  return withNodeOptions(y).positional('peer', requiredString("Peer id, or a testnet node's name"));
 }
 
 /** Connects to the node, and finds the id and the display name of the peer that the user named. */
@@ -77,7 +73,7 @@ function addCommand(y: Argv): Argv {
     'Connect to a node, and keep reconnecting to it',
     (options) =>
       withNodeOptions(options)
-        .positional('address', { type: 'string', demandOption: true, describe: 'Its p2p address' })
+        .positional('address', requiredString('Its p2p address'))
         .example('$0 peers add /dns4/hub.example.org/tcp/4001', 'Wait for the connection'),
     async (args) => {
       const { client } = await connectToOwnNode(args);

@@ -1,7 +1,6 @@
+import { repeatableString } from '../../options.ts';
+
 /** Shared by `proof verify` and `audit verify`. */
-export const CHECKPOINT_OPTION = {
-  type: 'string',
-  array: true,
-  nargs: 1,
-  describe: 'Block hash of a recovery checkpoint that you trust; repeat for several',
-} as const;
+export const CHECKPOINT_OPTION = repeatableString(
+  'Block hash of a recovery checkpoint that you trust; repeat for several',
+);

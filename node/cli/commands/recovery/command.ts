@@ -1,11 +1,10 @@
 /** `wattmesh recovery`. */
 import type { Argv } from 'yargs';
-import { withNodeOptions } from '../../options.ts';
+import { requiredString, withNodeOptions } from '../../options.ts';
 
 const load = () => import('./actions.ts');
 
-const withFile = (y: Argv) =>
-  withNodeOptions(y).positional('file', { type: 'string', demandOption: true, describe: 'Checkpoint file' });
+const withFile = (y: Argv) => withNodeOptions(y).positional('file', requiredString('Checkpoint file'));
 
 const CONFIRM = {
   type: 'boolean',
@@ -20,7 +19,7 @@ export function recoveryCommand(y: Argv): Argv {
         'Create and sign a checkpoint that applies all pending miner changes (regulator)',
         (options) =>
           withNodeOptions(options)
-            .option('out', { type: 'string', demandOption: true, describe: 'New file to write' })
+            .option('out', requiredString('New file to write'))
             .option('confirm-miners-lost', CONFIRM)
             .example(
               '$0 recovery create --out checkpoint.json',

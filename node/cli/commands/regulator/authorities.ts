@@ -4,20 +4,16 @@ import type { MinerChangeRow } from '../../../daemon/rpc/schema/authorities.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode } from '../../connect.ts';
-import { waitOption, withNodeOptions } from '../../options.ts';
+import { requiredString, switchOption, waitOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { propose, withDecreeOptions } from './transactions.ts';
+import { MEMBER, propose, withDecreeOptions } from './transactions.ts';
 
-const required = (describe: string) => ({ type: 'string', demandOption: true, describe }) as const;
-const MEMBER = required('Member, such as p-0003');
-const OLD_KEY = required('Public key from "wattmesh regulator authorities"');
-const NEW_KEY = required('Public key (64 hex digits) from "wattmesh key list" on the node that holds it');
+const OLD_KEY = requiredString('Public key from "wattmesh regulator authorities"');
+const NEW_KEY = requiredString(
+  'Public key (64 hex digits) from "wattmesh key list" on the node that holds it',
+);
 const THRESHOLD = { type: 'number', describe: 'Signatures needed afterwards, 1 to 4' } as const;
-const FORCE = {
-  type: 'boolean',
-  default: false,
-  describe: 'Proceed although no quorum is possible without the new key',
-} as const;
+const FORCE = switchOption('Proceed although no quorum is possible without the new key');
 
 export function minerChangeLines(changes: readonly MinerChangeRow[]): string[] {
   if (changes.length === 0) return [];

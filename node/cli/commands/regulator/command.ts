@@ -9,7 +9,7 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { calendarText } from '../../../platform/time/local-time.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
-import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, requiredString, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
 import { incentiveCommands } from './incentives.ts';
@@ -145,11 +145,7 @@ function simulatePolicyCommand(y: Argv): Argv {
     'Replay on-chain orders, negotiated trades and readings under another policy and show the difference',
     (options) =>
       withNodeOptions(options)
-        .option('policy', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Objective name, or a JSON file as for "set-policy --file"',
-        })
+        .option('policy', requiredString('Objective name, or a JSON file as for "set-policy --file"'))
         .option('from', { type: 'number', default: 0, describe: 'First step under the simulated policy' })
         .option('to', { type: 'number', describe: 'Last step to include (default: last settled)' })
         .example('$0 regulator simulate-policy --policy none', 'Measure the effect of the current policy')

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
-import { withSigningOptions } from '../../options.ts';
+import { requiredString, withSigningOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
@@ -17,12 +17,8 @@ function registerHomeCommand(y: Argv): Argv {
     "Register a home that runs no node and is billed from the grid operator's files",
     (options) =>
       withSigningOptions(options)
-        .positional('name', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Its name in the community file',
-        })
-        .option('community', { type: 'string', demandOption: true, describe: 'Community file' })
+        .positional('name', requiredString('Its name in the community file'))
+        .option('community', requiredString('Community file'))
         .example(
           '$0 regulator register-home Bakery --community community.json',
           'Then admit the registration',

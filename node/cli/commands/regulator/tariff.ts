@@ -1,5 +1,6 @@
 /** `wattmesh regulator set-tariff|extend-calendar`. */
 import type { Argv } from 'yargs';
+import { requiredString } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { propose, withDecreeOptions } from './transactions.ts';
 
@@ -19,11 +20,7 @@ function setTariffCommand(y: Argv): Argv {
     'Schedule a new tariff; it replaces all prices and holidays',
     (options) =>
       withStartOptions(options)
-        .positional('file', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Community file, or its "tariff" object alone',
-        })
+        .positional('file', requiredString('Community file, or its "tariff" object alone'))
         .example('$0 regulator set-tariff tariff.json --from-date 2027-04-01', 'Change prices on 1 April'),
     async ({ file, fromDate, fromStep, ...args }) => {
       const terms = (await import('./tariff-file.ts')).readTariffFile(file);

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { requiredString, withNodeOptions } from '../../options.ts';
 import { printJson } from '../../output.ts';
 
 const usage = (message: string): Error => usageError(message, 'See: wattmesh rpc --help');
@@ -45,11 +45,7 @@ export function rpcCommand(y: Argv): Argv {
     'Call a JSON-RPC method and print the result',
     (options) =>
       withNodeOptions(options)
-        .positional('method', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Method name (see rpc_methods)',
-        })
+        .positional('method', requiredString('Method name (see rpc_methods)'))
         .positional('params', {
           type: 'string',
           array: true,

@@ -2,7 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
-import { VERBOSE_OPTION } from '../../options.ts';
+import { requiredString, switchOption, VERBOSE_OPTION } from '../../options.ts';
 import { withRunFlags } from '../../run-flags.ts';
 import { resolveCompareArguments, withCompareOptions } from './compare-options.ts';
 import { withManipulationOptions } from './manipulation-options.ts';
@@ -16,15 +16,15 @@ function runCommand(y: Argv): Argv {
     'Simulate a community in virtual time; deterministic for a given seed',
     (options) =>
       withRunFlags(options, 'simulate run')
-        .option('out', {
-          type: 'string',
-          demandOption: true,
-          describe:
+        .option(
+          'out',
+          requiredString(
             'Output directory for report.html, summary.json, prosumer_stats.csv and the other result files',
-        })
+          ),
+        )
         .option('verbose', VERBOSE_OPTION)
         .option('language', LANGUAGE_OPTION)
-        .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
+        .option('json', switchOption('Print the summary as JSON'))
         .example('$0 simulate run --out ./books', 'Simulate one day with 100 prosumers, including ten miners')
         .example('$0 simulate run --market-only --steps 8760 --out ./year', 'Simulate the market for a year')
         .example('$0 simulate run --prices pun.csv.gz --date 2024-08-15 --out ./books', 'Use real prices')

@@ -1,7 +1,7 @@
 /** The options of `wattmesh simulate compare`; implemented in compare-actions.ts. */
 
 import type { Argv } from 'yargs';
-import { type ArgumentsOf, checkSeed } from '../../options.ts';
+import { type ArgumentsOf, requiredString, seedOption, switchOption } from '../../options.ts';
 import { withRunFlags } from '../../run-flags.ts';
 
 /** Splits a comma-separated list. */
@@ -28,23 +28,14 @@ export function withCompareOptions(y: Argv) {
     })
     .option('rule', { type: 'string', describe: 'Custom clearing rule file' })
     .option('seeds', { type: 'number', describe: 'Number of seeds (default: 30; with --community 1)' })
-    .option('first-seed', {
-      type: 'string',
-      default: '1',
-      coerce: checkSeed,
-      describe: 'First random seed',
-    })
+    .option('first-seed', seedOption('1', 'First random seed'))
     .option('pricing', {
       choices: ['zero-intelligence', 'truthful', 'seed'] as const,
       group: `${BEHAVIOUR}:`,
       describe: 'Limit pricing strategy (default: from the preset)',
     })
-    .option('out', {
-      type: 'string',
-      demandOption: true,
-      describe: 'Output directory for compare.csv, compare.json, compare.md and figures',
-    })
-    .option('json', { type: 'boolean', default: false, describe: 'Also print compare.json' })
+    .option('out', requiredString('Output directory for compare.csv, compare.json, compare.md and figures'))
+    .option('json', switchOption('Also print compare.json'))
     .example('$0 simulate compare --seeds 30 --out ./compared', 'Compare four rules and seven baselines')
     .example(
       '$0 simulate compare --rules kda --policies none,rush-hours --out ./compared',

@@ -1,6 +1,6 @@
 /** The options of `wattmesh simulate manipulation`; implemented in manipulation-actions.ts. */
 import type { Argv } from 'yargs';
-import { type ArgumentsOf, checkSeed, JSON_OPTION } from '../../options.ts';
+import { type ArgumentsOf, JSON_OPTION, seedOption, switchOption } from '../../options.ts';
 
 export function withManipulationOptions(y: Argv) {
   return y
@@ -11,17 +11,8 @@ export function withManipulationOptions(y: Argv) {
       coerce: (text: string) => text.split(',').map(Number),
       describe: 'Orders per market, separated by commas',
     })
-    .option('seed', {
-      type: 'string',
-      default: '1',
-      coerce: checkSeed,
-      describe: 'Random seed for the markets',
-    })
-    .option('unit', {
-      type: 'boolean',
-      default: false,
-      describe: 'Use 1 kWh orders, as the theorems assume (default: 50 to 2 000 Wh)',
-    })
+    .option('seed', seedOption('1', 'Random seed for the markets'))
+    .option('unit', switchOption('Use 1 kWh orders, as the theorems assume (default: 50 to 2 000 Wh)'))
     .option('json', JSON_OPTION)
     .example('$0 simulate manipulation', 'Test every rule at four market sizes')
     .example('$0 simulate manipulation --unit --sizes 10 --markets 200 --json', 'Use equal-sized orders');

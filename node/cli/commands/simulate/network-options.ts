@@ -1,6 +1,6 @@
 /** The options of `wattmesh simulate network`; implemented in network-actions.ts. */
 import type { Argv } from 'yargs';
-import { type ArgumentsOf, checkSeed, JSON_OPTION } from '../../options.ts';
+import { type ArgumentsOf, JSON_OPTION, seedOption } from '../../options.ts';
 
 /** Splits a comma-separated list. A repeated option adds to it. */
 const splitList = (given: string | string[]): string[] =>
@@ -26,7 +26,7 @@ export function withNetworkOptions(y: Argv) {
     .option('hash-shares', declareList("Each miner's hash power, such as 4,1,1,1 (default: equal)"))
     .option('blocks', { type: 'number', describe: 'Counted blocks of each run, 10 to 20000 (default: 500)' })
     .option('seeds', { type: 'number', describe: 'Runs for each combination of the lists (default: 3)' })
-    .option('seed', { type: 'string', default: '1', coerce: checkSeed, describe: 'First random seed' })
+    .option('seed', seedOption('1', 'First random seed'))
     .option('out', {
       type: 'string',
       describe: 'Output directory for the CSV files, report.html and the charts',

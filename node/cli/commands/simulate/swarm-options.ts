@@ -1,7 +1,7 @@
 /** The options of `wattmesh simulate swarm|replay`; implemented in swarm-actions.ts. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import type { ArgumentsOf } from '../../options.ts';
+import { type ArgumentsOf, requiredString, switchOption } from '../../options.ts';
 
 /** Parses an inclusive range `A..B` or a single seed. */
 export function parseSeeds(text: string): { from: bigint; to: bigint } {
@@ -40,12 +40,12 @@ export function withSwarmOptions(y: Argv) {
       coerce: checkNodes,
       describe: 'Nodes per community (default: random, 3 to 40)',
     })
-    .option('everything', {
-      type: 'boolean',
-      default: false,
-      describe:
+    .option(
+      'everything',
+      switchOption(
         'Use 5 s blocks, every fault class in each seed and rotating adversary types; node setup is unchanged',
-    })
+      ),
+    )
     .option('pace', PACE)
     .option('protocol', PROTOCOL)
     .option('execute', {
@@ -59,7 +59,7 @@ export function withSwarmOptions(y: Argv) {
       default: 'swarm-failures',
       describe: 'Output directory for the minimised plans of failing seeds',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'Print the report as JSON' })
+    .option('json', switchOption('Print the report as JSON'))
     .example('$0 simulate swarm --seeds 1..200', 'Simulate 200 communities')
     .example(
       '$0 simulate swarm --seeds 1..20 --nodes 10 --everything --json',
@@ -71,25 +71,17 @@ export type SwarmArguments = ArgumentsOf<typeof withSwarmOptions> & ReturnType<t
 
 export function withReplayOptions(y: Argv) {
   return y
-    .positional('plan', { type: 'string', demandOption: true, describe: 'Plan file or seed' })
+    .positional('plan', requiredString('Plan file or seed'))
     .option('nodes', {
       type: 'number',
       coerce: checkNodes,
       describe: 'Same value as in the original swarm run',
     })
-    .option('everything', {
-      type: 'boolean',
-      default: false,
-      describe: 'Same value as in the original swarm run',
-    })
+    .option('everything', switchOption('Same value as in the original swarm run'))
     .option('pace', { ...PACE, describe: 'Same value as in the original swarm run' })
     .option('protocol', { ...PROTOCOL, describe: 'Same value as in the original swarm run' })
-    .option('minimise', {
-      type: 'boolean',
-      default: false,
-      describe: 'Find and print a smaller plan with the same failure',
-    })
-    .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' })
+    .option('minimise', switchOption('Find and print a smaller plan with the same failure'))
+    .option('json', switchOption('Print the result as JSON'))
     .example('$0 simulate replay 4711', 'Replay a swarm seed')
     .example('$0 simulate replay swarm-failures/liveness-4711.json', 'Replay a saved plan');
 }

@@ -4,7 +4,14 @@ import type { Argv } from 'yargs';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { type ArgumentsOf, checkAddress, checkCount, JSON_OPTION } from '../../options.ts';
+import {
+  type ArgumentsOf,
+  checkAddress,
+  checkCount,
+  JSON_OPTION,
+  requiredString,
+  switchOption,
+} from '../../options.ts';
 import { printResult, printWarning } from '../../output.ts';
 import { withRunFlags } from '../../run-flags.ts';
 
@@ -91,12 +98,9 @@ async function folder(args: ArgumentsOf<typeof withFolderOptions>, signal: Abort
 }
 
 const HOST_OPTIONS = {
-  hosts: {
-    type: 'string',
-    demandOption: true,
-    describe:
-      "Hostname pattern, such as 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2, {p} the process index",
-  },
+  hosts: requiredString(
+    "Hostname pattern, such as 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2, {p} the process index",
+  ),
   'prosumer-hosts': {
     type: 'string',
     describe: 'Hostname pattern of the nodes that do not mine (default: --hosts)',
@@ -115,11 +119,12 @@ const HOST_OPTIONS = {
 
 function withFolderOptions(y: Argv) {
   return withRunFlags(y, 'testnet folder')
-    .option('genesis-time', {
-      type: 'string',
-      demandOption: true,
-      describe: 'Start of the chain (ISO 8601 with time zone), some minutes ahead; the same on all machines',
-    })
+    .option(
+      'genesis-time',
+      requiredString(
+        'Start of the chain (ISO 8601 with time zone), some minutes ahead; the same on all machines',
+      ),
+    )
     .option('keep-calendar', {
       type: 'boolean',
       implies: 'prices',
@@ -142,7 +147,7 @@ function withFolderOptions(y: Argv) {
       describe: 'Create all nodes in one directory, for meters simulate --testnet',
     })
     .options(HOST_OPTIONS)
-    .option('out', { type: 'string', demandOption: true, describe: 'Data directory to create' })
+    .option('out', requiredString('Data directory to create'))
     .option('p2p-port', {
       type: 'number',
       default: P2P_PORT,
@@ -155,11 +160,10 @@ function withFolderOptions(y: Argv) {
     })
     .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'JSON-RPC port' })
     .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'JSON-RPC listen address' })
-    .option('insecure-rpc', {
-      type: 'boolean',
-      default: false,
-      describe: 'Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)',
-    })
+    .option(
+      'insecure-rpc',
+      switchOption('Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)'),
+    )
     .option('json', JSON_OPTION)
     .example(
       "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",

@@ -1,6 +1,6 @@
 /** Declares `wattmesh testnet report`; implemented in report-actions.ts. */
 import type { Argv } from 'yargs';
-import { VERBOSE_OPTION, withTestnetOptions } from '../../options.ts';
+import { switchOption, VERBOSE_OPTION, withTestnetOptions } from '../../options.ts';
 
 export function reportCommand(y: Argv): Argv {
   return y.command(
@@ -46,7 +46,7 @@ export function reportCommand(y: Argv): Argv {
           describe: "A copy of the testnet's price file, to estimate the policy's effect",
         })
         .option('verbose', VERBOSE_OPTION)
-        .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
+        .option('json', switchOption('Print the summary as JSON'))
         .example('$0 testnet report --steps 6', 'Report the first six steps of the local testnet')
         .example('$0 testnet report --all', 'Report everything that is final so far')
         .example('$0 testnet report --url http://n01:8645 --out ./run1', 'Report a testnet in containers'),

@@ -1,6 +1,6 @@
 /** `wattmesh top`. */
 import type { Argv } from 'yargs';
-import { withNodeOptions } from '../../options.ts';
+import { switchOption, withNodeOptions } from '../../options.ts';
 
 export function topCommand(y: Argv): Argv {
   return y.command(
@@ -8,7 +8,7 @@ export function topCommand(y: Argv): Argv {
     'Monitor energy, prices, steps, trades and miners in the terminal',
     (options) =>
       withNodeOptions(options)
-        .option('once', { type: 'boolean', default: false, describe: 'Print once and exit' })
+        .option('once', switchOption('Print once and exit'))
         .option('interval', { type: 'number', default: 1, describe: 'Refresh interval in seconds' })
         .example('$0 top', 'Refresh until q or Ctrl-C')
         .example('$0 top --once --node n03', 'Print a snapshot from n03'),

@@ -1,6 +1,6 @@
 /** `wattmesh upgrade`. */
 import type { Argv } from 'yargs';
-import { withNodeOptions } from '../../options.ts';
+import { requiredString, withNodeOptions } from '../../options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
 
 const load = () => import('./actions.ts');
@@ -12,11 +12,7 @@ const FROM_STEP = {
 } as const;
 
 function withFile(y: Argv) {
-  return withNodeOptions(y).positional('file', {
-    type: 'string',
-    demandOption: true,
-    describe: 'Upgrade file',
-  });
+  return withNodeOptions(y).positional('file', requiredString('Upgrade file'));
 }
 
 function fileCommands(y: Argv): Argv {
@@ -27,7 +23,7 @@ function fileCommands(y: Argv): Argv {
       (options) =>
         withNodeOptions(options)
           .option('from-step', FROM_STEP)
-          .option('out', { type: 'string', demandOption: true, describe: 'New file to write' })
+          .option('out', requiredString('New file to write'))
           .example(
             '$0 upgrade create --from-step 2880 --out upgrade-6.json',
             'Start protocol 6 at step 2880',
