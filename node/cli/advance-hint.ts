@@ -1,11 +1,12 @@
 /** Names the advance that a command's result needs on a testnet's manual clock. */
 import type { RpcClient } from '../daemon/rpc/client.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { hasManualClock } from './connect.ts';
 import { printResult } from './output.ts';
 
-async function hasManualClock(client: RpcClient): Promise<boolean> {
+async function needsAdvance(client: RpcClient): Promise<boolean> {
   try {
-    return (await client.call('node_info')).pacedClock?.testnet?.manualClock === true;
+    return await hasManualClock(client);
   } catch (error) {
     // The node has accepted the write, so a failed hint must not fail the command.
     if (error instanceof WattmeshError) return false;
@@ -22,7 +23,7 @@ interface Pending {
 
 /** The hint as a line of output. Empty on any other clock, and for JSON. */
 export async function describeAdvance({ client, json, steps }: Pending): Promise<string[]> {
-  if (json || !(await hasManualClock(client))) return [];
+  if (json || !(await needsAdvance(client))) return [];
 
   const goal = steps === undefined ? '' : ` --steps ${steps}`;
   return [`The clock is manual, so this takes effect only after: wattmesh testnet advance${goal}`];

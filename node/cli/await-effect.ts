@@ -1,9 +1,10 @@
 /** `--wait` of the commands that change the membership; loaded on demand. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Result } from '../daemon/rpc/schema/methods.ts';
-import { hasCode, WattmeshError } from '../platform/util/errors.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 import { HOUR_MS } from '../platform/util/time.ts';
 import { waitForOrder } from './commands/market/order-wait.ts';
+import { hasManualClock, ignoreCodes } from './connect.ts';
 import { withNextBlock } from './next-block.ts';
 import { printNote } from './output.ts';
 import type { Target } from './target.ts';
@@ -37,21 +38,12 @@ export async function pollUntil<T>(
 
 /** Repeats a write that the node refuses while it catches up. Nothing is submitted by a refused one. */
 export function submitInSync<T>(submit: () => Promise<T>): Promise<T> {
-  return pollUntil('the node is in sync', () =>
-    submit().catch((error: unknown) => {
-      if (hasCode(error, 'NODE_NOT_IN_SYNC')) return null;
-      throw error;
-    }),
-  );
-}
-
-async function hasManualClock({ client }: Target): Promise<boolean> {
-  return (await client.call('node_info')).pacedClock?.testnet?.manualClock === true;
+  return pollUntil('the node is in sync', () => submit().catch(ignoreCodes('NODE_NOT_IN_SYNC')));
 }
 
 /** `pollUntil`, which advances a manual clock block by block. */
 async function pollChain<T>(target: Target, goal: string, find: () => Promise<T | null>): Promise<T> {
-  const isManual = await hasManualClock(target);
+  const isManual = await hasManualClock(target.client);
   return withNextBlock(target, (nextBlock) => pollUntil(goal, find, isManual ? nextBlock : undefined));
 }
 
@@ -73,7 +65,7 @@ export async function awaitRegistration(target: Target, id: string): Promise<voi
 export async function awaitBlock(target: Target, sent: Sent, until: 'mined' | 'final'): Promise<number> {
   printNote(`submitted ${sent.id}; waiting until it is ${until}`);
 
-  const waiting = { until, seconds: undefined, isManual: await hasManualClock(target) };
+  const waiting = { until, seconds: undefined, isManual: await hasManualClock(target.client) };
   return (await waitForOrder(target, sent, waiting)).blockHeight!;
 }
 

@@ -1,5 +1,6 @@
 /** Notes for read commands that were asked for steps which the chain does not have yet. */
 import type { RpcClient } from '../daemon/rpc/client.ts';
+import { describeStep } from '../platform/util/step-text.ts';
 import { printNote } from './output.ts';
 
 interface Steps {
@@ -25,7 +26,5 @@ export async function noteFutureStep(client: RpcClient, step: number | undefined
   const current = (await client.call('chain_getInfo')).step;
   if (step <= current) return;
 
-  printNote(
-    `note: step ${step} has not begun; the chain is ${current < 0 ? 'before step 0' : `at step ${current}`}`,
-  );
+  printNote(`note: step ${step} has not begun; the chain is ${describeStep(current)}`);
 }

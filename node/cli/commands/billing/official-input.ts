@@ -3,7 +3,6 @@
 import { resolve } from 'node:path';
 import { LATEST_CALCULATION } from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { findMeterDates } from '../../../inputs/community/file/billing-schema.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
@@ -39,6 +38,7 @@ import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
 import type { Target } from '../../target.ts';
+import { listMembers } from '../member/list.ts';
 import type { CommandInputs } from '../regulator/repeats.ts';
 import { warnOfLayouts } from './confirm-layouts.ts';
 import { openChain } from './open-chain.ts';
@@ -93,16 +93,6 @@ interface Membership {
   readonly file: CommunityFile | null;
   /** By member id, in W. */
   readonly connections: ReadonlyMap<string, number>;
-}
-
-async function readConnections({ client }: Target): Promise<Map<string, number>> {
-  const connections = new Map<string, number>();
-  for (let cursor: string | null | undefined; cursor !== null; ) {
-    const page: Result<'prosumer_list'> = await client.call('prosumer_list', { cursor });
-    for (const { id, connectionW } of page.items) connections.set(id, connectionW);
-    cursor = page.nextCursor;
-  }
-  return connections;
 }
 
 const findEntry = (file: CommunityFile | null, register: Register, id: string) =>
@@ -198,7 +188,9 @@ export async function readOfficialFiles(
     args.files?.length && args.member
       ? (await client.call('prosumer_get', { id: args.member })).id
       : undefined;
-  const membership = { period: asked, register, file, connections: await readConnections(node) };
+  const { items } = await listMembers(client);
+  const connections = new Map(items.map(({ id, connectionW }) => [id, connectionW]));
+  const membership = { period: asked, register, file, connections };
   const reading = { ...readMeters({ ...args, member }, membership), ...readPrices(args) };
   const { meters, notices, guesses, prices, doubts } = reading;
   if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);

@@ -6,6 +6,7 @@ import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { hasManualClock } from '../../connect.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { withNextBlock } from '../../next-block.ts';
 import type { NodeOptions } from '../../options.ts';
@@ -27,7 +28,7 @@ function createTimePasser(
   let blocks = 0;
 
   return async () => {
-    isManual ??= (await client.call('node_info')).pacedClock?.testnet?.manualClock === true;
+    isManual ??= await hasManualClock(client);
     if (!isManual) return delay(POLL_MS, undefined, { signal });
 
     signal.throwIfAborted();

@@ -11,7 +11,7 @@ import { printResult } from '../../output.ts';
 
 const PAGE_ROWS = 500;
 
-async function listMembers(client: RpcClient): Promise<Omit<Result<'prosumer_list'>, 'nextCursor'>> {
+export async function listMembers(client: RpcClient): Promise<Omit<Result<'prosumer_list'>, 'nextCursor'>> {
   let page = await client.call('prosumer_list', { limit: PAGE_ROWS });
   const items = [...page.items];
 

@@ -11,9 +11,10 @@ import { identifyFolder } from '../../../inputs/config/folder-identity.ts';
 import { hasMark } from '../../../inputs/config/folder-marks.ts';
 import { type RunningFile, readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { hasCode, WattmeshError } from '../../../platform/util/errors.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { ignoreCodes } from '../../connect.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { askPeerId, findNode, requireNodeFolder, type Target } from '../../target.ts';
@@ -53,10 +54,7 @@ const describeStopped = (dataDir: string): string => `No node is running in ${da
 
 /** Null if nothing accepts the call, or a proxy answers in the node's place. */
 function unlessGone<T>(answer: Promise<T>): Promise<T | null> {
-  return answer.catch((error: unknown) => {
-    if (hasCode(error, 'NODE_UNREACHABLE') || hasCode(error, 'RPC_BAD_RESPONSE')) return null;
-    throw error;
-  });
+  return answer.catch(ignoreCodes('NODE_UNREACHABLE', 'RPC_BAD_RESPONSE'));
 }
 
 /** False if the node does not answer. */
