@@ -1,15 +1,14 @@
 /** `member register` and `member status` for a folder that awaits admission, and so has no RPC server. */
-import { resolve } from 'node:path';
 import { accountName } from '../chain/protocol/accounts.ts';
 import { awaitsAdmission, type DataFolder, dataFolder } from '../inputs/config/data-folder.ts';
 import type { NodeOptions } from './options.ts';
-import { defaultDataDir } from './paths.ts';
+import { resolveDataDir } from './paths.ts';
 
 /** Null if the options select a node in another way. */
 function selectFolder(options: NodeOptions): DataFolder | null {
   const selectsOther =
     options.rpc || (process.env.WATTMESH_RPC && !options['data-dir']) || options.node || options.dir;
-  return selectsOther ? null : dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
+  return selectsOther ? null : dataFolder(resolveDataDir(options['data-dir']));
 }
 
 /** Null if the node must be asked. It does not know a request id from before its admission. */

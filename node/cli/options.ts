@@ -87,12 +87,36 @@ export function withSigningOptions<T>(y: Argv<T>) {
   });
 }
 
+export interface FolderArguments {
+  dataDir: string | undefined;
+  json: boolean;
+}
+
+export function withFolderOptions<T>(y: Argv<T>) {
+  return y.option('data-dir', dataDirOption()).option('json', JSON_OPTION);
+}
+
+/** The options of a command that works on a copy of a node's chain. */
+export function withStoppedNodeOptions<T>(y: Argv<T>) {
+  return y
+    .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
+    .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
+    .option('dir', TESTNET_DIR_OPTION)
+    .option('json', JSON_OPTION);
+}
+
+export type StoppedNode = Pick<NodeOptions, 'data-dir' | 'node' | 'dir'>;
+
 export interface TestnetOptions {
   dir: string | undefined;
 }
 
-export function withTestnetOptions<T>(y: Argv<T>): Argv<T & TestnetOptions> {
-  return y.option('dir', TESTNET_DIR_OPTION) as unknown as Argv<T & TestnetOptions>;
+export interface TestnetArguments extends TestnetOptions {
+  json: boolean;
+}
+
+export function withTestnetOptions<T>(y: Argv<T>) {
+  return y.option('dir', TESTNET_DIR_OPTION);
 }
 
 /** Throws USAGE if the address contains credentials. The message omits the address. */
@@ -111,4 +135,10 @@ export function checkSeed(seed: string): string {
 export function checkCount(count: number | undefined, option: string, least = 1): number | undefined {
   if (count === undefined || (Number.isInteger(count) && count >= least)) return count;
   throw usageError(`invalid ${option} ${count}`, `use an integer of at least ${least}`);
+}
+
+/** Returns the value of `--port` unchanged. Throws USAGE unless it is undefined or a fixed port. */
+export function checkPortOption(port: number | undefined): number | undefined {
+  if (port === undefined || (Number.isInteger(port) && port >= 1 && port <= 65_535)) return port;
+  throw usageError(`--port ${port} is not a port`, 'give a whole number from 1 to 65535');
 }

@@ -16,3 +16,6 @@ export function defaultDataDir(env: NodeJS.ProcessEnv = process.env): string {
   const base = home !== undefined && isAbsolute(home) ? home : join(homedir(), '.local', 'share');
   return join(base, 'wattmesh');
 }
+
+/** The absolute path of `--data-dir`, or of the default folder. */
+export const resolveDataDir = (given: string | undefined): string => resolve(given ?? defaultDataDir());

@@ -24,7 +24,7 @@ import { usageError } from '../platform/util/usage-error.ts';
 import { awaitStart } from './await-start.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printNote } from './output.ts';
-import { defaultDataDir } from './paths.ts';
+import { defaultDataDir, resolveDataDir } from './paths.ts';
 import { findReadKey, requireOwnFolder } from './read-key.ts';
 import { recordTarget } from './selection.ts';
 
@@ -196,7 +196,7 @@ export function requireNodeFolder(
   if (given === undefined && options.dir !== undefined)
     throw usageError('--dir selects no node for this command', `for a testnet, ${forTestnet}`);
 
-  const dataDir = resolve(given ?? defaultDataDir());
+  const dataDir = resolveDataDir(given);
   requireOwnFolder(dataDir);
   if (existsSync(dataFolder(dataDir).config)) return dataDir;
 

@@ -40,10 +40,15 @@ export function failureLines(failure: ShownFailure): string[] {
   return [`${place.join(', ')}:`, `  ${message} (check: ${check})`];
 }
 
-function shown({ member, ...failure }: BundleFailure): ShownFailure {
-  const name = member === null ? null : member === NOBODY ? 'nobody' : accountName(member);
-  return { ...failure, member: name };
+export function nameMember(member: number | null): string | null {
+  if (member === null) return null;
+  return member === NOBODY ? 'nobody' : accountName(member);
 }
+
+const shown = ({ member, ...failure }: BundleFailure): ShownFailure => ({
+  ...failure,
+  member: nameMember(member),
+});
 
 /** Converts a bundle's verification result to a JSON value. */
 export function bundleJson(checked: CheckedBundle) {

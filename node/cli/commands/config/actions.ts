@@ -1,5 +1,4 @@
 /** Implements `wattmesh config`; loaded on demand. */
-import { resolve } from 'node:path';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import {
   type Origin,
@@ -11,14 +10,11 @@ import {
 } from '../../../inputs/config/layers.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { ENVIRONMENT_VARIABLES } from '../../environment.ts';
+import type { FolderArguments } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { resolveDataDir } from '../../paths.ts';
 
-export interface ConfigArguments {
-  dataDir: string | undefined;
-  set: string[] | undefined;
-  json: boolean;
-}
+type ConfigArguments = FolderArguments & { set: string[] | undefined };
 
 interface Row {
   setting: string;
@@ -27,7 +23,7 @@ interface Row {
 }
 
 function read({ dataDir, set }: ConfigArguments) {
-  const { config: path } = dataFolder(resolve(dataDir ?? defaultDataDir()));
+  const { config: path } = dataFolder(resolveDataDir(dataDir));
   return { path, ...readNodeConfig({ path, env: process.env, settings: set ?? [] }) };
 }
 

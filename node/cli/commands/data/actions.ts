@@ -10,17 +10,12 @@ import { removeTemporaryFiles } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import type { FolderArguments } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { defaultDataDir, resolveDataDir } from '../../paths.ts';
 import { stoppedFolder } from '../lesson/folder.ts';
 
-interface FolderArguments {
-  dataDir: string | undefined;
-  json: boolean;
-}
-
-const folderOf = ({ dataDir }: FolderArguments): DataFolder =>
-  dataFolder(resolve(dataDir ?? defaultDataDir()));
+const folderOf = ({ dataDir }: FolderArguments): DataFolder => dataFolder(resolveDataDir(dataDir));
 /** Throws NODE_RUNNING. */
 const idleFolderOf = ({ dataDir }: FolderArguments): DataFolder =>
   dataFolder(stoppedFolder({ 'data-dir': dataDir ?? defaultDataDir(), node: undefined, dir: undefined }));

@@ -1,10 +1,6 @@
 /** `wattmesh data`: manages a node's locally stored data, for data subjects and operators. */
 import type { Argv } from 'yargs';
-import { dataDirOption, JSON_OPTION, requiredString, switchOption } from '../../options.ts';
-
-function withFolder<T>(y: Argv<T>) {
-  return y.option('data-dir', dataDirOption()).option('json', JSON_OPTION);
-}
+import { requiredString, switchOption, withFolderOptions } from '../../options.ts';
 
 const load = () => import('./actions.ts');
 
@@ -13,14 +9,15 @@ function ownDataCommands(y: Argv): Argv {
     .command(
       'list',
       'List stored data with its size and retention',
-      (options) => withFolder(options).example('$0 data list', 'See docs/privacy.md for on-chain data'),
+      (options) =>
+        withFolderOptions(options).example('$0 data list', 'See docs/privacy.md for on-chain data'),
       async (args) => (await load()).listData(args),
     )
     .command(
       'export',
       'Export household settings, state, readings and solar output as JSON (node must be stopped)',
       (options) =>
-        withFolder(options)
+        withFolderOptions(options)
           .option('out', requiredString('Output file (must not exist)'))
           .example(
             '$0 data export --out mine.json',
@@ -32,7 +29,7 @@ function ownDataCommands(y: Argv): Argv {
       'delete <what>',
       'Permanently delete local data (node must be stopped)',
       (options) =>
-        withFolder(options)
+        withFolderOptions(options)
           .positional('what', {
             choices: ['readings', 'log', 'everything'] as const,
             demandOption: true,
@@ -51,7 +48,7 @@ export function dataCommand(y: Argv): Argv {
         'backup',
         'Back up genesis, settings, keys, the register and closed months to one file',
         (options) =>
-          withFolder(options)
+          withFolderOptions(options)
             .option('out', requiredString('Output file (must not exist; readable only by you)'))
             .option('billing', {
               type: 'boolean',
@@ -65,7 +62,7 @@ export function dataCommand(y: Argv): Argv {
         'restore <file>',
         'Restore a data directory from a backup; never start the old node again',
         (options) =>
-          withFolder(options)
+          withFolderOptions(options)
             .positional('file', requiredString('File from "data backup"'))
             .example(
               '$0 data restore member.json --data-dir ./node',

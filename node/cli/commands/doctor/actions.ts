@@ -1,16 +1,15 @@
 /** Implements `wattmesh doctor`; loaded on demand. */
 
-import { resolve } from 'node:path';
 import { checkNeed } from '../../../daemon/setup/start/access.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { READ } from '../../../platform/files/path-access.ts';
 import { asPathError } from '../../../platform/files/path-errors.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { awaitStart } from '../../await-start.ts';
+import { findLiveUrl } from '../../live-node.ts';
 import { printJson, printLine } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { resolveDataDir } from '../../paths.ts';
 import { checkBugs } from './bugs.ts';
 import {
   checkDisk,
@@ -32,18 +31,6 @@ import { checkWarnings } from './warnings.ts';
 
 const START_SECONDS = 30;
 
-/** RPC URL of the folder's node; null if its process is not running. */
-function runningUrl(dataDir: string): string | null {
-  const running = readRunningFile(dataDir);
-  if (running === null) return null;
-  try {
-    process.kill(running.pid, 0);
-    return running.url;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM' ? running.url : null;
-  }
-}
-
 /** A folder whose files are out of reach has a finding of its own, and no warnings can be read from it. */
 async function checkReadableWarnings(place: Place, url: string | null): Promise<Finding[]> {
   try {
@@ -63,7 +50,7 @@ export async function checkStart(place: Place, files: FolderCheck): Promise<Find
   const { config, findings } = files;
   if (config === null) return findings;
 
-  const isRunning = runningUrl(place.dataDir) !== null;
+  const isRunning = findLiveUrl(place.dataDir) !== null;
   const all = [...findings, ...(await checkPriceFile(place, config, { owner: files.owner, isRunning }))];
   if (isRunning) return [...all, finding('ports', 'ok', 'the node is running')];
 
@@ -88,14 +75,14 @@ export async function findAll(place: Place): Promise<Finding[]> {
     checkMemory(),
     ...(await checkStart(place, files)),
     ...checkBugs(place),
-    ...(await checkReadableWarnings(place, runningUrl(place.dataDir))),
+    ...(await checkReadableWarnings(place, findLiveUrl(place.dataDir))),
     ...checkPrograms(place),
   ];
 }
 
 /** Prints every finding. Throws CHECK_FAILED if one would prevent a node from working. */
 export async function doctor(args: { dataDir: string | undefined; json: boolean }): Promise<void> {
-  const dataDir = resolve(args.dataDir ?? defaultDataDir());
+  const dataDir = resolveDataDir(args.dataDir);
   await awaitStart(dataDir, START_SECONDS);
 
   const findings = await findAll({ dataDir, env: process.env });

@@ -1,16 +1,13 @@
 /** `wattmesh doctor`. */
 import type { Argv } from 'yargs';
-import { dataDirOption, JSON_OPTION } from '../../options.ts';
+import { withFolderOptions } from '../../options.ts';
 
 export function doctorCommand(y: Argv): Argv {
   return y.command(
     'doctor',
     'Check the system and data directory, and suggest fixes',
     (options) =>
-      options
-        .option('data-dir', dataDirOption())
-        .option('json', JSON_OPTION)
-        .example('$0 doctor --data-dir ./node1', 'Exit code 7 if a check fails'),
+      withFolderOptions(options).example('$0 doctor --data-dir ./node1', 'Exit code 7 if a check fails'),
     async (args) => (await import('./actions.ts')).doctor(args),
   );
 }

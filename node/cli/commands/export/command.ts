@@ -5,7 +5,7 @@ import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { heightOption } from '../../height-option.ts';
-import { JSON_OPTION, requiredString, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
+import { requiredString, withNodeOptions, withStoppedNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
 /** A page of blocks takes longer than other requests, so `--timeout` can only raise this. */
@@ -46,24 +46,15 @@ function chainCommand(y: Argv): Argv {
     'chain',
     'Export genesis, blocks and receipts as JSON lines of hex SSZ (see docs/guides/proofs.md)',
     (options) =>
-      options
-        .option('out', requiredString('Output file'))
-        .option('to', heightOption('to', 'Last height, "latest" (default) or "final"'))
-        .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
-        .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
-        .option('dir', TESTNET_DIR_OPTION)
-        .option('json', JSON_OPTION)
-        .example(
-          '$0 export chain --data-dir ./node --out chain.jsonl',
-          'Leaves the data directory unchanged',
-        ),
+      withStoppedNodeOptions(
+        options
+          .option('out', requiredString('Output file'))
+          .option('to', heightOption('to', 'Last height, "latest" (default) or "final"')),
+      ).example('$0 export chain --data-dir ./node --out chain.jsonl', 'Leaves the data directory unchanged'),
     async (args) => {
-      const [{ stoppedFolder }, { exportChain }] = await Promise.all([
-        import('../lesson/folder.ts'),
-        import('./chain.ts'),
-      ]);
-      const folder = stoppedFolder({ 'data-dir': args['data-dir'], node: args.node, dir: args.dir });
-      const result = await exportChain(folder, { out: args.out, to: args.to });
+      const { stoppedFolder } = await import('../lesson/folder.ts');
+      const { exportChain } = await import('./chain.ts');
+      const result = await exportChain(stoppedFolder(args), args);
       if (result.withoutReceipts > 0)
         printNote(`note: receipts are missing for ${result.withoutReceipts} blocks`);
       printResult(args.json, result, () => [`${result.file}: blocks 0 to ${result.height}`]);

@@ -1,5 +1,6 @@
 /** Options and output of `wattmesh forecast evaluate`; implemented in studies/forecast. */
 import type { Argv } from 'yargs';
+import type { Metrics, PointMetrics } from '../../../home/forecast/prices/metrics.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
@@ -8,16 +9,7 @@ import { JSON_OPTION, requiredString } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 
-interface Figures {
-  readonly MAE: number;
-  readonly RMSE: number;
-  readonly R2: number | null;
-  readonly sMAPE: number;
-  readonly rMAE: number | null;
-  readonly coverage80?: number;
-  readonly width80?: number;
-  readonly pinball?: number;
-}
+type Figures = PointMetrics & Partial<Metrics>;
 
 /** The exact fields of the `--json` output, in order. */
 interface Report {

@@ -1,6 +1,5 @@
 /** Runs the founding commands and prints their results. */
 
-import { resolve } from 'node:path';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { MIN_MINERS } from '../../../chain/protocol/authorities.ts';
 import { type AcceptOptions, acceptFounding } from '../../../daemon/setup/founding/accept.ts';
@@ -14,16 +13,12 @@ import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { isPrivateAddress } from '../../../platform/p2p/addresses/private-address.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import type { FolderArguments } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { resolveDataDir } from '../../paths.ts';
 import { homeText, summaryLines, summaryOf } from './summary.ts';
 
-interface FolderArgs {
-  dataDir: string | undefined;
-  json: boolean;
-}
-
-interface RequestArgs extends FolderArgs {
+interface RequestArgs extends FolderArguments {
   community: string;
   member: string;
   address: string | undefined;
@@ -47,15 +42,15 @@ function printFileWarnings(community: string): void {
 
 export async function request(args: RequestArgs): Promise<void> {
   printFileWarnings(args.community);
+  const dataDir = resolveDataDir(args.dataDir);
   const result = await createRequest({
     community: args.community,
     member: args.member,
     address: args.address ?? null,
     mines: args.mining,
-    dataDir: resolve(args.dataDir ?? defaultDataDir()),
+    dataDir,
     out: args.out ?? null,
-    password: () =>
-      findFolderPassword(dataFolder(resolve(args.dataDir ?? defaultDataDir())), args.passwordFile),
+    password: () => findFolderPassword(dataFolder(dataDir), args.passwordFile),
   });
   if (result.address !== null && isPrivateAddress(result.address)) {
     printNote(
@@ -93,8 +88,8 @@ export function build(args: BuildOptions & { json: boolean }): void {
   ]);
 }
 
-export function accept(args: Omit<AcceptOptions, 'dataDir'> & FolderArgs): void {
-  const dataDir = resolve(args.dataDir ?? defaultDataDir());
+export function accept(args: Omit<AcceptOptions, 'dataDir'> & FolderArguments): void {
+  const dataDir = resolveDataDir(args.dataDir);
   const { founding, member, outcome } = acceptFounding({ ...args, dataDir });
   const summary = summaryOf(founding, Date.now());
   const id = accountName(member);

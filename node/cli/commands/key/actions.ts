@@ -23,7 +23,7 @@ import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { resolveDataDir } from '../../paths.ts';
 
 interface FolderArguments {
   dataDir: string | undefined;
@@ -48,7 +48,7 @@ export async function openKeys({
   dataDir,
   passwordFile,
 }: Pick<FolderArguments, 'dataDir' | 'passwordFile'>): Promise<KeysFile & { folder: DataFolder }> {
-  const folder = dataFolder(resolve(dataDir ?? defaultDataDir()));
+  const folder = dataFolder(resolveDataDir(dataDir));
   return { folder, ...(await readKeysFile(folder.keys, () => findFolderPassword(folder, passwordFile))) };
 }
 

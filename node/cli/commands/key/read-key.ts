@@ -1,6 +1,5 @@
 /** Implements `wattmesh key read-key`; loaded on demand. */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { loadReadKey, replaceReadKey } from '../../../daemon/rpc/read-key.ts';
 import { writeAsOwner } from '../../../daemon/setup/as-owner.ts';
 import { checkNeed } from '../../../daemon/setup/start/access.ts';
@@ -8,12 +7,12 @@ import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { READ } from '../../../platform/files/path-access.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { resolveDataDir } from '../../paths.ts';
 import { requireOwnFolder } from '../../read-key.ts';
 
 /** Prints the key. A node that has never started gets one, so that its readers can be set up beforehand. */
 export function showReadKey(args: { dataDir: string | undefined; replace: boolean; json: boolean }): void {
-  const { root, config, readKey: path } = dataFolder(resolve(args.dataDir ?? defaultDataDir()));
+  const { root, config, readKey: path } = dataFolder(resolveDataDir(args.dataDir));
 
   requireOwnFolder(root);
   const denied = checkNeed({ path, kind: 'file', rights: args.replace ? 0 : READ }, root);

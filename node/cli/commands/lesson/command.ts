@@ -3,45 +3,37 @@ import type { Argv } from 'yargs';
 import { priceText } from '../../../outputs/reports/format.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { JSON_OPTION, requiredString, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
+import {
+  JSON_OPTION,
+  requiredString,
+  type StoppedNode,
+  withNodeOptions,
+  withStoppedNodeOptions,
+} from '../../options.ts';
 import { printResult } from '../../output.ts';
-
-interface LessonOptions {
-  'data-dir': string | undefined;
-  node: string | undefined;
-  dir: string | undefined;
-  json: boolean;
-}
 
 function tamperCommand(y: Argv): Argv {
   return y.command(
     'tamper',
     'Demonstrate tamper detection on a copy of a node and an audit bundle',
     (options) =>
-      options
-        .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
-        .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
-        .option('dir', TESTNET_DIR_OPTION)
-        .option('json', JSON_OPTION)
+      withStoppedNodeOptions(options)
         .example('$0 testnet kill n03 && $0 lesson tamper --node n03', 'Use a node from a running testnet')
         .example('$0 lesson tamper --data-dir ./node', 'Leaves the data directory unchanged'),
-    (args) => runTamper(args as unknown as LessonOptions),
+    (args) => runTamper(args),
   );
 }
 
-async function runTamper(args: LessonOptions): Promise<void> {
-  const [{ stoppedFolder }, { tamperLesson }, { failureLines }, { accountName, NOBODY }] = await Promise.all([
-    import('./folder.ts'),
-    import('./tamper.ts'),
-    import('../audit/verify.ts'),
-    import('../../../chain/protocol/accounts.ts'),
-  ]);
+async function runTamper(args: StoppedNode & { json: boolean }): Promise<void> {
+  const { stoppedFolder } = await import('./folder.ts');
+  const { tamperLesson } = await import('./tamper.ts');
+  const { failureLines, nameMember } = await import('../audit/verify.ts');
+
   const lesson = await tamperLesson(stoppedFolder(args));
   const { edit, node, bundle, seed, soundBefore } = lesson;
-  const nameOf = (member: number | null) =>
-    member === null ? null : member === NOBODY ? 'nobody' : accountName(member);
+
   const named = <F extends { member: number | null }>(failures: readonly F[]) =>
-    failures.map((failure) => ({ ...failure, member: nameOf(failure.member) }));
+    failures.map((failure) => ({ ...failure, member: nameMember(failure.member) }));
   const found = node.length > 0 && bundle.length > 0;
   const shown = { ...lesson, node: named(node), bundle: named(bundle), found };
   const price = priceText(edit.afterMicroEurPerKwh);

@@ -5,18 +5,10 @@ import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { nodeFolder } from '../../../inputs/community/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { findLiveUrl } from '../../live-node.ts';
+import type { StoppedNode } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
 
 function runs(what: string, remedy: string): WattmeshError {
   return new WattmeshError({
@@ -27,15 +19,10 @@ function runs(what: string, remedy: string): WattmeshError {
 }
 
 /** Throws NODE_RUNNING if the node is running, and the errors of `findTestnet`. */
-export function stoppedFolder(given: {
-  'data-dir': string | undefined;
-  node: string | undefined;
-  dir: string | undefined;
-}): string {
+export function stoppedFolder(given: StoppedNode): string {
   if (given['data-dir'] !== undefined) {
     const folder = resolve(given['data-dir']);
-    const running = readRunningFile(folder);
-    if (running === null || !isAlive(running.pid)) return folder;
+    if (findLiveUrl(folder) === null) return folder;
     throw runs(`the node in ${folder}`, 'stop it first (Ctrl-C, or SIGTERM), then try again');
   }
   let testnet: ReturnType<typeof findTestnet>;

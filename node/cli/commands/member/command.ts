@@ -15,6 +15,7 @@ import {
   requiredString,
   switchOption,
   waitOption,
+  withFolderOptions,
   withNodeOptions,
   withSigningOptions,
 } from '../../options.ts';
@@ -135,10 +136,10 @@ function termsCommand(y: Argv): Argv {
     'terms',
     'Show the prices and fees that a members-only community stated to this applicant',
     (options) =>
-      options
-        .option('data-dir', dataDirOption())
-        .option('json', JSON_OPTION)
-        .example('$0 member terms --data-dir ./home', 'Members see the current ones with "regulator policy"'),
+      withFolderOptions(options).example(
+        '$0 member terms --data-dir ./home',
+        'Members see the current ones with "regulator policy"',
+      ),
     async (args) => (await import('./terms.ts')).printTerms(args.dataDir ?? defaultDataDir(), args.json),
   );
 }

@@ -8,7 +8,7 @@ import { readKeptPorts } from '../../../inputs/config/kept-ports.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { HomePageConfig } from '../../../inputs/config/node-config.ts';
 import { hostAndPort } from '../../../platform/util/hosts.ts';
-import { usageError } from '../../../platform/util/usage-error.ts';
+import { checkPortOption } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { writeSettings } from './write-settings.ts';
 
@@ -39,9 +39,7 @@ export function setUpPhone(dataDir: string, { port, off, json }: Options): void 
     ]);
     return;
   }
-  if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= 65_535)) {
-    throw usageError(`--port ${port} is not a port`, 'give a whole number from 1 to 65535');
-  }
+  checkPortOption(port);
   const homePage = HomePageConfig.parse({ ...before, port: port ?? before?.port });
   const isChanged = homePage.port !== before?.port;
   if (isChanged) writeSettings(folder.config, { homePage });

@@ -19,7 +19,7 @@ import {
   switchOption,
 } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { defaultDataDir, resolveDataDir } from '../../paths.ts';
 import { warnOfRoot } from '../../root-warning.ts';
 import { warningLines } from '../../warning-lines.ts';
 
@@ -132,7 +132,7 @@ export function initCommand(y: Argv): Argv {
     'Initialise a data directory for a solo development node, or to join a community',
     withInitOptions,
     async (args) => {
-      const dataDir = resolve(args.dataDir ?? defaultDataDir());
+      const dataDir = resolveDataDir(args.dataDir);
       const ports = { rpcPort: checkPort(args.rpcPort), p2pPort: checkPort(args.p2pPort) };
       const place = { dataDir, ...ports, p2pHost: args.p2pHost };
       if (args.join !== undefined) {

@@ -16,11 +16,6 @@ export function reportCommand(y: Argv): Argv {
         .option('out', { type: 'string', describe: 'Output file (default: report.html in the folder)' })
         .option('language', LANGUAGE_OPTION)
         .example('$0 report ./books', 'Write ./books/report.html'),
-    async (args) =>
-      (await import('./actions.ts')).report({
-        folder: String(args.folder),
-        out: args.out,
-        language: args.language,
-      }),
+    async (args) => (await import('./actions.ts')).report(args),
   );
 }

@@ -25,12 +25,7 @@ export async function swarm(args: SwarmArguments): Promise<void> {
   const failed: SeedResult[] = [];
   const report = await withInterrupt((signal) =>
     runSwarm({
-      from: args.from,
-      to: args.to,
-      nodes: args.nodes,
-      everything: args.everything,
-      pace: args.pace,
-      protocol: args.protocol,
+      ...args,
       repeatOneIn: args.execute === 'all' ? 1 : 8,
       signal,
       cpuMs,
@@ -99,14 +94,7 @@ function reportLines(report: SwarmReport): string[] {
 
 export async function replay(args: ReplayArguments): Promise<void> {
   await installHasher();
-  const plan = /^\d{1,18}$/.test(args.plan)
-    ? drawPlan(BigInt(args.plan), {
-        nodes: args.nodes,
-        everything: args.everything,
-        pace: args.pace,
-        protocol: args.protocol,
-      })
-    : readPlan(args.plan);
+  const plan = /^\d{1,18}$/.test(args.plan) ? drawPlan(BigInt(args.plan), args) : readPlan(args.plan);
   const result = await runPlan(plan);
   if (args.json) printJson(result);
   else for (const line of resultLines(result)) printLine(line);

@@ -13,18 +13,16 @@ import { spanText } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printWithEffect } from '../../finality-stall.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkCount } from '../../options.ts';
+import { checkCount, type TestnetArguments } from '../../options.ts';
 import { printJson, printNote } from '../../output.ts';
 
-interface AdvanceArguments {
-  dir: string | undefined;
+interface AdvanceArguments extends TestnetArguments {
   steps: number | undefined;
   blocks: number | undefined;
   by: string[] | undefined;
   toStep: number | undefined;
   seconds: number | undefined;
   waitSeconds: number | undefined;
-  json: boolean;
   jsonErrors: boolean | undefined;
 }
 

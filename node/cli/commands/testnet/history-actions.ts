@@ -2,13 +2,12 @@
 import { readHistory } from '../../../../testnet/launcher/history/history.ts';
 import { describeOmitted, formatEvents } from '../../../../testnet/launcher/history/text.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
+import type { TestnetArguments } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
 
-interface HistoryArguments {
-  dir: string | undefined;
+interface HistoryArguments extends TestnetArguments {
   id: string | undefined;
   all: boolean;
-  json: boolean;
 }
 
 export function history({ dir, id, all, json }: HistoryArguments): void {

@@ -19,19 +19,17 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
 import { printWithEffect } from '../../finality-stall.ts';
-import { checkCount } from '../../options.ts';
+import { checkCount, type TestnetArguments } from '../../options.ts';
 import { printLine, printNote, printResult, printWarning } from '../../output.ts';
 import { formatSelection } from '../../selection.ts';
 import { withNetwork } from './actions.ts';
 import { awaitCatchUp, withTime } from './manual-time.ts';
 import { watchDashboard } from './other-dashboard.ts';
 
-interface AddArguments {
-  dir: string | undefined;
+interface AddArguments extends TestnetArguments {
   member: boolean;
   miner: boolean;
   waitSeconds: number | undefined;
-  json: boolean;
 }
 
 const DEFAULT_WAIT_SECONDS = 300;
@@ -123,14 +121,7 @@ async function listRemains(testnet: Testnet, { member, roles }: ManifestNode): P
   ];
 }
 
-export async function rm({
-  json,
-  ...args
-}: {
-  dir: string | undefined;
-  name: string;
-  json: boolean;
-}): Promise<void> {
+export async function rm({ json, ...args }: TestnetArguments & { name: string }): Promise<void> {
   const testnet = findTestnet(args.dir);
   const node = requireNode(testnet, args.name);
   const findDashboard = watchDashboard(testnet);

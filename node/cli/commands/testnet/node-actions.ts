@@ -8,18 +8,14 @@ import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { askEffect } from '../../finality-stall.ts';
+import type { TestnetArguments } from '../../options.ts';
 import { printError, printLine, printResult } from '../../output.ts';
 import { withNetwork } from './actions.ts';
 import { findFaultTarget } from './inventory-actions.ts';
 import { awaitCatchUp } from './manual-time.ts';
 import { watchDashboard } from './other-dashboard.ts';
 
-interface OnNodes {
-  dir: string | undefined;
-  name: string;
-  more?: readonly string[] | undefined;
-  json: boolean;
-}
+type OnNodes = TestnetArguments & { name: string; more?: readonly string[] | undefined };
 
 interface NodeFault {
   /** Whether the simulated meters may be named like a node. */

@@ -6,20 +6,15 @@ import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
+import { checkPortOption, type TestnetArguments } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
 
-export async function open(args: {
-  dir: string | undefined;
-  node: string | undefined;
-  port: number | undefined;
-  json: boolean;
-}): Promise<void> {
-  const { port } = args;
-  if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= 65_535))
-    throw usageError(`--port ${port} is not a port`, 'give a whole number from 1 to 65535');
+export async function open(
+  args: TestnetArguments & { node: string | undefined; port: number | undefined },
+): Promise<void> {
+  const port = checkPortOption(args.port);
 
   const testnet = findTestnet(args.dir);
   const { dir } = testnet;

@@ -19,15 +19,14 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkAddress, checkCount } from '../../options.ts';
+import { checkAddress, checkCount, type TestnetArguments } from '../../options.ts';
 import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
 import { type ChosenOptions, printEnding } from '../../run-ending.ts';
 import { writeReport } from '../report/actions.ts';
 
-interface ReportArguments {
+interface ReportArguments extends TestnetArguments {
   url: string | undefined;
-  dir: string | undefined;
   steps: number | undefined;
   all: boolean | undefined;
   out: string | undefined;
@@ -36,7 +35,6 @@ interface ReportArguments {
   policy: string | undefined;
   prices: string | undefined;
   verbose: boolean;
-  json: boolean;
 }
 
 /** Where to ask and to write, and the local files of the policy and the prices. A remote node's paths are never opened. */
