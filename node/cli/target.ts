@@ -23,7 +23,7 @@ import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { awaitStart } from './await-start.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
-import { printNote } from './output.ts';
+import { printWarning } from './output.ts';
 import { defaultDataDir, resolveDataDir } from './paths.ts';
 import { findReadKey, requireOwnFolder } from './read-key.ts';
 import { recordTarget } from './selection.ts';
@@ -208,7 +208,7 @@ export function requireNodeFolder(
 
 async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<Candidate> {
   if (options.node !== undefined && (options.rpc || options['data-dir'] !== undefined)) {
-    printNote(`warning: --node is ignored, because ${options.rpc ? '--rpc' : '--data-dir'} selects the node`);
+    printWarning(`--node is ignored, because ${options.rpc ? '--rpc' : '--data-dir'} selects the node`);
   }
 
   // A start replaces the token, which is also sent to an address.

@@ -7,8 +7,9 @@ import { readBooks } from '../../../outputs/billing/books/journal.ts';
 import { listWriteOffWarnings } from '../../../outputs/billing/checks/write-offs.ts';
 import { checkOwner } from '../../../outputs/billing/invoices/close.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printNote } from '../../output.ts';
+import { printWarning } from '../../output.ts';
 
 export interface BooksOptions {
   community: string;
@@ -47,5 +48,15 @@ export function openBooks(
 }
 
 export function printWarnings(warnings: readonly string[]): void {
-  for (const warning of new Set(warnings)) printNote(`warning: ${warning}`);
+  for (const warning of new Set(warnings)) printWarning(warning);
+}
+
+/** A draft of the next journal entry. Throws USAGE if no month is closed. */
+export function openClosedBooks(args: BooksOptions): Draft {
+  const draft = openDraft(openBooks(args));
+  if (draft.books.entries.length > 0) return draft;
+  throw usageError(
+    `there are no books in ${draft.books.dir}`,
+    'close a month first, or give its folder with --books',
+  );
 }

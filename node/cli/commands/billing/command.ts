@@ -5,7 +5,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { nodeLocale } from '../../connect.ts';
 import { NODE_FLAGS, withGroups } from '../../option-groups.ts';
 import { withNodeOptions } from '../../options.ts';
-import { printNote } from '../../output.ts';
+import { printWarning } from '../../output.ts';
 import { refuseRepeats } from '../../profile-options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
@@ -162,8 +162,10 @@ function payCommand(y: Argv): Argv {
       if (args.file !== undefined) {
         const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
         const { currency } = await nodeLocale((await findBillingNode(args)).client);
-        const warn = (message: string) => printNote(`warning: ${message}`);
-        const { entries, ...unread } = readList(args.file, (grid) => parsePayments(grid, currency, warn));
+
+        const { entries, ...unread } = readList(args.file, (grid) =>
+          parsePayments(grid, currency, printWarning),
+        );
 
         await (await import('./confirm-unread.ts')).confirmUnread(args, args.file, unread, 'chain');
         return propose(args, { kind: 'post', entries });

@@ -20,7 +20,7 @@ import { readPricing, writePricing } from '../../../outputs/billing/final/record
 import type { Period } from '../../../outputs/billing/period.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
-import { printLine, printNote } from '../../output.ts';
+import { printLine, printWarning } from '../../output.ts';
 import type { Target } from '../../target.ts';
 import { findRepeat } from '../regulator/repeats.ts';
 import { printDecree, transactionHex } from '../regulator/transactions.ts';
@@ -98,14 +98,14 @@ async function checkClearing(
       pricing ? [{ ...request, pricing }, request] : [request],
     );
     if (pricing && JSON.stringify(pricing.terms) !== JSON.stringify(issue.terms))
-      printNote(`warning: ${period.month} is repriced at the present terms of ${args.community}`);
+      printWarning(`${period.month} is repriced at the present terms of ${args.community}`);
     if (billingDir !== null) {
       keepRecord(billingDir, entry);
       writePricing(billingDir, issue);
       writeChecks(billingDir, settled, issue.invoices);
     }
   }
-  for (const line of lines) printNote(`warning: ${line}`);
+  for (const line of lines) printWarning(line);
 }
 
 export async function runCosign(args: Options & { requestId?: string | undefined }): Promise<void> {

@@ -16,7 +16,7 @@ import { centsOf, centsText, sumCents } from '../../../outputs/billing/cents.ts'
 import { listScriptWarnings } from '../../../outputs/billing/invoices/documents.ts';
 import { type Mail, statusOf } from '../../../outputs/billing/mail.ts';
 import { findAccount } from '../../../outputs/billing/payments/decisions.ts';
-import { buildJournalEntry, type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
+import { buildJournalEntry, type Draft } from '../../../outputs/billing/payments/draft.ts';
 import { listReminders, type Reminder } from '../../../outputs/billing/payments/reminders.ts';
 import { writeOff } from '../../../outputs/billing/payments/write-off.ts';
 import { daysBetween } from '../../../outputs/billing/period.ts';
@@ -26,19 +26,10 @@ import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
-import { type BooksOptions, openBooks, printWarnings } from './books.ts';
+import { type BooksOptions, openClosedBooks, printWarnings } from './books.ts';
 import { runMailing, statusText } from './mailing.ts';
 
 type ReminderMail = Mail & Reminder;
-
-function openClosedBooks(args: BooksOptions): Draft {
-  const draft = openDraft(openBooks(args));
-  if (draft.books.entries.length > 0) return draft;
-  throw usageError(
-    `there are no books in ${draft.books.dir}`,
-    'close a month first, or give its folder with --books',
-  );
-}
 
 /** A member gets no second reminder while the deadline of the first runs, unless `isRepeat`. */
 async function writeReminder(

@@ -51,7 +51,7 @@ import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
-import { printLine, printNote, printResult } from '../../output.ts';
+import { printLine, printNote, printResult, printWarning } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { describeSuspense, suspenseLines, uploadLines } from './payment-output.ts';
 import { chooseReplacement } from './replace-orders.ts';
@@ -194,13 +194,11 @@ async function prepare(
   return { issue, review, withdrawal, withdrawn, stops: verdict.stops.map(findingText) };
 }
 
-const warn = (warning: string): void => printWarnings([warning]);
-
 function openRequest(args: InvoiceOptions): IssueRequest {
   const { reprice = false, recalculate = false, update = [], rebuild = false } = args;
   const request = { ...openBooks(args, args.month), reprice, recalculate, update, rebuild };
 
-  findUpdatedMembers(request, warn);
+  findUpdatedMembers(request, printWarning);
   return request;
 }
 
@@ -239,7 +237,10 @@ function selectInvoices(
 
   // On a chain, only the drafts know a newcomer's id.
   const drafted = { source, books: { ...books, entries: [...books.entries, issue] } };
-  const key = resolveReference(drafted, text, { warn, preferred: ['name', 'shared name', 'id'] });
+  const key = resolveReference(drafted, text, {
+    warn: printWarning,
+    preferred: ['name', 'shared name', 'id'],
+  });
   return issue.invoices.filter(
     ({ account, member, recipient }) => account === key || member === text || recipient.name === text,
   );
@@ -294,10 +295,7 @@ function printClosed(
   issue: Issue,
   alreadyClosed: boolean,
   lines: () => string[],
-  { withdrawn, review }: { withdrawn: readonly string[]; review: Review | null } = {
-    withdrawn: [],
-    review: null,
-  },
+  { withdrawn = [], review = null }: { withdrawn?: readonly string[]; review?: Review | null } = {},
 ): void {
   const { month, revision, root, invoices } = issue;
   const bills = invoices.map((invoice) => summariseInvoice(issue, invoice));

@@ -27,7 +27,7 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { listHomeNames } from '../../connect.ts';
 import type { NodeOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
 import { findRegister, withNames } from './register.ts';
 import { findBillingNode } from './source.ts';
@@ -124,8 +124,8 @@ export async function close(args: Options): Promise<void> {
     const { billed, paidSinceCents } = await readBills(client, period);
     const named = withNames(billed, register, await listHomeNames(client));
     if (await writeClosed(root, named)) {
-      printNote(
-        'warning: statements charge for all energy. If members keep their own suppliers they would pay twice: set billing.model in the community file, and close with --community',
+      printWarning(
+        'statements charge for all energy. If members keep their own suppliers they would pay twice: set billing.model in the community file, and close with --community',
       );
       printResult(args.json, { month, folder, alreadyClosed: false, bills: named.bills }, () => [
         heading(named),

@@ -34,7 +34,7 @@ import {
 } from '../../../outputs/billing/official-meters.ts';
 import { type Period, stepStartMs } from '../../../outputs/billing/period.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printNote } from '../../output.ts';
+import { printWarning } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
 import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
 import type { Target } from '../../target.ts';
@@ -194,7 +194,7 @@ export async function readOfficialFiles(
   const reading = { ...readMeters({ ...args, member }, membership), ...readPrices(args) };
   const { meters, notices, guesses, prices, doubts } = reading;
   if (args.community !== undefined) warnOfLayouts('fileChoices', guesses);
-  for (const notice of [...notices, ...doubts]) printNote(`warning: ${notice}`);
+  for (const notice of [...notices, ...doubts]) printWarning(notice);
 
   const spans = [...meters.values()].flatMap(({ rows: _, ...series }) => Object.values(series).map(periodOf));
   const names = listMonths(asked, spans.length === 0 && prices ? [prices] : spans, args.month !== undefined);

@@ -3,16 +3,15 @@
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { type ChainSource, readChainMonth } from '../../../outputs/billing/final/chain-month.ts';
 import { withPageCache } from '../../../outputs/billing/final/page-cache.ts';
-import { printNote } from '../../output.ts';
+import { printWarning } from '../../output.ts';
 import type { Target } from '../../target.ts';
 import { withProgress } from '../simulate/progress.ts';
 
 export function openChain(node: Target): ChainSource {
-  const warn = (text: string): void => printNote(`warning: ${text}`);
   const client =
     node.dataDir === null
       ? node.client
-      : withPageCache(node.client, dataFolder(node.dataDir).billingCache, warn);
+      : withPageCache(node.client, dataFolder(node.dataDir).billingCache, printWarning);
   return {
     client,
     readMonth: (period) =>

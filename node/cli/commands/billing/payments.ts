@@ -23,13 +23,13 @@ import {
   markNotExecuted,
   undo,
 } from '../../../outputs/billing/payments/decisions.ts';
-import { buildJournalEntry, type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
+import { buildJournalEntry, type Draft } from '../../../outputs/billing/payments/draft.ts';
 import { bookStatement } from '../../../outputs/billing/payments/statement.ts';
 import { liftStops } from '../../../outputs/billing/payments/stops.ts';
 import { nextDate } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
-import { type BooksOptions, openBooks, printWarnings } from './books.ts';
+import { type BooksOptions, openClosedBooks, printWarnings } from './books.ts';
 import { type ConfirmOptions, confirmLayouts } from './confirm-layouts.ts';
 import { confirmUnread } from './confirm-unread.ts';
 import { printBooked, printList } from './payment-output.ts';
@@ -98,13 +98,8 @@ function decide(draft: Draft, args: PaymentOptions): void {
 
 /** Needs no node: on a chain, the next close posts these payments to the ledger. */
 export async function pay(args: PaymentOptions): Promise<void> {
-  const draft = openDraft(openBooks(args));
+  const draft = openClosedBooks(args);
   const { books } = draft;
-  if (books.entries.length === 0)
-    throw usageError(
-      `there are no books in ${books.dir}`,
-      'close a month first, or give its folder with --books',
-    );
   // Throws for a day that does not exist.
   if (args.date !== undefined) nextDate(args.date);
 

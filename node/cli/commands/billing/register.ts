@@ -9,7 +9,7 @@ import {
   readList,
 } from '../../../outputs/billing/lists.ts';
 import type { BilledMonth } from '../../../outputs/billing/statements/bills.ts';
-import { printNote, printWarning } from '../../output.ts';
+import { printWarning } from '../../output.ts';
 
 function readRegister(path: string): Register {
   return readList(path, (grid) => {
@@ -34,6 +34,6 @@ export function withNames(billed: BilledMonth, register: Register, homes: readon
   });
   const unnamed = bills.filter(({ name }) => name === '').map(({ member }) => member);
   if (unnamed.length > 0)
-    printNote(`warning: the register (register.csv or --register) has no name for ${unnamed.join(', ')}`);
+    printWarning(`the register (register.csv or --register) has no name for ${unnamed.join(', ')}`);
   return { ...billed, bills };
 }

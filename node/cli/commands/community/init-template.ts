@@ -34,6 +34,7 @@ interface Draft extends Terms {
 const literal = (value: unknown): string => JSON.stringify(value);
 const keysText = (options: object): string[] =>
   Object.entries(options).map(([key, value]) => `${key}: ${literal(value)}`);
+const objectText = (options: object): string => `{ ${keysText(options).join(', ')} }`;
 /** JSON5 also ends a comment at U+2028 and U+2029. */
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 
@@ -77,19 +78,17 @@ function filesText({ choices, directions, leftOut, readings }: Draft): string {
       : [
           '// How to read these files, and later downloads whose names match.',
           'fileChoices: [',
-          ...choices.map((choice) => `  { ${keysText(choice).join(', ')} },`),
+          ...choices.map((choice) => `  ${objectText(choice)},`),
           '],',
         ]),
-    ...(directions.length === 0
-      ? []
-      : [`meterDirections: [${directions.map((own) => `{ ${keysText(own).join(', ')} }`).join(', ')}],`]),
+    ...(directions.length === 0 ? [] : [`meterDirections: [${directions.map(objectText).join(', ')}],`]),
     ...(readings === undefined ? [] : [`readings: ${literal(readings)},`]),
   ];
   return lines.map((line) => `  ${line}\n`).join('');
 }
 
 function tariffText({ tariff: { shared, ...prices }, isPlaceholder }: Draft): string {
-  const keys = [...keysText(prices), ...(shared ? [`shared: { ${keysText(shared).join(', ')} }`] : [])];
+  const keys = [...keysText(prices), ...(shared ? [`shared: ${objectText(shared)}`] : [])];
   const question = [
     '// Which network charges and levies does a shared kWh pay? Ask the grid operator, and add them',
     '// to the tariff, with VAT, or 0 if there are none: shared: { networkPerKwh: 0.12 }',
@@ -102,14 +101,11 @@ function tariffText({ tariff: { shared, ...prices }, isPlaceholder }: Draft): st
 }
 
 const locationText = ({ location }: Draft): string =>
-  location
-    ? `location: { ${keysText(location).join(', ')} },`
-    : '// location: { latitude: 45.07, longitude: 7.68 },';
+  location ? `location: ${objectText(location)},` : '// location: { latitude: 45.07, longitude: 7.68 },';
 
 function billingText({ billing }: Draft): string {
   const lines = Object.entries(billing).map(
-    ([key, value]) =>
-      `${key}: ${typeof value === 'object' ? `{ ${keysText(value).join(', ')} }` : literal(value)}`,
+    ([key, value]) => `${key}: ${typeof value === 'object' ? objectText(value) : literal(value)}`,
   );
   return lines.length === 1 ? `{ ${lines[0]} }` : `{\n${lines.map((line) => `    ${line},\n`).join('')}  }`;
 }

@@ -7,7 +7,7 @@ import { planLines } from '../../../lab/studies/plan/text.ts';
 import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
+import { printJson, printLine, printWarning } from '../../output.ts';
 import { withProgress } from '../simulate/progress.ts';
 
 interface PlanArguments {
@@ -46,7 +46,7 @@ export async function printPlan({
   );
 
   const { report, paths } = plan;
-  for (const warning of report.warnings) printNote(`warning: ${warning}`);
+  for (const warning of report.warnings) printWarning(warning);
   if (json) printJson(report);
   else for (const line of [...planLines(plan), ...paths]) printLine(line);
 }

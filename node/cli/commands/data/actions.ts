@@ -11,7 +11,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { FolderArguments } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 import { defaultDataDir, resolveDataDir } from '../../paths.ts';
 import { stoppedFolder } from '../lesson/folder.ts';
 
@@ -34,7 +34,7 @@ export function listData(args: FolderArguments): void {
 export async function exportData(args: FolderArguments & { out: string }): Promise<void> {
   const folder = idleFolderOf(args);
   const path = resolve(args.out);
-  const count = await exportHousehold(folder, path, (message) => printNote(`warning: ${message}`));
+  const count = await exportHousehold(folder, path, printWarning);
   printResult(args.json, { path, readings: count }, () => [`${path}: settings, state and ${count} readings`]);
 }
 
@@ -88,7 +88,7 @@ export function backupData(args: FolderArguments & { out: string; billing: boole
   const path = resolve(args.out);
   const { isEncrypted, ...contents } = writeBackup(folder, path, {
     withBilling: args.billing,
-    warn: (message) => printNote(`warning: ${message}`),
+    warn: printWarning,
   });
   printResult(args.json, { path, encrypted: isEncrypted, ...contents }, () => [
     `${path} contains the member's keys: store it securely, off this computer.`,

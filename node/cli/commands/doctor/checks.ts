@@ -31,6 +31,7 @@ export interface Place {
 }
 
 const OLDEST_NODE = [20, 19];
+const INSTALL_OPTIONAL = 'install the optional package: npm install --include=optional';
 const SYNCS = 40;
 /** A block must be durable well within the shortest spacing, 2 s. */
 const SLOW_SYNC_MS = 200;
@@ -71,27 +72,18 @@ export function checkNode(version: string): Finding {
 }
 
 export function checkSignatures(name: 'sodium' | 'node' = loadVerifier().name): Finding {
-  const detail =
-    name === 'sodium'
-      ? 'signatures use libsodium'
-      : 'signatures use Node.js crypto, which is several times slower';
+  if (name === 'sodium') return finding('signatures', 'ok', 'signatures use libsodium');
   return finding(
     'signatures',
-    name === 'sodium' ? 'ok' : 'note',
-    detail,
-    'install the optional package: npm install --include=optional',
+    'note',
+    'signatures use Node.js crypto, which is several times slower',
+    INSTALL_OPTIONAL,
   );
 }
 
 export async function checkHashes(): Promise<Finding> {
   const name = await installHasher();
-  const isFast = name === 'hashtree';
-  return finding(
-    'hashes',
-    isFast ? 'ok' : 'note',
-    `Merkle trees use ${name}`,
-    'install the optional package: npm install --include=optional',
-  );
+  return finding('hashes', name === 'hashtree' ? 'ok' : 'note', `Merkle trees use ${name}`, INSTALL_OPTIONAL);
 }
 
 /** Durations in ms of block-sized writes, each synced to disk. */
@@ -175,6 +167,10 @@ export function findProgram(
   return null;
 }
 
+function checkProgram(name: string, path: string | null, remedy: string): Finding {
+  return path === null ? finding(name, 'note', 'not installed', remedy) : finding(name, 'ok', path);
+}
+
 export function checkPrograms({ env }: Place): Finding[] {
   const browser = findProgram(
     ['chromium', 'chromium-browser', 'google-chrome', 'firefox', 'open', 'xdg-open'],
@@ -182,17 +178,7 @@ export function checkPrograms({ env }: Place): Finding[] {
   );
   const mosquitto = findProgram(['mosquitto'], env, ['/usr/sbin', '/usr/local/sbin', '/opt/homebrew/sbin']);
   return [
-    finding(
-      'browser',
-      browser === null ? 'note' : 'ok',
-      browser ?? 'not installed',
-      'open the dashboard from another computer through an SSH tunnel',
-    ),
-    finding(
-      'mosquitto',
-      mosquitto === null ? 'note' : 'ok',
-      mosquitto ?? 'not installed',
-      'not required: the node has a built-in broker',
-    ),
+    checkProgram('browser', browser, 'open the dashboard from another computer through an SSH tunnel'),
+    checkProgram('mosquitto', mosquitto, 'not required: the node has a built-in broker'),
   ];
 }

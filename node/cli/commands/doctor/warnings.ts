@@ -7,19 +7,14 @@ import { folderReport } from '../../../daemon/warnings/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readToken } from '../../../inputs/config/running-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import type { Finding, Place } from './checks.ts';
+import { type Finding, finding, type Place } from './checks.ts';
 import { checkClock } from './clock.ts';
 import { checkNetwork } from './network.ts';
 import { checkSync } from './sync.ts';
 
 const TIMEOUT_MS = 10_000;
 
-const note = (detail: string, remedy: string): Finding => ({
-  name: 'billing',
-  state: 'note',
-  detail,
-  remedy,
-});
+const note = (detail: string, remedy: string): Finding => finding('billing', 'note', detail, remedy);
 
 /** The name of a warning's finding, if it is not `billing`. */
 const NAMES: Partial<Record<Warning['code'], string>> = {
@@ -56,11 +51,10 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   METER_LOGIN_REFUSED: 'meter',
 };
 
-const findingOf = ({ code, message, remedy }: Warning): Finding => ({
-  ...note(`${message} (${code})`, remedy),
-  name: NAMES[code] ?? 'billing',
-  state: code === 'MINER_KEY_SHARED' || code === 'STORE_STALLED' ? 'bad' : 'note',
-});
+function findingOf({ code, message, remedy }: Warning): Finding {
+  const state = code === 'MINER_KEY_SHARED' || code === 'STORE_STALLED' ? 'bad' : 'note';
+  return finding(NAMES[code] ?? 'billing', state, `${message} (${code})`, remedy);
+}
 
 function ofRunningNode({ warnings, notices = [] }: Result<'node_health'>): Finding[] {
   if (warnings === undefined) return [note('the running node is too old to report warnings', 'restart it')];
@@ -70,10 +64,7 @@ function ofRunningNode({ warnings, notices = [] }: Result<'node_health'>): Findi
     .map(findingOf)
     .filter(({ name }) => name !== 'clock');
   if (findings.some(({ name }) => name === 'billing' || name === 'meter')) return findings;
-  return [
-    ...findings,
-    { name: 'billing', state: 'ok', detail: 'no metering or price warnings', remedy: null },
-  ];
+  return [...findings, finding('billing', 'ok', 'no metering or price warnings')];
 }
 
 function ofStoppedNode({ dataDir, env }: Place): Finding[] {

@@ -58,33 +58,24 @@ export async function exportChain(
     const file = resolve(options.out);
     const first = { ...CHAIN_FILE, ...(JSON.parse(genesisToJson(document)) as object) };
     const height = Math.min(resolveHeight(chain, options.to ?? 'latest'), chain.tip().height);
-    function* nodes() {
-      for (let at = 1; at <= height; at++) yield chain.mainChainAt(at)!;
+
+    const output = openAtomicFile(file, { isPrivate: true });
+    let withoutReceipts = 0;
+    try {
+      output.write(`${JSON.stringify(first)}\n`);
+      for (let at = 1; at <= height; at++) {
+        const { id } = chain.mainChainAt(at)!;
+        const block = await store.block(at, id);
+        if (block === null) throw missing(at);
+        const receipts = await receiptsHex(store, id);
+        if (receipts === null) withoutReceipts++;
+        output.write(`${JSON.stringify({ height: at, block: toHex(encode(Block, block)), receipts })}\n`);
+      }
+      output.commit();
+    } finally {
+      output.close();
     }
-    const withoutReceipts = await writeBlocks(file, first, { store, nodes: nodes() });
+
     return { file, height, hash: chain.mainChainAt(height)!.idHex, withoutReceipts };
   });
-}
-
-async function writeBlocks(
-  file: string,
-  first: object,
-  { store, nodes }: { store: ChainStore; nodes: Iterable<{ height: number; id: Uint8Array }> },
-): Promise<number> {
-  const output = openAtomicFile(file, { isPrivate: true });
-  let withoutReceipts = 0;
-  try {
-    output.write(`${JSON.stringify(first)}\n`);
-    for (const { height, id } of nodes) {
-      const block = await store.block(height, id);
-      if (block === null) throw missing(height);
-      const receipts = await receiptsHex(store, id);
-      if (receipts === null) withoutReceipts++;
-      output.write(`${JSON.stringify({ height, block: toHex(encode(Block, block)), receipts })}\n`);
-    }
-    output.commit();
-  } finally {
-    output.close();
-  }
-  return withoutReceipts;
 }

@@ -6,7 +6,7 @@ import { connectToNode } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { heightOption } from '../../height-option.ts';
 import { requiredString, withNodeOptions, withStoppedNodeOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printNote, printResult, printWarning } from '../../output.ts';
 
 /** A page of blocks takes longer than other requests, so `--timeout` can only raise this. */
 const MIN_TIMEOUT_MS = 60_000;
@@ -34,8 +34,7 @@ function csvCommand(y: Argv): Argv {
       if (result.fromStep > 0)
         printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);
       if (args.steps !== undefined) noteCoveredSteps({ toStep: args.steps - 1 }, result);
-      if (!result.complete)
-        printNote('warning: this node lacks the receipts of some blocks; rows are missing');
+      if (!result.complete) printWarning('this node lacks the receipts of some blocks; rows are missing');
       printResult(args.json, result, () => result.files);
     },
   );

@@ -14,7 +14,7 @@ import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { isPrivateAddress } from '../../../platform/p2p/addresses/private-address.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import type { FolderArguments } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printNote, printResult, printWarning } from '../../output.ts';
 import { resolveDataDir } from '../../paths.ts';
 import { homeText, summaryLines, summaryOf } from './summary.ts';
 
@@ -30,11 +30,11 @@ interface RequestArgs extends FolderArguments {
 function printFileWarnings(community: string): void {
   const { file, rowNotes } = readCommunityFile(community);
   for (const warning of [...listModelWarnings(rowNotes), ...unusedKeyWarnings(file, 'founding')])
-    printNote(`warning: ${warning}`);
+    printWarning(warning);
   const homes = file.members.length;
   if (homes >= MIN_MINERS) return;
-  printNote(
-    `warning: ${community} has ${homes} home(s), but founding a chain takes ${MIN_MINERS} that mine. Two to nine homes bill from their meter files, without keys or nodes:`,
+  printWarning(
+    `${community} has ${homes} home(s), but founding a chain takes ${MIN_MINERS} that mine. Two to nine homes bill from their meter files, without keys or nodes:`,
   );
   printNote(`  wattmesh billing close --community ${shellWord(community)} --month YYYY-MM`);
   printNote('A chain that is founded later continues those balances and invoice numbers.');
@@ -53,8 +53,8 @@ export async function request(args: RequestArgs): Promise<void> {
     password: () => findFolderPassword(dataFolder(dataDir), args.passwordFile),
   });
   if (result.address !== null && isPrivateAddress(result.address)) {
-    printNote(
-      `warning: ${result.address} is private: only members in the same network can dial it. For other homes, give the router's public address or name, and forward the port.`,
+    printWarning(
+      `${result.address} is private: only members in the same network can dial it. For other homes, give the router's public address or name, and forward the port.`,
     );
   }
 

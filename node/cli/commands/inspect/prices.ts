@@ -2,12 +2,12 @@
 import type { WholesalePrice } from '../../../inputs/feeds/wholesale/interface.ts';
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
 import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
+import { isoTime } from '../../../inputs/meter-exports/series.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { printResult, printWarning } from '../../output.ts';
 
 const MAX_GAPS_SHOWN = 10;
 
-const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
 const endOf = ({ startUtcMs, lengthMs }: WholesalePrice): number => startUtcMs + lengthMs;
 const periodOf = (price: WholesalePrice) => ({
   start: isoTime(price.startUtcMs),

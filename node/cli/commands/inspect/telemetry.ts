@@ -9,11 +9,12 @@ import { OUTCOME_CAUSES } from '../../../home/metering/outcome-causes.ts';
 import type { MessageOutcome, StoredReading } from '../../../home/metering/reading.ts';
 import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { MeterConfig } from '../../../inputs/config/metering-config.ts';
+import { isoTime } from '../../../inputs/meter-exports/series.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 
 export interface TelemetryOptions {
   readonly payload: string;
@@ -40,8 +41,6 @@ const EVENTS = {
   corrected: 'the previous value was a spike and is discarded',
   restarted: 'the counter continues from a new value; the jump is not counted',
 };
-
-const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
 
 function usage(message: string): WattmeshError {
   return usageError(message, 'correct the option; docs/guides/meters.md has examples');
@@ -103,7 +102,7 @@ export async function telemetryReport(path: string, options: TelemetryOptions) {
   const meter = meterOf(options);
   const timeZone = meter.timeZone ?? null;
   const captured = parseCapture(readCapture(path), timeZone);
-  const log = { info() {}, warn: (_: object, message: string) => printNote(`warning: ${message}`) };
+  const log = { info() {}, warn: (_: object, message: string) => printWarning(message) };
   const { readings, receipts, problems, ...energy } = await replayTelemetry(meter, captured, log);
   const { fields, filters } = mappingOf(meter);
   const units = new Set(fields.filter((field) => !isPower(field)).map(({ unit }) => unit));
@@ -166,11 +165,11 @@ export async function inspectTelemetry(
       ['phases', report.nettedWh === null ? null : `netted: ${report.nettedWh} Wh count in neither register`],
     ]),
   ]);
-  for (const { message, remedy } of report.warnings) printNote(`warning: ${message}; ${remedy}`);
+  for (const { message, remedy } of report.warnings) printWarning(`${message}; ${remedy}`);
   if (report.readings === 0 && report.warnings.length === 0) {
     const first = JSON.stringify(report.messages[0]!.topic);
-    printNote(
-      `warning: no message contained a reading; check --payload and --device (the first topic is ${first})`,
+    printWarning(
+      `no message contained a reading; check --payload and --device (the first topic is ${first})`,
     );
   }
 }

@@ -12,7 +12,7 @@ import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
 import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 import { cancelCommand, orderCommand, ordersCommand } from './orders.ts';
 import { marketReplayCommand } from './replay.ts';
 
@@ -69,7 +69,7 @@ function bookCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const book = await client.call('market_getOrderBook', { step: args.step, depth: args.depth });
-      if (book.unavailable !== undefined) printNote(`warning: ${book.unavailable}`);
+      if (book.unavailable !== undefined) printWarning(book.unavailable);
 
       const rows = (side: string, levels: typeof book.bids) =>
         levels.map((level) => [

@@ -7,6 +7,7 @@ import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { JSON_OPTION, requiredString, switchOption } from '../../options.ts';
 import { printLine, printResult } from '../../output.ts';
 
@@ -30,16 +31,10 @@ function readText(path: string): string {
 }
 
 function hourRow({ hour, trades, settlements }: ReplayHour): string[] {
-  const sum = (kind: string) =>
-    settlements.reduce((wh, entry) => wh + (entry.kind === kind ? entry.energyWh : 0), 0);
-  const tradedWh = trades.reduce((wh, trade) => wh + trade.energyWh, 0);
-  return [
-    String(hour),
-    String(trades.length),
-    kwhText(tradedWh),
-    kwhText(sum('GRID_BUY')),
-    kwhText(sum('GRID_SELL')),
-  ];
+  const total = (entries: readonly { energyWh: number }[]) =>
+    kwhText(sumBy(entries, ({ energyWh }) => energyWh));
+  const settled = (wanted: string) => total(settlements.filter(({ kind }) => kind === wanted));
+  return [String(hour), String(trades.length), total(trades), settled('GRID_BUY'), settled('GRID_SELL')];
 }
 
 export function marketReplayCommand(y: Argv): Argv {

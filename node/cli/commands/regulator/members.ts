@@ -4,7 +4,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { printPending } from '../../advance-hint.ts';
 import { connectToNode } from '../../connect.ts';
 import { requiredString, withSigningOptions } from '../../options.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 import { withAssetOptions, withDepartureOptions } from '../member/changes.ts';
 import { withRegisterOptions } from '../member/meter.ts';
@@ -29,8 +29,7 @@ function registerHomeCommand(y: Argv): Argv {
       const { listModelWarnings } = await import('../../../inputs/community/file/member-rows.ts');
       const { file, rowNotes } = readCommunityFile(args.community);
       const index = requireMember(file, args.community, args.name);
-      for (const warning of listModelWarnings(rowNotes?.slice(index, index + 1)))
-        printNote(`warning: ${warning}`);
+      for (const warning of listModelWarnings(rowNotes?.slice(index, index + 1))) printWarning(warning);
 
       const { client } = await connectToNode(args);
       const home = founderHome(file, index, (await client.call('node_info')).protocolVersion);

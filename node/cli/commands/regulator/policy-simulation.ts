@@ -55,18 +55,9 @@ function valueText(unit: string, value: Pair['actual'], currency: string): strin
   return unit === 'share' || unit === 'ratio' ? Number(value).toFixed(4) : value;
 }
 
-function differenceText(
-  unit: string,
-  { actual, simulated }: Pick<Pair, 'actual' | 'simulated'>,
-  currency: string,
-): string {
-  if (actual === null || simulated === null || actual === simulated) return '';
+function subtract(unit: string, simulated: string, actual: string): string {
   const isExact = unit === 'nanoEUR' || unit === 'Wh';
-  return valueText(
-    unit,
-    isExact ? String(BigInt(simulated) - BigInt(actual)) : String(Number(simulated) - Number(actual)),
-    currency,
-  );
+  return String(isExact ? BigInt(simulated) - BigInt(actual) : Number(simulated) - Number(actual));
 }
 
 function rowOf(
@@ -76,12 +67,9 @@ function rowOf(
   currency: string,
 ): string[] {
   const [actual, simulated] = [textOf(pair.actual), textOf(pair.simulated)];
-  return [
-    name,
-    valueText(unit, actual, currency),
-    valueText(unit, simulated, currency),
-    differenceText(unit, { actual, simulated }, currency),
-  ];
+  const format = (value: string | null): string => valueText(unit, value, currency);
+  const differs = actual !== null && simulated !== null && actual !== simulated;
+  return [name, format(actual), format(simulated), differs ? format(subtract(unit, simulated, actual)) : ''];
 }
 
 function sumRows(answer: Answer, currency: string): string[][] {

@@ -35,7 +35,7 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
+import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { PRINTED } from './arguments.ts';
 import type { CompareArguments } from './compare-options.ts';
 
@@ -182,6 +182,6 @@ export async function compare(args: CompareArguments): Promise<void> {
   ]) {
     print(line);
   }
-  for (const warning of warnings) printNote(`warning: ${warning}`);
+  for (const warning of warnings) printWarning(warning);
   if (args.json) printJson(document);
 }
