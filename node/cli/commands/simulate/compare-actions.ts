@@ -38,15 +38,9 @@ import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { PRINTED } from './arguments.ts';
 import type { CompareArguments } from './compare-options.ts';
+import { listSeeds } from './seeds.ts';
 
-const MOST_SEEDS = 10_000;
-
-function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
-  if (!Number.isInteger(seeds) || seeds < 1 || seeds > MOST_SEEDS) {
-    throw usageError(`invalid --seeds ${seeds}`, `use an integer from 1 to ${MOST_SEEDS}`);
-  }
-  return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
-}
+const SEEDS = { least: 1, most: 10_000 };
 
 async function choiceOf(args: CompareArguments, warn: (text: string) => void): Promise<CompareChoice> {
   const input = await loadStudyInput(args, { ...PRINTED, warn });
@@ -60,7 +54,7 @@ async function choiceOf(args: CompareArguments, warn: (text: string) => void): P
   }
   return {
     ...input,
-    seeds: seedsOf(args),
+    seeds: listSeeds(args.firstSeed, args.seeds, SEEDS),
     rules,
     policies,
     file: args.rule === undefined ? null : await loadRuleFile(args.rule),

@@ -7,7 +7,7 @@ import {
 import { priceText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import type { ManipulationArguments } from './manipulation-options.ts';
 
 const MOST_MARKETS = 100_000;
@@ -16,15 +16,9 @@ const MOST_ORDERS = 1000;
 
 function checkArguments({ markets, sizes }: ManipulationArguments): void {
   const isSize = (size: number) => Number.isInteger(size) && size >= LEAST_ORDERS && size <= MOST_ORDERS;
-  if (
-    Number.isInteger(markets) &&
-    markets >= 1 &&
-    markets <= MOST_MARKETS &&
-    sizes.length > 0 &&
-    sizes.every(isSize)
-  ) {
-    return;
-  }
+  const isCount = Number.isInteger(markets) && markets >= 1 && markets <= MOST_MARKETS;
+  if (isCount && sizes.length > 0 && sizes.every(isSize)) return;
+
   throw usageError(
     `invalid study size: ${markets} markets of ${sizes.join(', ')} orders`,
     `use 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, such as --sizes 10,50`,
@@ -66,12 +60,8 @@ export function manipulation(args: ManipulationArguments): void {
     rows.push(row);
     printNote(`${row.orders} orders, ${row.rule}, ${row.reports}: ${row.members} best responses`);
   }
-  if (json) {
-    printJson({ seed: args.seed, markets, unitEnergy: unit, rows });
-    return;
-  }
-  for (const line of tableLines(TITLES, rows.map(cellsOf))) printLine(line);
-  printLine(
+  printResult(json, { seed: args.seed, markets, unitEnergy: unit, rows }, () => [
+    ...tableLines(TITLES, rows.map(cellsOf)),
     'Gains assume one member misreports and all others are truthful; mean: total gains / total truthful surplus.',
-  );
+  ]);
 }

@@ -29,3 +29,9 @@ export async function withProgress<T>(
     if (stderr.isTTY) stderr.write(CLEAR_LINE);
   }
 }
+
+/** The real and CPU time of a finished run. `startedMs` is from `performance.now()`. */
+export function describeDuration(startedMs: number): string {
+  const { user, system } = process.cpuUsage();
+  return `${((performance.now() - startedMs) / 1000).toFixed(1)} s, ${((user + system) / 1e6).toFixed(1)} s of CPU`;
+}

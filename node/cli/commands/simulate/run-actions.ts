@@ -12,18 +12,18 @@ import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
 import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
+import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { LESS_INLINING, SERIAL_SCAVENGE } from '../../../platform/util/runtime-settings.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
-import { printPolicyWarnings } from '../../policy-actions.ts';
+import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { printEnding } from '../../run-ending.ts';
 import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { withProgress } from './progress.ts';
+import { describeDuration, withProgress } from './progress.ts';
 
 /** Mining a whole year of a community file would take hours. */
 const MAX_DEFAULT_STEPS = 192;
@@ -60,12 +60,10 @@ export async function run(args: SimulateArguments): Promise<void> {
   printEnding(summary, { ...args, options: args, market: describeNodeRun(summary), report });
   for (const line of describeIdleController(args, summary)) print(line);
 
-  const cpu = process.cpuUsage();
-  const seconds = (ms: number) => (ms / 1000).toFixed(1);
   printNote(
-    `${seconds(summary.simulation.durationMs)} s simulated in ${seconds(performance.now() - startedMs)} s, ${seconds((cpu.user + cpu.system) / 1000)} s of CPU`,
+    `${(summary.simulation.durationMs / 1000).toFixed(1)} s simulated in ${describeDuration(startedMs)}`,
   );
-  printPolicyWarnings(summary.customPolicy);
+  policyWarnings(summary.customPolicy).forEach(printWarning);
   if (args.json) printJson(summary);
   requireChecks(summary);
 }

@@ -11,7 +11,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listLateOptimisationFlags } from '../../../platform/util/runtime-settings.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote, printVerbatim } from '../../output.ts';
+import { printLine, printNote, printResult, printVerbatim } from '../../output.ts';
 import type { ReplayArguments, SwarmArguments } from './swarm-options.ts';
 
 function cpuMs(): number {
@@ -39,8 +39,7 @@ export async function swarm(args: SwarmArguments): Promise<void> {
       },
     }),
   );
-  if (args.json) printJson(report);
-  else for (const line of reportLines(report)) printLine(line);
+  printResult(args.json, report, () => reportLines(report));
   const kept: string[] = [];
   for (const result of failed) kept.push(await keepPlan(result, args.keep, printNote));
   const failure = failureOf(report, kept);
@@ -96,8 +95,7 @@ export async function replay(args: ReplayArguments): Promise<void> {
   await installHasher();
   const plan = /^\d{1,18}$/.test(args.plan) ? drawPlan(BigInt(args.plan), args) : readPlan(args.plan);
   const result = await runPlan(plan);
-  if (args.json) printJson(result);
-  else for (const line of resultLines(result)) printLine(line);
+  printResult(args.json, result, () => resultLines(result));
   const [first] = result.violations;
   if (first === undefined) return;
   if (args.minimise) {

@@ -15,13 +15,13 @@ import { mergeInconclusive } from '../../../outputs/reports/chain/check.ts';
 import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
+import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount, type TestnetArguments } from '../../options.ts';
 import { printJson, printLine, printNote, printWarning } from '../../output.ts';
-import { printPolicyWarnings } from '../../policy-actions.ts';
 import { type ChosenOptions, printEnding } from '../../run-ending.ts';
 import { writeReport } from '../report/actions.ts';
 
@@ -133,7 +133,7 @@ export function concludeRun(summary: Summary, conclusion: Conclusion): void {
 
   (json ? printNote : printLine)('');
   printEnding(summary, { ...conclusion, market: describeNodeRun(summary), report: page });
-  printPolicyWarnings(summary.customPolicy);
+  policyWarnings(summary.customPolicy).forEach(printWarning);
   if (json) printJson(summary);
 
   const failed = mergeInconclusive(summary.checks).filter((check) => !check.ok);
