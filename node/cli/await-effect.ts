@@ -1,10 +1,10 @@
 /** `--wait` of the commands that change the membership; loaded on demand. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Result } from '../daemon/rpc/schema/methods.ts';
-import { WattmeshError } from '../platform/util/errors.ts';
+import { ignoreCodes, WattmeshError } from '../platform/util/errors.ts';
 import { HOUR_MS } from '../platform/util/time.ts';
 import { waitForOrder } from './commands/market/order-wait.ts';
-import { hasManualClock, ignoreCodes } from './connect.ts';
+import { hasManualClock } from './connect.ts';
 import { withNextBlock } from './next-block.ts';
 import { printNote } from './output.ts';
 import type { Target } from './target.ts';

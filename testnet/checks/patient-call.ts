@@ -2,7 +2,7 @@
 import pRetry, { type RetryContext } from 'p-retry';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
-import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, ignoreCodes, WattmeshError } from '../../node/platform/util/errors.ts';
 import { raceSignal } from '../setup/wait.ts';
 
 export interface Patience {
@@ -18,14 +18,6 @@ const PARALLEL_NODES = 16;
 const RETRY_MS = 1000;
 /** Long enough for a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
-
-/** Makes a rejection handler that gives null for these errors. */
-export function ignoreCodes(...codes: WattmeshError['code'][]): (error: unknown) => null {
-  return (error) => {
-    if (hasCode(error, ...codes)) return null;
-    throw error;
-  };
-}
 
 /** Gives null for a node that did not answer. */
 export const ignoreSilence = ignoreCodes('NODE_UNREACHABLE', 'RPC_TIMEOUT');

@@ -41,6 +41,14 @@ export function hasCode(error: unknown, ...codes: ErrorCode[]): boolean {
   return error instanceof WattmeshError && codes.includes(error.code);
 }
 
+/** Returns a `catch` handler that gives null for these codes, and throws any other error. */
+export function ignoreCodes(...codes: ErrorCode[]): (error: unknown) => null {
+  return (error) => {
+    if (hasCode(error, ...codes)) return null;
+    throw error;
+  };
+}
+
 /** Throws on a violated invariant; it is caught only at the process boundary. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);

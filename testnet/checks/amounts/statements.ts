@@ -6,10 +6,10 @@ import type { Genesis } from '../../../node/chain/protocol/types.ts';
 import type { ReferenceState } from '../../../node/lab/simulation/reference/model.ts';
 import { balanceNanoEur } from '../../../node/lab/simulation/reference/money.ts';
 import { listReferenceLines, sumLine } from '../../../node/lab/simulation/reference/statement.ts';
-import { hasCode, WattmeshError } from '../../../node/platform/util/errors.ts';
+import { hasCode, ignoreCodes, WattmeshError } from '../../../node/platform/util/errors.ts';
 import { groupBy } from '../../../node/platform/util/maps.ts';
 import { sumBigints } from '../../../node/platform/util/sums.ts';
-import { ignoreCodes, mapNodes } from '../patient-call.ts';
+import { mapNodes } from '../patient-call.ts';
 import type { Audit, Witness } from './blocks.ts';
 import { type Account, type BookedLine, compareStatement, type Statement } from './expected-statement.ts';
 

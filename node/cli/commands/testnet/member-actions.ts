@@ -1,6 +1,5 @@
 /** Implements `testnet add` and `testnet rm`; loaded on demand. */
 
-import { ignoreCodes } from '../../../../testnet/checks/patient-call.ts';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { requireSupervisorIfPaced } from '../../../../testnet/launcher/paced-mark.ts';
@@ -18,6 +17,7 @@ import { beginAction } from '../../../../testnet/network/recorder.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import type { ManifestNode } from '../../../inputs/community/manifest.ts';
+import { ignoreCodes } from '../../../platform/util/errors.ts';
 import { printWithEffect } from '../../finality-stall.ts';
 import { checkCount, type TestnetArguments } from '../../options.ts';
 import { printLine, printNote, printResult, printWarning } from '../../output.ts';
