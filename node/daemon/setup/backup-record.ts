@@ -9,6 +9,7 @@ import { readJsonFile } from '../../inputs/config/json-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readFileLimited } from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { listNames } from '../../platform/util/list-names.ts';
 import { shellWord } from '../../platform/util/shell-word.ts';
 import { writeAsOwner } from './as-owner.ts';
 
@@ -89,8 +90,7 @@ export function backupWarnings(folder: DataFolder, used: readonly string[]): str
   const names = unsavedNames(folder, record?.digests ?? {});
   if (names.length === 0) return warnings;
 
-  const more = names.length > MAX_NAMES_SHOWN ? ` and ${names.length - MAX_NAMES_SHOWN} more` : '';
-  const list = `${names.slice(0, MAX_NAMES_SHOWN).join(', ')}${more}`;
+  const list = listNames(names, MAX_NAMES_SHOWN);
   const cause =
     record === null
       ? `no backup of ${list} is on record`

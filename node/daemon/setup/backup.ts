@@ -17,6 +17,7 @@ import { createInClosedSubfolders, createOwnerReader, writeAsOwner, writeOutput 
 import { type Digests, digestOf, isInside, listFiles, recordBackup, relativeName } from './backup-record.ts';
 import { writeNewJson } from './folder-data.ts';
 import { isKeystoreFile } from './keys/keys-file.ts';
+import { folderInUse } from './node-folder.ts';
 
 /** Version 2 adds `billing`. A backup without it is written as version 1; every release restores one without `home`. */
 const Backup = z
@@ -110,17 +111,23 @@ function packHome(folder: DataFolder, read: (path: string) => Buffer, warn: Back
   return entries.length === 0 ? {} : { home: Object.fromEntries(entries) };
 }
 
+function damagedEntry(backupPath: string, problem: string, cause?: unknown): WattmeshError {
+  const remedy = 'restore another copy, or delete that line from the file to restore the rest';
+  return new WattmeshError({
+    code: 'DATA_FILE',
+    message: `${backupPath} is damaged at ${problem}`,
+    remedy,
+    cause,
+  });
+}
+
 /** Throws DATA_FILE. */
 function unpackHome(folder: DataFolder, backupPath: string, home: Record<string, string> = {}) {
   return Object.entries(home).map(([name, text]) => {
     const path = resolve(folder.root, name);
     if (isInside(folder.root, dirname(path))) return { path, text: Buffer.from(text) };
 
-    throw new WattmeshError({
-      code: 'DATA_FILE',
-      message: `${backupPath} is damaged at ${name}: the path is outside the data folder`,
-      remedy: 'restore another copy, or delete that line from the file to restore the rest',
-    });
+    throw damagedEntry(backupPath, `${name}: the path is outside the data folder`);
   });
 }
 
@@ -194,12 +201,7 @@ function unpackBilling(folder: DataFolder, backupPath: string, billing: Record<s
         text: gunzipSync(Buffer.from(content, 'base64'), { maxOutputLength: MAX_BYTES.document }),
       };
     } catch (cause) {
-      throw new WattmeshError({
-        code: 'DATA_FILE',
-        message: `${backupPath} is damaged at ${join('billing', name)}: ${(cause as Error).message}`,
-        remedy: 'restore another copy, or delete that line from the file to restore the rest',
-        cause,
-      });
+      throw damagedEntry(backupPath, `${join('billing', name)}: ${(cause as Error).message}`, cause);
     }
   });
 }
@@ -254,13 +256,6 @@ function readBackup(path: string): z.infer<typeof Backup> {
   return data;
 }
 
-const inUse = (message: string): WattmeshError =>
-  new WattmeshError({
-    code: 'DATA_FOLDER_IN_USE',
-    message,
-    remedy: 'choose an empty folder with --data-dir',
-  });
-
 function createPrivateFiles(files: readonly { path: string; text: Buffer }[]): void {
   for (const file of files) makeFolders(dirname(file.path), 0o700);
   createFiles(files.map((file) => ({ ...file, mode: 0o600 })));
@@ -270,7 +265,7 @@ function createPrivateFiles(files: readonly { path: string; text: Buffer }[]): v
 export function restoreBackup(folder: DataFolder, path: string): BackupContents & { isMiner: boolean } {
   const backup = readBackup(path);
   if (existsSync(folder.genesis) || existsSync(folder.keys))
-    throw inUse(`${folder.root} already contains a node`);
+    throw folderInUse(`${folder.root} already contains a node`);
 
   const billing = unpackBilling(folder, path, backup.billing ?? {});
   // The genesis comes last, because it marks the folder as a node.
@@ -284,7 +279,7 @@ export function restoreBackup(folder: DataFolder, path: string): BackupContents 
   const missing = files.filter(({ path: target, text }) => {
     if (!existsSync(target)) return true;
     if (readFileSync(target).equals(text)) return false;
-    throw inUse(`${target} exists and differs from the backup`);
+    throw folderInUse(`${target} exists and differs from the backup`);
   });
 
   const others = createInClosedSubfolders(folder.root, missing, (file) => createPrivateFiles([file]));

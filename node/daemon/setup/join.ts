@@ -20,7 +20,7 @@ import { developmentChain, readOffer, requireKnownVersion } from '../store/chain
 import { decodeMessage, PublicTerms, Refusal, SharedSeeds } from './admission/messages.ts';
 import { homeDefaults, policyOfTerms, roundLocation } from './admission/terms.ts';
 import { writeAsOwner } from './as-owner.ts';
-import { createDataFolder, genesisFileText, writeNodeFolder } from './node-folder.ts';
+import { createDataFolder, genesisFileText, jsonText, writeNodeFolder } from './node-folder.ts';
 
 /** User-supplied home attributes; the rest get defaults. Coordinates are rounded before they are stored. */
 export interface HomeOptions {
@@ -122,8 +122,6 @@ export function checkFetchedGenesis(
   if (!isExpected(genesisHash)) refuse(fetched, 'it runs a different chain');
   return { text, genesis, genesisHash };
 }
-
-const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 /** `text` is the file that identifies the chain: its public terms if it is members-only, else its genesis. */
 function parseCommunity(fetched: FetchedGenesis, development: boolean) {

@@ -42,13 +42,12 @@ export function writeNodeFolder(root: string, files: NodeFiles): void {
   const folder = dataFolder(root);
   createDataFolder(root);
 
-  const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
   try {
     writeAsOwner(root, () =>
       createFiles([
         { path: folder.genesis, text: files.genesis },
-        { path: folder.config, text: json(files.config) },
-        { path: folder.keys, text: json(files.keys), mode: 0o600 },
+        { path: folder.config, text: jsonText(files.config) },
+        { path: folder.keys, text: jsonText(files.keys), mode: 0o600 },
       ]),
     );
   } catch (cause) {
@@ -61,4 +60,11 @@ export function writeNodeFolder(root: string, files: NodeFiles): void {
       cause,
     });
   }
+}
+
+export const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+
+export function folderInUse(message: string): WattmeshError {
+  const remedy = 'choose an empty folder with --data-dir';
+  return new WattmeshError({ code: 'DATA_FOLDER_IN_USE', message, remedy });
 }

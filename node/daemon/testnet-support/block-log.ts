@@ -1,6 +1,6 @@
 /** Collects the headers of every branch that a testnet's nodes follow or have left. */
 
-import { WattmeshError } from '../../platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { callOf, type RpcCall } from '../rpc/client-pool.ts';
 import { MAX_LIMIT } from '../rpc/schema/common.ts';
@@ -79,7 +79,7 @@ async function checkKept(blocks: Blocks, call: RpcCall, node: Follower): Promise
     if (!keptBy?.has(node.name)) continue;
 
     await call('chain_getBlock', { hash }).catch((error: unknown) => {
-      if (!(error instanceof WattmeshError) || error.code !== 'BLOCK_NOT_FOUND') throw error;
+      if (!hasCode(error, 'BLOCK_NOT_FOUND')) throw error;
       keptBy.delete(node.name);
     });
   }

@@ -20,7 +20,8 @@ export function findGroups(nodes: readonly LinkedNode[]): string[][] {
   const findRoot = (id: string): string => (parents.has(id) ? findRoot(parents.get(id)!) : id);
   const identify = ({ peerId, name }: LinkedNode): string => peerId ?? name;
 
-  for (const node of nodes.filter((each) => !isOut(each))) {
+  const present = nodes.filter((node) => !isOut(node));
+  for (const node of present) {
     for (const { peerId } of node.peers) {
       const other = byId.get(peerId);
       // A link that only one of two answering ends reports is being opened or closed.
@@ -30,11 +31,7 @@ export function findGroups(nodes: readonly LinkedNode[]): string[][] {
     }
   }
 
-  const groups = new Map<string, LinkedNode[]>();
-  for (const node of nodes.filter((each) => !isOut(each))) {
-    const root = findRoot(identify(node));
-    groups.set(root, [...(groups.get(root) ?? []), node]);
-  }
+  const groups = groupBy(present, (node) => findRoot(identify(node)));
 
   // Without an answer from any member, nothing is known of a group's links.
   const known = [...groups.values()].filter((group) => group.some(({ state }) => state === 'up'));

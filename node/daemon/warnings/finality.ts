@@ -6,6 +6,7 @@ import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { decodeSignal } from '../../chain/protocol/miner-signal.ts';
 import type { Params } from '../../chain/protocol/types.ts';
+import { listNames } from '../../platform/util/list-names.ts';
 import { spanText } from '../../platform/util/time.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -33,10 +34,7 @@ export interface FinalityFacts {
 }
 
 /** Joins names with commas, truncating a long list. */
-export function joinBriefly(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_NAMES).join(', ');
-  return names.length > MAX_NAMES ? `${shown} and ${names.length - MAX_NAMES} more` : shown;
-}
+export const joinBriefly = (names: readonly string[]): string => listNames(names, MAX_NAMES);
 
 export const namesText = (members: readonly number[]): string => joinBriefly(members.map(accountName));
 

@@ -3,10 +3,10 @@ import { type HeaderNode, marketClockMs } from '../../chain/consensus/header-cha
 import { ifReadable } from '../../chain/core/header-archive.ts';
 import type { OutboxEntry } from '../../chain/core/outbox/entry.ts';
 import { revealWindow } from '../../chain/market/windows.ts';
-import { kindOf } from '../../chain/protocol/codec.ts';
 import type { Block, TransactionBody } from '../../chain/protocol/types.ts';
 import { isBug } from '../../platform/util/bugs.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
+import { isRevealOf } from '../roles/member/sealed-orders.ts';
 
 /** `unknown`: this node lacks a block that could hold it. `searching`: the blocks are being read from the disk. */
 type Finding = 'revealed' | 'forfeited' | 'unknown' | 'searching';
@@ -30,16 +30,10 @@ function listRevealBlocks(access: NodeAccess, { transaction, block }: OutboxEntr
   return nodes;
 }
 
-function search(blocks: readonly (Block | null)[], { account, step, sequence }: TransactionBody): Finding {
+function search(blocks: readonly (Block | null)[], order: TransactionBody): Finding {
   const isRevealed = blocks
     .flatMap((block) => block?.transactions ?? [])
-    .some(
-      ({ body }) =>
-        kindOf(body) === 'reveal' &&
-        body.account === account &&
-        body.step === step &&
-        body.sequence === sequence,
-    );
+    .some(({ body }) => isRevealOf(body, order));
 
   if (isRevealed) return 'revealed';
   return blocks.includes(null) ? 'unknown' : 'forfeited';

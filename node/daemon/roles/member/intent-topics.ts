@@ -3,6 +3,7 @@
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 
 export interface IntentTopics {
   /** The home's own neighbourhood, and the next one with homes. */
@@ -16,20 +17,14 @@ const occupied = new WeakMap<StateStore, number[]>();
 
 /** Lists the neighbourhoods that have homes, in ascending order. A member without a connection only mines. */
 function listOccupied(state: StateStore): number[] {
-  const known = occupied.get(state);
-  if (known !== undefined) return known;
-
   const members = Array.from({ length: state.memberCount() }, (_, member) => state.member(member));
   const homes = members.filter(({ status, connectionW }) => status === STATUS.active && connectionW > 0);
-  const zones = [...new Set(homes.map(({ neighbourhood }) => neighbourhood))].sort((a, b) => a - b);
-
-  occupied.set(state, zones);
-  return zones;
+  return [...new Set(homes.map(({ neighbourhood }) => neighbourhood))].sort((a, b) => a - b);
 }
 
 /** Chooses a home's topics. The last neighbourhood reads the first, so that they form a ring whatever their numbers. */
 export function chooseIntentTopics(state: StateStore, neighbourhood: number): IntentTopics {
-  const zones = listOccupied(state);
+  const zones = getOrInsert(occupied, state, () => listOccupied(state));
   const next = zones.find((zone) => zone > neighbourhood) ?? zones[0] ?? neighbourhood;
   const read = [...new Set([neighbourhood, next])];
 

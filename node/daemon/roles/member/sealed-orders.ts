@@ -62,17 +62,19 @@ interface Entry {
   readonly commitment: Uint8Array;
 }
 
+export function isRevealOf(
+  body: TransactionBody,
+  order: Pick<KeptOrder, 'step' | 'account' | 'sequence'>,
+): boolean {
+  const { step, account, sequence } = order;
+  return (
+    kindOf(body) === 'reveal' && body.step === step && body.account === account && body.sequence === sequence
+  );
+}
+
 /** The outbox repeats a reveal that it has accepted. One that was refused must be submitted again. */
-function isRevealPending({ mempool }: Core, { step, account, sequence }: KeptOrder): boolean {
-  return mempool
-    .list()
-    .some(
-      ({ transaction: { body } }) =>
-        kindOf(body) === 'reveal' &&
-        body.step === step &&
-        body.account === account &&
-        body.sequence === sequence,
-    );
+function isRevealPending({ mempool }: Core, order: KeptOrder): boolean {
+  return mempool.list().some(({ transaction }) => isRevealOf(transaction.body, order));
 }
 
 /** Throws SEALED_FILE if the file is corrupt, because starting without it would forfeit the deposits of its orders. */

@@ -119,15 +119,12 @@ export function withStrategyFile(
     return { ...config, household: { ...household, strategyFile: resolve(given.file) } };
   }
 
-  throw new WattmeshError({
-    code: 'STRATEGY_UNUSED',
-    message:
-      household === null
-        ? `node ${config.name} has no household`
-        : `negotiation is disabled on node ${config.name}`,
-    remedy:
-      household === null
-        ? 'omit --strategy, or start a node with a household'
-        : 'set "household.negotiation" in node.json to a fallback strategy',
-  });
+  const [message, remedy] =
+    household === null
+      ? [`node ${config.name} has no household`, 'omit --strategy, or start a node with a household']
+      : [
+          `negotiation is disabled on node ${config.name}`,
+          'set "household.negotiation" in node.json to a fallback strategy',
+        ];
+  throw new WattmeshError({ code: 'STRATEGY_UNUSED', message, remedy });
 }

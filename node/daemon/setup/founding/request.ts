@@ -20,7 +20,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { findDataFolder, writeAsOwner } from '../as-owner.ts';
 import { isInside } from '../backup-record.ts';
 import { type PasswordSource, readKeysFile } from '../keys/keys-file.ts';
-import { createDataFolder } from '../node-folder.ts';
+import { createDataFolder, folderInUse } from '../node-folder.ts';
 import { parseAddress } from './address.ts';
 import { digestOf, documentText, Terms } from './documents.ts';
 import { CREDIT_LIMIT_NANO_EUR } from './parameters.ts';
@@ -75,13 +75,7 @@ export function requireNewOutput(path: string): void {
   });
 }
 
-function inUse({ root }: DataFolder): WattmeshError {
-  return new WattmeshError({
-    code: 'DATA_FOLDER_IN_USE',
-    message: `${root} already contains a node`,
-    remedy: 'choose an empty folder with --data-dir',
-  });
-}
+const inUse = ({ root }: DataFolder): WattmeshError => folderInUse(`${root} already contains a node`);
 
 /** The keys of an earlier request in this folder, or new ones. */
 async function loadOrCreateKeys(folder: DataFolder, password: PasswordSource) {
