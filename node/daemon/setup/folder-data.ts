@@ -83,13 +83,7 @@ async function loadReadings(
     await cp(folder.readings, dir, { recursive: true, dereference: true });
     const log = { info() {}, warn: (_: object, message: string) => warn(message) };
 
-    const store = await openReadingStore({
-      dir,
-      meters,
-      log,
-      nowMs: Date.now,
-      monotonicMs: () => performance.now(),
-    });
+    const store = await openReadingStore({ dir, meters, log });
     try {
       const found: Record<string, StoredReading[]> = {};
       for (const id of meters) {

@@ -1,5 +1,6 @@
 /** Builds a reading from a message and its meter's stored state. */
 import { crc32 } from 'node:zlib';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import type { Limits } from './counter.ts';
 import { chooseSamples, hasThirdInput, isCounted, sumsPhases, withoutParts } from './inputs.ts';
@@ -62,16 +63,14 @@ type Settings = Pick<Tracking, 'format' | 'offsets'>;
 const knownSettings = new WeakMap<MeterSource, Settings>();
 
 function settingsOf(meter: MeterSource): Settings {
-  const known = knownSettings.get(meter);
-  if (known !== undefined) return known;
-  const { map, device, mapping, importOffsetWh, exportOffsetWh } = meter;
-  const registers = mapping?.filter((field) => !isPower(field)) ?? null;
-  const settings = {
-    format: crc32(JSON.stringify([map, device, registers])),
-    offsets: `${importOffsetWh} ${exportOffsetWh}`,
-  };
-  knownSettings.set(meter, settings);
-  return settings;
+  return getOrInsert(knownSettings, meter, () => {
+    const { map, device, mapping, importOffsetWh, exportOffsetWh } = meter;
+    const registers = mapping?.filter((field) => !isPower(field)) ?? null;
+    return {
+      format: crc32(JSON.stringify([map, device, registers])),
+      offsets: `${importOffsetWh} ${exportOffsetWh}`,
+    };
+  });
 }
 
 /** The state to continue from. A different device starts new counters; new offsets set their starting values. */
@@ -118,8 +117,7 @@ function countedOf(meter: MeterSource, samples: readonly Sample[]): Sample[] {
 function createPowers() {
   const meters = new Map<string, Map<string, Sample>>();
   return (meter: MeterSource, samples: readonly Sample[], isKnown: (channel: string) => boolean): number => {
-    const powers = meters.get(meter.meterId) ?? new Map<string, Sample>();
-    meters.set(meter.meterId, powers);
+    const powers = getOrInsert(meters, meter.meterId, () => new Map<string, Sample>());
     for (const sample of samples.filter(isPower)) powers.set(sample.channel, sample);
 
     const sumW = sumBy(

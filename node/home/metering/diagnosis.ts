@@ -26,8 +26,11 @@ interface DiagnosisOptions {
 export interface Diagnosis {
   /** Takes a message after it was counted. */
   observe(meter: MeterSource, telemetry: Telemetry): void;
+  /** Signs that a meter's energy is not counted in full. */
   findProblems(meter: MeterSource): SetupProblem[];
+  /** The evidence that a meter's registers count nothing, or far less than its power shows; null: there is none. */
   findShortfall(meterId: string): Mismatch | null;
+  /** The value at which a meter's power was found frozen; null: it was not, or is live again. */
   findFrozenW(meterId: string): number | null;
 }
 

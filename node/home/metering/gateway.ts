@@ -3,11 +3,10 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { QUARTER_MS } from '../../platform/util/time.ts';
 import { createAssembler } from './assemble.ts';
 import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
-import { createDiagnosis, type MismatchMemory } from './diagnosis.ts';
+import { createDiagnosis, type Diagnosis, type MismatchMemory } from './diagnosis.ts';
 import { readMessage, type Telemetry } from './mappings.ts';
 import { createRouter, type MeterSource } from './meter-source.ts';
 import type { Figures } from './payload.ts';
-import type { Mismatch } from './power-check.ts';
 import {
   isRefused,
   type MessageOutcome,
@@ -20,7 +19,6 @@ import {
 } from './reading.ts';
 import type { ReadingStore } from './reading-store.ts';
 import type { CounterEvent } from './registers.ts';
-import type { SetupProblem } from './setup-problems.ts';
 
 export interface Message {
   readonly topic: string;
@@ -57,7 +55,7 @@ export interface GatewayOptions {
   readonly mismatches?: MismatchMemory;
 }
 
-export interface Gateway {
+export interface Gateway extends Omit<Diagnosis, 'observe'> {
   readonly store: ReadingStore;
   readonly meters: readonly MeterSource[];
   /** Topic filters to subscribe to. */
@@ -79,12 +77,6 @@ export interface Gateway {
   limitsOf(meter: MeterSource): Limits;
   /** The newest power of a meter, also from a message without registers; null: it sent none lately, or a frozen one. */
   readPowerW(meterId: string): number | null;
-  /** Signs that a meter's energy is not counted in full. */
-  findProblems(meter: MeterSource): SetupProblem[];
-  /** The evidence that a meter's registers count nothing, or far less than its power shows; null: there is none. */
-  findShortfall(meterId: string): Mismatch | null;
-  /** The value at which a meter's power was found frozen; null: it was not, or is live again. */
-  findFrozenW(meterId: string): number | null;
   setConnection(meterId: string, connectionW: number): void;
   /** Accepts a native meter under a second id too; its readings are stored under the first. */
   addAlias(meter: MeterSource, alias: string): void;

@@ -6,21 +6,7 @@ import * as z from 'zod';
 import { readingTopic } from './reading.ts';
 
 /** Cumulative counters of a home since its meter was built. */
-export interface HomeFigures {
-  /** UTC ms of the calendar. */
-  readonly atMs: number;
-  readonly loadWh: number;
-  /** Absent while the PV inverter sleeps. */
-  readonly pvWh?: number | undefined;
-  /** Energy currently in the battery. */
-  readonly storedWh: number;
-  /** PV that the export limit prevented; not part of `pvWh`. */
-  readonly curtailedWh?: number | undefined;
-  /** By device of the home's model: its part of `loadWh`, and the energy that it still needs. */
-  readonly flexible?: readonly { readonly chargedWh: number; readonly owedWh: number }[] | undefined;
-  /** Set by `meters simulate`. */
-  readonly simulated?: boolean | undefined;
-}
+export type HomeFigures = Readonly<z.infer<typeof Figures>>;
 
 /** The message on the battery topic; null: plain self-consumption. */
 export type BatteryBounds = NonNullable<z.infer<typeof Bounds>>;
@@ -31,12 +17,21 @@ export type ChargingPlan = z.infer<typeof Plan>;
 const MAX_BYTES = 512;
 const wh = z.int().min(0);
 const Figures = z.object({
+  /** UTC ms of the calendar. */
   atMs: wh,
   loadWh: wh,
+  /** Absent while the PV inverter sleeps. */
   pvWh: wh.optional(),
+  /** Energy currently in the battery. */
   storedWh: wh,
+  /** PV that the export limit prevented; not part of `pvWh`. */
   curtailedWh: wh.optional(),
-  flexible: z.array(z.object({ chargedWh: wh, owedWh: wh })).optional(),
+  /** By device of the home's model: its part of `loadWh`, and the energy that it still needs. */
+  flexible: z
+    .array(z.object({ chargedWh: wh, owedWh: wh }))
+    .readonly()
+    .optional(),
+  /** Set by `meters simulate`. */
   simulated: z.boolean().optional(),
 });
 const Bounds = z

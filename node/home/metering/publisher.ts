@@ -265,11 +265,10 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
   return {
     meterId,
     publish(figures) {
-      const next = last === null ? null : last + 1;
       const sequence =
-        next === null
+        last === null
           ? (figures.sequence ?? options.nowMs() * SEQUENCES_PER_MS)
-          : Math.max(next, figures.sequence ?? 0);
+          : Math.max(last + 1, figures.sequence ?? 0);
       last = sequence;
 
       const entry = { sequence, payload: write(options, figures, sequence) };

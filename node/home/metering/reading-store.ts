@@ -90,10 +90,10 @@ export interface ReadingStoreOptions {
   dir: string;
   meters: readonly string[];
   log: MeteringLog;
-  /** Timestamp for the name of a damaged folder that is moved aside. */
-  nowMs: () => number;
-  /** Times the syncs. */
-  monotonicMs: () => number;
+  /** Timestamp for the name of a damaged folder that is moved aside; default: the system's. */
+  nowMs?: () => number;
+  /** Times the syncs; default: `performance.now`. */
+  monotonicMs?: () => number;
   /** Interval between attempts to reopen the folder after a failed write. */
   reopenMs?: number;
   /** Opens the folder; for tests. */
@@ -116,14 +116,15 @@ interface Holder {
  */
 export async function openReadingStore(options: ReadingStoreOptions): Promise<ReadingStore> {
   const { log, open = openReadings, reopenMs = REOPEN_MS } = options;
+  const { nowMs = Date.now, monotonicMs = () => performance.now() } = options;
   const listeners: Listeners = new Set();
   let timer: NodeJS.Timeout | null = null;
   let isStopped = false;
 
   async function load(isReopened: boolean): Promise<StoreParts> {
-    const db = await open(options.dir, { ...options, isReopened });
+    const db = await open(options.dir, { ...options, nowMs, isReopened });
     try {
-      return await loadParts(db, { ...options, listeners, onFailure });
+      return await loadParts(db, { ...options, monotonicMs, listeners, onFailure });
     } catch (error) {
       await db.close();
       throw readingsError(error, options.dir);

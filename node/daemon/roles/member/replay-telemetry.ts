@@ -74,13 +74,7 @@ export async function replayTelemetry(
 ): Promise<Replay> {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-telemetry-'));
   try {
-    const store = await openReadingStore({
-      dir: join(dir, 'readings'),
-      meters: [meter.meterId],
-      log,
-      nowMs: Date.now,
-      monotonicMs: () => performance.now(),
-    });
+    const store = await openReadingStore({ dir: join(dir, 'readings'), meters: [meter.meterId], log });
     return await replayInto(store, meter, messages).finally(() => store.close());
   } finally {
     await rm(dir, { recursive: true, force: true });

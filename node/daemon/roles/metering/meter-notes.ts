@@ -2,28 +2,13 @@
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
 import type { MeteringLog } from '../../../home/metering/open-readings.ts';
+import { Mismatch } from '../../../home/metering/power-check.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 
 const Notes = z.object({
   /** By meter id. */
-  mismatches: z
-    .record(
-      z.string(),
-      z.object({
-        isShort: z.boolean(),
-        countedWh: z.int(),
-        shownWh: z.int(),
-        register: z.enum(['importWh', 'exportWh']),
-        isOneWay: z.boolean(),
-        steadyW: z.number().optional(),
-        frozen: z.enum(['always', 'exporting']).optional(),
-        resolutionWh: z.number().optional(),
-        isConfirmed: z.boolean().optional(),
-        atMs: z.number(),
-      }),
-    )
-    .optional(),
+  mismatches: z.record(z.string(), Mismatch).optional(),
   contact: z.object({ isRare: z.boolean(), gapEndsMs: z.array(z.number()) }).optional(),
   pauses: z
     .object({

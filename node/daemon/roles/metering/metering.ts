@@ -250,13 +250,7 @@ async function openGateway(
 ): Promise<Gateway> {
   const { nowMs, speed, log } = options;
   const ids = meters.map(({ meterId }) => meterId);
-  const store = await openReadingStore({
-    dir: options.readingsDir,
-    meters: ids,
-    log,
-    nowMs: Date.now,
-    monotonicMs: () => performance.now(),
-  });
+  const store = await openReadingStore({ dir: options.readingsDir, meters: ids, log });
 
   const gateway = createGateway({
     store,
@@ -360,9 +354,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
       gateway.addAlias(meters[0]!, name);
       if ('addAlias' in transport) transport.addAlias(name);
     },
-    guideBattery: outputs.guideBattery,
-    guideCharging: outputs.guideCharging,
-    show: outputs.show,
+    ...outputs,
     async stop() {
       outputs.stop();
       clearInterval(timer);
