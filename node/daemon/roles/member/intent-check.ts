@@ -52,15 +52,19 @@ export function activeKey(state: StateStore, member: number): Uint8Array | null 
     : null;
 }
 
+export interface IntentCheckOptions {
+  readonly genesisRoot: Uint8Array;
+  readonly verifier: Verifier;
+  readonly state: () => StateStore;
+  readonly excuses: () => Excuses;
+  readonly listChangingKeys: (member: number) => Uint8Array[];
+  readonly nowMs: () => number;
+}
+
 /** The check returns a valid, new intent, or else the gossip verdict. */
-export function createIntentCheck(options: {
-  genesisRoot: Uint8Array;
-  verifier: Verifier;
-  state: () => StateStore;
-  excuses: () => Excuses;
-  listChangingKeys: (member: number) => Uint8Array[];
-  nowMs: () => number;
-}): (topic: string, bytes: Uint8Array, peerId: string) => IntentBody | 'ignore' | 'reject' {
+export function createIntentCheck(
+  options: IntentCheckOptions,
+): (topic: string, bytes: Uint8Array, peerId: string) => IntentBody | 'ignore' | 'reject' {
   const { genesisRoot, verifier, state, excuses, listChangingKeys, nowMs } = options;
   const byMember = createIntentCounts<number>();
   const byTopic = createIntentCounts<string>();

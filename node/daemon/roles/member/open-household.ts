@@ -57,7 +57,7 @@ function openMeter(
   opening: Opening,
   { acceptsReading }: ExpulsionTracker,
 ): Meter {
-  const { config, genesis, core, file, metering, onError = () => {} } = options;
+  const { config, genesis, core, metering, onError = () => {} } = options;
   const { account } = opening;
   const state = stateOf(core());
   const firstStep = state.account(account).nextMeteredStep;
@@ -65,15 +65,11 @@ function openMeter(
 
   if (metering === undefined) {
     const meter = createMeter({
-      config,
-      genesis,
+      ...options,
       account,
       member,
       agent,
-      file,
       firstStep,
-      model: options.model,
-      mainMeter: options.mainMeter,
       readsAhead: (step) => options.readsAhead === true && step < (options.steps ?? Infinity),
     });
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
@@ -125,7 +121,7 @@ function openProsumer(options: MemberServicesOptions, settings: ProsumerOptions)
 
 export function openHousehold(options: MemberServicesOptions, opening: Opening): Household | null {
   const { root, account, restartedMs, onEffects } = opening;
-  const { config, genesis, keys, verifier, core, ports } = options;
+  const { config, genesis, keys, core } = options;
   const { household } = config;
   if (household === null || keys.account === null || keys.meter === null) return null;
 
@@ -180,18 +176,15 @@ export function openHousehold(options: MemberServicesOptions, opening: Opening):
   const expulsion = trackExpulsion(state, account);
   const meter = openMeter(options, agent, opening, expulsion);
 
-  const signer = keys.account;
   const talks = createNegotiationTransport({
+    ...options,
     genesisRoot: root,
     account,
-    signer,
-    verifier,
+    signer: keys.account,
     agent,
     state,
     excuses: () => core().excuses,
     listChangingKeys: opening.changingKeys.list,
-    recorder: options.recorder,
-    ports,
     onEffects,
   });
   return { account, member, agent, meter, expulsion, talks, record: openRecord(options, agent, opening) };

@@ -157,12 +157,8 @@ function findUnreadStep(genesis: Genesis, core: Core, readsAhead?: (step: number
   return hasEnded && core.chain.execution(tip).state.market().nextToClear > step ? step + 1 : step;
 }
 
-export function createMeter(given: {
-  config: NodeConfig;
-  genesis: Genesis;
+interface MeterOptions extends SimulatedHome {
   account: number;
-  member: Member;
-  model?: HomeModel | undefined;
   agent: Agent;
   file: HouseholdFile;
   mainMeter?: SimulatedMainMeter | undefined;
@@ -170,7 +166,9 @@ export function createMeter(given: {
   firstStep: number;
   /** Whether a step may be read before its reading window opens; absent: none. */
   readsAhead?: (step: number) => boolean;
-}): Meter {
+}
+
+export function createMeter(given: MeterOptions): Meter {
   const { genesis, account, agent, file, firstStep } = given;
   const { options, world } = householdOf(given);
   const household = createHousehold(options, world);

@@ -29,7 +29,7 @@ export function readLatestClockMs(given: Pick<MqttMeterOptions, 'genesis' | 'met
 }
 
 export function createMqttMeter(given: MqttMeterOptions): Meter {
-  const { genesis, account, agent, metering, core, firstStep } = given;
+  const { genesis, account, agent, metering, core } = given;
   metering.admit(account, given.home.connectionW);
 
   const readState = () => {
@@ -38,16 +38,12 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
   };
 
   const reader = createStepReader({
-    genesis,
-    account,
+    ...given,
     meterId: metering.meterId,
-    metering,
     settled: () => settledMeter(readState(), account),
     core: { clockMs: () => core().clockMs() },
-    firstStep,
     submitReading: (body) => given.submitReading(body),
     record: given.submitReading,
-    onError: given.onError,
   });
 
   const battery = createBatteryLink({
