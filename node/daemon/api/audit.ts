@@ -4,13 +4,11 @@ import { calendarMs } from '../../chain/market/windows.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
 import { exportPredictions } from '../store/chain/audit-bundle.ts';
 import { verifyPredictions } from '../store/chain/verify-predictions.ts';
 import { findResultsDownFrom, listNewestPredictions } from './history/price-log.ts';
 import { asOf, isFinal, nameOf, type Queries, requireAccount } from './queries.ts';
-
-type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;
 
 const MAX_FAILURES = 20;
 
@@ -113,7 +111,7 @@ async function exportBundle(
   return { issuedStep: issue.step, predictions, bundle: text, asOf: asOf(access) };
 }
 
-export function auditHandlers(queries: Queries): AuditHandlers {
+export function auditHandlers(queries: Queries): HandlersOf<'audit'> {
   return {
     audit_list: (params) => listPredictions(queries, params),
     audit_verify: (params) => verifyStoredPredictions(queries, params),

@@ -11,7 +11,7 @@ import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
 import { findFirstHeightAt } from './history/branch.ts';
 import { sumStepsBefore } from './history/late-postings.ts';
 import { combineSums, describeOutcome, type Sums } from './history/sums.ts';
@@ -20,7 +20,6 @@ import { clampToStoredSteps, openView } from './history/view.ts';
 import { getOverview } from './overview.ts';
 import type { Queries } from './queries.ts';
 
-type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getOverview'>;
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
@@ -115,7 +114,7 @@ async function countBlocksPerMiner(
     .map(([member, blocks]) => ({ member: accountName(member), blocks }));
 }
 
-export function communityHandlers(queries: Queries): CommunityHandlers {
+export function communityHandlers(queries: Queries): HandlersOf<'community'> {
   const { access } = queries;
   return {
     community_getOverview: (params) => getOverview(queries, params),

@@ -15,12 +15,11 @@ import {
 } from '../roles/member/decision-record.ts';
 import { addTradeIds } from '../roles/member/decision-trades.ts';
 import { invalidParams } from '../rpc/errors.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
 import { listTestnetHomes } from './names.ts';
 import { asOf, limitToRun, nameOf, type Queries, requireAccount } from './queries.ts';
 import { listTrades } from './trades.ts';
 
-type DecisionHandlers = Pick<RpcHandlers, 'prosumer_getDecisions'>;
 type Decisions = Result<'prosumer_getDecisions'>;
 type Selection = Params<'prosumer_getDecisions'>;
 
@@ -144,15 +143,11 @@ async function readRecord(queries: Queries, params: Selection): Promise<Decision
   };
 }
 
-function getDecisions(queries: Queries, params: Selection): Decisions | Promise<Decisions> {
+export function getDecisions(queries: Queries, params: Selection): Decisions | Promise<Decisions> {
   const { access } = queries;
   if (access.config.review) return readRecord(queries, params);
 
   if (params.home !== undefined)
     throw invalidParams('home: a running node knows only its own decisions; ask the node of that home');
   return askAgent(access, params);
-}
-
-export function decisionHandlers(queries: Queries): DecisionHandlers {
-  return { prosumer_getDecisions: (params) => getDecisions(queries, params) };
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { type DevControls, genesisOf, type NodeAccess } from '../access/node-access.ts';
-import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf } from '../rpc/schema/methods.ts';
 import type { Queries } from './queries.ts';
 
 /** Returns the controls of a development node. Throws DEV_DISABLED on any other. */
@@ -52,8 +52,6 @@ function requireNodeList(access: NodeAccess): NodeAccess {
   return access;
 }
 
-type GatedHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `dev_${string}` | `lab_${string}`>>;
-
 /** Creates a loader that runs `check` on every call, and `load` once, after the first check that passes. */
 function createGatedLoader<Input, Loaded>(check: () => Input, load: (input: Input) => Promise<Loaded>) {
   let loaded: Promise<Loaded> | undefined;
@@ -64,7 +62,7 @@ function createGatedLoader<Input, Loaded>(check: () => Input, load: (input: Inpu
   };
 }
 
-export function gatedDevHandlers(queries: Queries): GatedHandlers {
+export function gatedDevHandlers(queries: Queries): HandlersOf<'dev' | 'lab'> {
   const dev = createGatedLoader(
     () => requireDevControls(queries.access),
     async (input) => (await import('./dev/dev.ts')).devHandlers(input),

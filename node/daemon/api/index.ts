@@ -3,14 +3,11 @@
 import type { NodeAccess } from '../access/node-access.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import { auditHandlers } from './audit.ts';
-import { bookHandlers } from './book.ts';
 import { chainHandlers } from './chain.ts';
 import { communityHandlers } from './community.ts';
-import { decisionHandlers } from './decisions.ts';
 import { gatedDevHandlers } from './dev-gate.ts';
 import { marketHandlers } from './market.ts';
 import { memberHandlers } from './member.ts';
-import { membershipHandlers } from './membership.ts';
 import { meterHandlers } from './meters.ts';
 import { miningHandlers } from './mining.ts';
 import { netHandlers } from './net.ts';
@@ -18,13 +15,9 @@ import { nodeHandlers } from './node.ts';
 import { priceHandlers } from './price.ts';
 import { prosumerHandlers } from './prosumer.ts';
 import { queriesOf } from './queries.ts';
-import { authorityHandlers } from './recovery.ts';
+import { recoveryHandlers } from './recovery.ts';
 import { regulatorHandlers } from './regulator/regulator.ts';
-import { simulatePolicyHandlers } from './regulator/simulate-policy.ts';
-import { searchHandlers } from './search.ts';
 import { billingHandlers } from './statements/billing.ts';
-import { statementHandlers } from './statements/statement.ts';
-import { treeHandlers } from './tree.ts';
 import { txHandlers } from './tx.ts';
 import { upgradeHandlers } from './upgrade.ts';
 
@@ -34,25 +27,18 @@ export function createHandlers(access: NodeAccess): RpcHandlers {
     ...nodeHandlers(queries),
     ...netHandlers(queries),
     ...chainHandlers(queries),
-    ...treeHandlers(queries),
-    ...searchHandlers(queries),
     ...txHandlers(queries),
     ...miningHandlers(queries),
     ...marketHandlers(queries),
-    ...bookHandlers(queries),
     ...priceHandlers(queries),
     ...auditHandlers(queries),
     ...prosumerHandlers(queries),
-    ...decisionHandlers(queries),
     ...billingHandlers(queries),
-    ...statementHandlers(queries),
     ...communityHandlers(queries),
     ...regulatorHandlers(queries),
-    ...authorityHandlers(queries),
+    ...recoveryHandlers(queries),
     ...upgradeHandlers(queries),
-    ...simulatePolicyHandlers(queries),
     ...memberHandlers(queries),
-    ...membershipHandlers(queries),
     ...meterHandlers(queries),
     ...gatedDevHandlers(queries),
   };

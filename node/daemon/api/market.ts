@@ -6,8 +6,8 @@ import type { OrderEntry } from '../../chain/protocol/state.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
-import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { readStepBook } from './book.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
+import { bookHandlers, readStepBook } from './book.ts';
 import { getCertificate } from './certificate.ts';
 import { prepareCancel } from './orders/cancel.ts';
 import { listOrders } from './orders/list.ts';
@@ -18,18 +18,6 @@ import { listTrades } from './trades.ts';
 import { handleSigning } from './writes/signing.ts';
 import { listOpenSteps } from './writes/windows.ts';
 
-type MarketHandlers = Pick<
-  RpcHandlers,
-  | 'market_getStep'
-  | 'market_getOrderBook'
-  | 'market_getTariff'
-  | 'market_listOpenSteps'
-  | 'market_submitOrder'
-  | 'market_cancelOrder'
-  | 'market_listOrders'
-  | 'market_listTrades'
-  | 'market_getCertificate'
->;
 type Level = Result<'market_getOrderBook'>['bids'][number];
 
 const MISSING_HISTORY = ['HISTORY_NOT_KEPT', 'BLOCK_NOT_FOUND'];
@@ -71,9 +59,10 @@ async function readOrders(
   }
 }
 
-export function marketHandlers(queries: Queries): MarketHandlers {
+export function marketHandlers(queries: Queries): HandlersOf<'market'> {
   const { access } = queries;
   return {
+    ...bookHandlers(queries),
     async market_getStep({ step }) {
       const state = await readStepState(access, step ?? Math.max(0, deliveringStep(access)));
       return { ...state, asOf: asOf(access) };

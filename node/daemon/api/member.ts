@@ -8,9 +8,10 @@ import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
 import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
-import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
 import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
 import { checkAccountKey } from '../warnings/account-key.ts';
+import { membershipHandlers } from './membership.ts';
 import { describeMeter } from './meter-changes.ts';
 import { memberStatusOf } from './prosumer.ts';
 import { asOf, type Queries } from './queries.ts';
@@ -18,11 +19,6 @@ import { listWaitingRegistrations } from './regulator/regulator.ts';
 import { explainRefusal } from './writes/refusals.ts';
 import { handleSigning, prepareWrite, requireMember, type Write } from './writes/signing.ts';
 import { lastOpenStep } from './writes/windows.ts';
-
-type MemberHandlers = Pick<
-  RpcHandlers,
-  'member_status' | 'member_register' | 'member_appeal' | 'member_report'
->;
 
 function prepareRegistration(access: NodeAccess): Write<Result<'member_register'>> {
   const duplicate = 'check its status: wattmesh member status';
@@ -123,8 +119,9 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
   return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
 }
 
-export function memberHandlers({ access }: Queries): MemberHandlers {
+export function memberHandlers({ access }: Queries): HandlersOf<'member'> {
   return {
+    ...membershipHandlers(access),
     member_status: () => getStatus(access),
     member_register: handleSigning(access, 'member_register', () => prepareRegistration(access)),
     member_appeal: handleSigning(access, 'member_appeal', (params) => prepareAppeal(access, params)),

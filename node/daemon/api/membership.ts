@@ -2,28 +2,17 @@
 
 import { findDepartureStep } from '../../chain/market/rules/membership.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
-import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
+import { createBody } from '../../chain/protocol/codec.ts';
 import { buildAmendment, NEVER } from '../../chain/protocol/membership.ts';
 import type { Payloads } from '../../chain/protocol/types.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { type NodeAccess, tipState } from '../access/node-access.ts';
-import { NO_METER_KEY, singleUseSigner } from '../roles/member/without-node.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import { memberOfHome, registrationBody } from '../setup/admission/registration.ts';
-import { buildMeterChange, priceFinalReading } from './meter-changes.ts';
-import type { Queries } from './queries.ts';
+import { buildMeterChange } from './meter-changes.ts';
 import { chooseLeaveStep } from './regulator/membership-decrees.ts';
 import { handleSigning, prepareWrite, requireMember } from './writes/signing.ts';
 import { lastOpenStep } from './writes/windows.ts';
 
-type Handlers = Pick<
-  RpcHandlers,
-  | 'member_update'
-  | 'member_leave'
-  | 'member_recordMeter'
-  | 'regulator_registerHome'
-  | 'regulator_priceFinalReading'
->;
+type Handlers = Pick<RpcHandlers, 'member_update' | 'member_leave' | 'member_recordMeter'>;
 
 const requireOwnAccount = (access: NodeAccess): number =>
   requireMember(access, 'change the membership').account;
@@ -45,8 +34,7 @@ function prepareChange<K extends 'declare' | 'meter', Fields extends object>(
   );
 }
 
-export function membershipHandlers(queries: Queries): Handlers {
-  const { access } = queries;
+export function membershipHandlers(access: NodeAccess): Handlers {
   return {
     member_update: handleSigning(access, 'member_update', ({ pvWp, batteryWh }) =>
       prepareChange(access, 'declare', buildAmendment(requireOwnAccount(access), { pvWp, batteryWh }), {}),
@@ -65,12 +53,5 @@ export function membershipHandlers(queries: Queries): Handlers {
       const change = buildMeterChange(access, requireOwnAccount(access), params);
       return prepareChange(access, 'meter', change, { base: change.base });
     }),
-    regulator_registerHome: handleSigning(access, 'regulator_registerHome', ({ home }) => {
-      const signer = singleUseSigner();
-      const body = registrationBody(memberOfHome(home, signer.publicKey, NO_METER_KEY), lastOpenStep(access));
-      const registration = toHex(bodyRoot(body));
-      return prepareWrite(access, { body, signer, duplicate: 'repeat the command' }, { registration });
-    }),
-    regulator_priceFinalReading: (params) => priceFinalReading(queries, params),
   };
 }

@@ -11,7 +11,7 @@ import { isWithin, settledMeter } from '../roles/metering/meter-anchor.ts';
 import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../roles/metering/meter-record.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { asOf, type Queries, requireAccount } from './queries.ts';
-import { createActionLister } from './regulator/regulator-actions.ts';
+import { listActions } from './regulator/regulator-actions.ts';
 import { requireWholeChain } from './retention.ts';
 import { explainRefusal } from './writes/refusals.ts';
 
@@ -103,16 +103,15 @@ async function findDeparture(queries: Queries, account: number): Promise<number 
   const { status } = tipState(queries.access).member(account);
   if (status === STATUS.active) return null;
 
-  const list = createActionLister(queries);
   const filter = {
     member: accountName(account),
     kind: status === STATUS.left ? 'left' : 'expelled',
     limit: 1,
   } as const;
 
-  let page = await list(filter);
+  let page = await listActions(queries, filter);
   while (page.items.length === 0 && page.nextCursor !== null)
-    page = await list({ ...filter, cursor: page.nextCursor });
+    page = await listActions(queries, { ...filter, cursor: page.nextCursor });
   if (page.items.length === 0)
     requireWholeChain(queries.access.core.chain, `the departure of ${filter.member}`);
   return page.items[0]?.fromStep ?? null;

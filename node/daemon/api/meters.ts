@@ -10,11 +10,9 @@ import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import { MAX_GAP_STEPS } from '../roles/metering/meter-cadence.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import { notFound } from '../rpc/errors.ts';
-import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf } from '../rpc/schema/methods.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { Queries } from './queries.ts';
-
-type MeterHandlers = Pick<RpcHandlers, 'meters_list' | 'meters_latest' | 'meters_readings'>;
 
 /** A reading in its RPC and subscription form. */
 export function describeMeterReading({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {
@@ -76,7 +74,7 @@ function requireMeter(metering: Metering | undefined, meterId: string | undefine
   );
 }
 
-export function meterHandlers({ access }: Queries): MeterHandlers {
+export function meterHandlers({ access }: Queries): HandlersOf<'meters'> {
   return {
     meters_list() {
       const { metering } = access;

@@ -7,15 +7,10 @@ import { payloadOf } from '../../chain/protocol/codec.ts';
 import { adviseWait } from '../../platform/time/waiting.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { type NodeAccess, tipState } from '../access/node-access.ts';
-import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf } from '../rpc/schema/methods.ts';
 import { keepsSeat } from '../warnings/miner-seats.ts';
 import { asOf, type Queries } from './queries.ts';
 import { listWaitingDecrees } from './regulator/decree-queue.ts';
-
-type MiningHandlers = Pick<
-  RpcHandlers,
-  'mining_getInfo' | 'mining_getOmissions' | 'mining_start' | 'mining_stop'
->;
 
 /** The member that this node mines as; null if it may not mine. */
 function findAuthorName(access: NodeAccess): string | null {
@@ -67,7 +62,7 @@ function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
   return { enabled: access.core.mining() };
 }
 
-export function miningHandlers({ access }: Queries): MiningHandlers {
+export function miningHandlers({ access }: Queries): HandlersOf<'mining'> {
   return {
     mining_getInfo() {
       const stats = findMiner(access)?.stats() ?? null;

@@ -1,11 +1,9 @@
 /** Handlers of `net_*`. */
 import { WattmeshError } from '../../platform/util/errors.ts';
-import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf } from '../rpc/schema/methods.ts';
 import { nameOf, type Queries } from './queries.ts';
 
-type NetHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `net_${string}`>>;
-
-export function netHandlers({ access }: Queries): NetHandlers {
+export function netHandlers({ access }: Queries): HandlersOf<'net'> {
   return {
     net_addPeer({ address }) {
       // The copy that shows an ended testnet has the keys of its original, and must meet no other node.

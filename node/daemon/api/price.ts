@@ -11,7 +11,7 @@ import { BPS_ONE } from '../../chain/protocol/units.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
 import {
   type IssuedPrediction,
   listNewestPredictions,
@@ -21,10 +21,6 @@ import {
 import { asOf, nameOf, type Queries, requireAccount } from './queries.ts';
 import { deliveringStep } from './steps.ts';
 
-type PriceHandlers = Pick<
-  RpcHandlers,
-  'price_getCurrent' | 'price_getForecast' | 'price_getHistory' | 'price_getAccuracy' | 'price_explain'
->;
 type Point = Result<'price_getForecast'>['points'][number];
 type Explained = Result<'price_explain'>['factors'][number];
 
@@ -342,7 +338,7 @@ async function explain(
   };
 }
 
-export function priceHandlers(queries: Queries): PriceHandlers {
+export function priceHandlers(queries: Queries): HandlersOf<'price'> {
   return {
     price_getCurrent: (params) => getCurrent(queries, params),
     price_getForecast: (params) => getForecast(queries, params),

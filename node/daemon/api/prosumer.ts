@@ -12,11 +12,12 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
-import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
+import { getDecisions } from './decisions.ts';
 import { listTestnetHomes } from './names.ts';
 import { asOf, type Queries, requireAccount } from './queries.ts';
+import { statementHandlers } from './statements/statement.ts';
 
-type ProsumerHandlers = Pick<RpcHandlers, 'prosumer_list' | 'prosumer_listNames' | 'prosumer_get'>;
 type Prosumer = Result<'prosumer_list'>['items'][number];
 
 interface TipContext {
@@ -78,8 +79,11 @@ function parseCursor(cursor: string | undefined): number {
   return account;
 }
 
-export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
+export function prosumerHandlers(queries: Queries): HandlersOf<'prosumer'> {
+  const { access } = queries;
   return {
+    ...statementHandlers(queries),
+    prosumer_getDecisions: (params) => getDecisions(queries, params),
     prosumer_list({ neighbourhood, limit, cursor }) {
       const tip = readTipContext(access);
       const items: Prosumer[] = [];

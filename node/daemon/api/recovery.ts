@@ -1,10 +1,10 @@
-/** Handlers of `recovery_*` and `regulator_getAuthorities`. */
+/** Handlers of `recovery_*`. */
 
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import { fromHex, toHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import type { authorityMethods, CheckpointFile } from '../rpc/schema/authorities.ts';
-import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { CheckpointFile } from '../rpc/schema/authorities.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
 import {
   type CheckpointReview,
   newCheckpoint,
@@ -13,7 +13,7 @@ import {
   signCheckpoint,
 } from '../store/recovery/checkpoint.ts';
 import { storeAccepted } from '../store/recovery/files.ts';
-import { describeMinerChange, getAuthorities } from './authorities.ts';
+import { describeMinerChange } from './authorities.ts';
 import { asOf, type Queries } from './queries.ts';
 import { requireRegulatorKey } from './regulator/decrees.ts';
 
@@ -44,14 +44,13 @@ function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
   };
 }
 
-export function authorityHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof authorityMethods> {
+export function recoveryHandlers({ access }: Queries): HandlersOf<'recovery'> {
   const sign = (file: CheckpointFile, confirmMinersLost = false) =>
     inspect(
       access,
       signCheckpoint(access.core.chain, file, requireRegulatorKey(access).signer, { confirmMinersLost }),
     );
   return {
-    regulator_getAuthorities: () => getAuthorities(access),
     recovery_createFile: ({ confirmMinersLost }) => sign(newCheckpoint(access.core.chain), confirmMinersLost),
     recovery_signFile: ({ file, confirmMinersLost }) => sign(file, confirmMinersLost),
     recovery_inspectFile: ({ file }) => inspect(access, file),

@@ -9,12 +9,12 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { tipState } from '../access/node-access.ts';
 import { ID_DIGITS, parseHeight, parseIdPrefix } from '../rpc/block-names.ts';
-import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
 import { describeReceipts, readBlock } from './blocks.ts';
 import { blockAt, blocksFrom } from './history/branch.ts';
 import { asOf, findAccount, isFinal, nameOf, type Queries, resolveHeight } from './queries.ts';
 import { firstKeptHeight, requireKept } from './retention.ts';
-import { timelineHandlers } from './timeline/timeline.ts';
+import { getTimeline } from './timeline/timeline.ts';
 
 type Found = Omit<Result<'chain_search'>, 'asOf'>;
 type Match = Found['items'][number];
@@ -153,10 +153,7 @@ function findOutsideBlocks({ access: { core } }: Queries, prefix: string): Match
 /** Finds a transaction by its whole id, even if it was dropped or only another node of the testnet has it. */
 async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
   try {
-    const { block } = await timelineHandlers(queries).tx_getTimeline(
-      { id, local: false },
-      { access: 'read' },
-    );
+    const { block } = await getTimeline(queries, { id, local: false });
     return [{ kind: 'transaction', id, blockHeight: block?.height ?? null }];
   } catch (error) {
     if (error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code))
@@ -218,10 +215,9 @@ async function search(queries: Queries, { query, kind }: Params<'chain_search'>)
   };
 }
 
-export function searchHandlers(queries: Queries): Pick<RpcHandlers, 'chain_search'> {
-  return {
-    async chain_search({ query, kind }) {
-      return { ...(await search(queries, { query: query.trim(), kind })), asOf: asOf(queries.access) };
-    },
-  };
+export async function searchChain(
+  queries: Queries,
+  { query, kind }: Params<'chain_search'>,
+): Promise<Result<'chain_search'>> {
+  return { ...(await search(queries, { query: query.trim(), kind })), asOf: asOf(queries.access) };
 }

@@ -6,8 +6,8 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { activationDateMs } from '../access/protocol-status.ts';
-import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { UpgradeFile, upgradeMethods } from '../rpc/schema/upgrade.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
+import type { UpgradeFile } from '../rpc/schema/upgrade.ts';
 import { verifyUpgradeFile } from '../store/upgrade/signatures.ts';
 import { chainName } from './node.ts';
 import { asOf, type Queries } from './queries.ts';
@@ -74,7 +74,7 @@ function createFile(access: NodeAccess, fromStep: number): Inspection {
   });
 }
 
-export function upgradeHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof upgradeMethods> {
+export function upgradeHandlers({ access }: Queries): HandlersOf<'upgrade'> {
   return {
     upgrade_createFile: ({ fromStep }) => createFile(access, fromStep),
     upgrade_signFile: ({ file }) => sign(access, file),

@@ -92,42 +92,40 @@ export function chooseActionTerm(kind: Filter['kind']): Uint8Array {
   return BILLING_KINDS.includes(kind) ? TERMS.billing : TERMS.actions;
 }
 
-export function createActionLister(queries: Queries): (filter: Filter) => Promise<Page> {
+export async function listActions(queries: Queries, filter: Filter): Promise<Page> {
   const { access, walk } = queries;
-  return async (filter) => {
-    const account = filter.member === undefined ? null : requireAccount(access, filter.member);
-    const isWanted = (action: RegulatorAction) =>
-      (account === null || action.member === account) &&
-      (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
-    const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
+  const account = filter.member === undefined ? null : requireAccount(access, filter.member);
+  const isWanted = (action: RegulatorAction) =>
+    (account === null || action.member === account) &&
+    (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
+  const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
 
-    const items: Row[] = [];
-    const page = (nextCursor: string | null): Page => ({
-      items,
-      pending: listPendingChanges(tipState(access)),
-      nextCursor,
-      asOf: asOf(access),
-    });
+  const items: Row[] = [];
+  const page = (nextCursor: string | null): Page => ({
+    items,
+    pending: listPendingChanges(tipState(access)),
+    nextCursor,
+    asOf: asOf(access),
+  });
 
-    let scanned = 0;
-    for await (const node of findBlocks(access, chooseActionTerm(filter.kind), {
-      to: start?.height,
-      order: 'desc',
-    })) {
-      const { height, idHex: hash } = node;
-      if (scanned++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
+  let scanned = 0;
+  for await (const node of findBlocks(access, chooseActionTerm(filter.kind), {
+    to: start?.height,
+    order: 'desc',
+  })) {
+    const { height, idHex: hash } = node;
+    if (scanned++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
 
-      const { actions } = (await walk.receipts(node)).receipts;
-      const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
-      for (let index = last; index >= 0; index--) {
-        if (!isWanted(actions[index]!)) continue;
-        if (items.length === filter.limit) return page(encodeCursor({ height, hash, index }));
-        items.push(await readRow(access, node, actions[index]!));
-      }
+    const { actions } = (await walk.receipts(node)).receipts;
+    const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
+    for (let index = last; index >= 0; index--) {
+      if (!isWanted(actions[index]!)) continue;
+      if (items.length === filter.limit) return page(encodeCursor({ height, hash, index }));
+      items.push(await readRow(access, node, actions[index]!));
     }
+  }
 
-    return page(null);
-  };
+  return page(null);
 }
 
 /** Exceeds any block's action count, so a page with this cursor index starts at the block's last action. */

@@ -2,6 +2,7 @@
 
 import { REGISTRATION_STEPS } from '../../../chain/market/rules/joining.ts';
 import { FUND } from '../../../chain/protocol/accounts.ts';
+import { bodyRoot } from '../../../chain/protocol/codec.ts';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import type { Registration } from '../../../chain/protocol/state.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
@@ -10,29 +11,22 @@ import { findNodePolicy, type NodePolicy } from '../../../inputs/config/node-pol
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
+import { NO_METER_KEY, singleUseSigner } from '../../roles/member/without-node.ts';
 import { policyStartMs } from '../../roles/policy/schedule.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
-import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { HandlersOf, Result } from '../../rpc/schema/methods.ts';
+import { memberOfHome, registrationBody } from '../../setup/admission/registration.ts';
 import { readDescription } from '../../testnet-support/description.ts';
-import { tipAuthorities } from '../authorities.ts';
+import { getAuthorities, tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';
+import { priceFinalReading } from '../meter-changes.ts';
 import { describeEffectivePolicy } from '../policy-json.ts';
 import { asOf, type Queries } from '../queries.ts';
-import { findAnswer, handleSigning } from '../writes/signing.ts';
+import { findAnswer, handleSigning, prepareWrite } from '../writes/signing.ts';
+import { lastOpenStep } from '../writes/windows.ts';
 import { prepareCosigning, prepareProposal, review } from './decrees.ts';
-import { createActionLister } from './regulator-actions.ts';
-
-type RegulatorHandlers = Pick<
-  RpcHandlers,
-  | 'regulator_getPolicy'
-  | 'regulator_listRegistrations'
-  | 'regulator_listActions'
-  | 'regulator_listIncentives'
-  | 'regulator_propose'
-  | 'regulator_review'
-  | 'regulator_cosign'
-  | 'regulator_getAnswer'
->;
+import { listActions } from './regulator-actions.ts';
+import { simulateExclusively } from './simulate-policy.ts';
 
 /** Registrations that the regulator may still admit, oldest first. */
 export function listWaitingRegistrations(state: StateStore): Registration[] {
@@ -67,7 +61,7 @@ function readNodePolicy(access: NodeAccess): NodePolicy | undefined {
   return findNodePolicy(readDescription(dataDir, config.lab).manifest.objective);
 }
 
-export function regulatorHandlers(queries: Queries): RegulatorHandlers {
+export function regulatorHandlers(queries: Queries): HandlersOf<'regulator'> {
   const { access } = queries;
   return {
     regulator_getPolicy() {
@@ -101,7 +95,16 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       };
     },
     regulator_listIncentives: () => listIncentives(access),
-    regulator_listActions: createActionLister(queries),
+    regulator_listActions: (filter) => listActions(queries, filter),
+    regulator_getAuthorities: () => getAuthorities(access),
+    regulator_simulatePolicy: (asked) => simulateExclusively(access, asked),
+    regulator_registerHome: handleSigning(access, 'regulator_registerHome', ({ home }) => {
+      const signer = singleUseSigner();
+      const body = registrationBody(memberOfHome(home, signer.publicKey, NO_METER_KEY), lastOpenStep(access));
+      const registration = toHex(bodyRoot(body));
+      return prepareWrite(access, { body, signer, duplicate: 'repeat the command' }, { registration });
+    }),
+    regulator_priceFinalReading: (params) => priceFinalReading(queries, params),
     regulator_propose: handleSigning(access, 'regulator_propose', ({ action, after }) =>
       prepareProposal(access, action, after),
     ),

@@ -15,13 +15,12 @@ import type { NodeAccess } from '../../access/node-access.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
 import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../../rpc/errors.ts';
-import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { findMilestone } from '../../store/chain/milestones.ts';
 import { readBlock } from '../blocks.ts';
 import { type Base, loadBase, requireStep } from '../history/base.ts';
 import { blocksFrom, clockOf, findFirstHeightAt } from '../history/branch.ts';
 import { applyPolicyChange, describePolicy } from '../policy-json.ts';
-import type { Queries } from '../queries.ts';
 
 type Asked = Params<'regulator_simulatePolicy'>;
 type Answer = Result<'regulator_simulatePolicy'>;
@@ -201,20 +200,16 @@ function describeDifference(difference: PolicyDifference) {
   };
 }
 
-/** Creates the handler, which runs one replay at a time and otherwise throws POLICY_REPLAY_BUSY. */
-export function simulatePolicyHandlers({ access }: Queries): Pick<RpcHandlers, 'regulator_simulatePolicy'> {
-  return {
-    async regulator_simulatePolicy(asked) {
-      if (busy.has(access)) {
-        throw limitExceeded('POLICY_REPLAY_BUSY', 'another policy replay is running', 'retry later');
-      }
+/** Runs one replay at a time, and otherwise throws POLICY_REPLAY_BUSY. */
+export async function simulateExclusively(access: NodeAccess, asked: Asked): Promise<Answer> {
+  if (busy.has(access)) {
+    throw limitExceeded('POLICY_REPLAY_BUSY', 'another policy replay is running', 'retry later');
+  }
 
-      busy.add(access);
-      try {
-        return await simulatePolicy(access, asked);
-      } finally {
-        busy.delete(access);
-      }
-    },
-  };
+  busy.add(access);
+  try {
+    return await simulatePolicy(access, asked);
+  } finally {
+    busy.delete(access);
+  }
 }

@@ -13,7 +13,7 @@ import { declaredLocale } from '../../access/locale.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
-import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { HandlersOf, Params, Result } from '../../rpc/schema/methods.ts';
 import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { readBillingRecords } from '../../store/light/kept-records.ts';
 import { requireStep } from '../history/base.ts';
@@ -251,10 +251,7 @@ async function getActivity(
   return { items, genesisRoot: toHex(access.core.chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
 }
 
-export function billingHandlers(
-  queries: Queries,
-  limits = PAGE,
-): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity' | 'billing_getSteps'> {
+export function billingHandlers(queries: Queries, limits = PAGE): HandlersOf<'billing'> {
   return {
     async billing_getSteps(params) {
       const view = await openView(queries);

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { NodeAccess } from '../../access/node-access.ts';
-import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { findOrphan } from '../../store/chain/reorg-record.ts';
 import { findFinalWithoutBlock, mayStillTakeEffect } from '../outbox.ts';
 import { asOf, nameOf, type Queries } from '../queries.ts';
@@ -95,23 +95,22 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
   return pending === undefined ? null : { ...known, status: 'pending' };
 }
 
-export function timelineHandlers(queries: Queries): Pick<RpcHandlers, 'tx_getTimeline'> {
+export async function getTimeline(
+  queries: Queries,
+  { id, local }: Params<'tx_getTimeline'>,
+): Promise<Timeline> {
   const { access } = queries;
-  return {
-    async tx_getTimeline({ id, local }) {
-      const own = await readTimeline(queries, id);
-      if (own !== null) return own;
+  const own = await readTimeline(queries, id);
+  if (own !== null) return own;
 
-      const { dev, lab, name } = access.config;
-      if (local || !dev || lab === null) throw explainUnknownTransaction(access, id);
-      const { askOtherNodes } = await import('../dev/timeline.ts');
-      const found = await askOtherNodes(resolve(access.dataDir, lab), name, id);
+  const { dev, lab, name } = access.config;
+  if (local || !dev || lab === null) throw explainUnknownTransaction(access, id);
+  const { askOtherNodes } = await import('../dev/timeline.ts');
+  const found = await askOtherNodes(resolve(access.dataDir, lab), name, id);
 
-      // A light or pruned node misses transactions of its own chain too, which is no sign of a split.
-      const { chain } = access.core;
-      const { block } = found;
-      const isComparable = block !== null && block.height >= chain.firstHeader();
-      return { ...found, otherBranch: isComparable && chain.mainChainAt(block.height)?.idHex !== block.hash };
-    },
-  };
+  // A light or pruned node misses transactions of its own chain too, which is no sign of a split.
+  const { chain } = access.core;
+  const { block } = found;
+  const isComparable = block !== null && block.height >= chain.firstHeader();
+  return { ...found, otherBranch: isComparable && chain.mainChainAt(block.height)?.idHex !== block.hash };
 }

@@ -88,6 +88,12 @@ export type RpcHandlers = {
   readonly [M in HandlerName]: (params: Params<M>, context: RpcContext) => Promise<Result<M>> | Result<M>;
 };
 
+/** The handlers of all methods with a prefix, such as `chain` for `chain_*`. */
+export type HandlersOf<Prefix extends string> = Pick<
+  RpcHandlers,
+  Extract<HandlerName, `${Prefix}_${string}`>
+>;
+
 export type AnyMethod = MethodDefinition<z.ZodObject, z.ZodType>;
 
 export const METHOD_NAMES = Object.keys(METHODS) as MethodName[];
