@@ -64,7 +64,7 @@ export function createMemberEvents(access: NodeAccess, onError: (error: unknown)
       publish(audience, await readMemberState(queriesOf(access), { account, context, revision, last }));
     } catch (error) {
       // The next refresh tries again. It is no fault if the node awaits the member's state, or the read was overtaken.
-      const isEarly = hasCode(error, 'LIGHT_DISABLED') || hasCode(error, 'PROSUMER_NOT_FOUND');
+      const isEarly = hasCode(error, 'LIGHT_DISABLED', 'PROSUMER_NOT_FOUND');
       const isOvertaken = chain.tip() !== tip || chain.baseHeight() !== baseHeight || audiences.size === 0;
       if (isEarly || isOvertaken || failedAt === tip.idHex) return;
 

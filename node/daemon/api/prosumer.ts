@@ -11,11 +11,11 @@ import { findLastReadingMs, sendsReadings } from '../access/last-reading.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
-import { invalidParams, notFound } from '../rpc/errors.ts';
+import { invalidParams } from '../rpc/errors.ts';
 import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
 import { getDecisions } from './decisions.ts';
 import { listTestnetHomes } from './names.ts';
-import { asOf, type Queries, requireAccount } from './queries.ts';
+import { asOf, type Queries, requireMemberAccount } from './queries.ts';
 import { statementHandlers } from './statements/statement.ts';
 
 type Prosumer = Result<'prosumer_list'>['items'][number];
@@ -104,14 +104,7 @@ export function prosumerHandlers(queries: Queries): HandlersOf<'prosumer'> {
     },
     prosumer_listNames: () => ({ items: listTestnetHomes(access), asOf: asOf(access) }),
     prosumer_get({ id }) {
-      const index = requireAccount(access, id);
-      if (isSystemAccount(index)) {
-        throw notFound(
-          'PROSUMER',
-          `${id} is not a member`,
-          'community_getKpis has the balances of such accounts',
-        );
-      }
+      const index = requireMemberAccount(access, id);
 
       const tip = readTipContext(access);
       const member = tip.state.member(index);

@@ -3,8 +3,10 @@
 import type { Chain } from '../../chain/core/chain.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
-export const ARCHIVE_REMEDY =
-  'query an archive node: one with chain.start "genesis" and chain.keepBlocks null';
+export function notKept(message: string, details: Record<string, number> = {}): WattmeshError {
+  const remedy = 'query an archive node: one with chain.start "genesis" and chain.keepBlocks null';
+  return new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy, details });
+}
 
 /** Lowest stored block height; 0 on an archive node. */
 export function firstKeptHeight(chain: Chain): number {
@@ -22,12 +24,8 @@ export function requireWholeChain(chain: Chain, subject: string): void {
   const firstHeight = firstKeptHeight(chain);
   if (firstHeight === 0) return;
 
-  throw new WattmeshError({
-    code: 'HISTORY_NOT_KEPT',
-    message: `${subject} is not in the stored blocks: this node stores blocks from height ${firstHeight}`,
-    remedy: ARCHIVE_REMEDY,
-    details: { height: firstHeight - 1, firstHeight },
-  });
+  const message = `${subject} is not in the stored blocks: this node stores blocks from height ${firstHeight}`;
+  throw notKept(message, { height: firstHeight - 1, firstHeight });
 }
 
 /** Throws HISTORY_NOT_KEPT if the block and receipts at a height are below the stored range. */
@@ -35,10 +33,6 @@ export function requireKept(chain: Chain, height: number): void {
   const first = firstKeptHeight(chain);
   if (height >= first || height === 0) return;
 
-  throw new WattmeshError({
-    code: 'HISTORY_NOT_KEPT',
-    message: `block ${height} is unavailable: this node stores blocks from height ${first}`,
-    remedy: ARCHIVE_REMEDY,
-    details: { height, firstHeight: first },
-  });
+  const message = `block ${height} is unavailable: this node stores blocks from height ${first}`;
+  throw notKept(message, { height, firstHeight: first });
 }

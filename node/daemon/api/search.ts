@@ -6,7 +6,7 @@ import { computeRoots } from '../../chain/protocol/batched-roots.ts';
 import { transactionIdHex } from '../../chain/protocol/codec.ts';
 import { RegulatorAction, SettlementLine } from '../../chain/protocol/receipts.ts';
 import { toHex } from '../../platform/util/bytes.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
+import { hasCode } from '../../platform/util/errors.ts';
 import { tipState } from '../access/node-access.ts';
 import { ID_DIGITS, parseHeight, parseIdPrefix } from '../rpc/block-names.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
@@ -156,8 +156,7 @@ async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
     const { block } = await getTimeline(queries, { id, local: false });
     return [{ kind: 'transaction', id, blockHeight: block?.height ?? null }];
   } catch (error) {
-    if (error instanceof WattmeshError && ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code))
-      return [];
+    if (hasCode(error, 'TX_NOT_FOUND', 'HISTORY_NOT_KEPT')) return [];
     throw error;
   }
 }

@@ -3,9 +3,8 @@
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { openSteps } from '../../../chain/market/windows.ts';
 import { deserializeState, type StateStore } from '../../../chain/protocol/state-store.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
-import { ARCHIVE_REMEDY } from '../retention.ts';
+import { notKept } from '../retention.ts';
 import { clockOf } from './branch.ts';
 
 export interface Base {
@@ -32,8 +31,7 @@ async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
   const bytes = await access.store.snapshot(node.height, node.id);
   const state = bytes === null ? null : deserializeState(bytes);
   if (state === null) {
-    const message = `the state at block ${node.height}, where this node's history begins, is not on disk`;
-    throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy: ARCHIVE_REMEDY });
+    throw notKept(`the state at block ${node.height}, where this node's history begins, is not on disk`);
   }
 
   const { nextToClear, nextToSettle } = state.market();
@@ -59,10 +57,6 @@ export async function loadBase(access: NodeAccess): Promise<Base> {
 /** Checks that the node stores a step. Throws HISTORY_NOT_KEPT. */
 export function requireStep({ node, firstStep }: Base, step: number): void {
   if (step >= firstStep) return;
-  throw new WattmeshError({
-    code: 'HISTORY_NOT_KEPT',
-    message: `step ${step} is unavailable: this node has the steps from ${firstStep}`,
-    remedy: ARCHIVE_REMEDY,
-    details: { step, firstStep, firstHeight: node.height + 1 },
-  });
+  const message = `step ${step} is unavailable: this node has the steps from ${firstStep}`;
+  throw notKept(message, { step, firstStep, firstHeight: node.height + 1 });
 }

@@ -10,24 +10,16 @@ import {
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { listHiddenOrders } from '../../../chain/market/rules/sealed.ts';
 import { commitWindow } from '../../../chain/market/windows.ts';
-import { isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../../../chain/protocol/accounts.ts';
+import { SYSTEM_ACCOUNT_BASE } from '../../../chain/protocol/accounts.ts';
 import type { SealedEntry } from '../../../chain/protocol/state.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
-import { notFound } from '../../rpc/errors.ts';
 import { readBlock } from '../blocks.ts';
 import { loadBase } from '../history/base.ts';
 import { blocksFrom, findFirstHeightAt } from '../history/branch.ts';
-import { type Queries, requireAccount } from '../queries.ts';
+import type { Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import type { PolicyHistory } from './statement-policies.ts';
-
-/** Resolves a name to a member's account number. Throws PROSUMER_NOT_FOUND, also for a system account. */
-export function requireMemberAccount(access: NodeAccess, id: string): number {
-  const member = requireAccount(access, id);
-  if (!isSystemAccount(member)) return member;
-  throw notFound('PROSUMER', `${id} is not a member`, 'community_getKpis has the balances of such accounts');
-}
 
 /** Transactions from the commit window of a step until the block that cleared it. */
 async function readTransactionsBefore(

@@ -11,7 +11,7 @@ import { kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/cod
 import { KINDS } from '../../../chain/protocol/kinds.ts';
 import type { OrderPayload, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
 import { AGENT_SEQUENCE } from '../../../home/agent/interface.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { invalidParams } from '../../rpc/errors.ts';
 import type { Params, Result, RpcContext } from '../../rpc/schema/methods.ts';
@@ -65,8 +65,7 @@ async function readIfKept<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;
   } catch (error) {
-    if (error instanceof WattmeshError && ['HISTORY_NOT_KEPT', 'LIGHT_DISABLED'].includes(error.code))
-      return null;
+    if (hasCode(error, 'HISTORY_NOT_KEPT', 'LIGHT_DISABLED')) return null;
     throw error;
   }
 }

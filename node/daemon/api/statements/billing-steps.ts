@@ -21,7 +21,7 @@ import type { Base } from '../history/base.ts';
 import { clockOf } from '../history/branch.ts';
 import { asOf } from '../queries.ts';
 import { findReplayStart } from '../regulator/simulate-policy.ts';
-import { ARCHIVE_REMEDY, requireKept } from '../retention.ts';
+import { notKept, requireKept } from '../retention.ts';
 
 type Page = Result<'billing_getSteps'>;
 
@@ -49,8 +49,7 @@ const paused = new WeakMap<NodeAccess, Replay[]>();
 
 async function startReplay(access: NodeAccess, base: Base, fromStep: number): Promise<Replay> {
   if (access.store.isLight) {
-    const message = 'final settlement needs the blocks of the period, which a light node does not store';
-    throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy: ARCHIVE_REMEDY });
+    throw notKept('final settlement needs the blocks of the period, which a light node does not store');
   }
 
   const genesis = genesisOf(access);

@@ -2,13 +2,12 @@
 
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
 import { FUND } from '../../../chain/protocol/accounts.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { findFirstKeptStep, putKeptRecord, readKeptRecord } from '../../store/light/kept-records.ts';
 import { amountOf } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import type { Queries } from '../queries.ts';
-import { ARCHIVE_REMEDY } from '../retention.ts';
+import { notKept } from '../retention.ts';
 import type { Posted } from './statement-rows.ts';
 
 /** One step of the statement, as stored. It cannot be computed again, so later releases must read this shape. */
@@ -42,12 +41,8 @@ export async function readKeptStep({ access }: Queries, member: number, step: nu
   const kept = await readKeptRecord<KeptStep>(access.store.raw, member, step);
   if (kept !== null) return kept;
 
-  throw new WattmeshError({
-    code: 'HISTORY_NOT_KEPT',
-    message: `step ${step} is unavailable: this node has neither its blocks nor its statement`,
-    remedy: ARCHIVE_REMEDY,
-    details: { step },
-  });
+  const message = `step ${step} is unavailable: this node has neither its blocks nor its statement`;
+  throw notKept(message, { step });
 }
 
 /** The first step for which the node has the member's statement. */
